@@ -262,7 +262,7 @@ impl SpeakerWindow {
         };
         let slide_count = position.slides().len();
         let progress = say!(
-            "speaker.moment",
+            "speaker.slide",
             n = (position.slide_index() + 1) as u32,
             of = slide_count as u32
         );
@@ -289,7 +289,7 @@ impl SpeakerWindow {
                     { self.button("PageUp", key!("speaker.back"), "outline") }
                     { self.button("PageDown", key!("speaker.forward"), "primary") }
                     <span class="push" />
-                    { self.button("b", key!("speaker.blacken"), "quiet") }
+                    { self.button("b", key!("speaker.toggle_black"), "quiet") }
                 </footer>
             </main>
         }

@@ -49,7 +49,7 @@ impl App {
         let fork = second.fork.as_ref()?;
         let lang = session.lang();
         let mut summary = render(
-            &say!("branches.parted_words", at = fork.fork_point.at),
+            &say!("branches.fork_description", at = fork.fork_point.at),
             lang,
         );
         summary.push(' ');

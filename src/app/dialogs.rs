@@ -102,7 +102,7 @@ impl App {
         html! {
             <>
                 <LessonCard learning={session.active_run().position.clone()} on_lesson={session.lesson().is_run_unchanged()} asking={session.lesson().is_asking()} />
-                { lint_warnings(key!("lesson.untrue"), session.active_run().position.failed_claims(), session.lang()) }
+                { lint_warnings(key!("lesson.has_errors"), session.active_run().position.failed_claims(), session.lang()) }
             </>
         }
     }
@@ -147,19 +147,19 @@ impl App {
         let states = labels::format_thousands(states);
         let text = match state.status {
             SearchStatus::Starting | SearchStatus::Searching => {
-                say!("hunt.running", states = &*states)
+                say!("search.running", states = &*states)
             }
-            SearchStatus::Paused => say!("hunt.running.paused", states = &*states),
+            SearchStatus::Paused => say!("search.running.paused", states = &*states),
             // Hidden for other runs, which the counterexample would appear to refer to.
             SearchStatus::Found if session.search().targets(session.active_run().run()) => {
-                say!("hunt.running.found")
+                say!("search.running.found")
             }
             _ => return html! { <p hidden={true} /> },
         };
         html! {
             <p class="files-caption hunt-caption" data-testid="hunt-going-on" hidden={*session.modal() == Modal::Search || session.search().verification().is_running()}>
                 <span>{ render(&text, lang) }</span>
-                <Button id="hunt-look" class="small" intent={Intent::Search(SearchIntent::Open)}>{ t(lang, key!("hunt.look")) }</Button>
+                <Button id="hunt-look" class="small" intent={Intent::Search(SearchIntent::Open)}>{ t(lang, key!("search.show")) }</Button>
             </p>
         }
     }

@@ -82,7 +82,7 @@ impl App {
             (None, Some(preset)) => (Some(&preset.name), Some(&preset.description)),
             (None, None) => (None, None),
         };
-        let default_title = (t(session.lang(), key!("file.own")), session.lang());
+        let default_title = (t(session.lang(), key!("file.untitled")), session.lang());
         let (title, lang) = title.map_or(default_title, |title| {
             with_fallback(session.lang(), &title.en, &title.zh)
         });
@@ -97,7 +97,7 @@ impl App {
                 <h2 data-testid="about-title" dir="auto" lang={lang.tag()}>{ title }</h2>
                 { about.map(|(text, lang)| html! { <p dir="auto" lang={lang.tag()}>{ text }</p> }) }
                 { unmet.map(|unmet| assertion_results(unmet, session.lang())) }
-                { lint_warnings(key!("file.idle_head"), opened.map_or(&[][..], |opened| &opened.warnings), session.lang()) }
+                { lint_warnings(key!("file.no_effect_heading"), opened.map_or(&[][..], |opened| &opened.warnings), session.lang()) }
             </section>
         }
     }

@@ -296,7 +296,7 @@ impl App {
                 return html! { <aside hidden={true} /> };
             }
             return html! {
-                <aside class="panel float right" data-panel="heard" aria-label={t(lang, key!("heard.title"))}>
+                <aside class="panel float right" data-panel="heard" aria-label={t(lang, key!("received.title"))}>
                     <ReceivedMatrix rows={received.clone()} />
                 </aside>
             };
@@ -361,8 +361,8 @@ impl App {
         let session = &self.session;
         let audience_prompt =
             (session.view() == View::Present).then(|| match session.lesson().option_count() {
-                0 => key!("wall.think"),
-                _ => key!("wall.hands"),
+                0 => key!("presentation.quiz_prompt"),
+                _ => key!("presentation.show_of_hands"),
             });
         let line = |shown: &PanelData, notice, controls: Html| {
             // A blocked or violated status would give away the answer to most questions.
@@ -402,7 +402,7 @@ impl App {
                 .is_some()
                 .then_some("two")
         );
-        html! { <section {class} aria-label={t(session.lang(), key!("verdict.label"))}>{ lines }</section> }
+        html! { <section {class} aria-label={t(session.lang(), key!("status.label"))}>{ lines }</section> }
     }
 
     fn timeline_footer(&self) -> Html {
@@ -432,11 +432,7 @@ impl App {
         let session = &self.session;
         let lang = session.lang();
         let shown = &session.active_run().panels;
-        let count = say!(
-            "transport.event",
-            n = shown.moment.step,
-            of = shown.end.step
-        );
+        let count = say!("playback.event", n = shown.moment.step, of = shown.end.step);
         let last = shown
             .last_event
             .as_ref()
@@ -445,8 +441,8 @@ impl App {
             <div class="last">
                 <span data-testid="event-count">{ render(&count, lang) }</span>
                 <span data-testid="last-event">{ last }</span>
-                <Button id="undo" class="quiet small" intent={Intent::Undo}>{ outline_icon(Icon::Undo) }{ t(lang, key!("transport.undo")) }</Button>
-                <Button id="redo" class="quiet small" intent={Intent::Redo}>{ t(lang, key!("transport.redo")) }</Button>
+                <Button id="undo" class="quiet small" intent={Intent::Undo}>{ outline_icon(Icon::Undo) }{ t(lang, key!("playback.undo")) }</Button>
+                <Button id="redo" class="quiet small" intent={Intent::Redo}>{ t(lang, key!("playback.redo")) }</Button>
             </div>
         }
     }

@@ -98,7 +98,7 @@ pub fn fetch(name: &str, on_files: Callback<FilesIntent>) {
     let url = Url::new_with_base(name, &base).ok();
     let url = url.filter(|url| Url::new(&base).is_ok_and(|base| base.origin() == url.origin()));
     let Some(url) = url else {
-        return on_files.emit(FilesIntent::Failed(say!("file.elsewhere")));
+        return on_files.emit(FilesIntent::Failed(say!("file.cross_origin")));
     };
     spawn_local(async move {
         let download = async {
@@ -113,7 +113,7 @@ pub fn fetch(name: &str, on_files: Callback<FilesIntent>) {
         };
         on_files.emit(match download.await {
             Some(bytes) => FilesIntent::Read(bytes.into()),
-            None => FilesIntent::Failed(say!("file.not_there", name = url.pathname().as_str())),
+            None => FilesIntent::Failed(say!("file.not_found", name = url.pathname().as_str())),
         });
     });
 }
@@ -121,7 +121,7 @@ pub fn fetch(name: &str, on_files: Callback<FilesIntent>) {
 /// Reads `file`, rejecting it if it exceeds [`MAX_FILE_BYTES`].
 pub fn read_file(file: File, on_files: Callback<FilesIntent>) {
     if file.size() > MAX_FILE_BYTES as f64 {
-        let reason = say!("file.large", most = (MAX_FILE_BYTES >> 20) as u32);
+        let reason = say!("file.too_large", most = (MAX_FILE_BYTES >> 20) as u32);
         return on_files.emit(FilesIntent::Failed(reason));
     }
     spawn_local(async move {

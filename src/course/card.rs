@@ -137,7 +137,7 @@ fn explanation(
             <Button id="learn-next" class="primary large" intent={Intent::Learn(LearnIntent::Next)}>{ page.t(next) }</Button>
             <p class="aside middle">
                 { page.t(key!("learn.or")) }{ " " }
-                <Button id="learn-explore" class="link" intent={Intent::View(View::Explore)}>{ page.t(key!("learn.own_way")) }</Button>
+                <Button id="learn-explore" class="link" intent={Intent::View(View::Explore)}>{ page.t(key!("learn.free_play")) }</Button>
             </p>
         </>
     }
@@ -209,19 +209,19 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
     let task = |text: &LocalizedString, start_button: Html| {
         html! {
             <div class="task">
-                <h3>{ page.t(key!("task.title")) }</h3>
+                <h3>{ page.t(key!("exercise.title")) }</h3>
                 <p>{ text.in_lang(lang) }</p>
                 { start_button }
             </div>
         }
     };
     let start_challenge = html! {
-        <Button id="task-begin" class="outline" intent={Intent::Learn(LearnIntent::StartChallenge(0))}>{ page.t(key!("task.begin")) }</Button>
+        <Button id="task-begin" class="outline" intent={Intent::Learn(LearnIntent::StartChallenge(0))}>{ page.t(key!("exercise.begin")) }</Button>
     };
     let start_exercise = || {
         let exercise_open = exercise_open.clone();
         let onclick = move |_: MouseEvent| exercise_open.set(true);
-        html! { <button type="button" class="outline" data-testid="task-begin" {onclick}>{ page.t(key!("task.begin")) }</button> }
+        html! { <button type="button" class="outline" data-testid="task-begin" {onclick}>{ page.t(key!("exercise.begin")) }</button> }
     };
     html! {
         <>
@@ -233,13 +233,13 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
                 <><h3>{ page.t(key!("learn.seen_in")) }</h3><p>{ inline_markup(systems.in_lang(lang)) }</p></>
             }) }
             if lesson.id == "majority" {
-                <Button id="learn-overlap" class="outline" intent={Intent::Intersection(IntersectionIntent::OpenTutorial)}>{ page.t(key!("overlap.why_three")) }</Button>
+                <Button id="learn-overlap" class="outline" intent={Intent::Intersection(IntersectionIntent::OpenTutorial)}>{ page.t(key!("intersection.why_three")) }</Button>
             }
             { next_button }
             // The review quiz covers majorities and partitions, so it needs the first lessons.
             if lesson.id != "again" && lesson.number >= 3 {
                 <p class="aside middle">
-                    <Button id="learn-again" class="link" intent={Intent::Learn(LearnIntent::ReviewQuiz)}>{ page.t(key!("again.begin")) }</Button>
+                    <Button id="learn-again" class="link" intent={Intent::Learn(LearnIntent::ReviewQuiz)}>{ page.t(key!("review.begin")) }</Button>
                 </p>
             }
             <p class="aside middle">
@@ -254,11 +254,11 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
 fn off_lesson_notice(page: &AppContext) -> Html {
     html! {
         <>
-            <p>{ page.t(key!("learn.astray")) }</p>
+            <p>{ page.t(key!("learn.off_script")) }</p>
             <Button id="learn-return" class="primary large" intent={Intent::Learn(LearnIntent::Return)}>{ page.t(key!("learn.return")) }</Button>
             <p class="aside middle">
                 { page.t(key!("learn.or")) }{ " " }
-                <Button id="learn-explore" class="link" intent={Intent::View(View::Explore)}>{ page.t(key!("learn.go_on")) }</Button>
+                <Button id="learn-explore" class="link" intent={Intent::View(View::Explore)}>{ page.t(key!("learn.continue")) }</Button>
             </p>
         </>
     }

@@ -59,7 +59,7 @@ pub fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
     let result = |(trial, results): (&Trial, &TrialResult)| {
         let availability = results.availability.map(|availability| {
             let percent = format!("{}.{:02}", availability / 100, availability % 100);
-            render(&say!("task.up", share = percent.as_str()), lang)
+            render(&say!("exercise.up", share = percent.as_str()), lang)
         });
         let (class, icon) = match results.passed {
             true => ("yes", Icon::Check),
@@ -69,23 +69,23 @@ pub fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
             <li {class}>
                 { outline_icon(icon) }
                 <span>{ trial.text.in_lang(lang) }{ " " }{ availability }</span>
-                <Button id="trial-watch" class="link" intent={Intent::Reopen(results.scenario.clone())}>{ page.t(key!("task.watch")) }</Button>
+                <Button id="trial-watch" class="link" intent={Intent::Reopen(results.scenario.clone())}>{ page.t(key!("exercise.watch")) }</Button>
             </li>
         }
     };
     let passed = !results.is_empty() && results.iter().all(|results| results.passed);
     let feedback = match (passed, chosen.as_ref() == Some(&choose.best)) {
         _ if results.is_empty() => "",
-        (false, _) => page.t(key!("task.fails")),
-        (true, false) => page.t(key!("task.works")),
-        (true, true) => page.t(key!("task.best")),
+        (false, _) => page.t(key!("exercise.fails")),
+        (true, false) => page.t(key!("exercise.works")),
+        (true, true) => page.t(key!("exercise.best")),
     };
     html! {
         <div class="exercise" data-testid="exercise">
             <p>{ choose.text.in_lang(lang) }</p>
             { for choose.settings.iter().enumerate().map(setting) }
             <button type="button" class="outline" data-testid="exercise-try" aria-disabled={(!ready).then_some("true")} {onclick}>
-                { page.t(key!("task.begin")) }
+                { page.t(key!("exercise.begin")) }
             </button>
             <div role="status">
                 <ul class="trials">{ for choose.trials.iter().zip(results.iter()).map(result) }</ul>
@@ -145,11 +145,11 @@ pub fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
         None => {
             let answers = answers.clone();
             let onclick = move |_: MouseEvent| answers.set(Vec::new());
-            let feedback = render(&say!("task.sorted", count = correct, of = total), lang);
+            let feedback = render(&say!("exercise.sorted", count = correct, of = total), lang);
             html! {
                 <>
                     <p data-testid="exercise-said">{ feedback }</p>
-                    <button type="button" class="outline" data-testid="sort-again" {onclick}>{ page.t(key!("task.again")) }</button>
+                    <button type="button" class="outline" data-testid="sort-again" {onclick}>{ page.t(key!("exercise.again")) }</button>
                 </>
             }
         }

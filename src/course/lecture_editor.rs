@@ -50,18 +50,18 @@ pub fn LectureEditor(props: &LectureEditorProps) -> Html {
                     if slide_count == 0 {
                         <div class="desk-empty" data-testid="lecture-empty">
                             <p>{ inline_markup(page.t(key!("lecture.empty"))) }</p>
-                            { button(page, "lecture-keep", key!("lecture.keep_now"), LectureIntent::AddSlide, "primary large") }
-                            { button(page, "lecture-ready-made", key!("lecture.ready_made"), LectureIntent::Edit(LectureEdit::AppendBuiltIn), "large") }
+                            { button(page, "lecture-keep", key!("lecture.add_current"), LectureIntent::AddSlide, "primary large") }
+                            { button(page, "lecture-ready-made", key!("lecture.built_in"), LectureIntent::Edit(LectureEdit::AppendBuiltIn), "large") }
                         </div>
                     }
                     { props.error.as_ref().map(|reason| html! {
-                        <p class="files-refused" role="alert" data-testid="lecture-refused">{ render(&say!("file.refused", why = reason.clone()), page.lang) }</p>
+                        <p class="files-refused" role="alert" data-testid="lecture-refused">{ render(&say!("file.rejected", why = reason.clone()), page.lang) }</p>
                     }) }
                     <footer>
                         if props.can_undo {
-                            { button(page, "lecture-undo", key!("transport.undo"), LectureIntent::Edit(LectureEdit::Undo), "") }
+                            { button(page, "lecture-undo", key!("playback.undo"), LectureIntent::Edit(LectureEdit::Undo), "") }
                         }
-                        <span class="soft" role="status">{ page.t(if props.unsaved { key!("lecture.only_here") } else { key!("lecture.kept_here") }) }</span>
+                        <span class="soft" role="status">{ page.t(if props.unsaved { key!("lecture.not_saved") } else { key!("lecture.saved") }) }</span>
                         <span class="push" />
                         <Button id="lecture-open-file" intent={Intent::Files(FilesIntent::Browse)}>{ page.t(key!("lecture.open_file")) }</Button>
                         if slide_count > 0 {
@@ -141,12 +141,12 @@ fn editor_body(lecture: &Rc<Lecture>, selected: usize, page: &AppContext) -> Htm
             </div>
             <div class="desk-moments">
                 <ol>{ for lecture.slides.iter().enumerate().map(row) }</ol>
-                { button(page, "lecture-keep", key!("lecture.keep_now"), LectureIntent::AddSlide, "") }
+                { button(page, "lecture-keep", key!("lecture.add_current"), LectureIntent::AddSlide, "") }
                 <label class="desk-field">{ page.t(key!("lecture.closing")) }
                     <textarea rows="3" data-testid="lecture-closing" value={closing} onchange={on_closing} />
                 </label>
             </div>
-            <section class="desk-form" key={selected} aria-label={render(&say!("speaker.moment", n = (selected + 1) as u32, of = (last + 1) as u32), lang)}>
+            <section class="desk-form" key={selected} aria-label={render(&say!("speaker.slide", n = (selected + 1) as u32, of = (last + 1) as u32), lang)}>
                 { form.render_fields() }
             </section>
         </>

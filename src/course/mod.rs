@@ -32,7 +32,7 @@ pub fn step_title(step: &LessonStep, lang: Lang) -> String {
 
 pub fn slide_title(slide: &Slide, lang: Lang) -> String {
     match slide.content.step() {
-        _ if slide.overlap => t(lang, key!("overlap.title")).to_owned(),
+        _ if slide.overlap => t(lang, key!("intersection.title")).to_owned(),
         Some(step) => step_title(step, lang),
         None => String::new(),
     }

@@ -47,18 +47,18 @@ pub fn presentation_header(session: &Session, page: &AppContext) -> Html {
             { card.map(|text| html! { <p data-testid="wall-card">{ inline_markup(text.in_lang(page.lang)) }</p> }) }
             { session.active_run().mode.detour().map(|detour| html! {
                 <p class="detour" data-testid="detour">
-                    { render(&say!("wall.detour", what = detour.description.clone()), page.lang) }
-                    <Button id="detour-back" class="primary" intent={Intent::Learn(LearnIntent::Return)}>{ page.t(key!("wall.back")) }</Button>
+                    { render(&say!("presentation.detour", what = detour.description.clone()), page.lang) }
+                    <Button id="detour-back" class="primary" intent={Intent::Learn(LearnIntent::Return)}>{ page.t(key!("presentation.back")) }</Button>
                 </p>
             }) }
             <div class="present-tools">
                 { progress.map(|progress| html! {
-                    <Button id="moments" intent={Intent::Learn(LearnIntent::SlideList(true))} hint={page.t(key!("keys.moments"))}>{ progress }</Button>
+                    <Button id="moments" intent={Intent::Learn(LearnIntent::SlideList(true))} hint={page.t(key!("keys.slides"))}>{ progress }</Button>
                 }) }
-                <Button id="keep-here" intent={Intent::Lecture(LectureIntent::AddSlide)} hint={page.t(key!("lecture.keep_hint"))}>{ page.t(key!("lecture.keep")) }</Button>
+                <Button id="keep-here" intent={Intent::Lecture(LectureIntent::AddSlide)} hint={page.t(key!("lecture.add_hint"))}>{ page.t(key!("lecture.add")) }</Button>
                 <Button id="speaker-open" intent={Intent::Learn(LearnIntent::OpenSpeakerWindow)}>{ page.t(key!("keys.speaker")) }</Button>
                 <Button id="present-end" intent={Intent::View(View::Learn)} hint={page.t(key!("keys.end"))}>
-                    { outline_icon(Icon::Close) }{ page.t(key!("wall.end")) }
+                    { outline_icon(Icon::Close) }{ page.t(key!("presentation.end")) }
                 </Button>
             </div>
             { session.presentation().typed_slide().map(|slide_number| html! { <p class="wanted">{ slide_number }<kbd>{ "Enter" }</kbd></p> }) }
@@ -101,7 +101,7 @@ pub fn closing_slide(lecture: &Lecture, url: &str, page: &AppContext) -> Html {
                 <figure>{ qr_code(&code, url, lang) }<figcaption>{ url }</figcaption></figure>
             }) }
             if !is_reachable_url(url) {
-                <Button id="closing-phones" class="while-awake" intent={Intent::OpenTool(Tool::Share)}>{ page.t(key!("wall.phones")) }</Button>
+                <Button id="closing-phones" class="while-awake" intent={Intent::OpenTool(Tool::Share)}>{ page.t(key!("presentation.show_qr")) }</Button>
             }
         </section>
     }
@@ -143,7 +143,7 @@ pub fn SlideList(props: &SlideListProps) -> Html {
             |slide| slide_title(slide, page.lang),
         );
         let minutes = lecture_slide.and_then(|slide| slide.minutes);
-        let minutes = minutes.map(|n| render(&say!("wall.minutes", n = n), page.lang));
+        let minutes = minutes.map(|n| render(&say!("presentation.minutes", n = n), page.lang));
         html! {
             <li key={index}>
                 <Button id={format!("moment-{}", index + 1)} class="lesson" intent={Intent::Learn(LearnIntent::GoToSlide(index))}
@@ -156,7 +156,7 @@ pub fn SlideList(props: &SlideListProps) -> Html {
     let rows = position.slides().into_iter().enumerate();
     let rows = rows.filter(|_| open).map(slide);
     html! {
-        <Dialog id="moments-sheet" {open} title={page.t(key!("wall.moments"))} close_intent={Intent::Learn(LearnIntent::SlideList(false))}>
+        <Dialog id="moments-sheet" {open} title={page.t(key!("presentation.slides"))} close_intent={Intent::Learn(LearnIntent::SlideList(false))}>
             <ol class="moments">{ for rows }</ol>
         </Dialog>
     }

@@ -24,7 +24,9 @@ pub fn challenge_banner(
             .search()
             .found_nothing_in(session.active_run().run());
     let (feedback, class, finished) = match session.active_run().grader.judgement() {
-        ChallengeStatus::Unsolved if searched => (Some(say!("task.in_vain")), Some("done"), false),
+        ChallengeStatus::Unsolved if searched => {
+            (Some(say!("exercise.not_found")), Some("done"), false)
+        }
         ChallengeStatus::Unsolved => (None, None, false),
         ChallengeStatus::ForbiddenAction(tool) => {
             (Some(forbidden_tool_message(tool)), Some("foul"), true)
@@ -42,29 +44,29 @@ pub fn challenge_banner(
             <b>{ challenge.text.in_lang(page.lang) }</b>
             <span data-testid="task-said">{ feedback.map(|feedback| render(&feedback, page.lang)) }</span>
             if has_next {
-                { button("task-next", "small primary", LearnIntent::StartChallenge(number + 1), key!("task.next")) }
+                { button("task-next", "small primary", LearnIntent::StartChallenge(number + 1), key!("exercise.next")) }
             }
             if finished {
-                { button("task-again", "small", LearnIntent::StartChallenge(number), key!("task.again")) }
+                { button("task-again", "small", LearnIntent::StartChallenge(number), key!("exercise.again")) }
             }
             if challenge.is_impossible() && !searched {
-                { button("task-search", "small", LearnIntent::GiveUp, key!("task.search")) }
+                { button("task-search", "small", LearnIntent::GiveUp, key!("exercise.search")) }
             }
-            { button("task-leave", "small quiet", LearnIntent::Return, key!("task.leave")) }
+            { button("task-leave", "small quiet", LearnIntent::Return, key!("exercise.leave")) }
         </p>
     }
 }
 
 fn forbidden_tool_message(tool: ActionCategory) -> LocalizedMsg {
     let key = match tool {
-        ActionCategory::Kill => key!("task.foul.kill"),
-        ActionCategory::Disks => key!("task.foul.disks"),
-        ActionCategory::Pause => key!("task.foul.pause"),
-        ActionCategory::Links => key!("task.foul.links"),
-        ActionCategory::Messages => key!("task.foul.messages"),
-        ActionCategory::Clocks => key!("task.foul.clocks"),
-        ActionCategory::Byzantine => key!("task.foul.lies"),
-        ActionCategory::Admin => key!("task.foul.orders"),
+        ActionCategory::Kill => key!("exercise.forbidden.kill"),
+        ActionCategory::Disks => key!("exercise.forbidden.disks"),
+        ActionCategory::Pause => key!("exercise.forbidden.pause"),
+        ActionCategory::Links => key!("exercise.forbidden.links"),
+        ActionCategory::Messages => key!("exercise.forbidden.messages"),
+        ActionCategory::Clocks => key!("exercise.forbidden.clocks"),
+        ActionCategory::Byzantine => key!("exercise.forbidden.equivocation"),
+        ActionCategory::Admin => key!("exercise.forbidden.admin_commands"),
     };
     key.into()
 }
@@ -72,7 +74,7 @@ fn forbidden_tool_message(tool: ActionCategory) -> LocalizedMsg {
 fn success_message(actions: usize, par: usize) -> LocalizedMsg {
     let actions = actions as u32;
     match actions as usize <= par {
-        true => say!("task.done", count = actions),
-        false => say!("task.over_par", count = actions, par = par as u32),
+        true => say!("exercise.done", count = actions),
+        false => say!("exercise.over_par", count = actions, par = par as u32),
     }
 }

@@ -61,7 +61,7 @@ pub fn BranchLanes(props: &BranchLanesProps) -> Html {
         <div class="lanes" data-testid="lane-tree">
             <svg width={format_coord(width * data.scale)} height={format_coord(height * data.scale)}
                 viewBox={format!("0 0 {width:.1} {height:.1}")} role="group"
-                aria-label={page.t(key!("stage.lanes"))}>
+                aria-label={page.t(key!("stage.branches"))}>
                 { for lanes.map(|(row, lane)| branch_lane(&page, data, row, lane)) }
             </svg>
         </div>
@@ -105,7 +105,7 @@ fn branch_lane(
         ),
     };
     let name = lane.name.as_ref().map_or_else(
-        || page.t(key!("stage.first_lane")).to_owned(),
+        || page.t(key!("stage.first_branch")).to_owned(),
         |name| render(name, page.lang),
     );
     // Place the label after the end of the lane, or over it if there is no space.

@@ -83,9 +83,9 @@ pub fn TimelineView(props: &TimelineProps) -> Html {
                 { zoom("zoom-fit", "↔", key!("stage.zoom_fit"), TimeAxis::fit) }
                 // For narrow windows, where these do not fit in the playback controls.
                 <Button key="diagram" id="diagram-narrow" intent={Intent::OpenTool(Tool::Diagram)}
-                    icon={filled_icons::DIAGRAM} label={t(lang, key!("transport.diagram"))} class="narrow-only" />
+                    icon={filled_icons::DIAGRAM} label={t(lang, key!("playback.diagram"))} class="narrow-only" />
                 <Button key="branches" id="branches-narrow" intent={Intent::OpenTool(Tool::Branches)}
-                    icon={filled_icons::BRANCHES} label={t(lang, key!("transport.branches"))} class="narrow-only" />
+                    icon={filled_icons::BRANCHES} label={t(lang, key!("playback.branches"))} class="narrow-only" />
             </div>
             <BranchLanes key="lanes" data={info.lanes} />
         </div>

@@ -58,7 +58,7 @@ pub fn BranchesDialog(props: &BranchesDialogProps) -> Html {
                             <span>{ t(lang, key!("branches.deleted")) }</span>
                             <Button id="branch-back" intent={Intent::Branches(BranchIntent::Restore)}
                                 class="small">
-                                { t(lang, key!("branches.bring_back")) }
+                                { t(lang, key!("branches.restore")) }
                             </Button>
                         </p>
                     }
@@ -93,7 +93,7 @@ fn depth_first(branches: &[BranchSummary]) -> impl Iterator<Item = (usize, &Bran
 pub fn branch_name(branch: &BranchSummary, lang: Lang) -> String {
     match &branch.name {
         Some(name) => render_capitalized(name, lang),
-        None => t(lang, key!("transport.main_lane")).to_owned(),
+        None => t(lang, key!("playback.main_branch")).to_owned(),
     }
 }
 
@@ -103,7 +103,7 @@ fn row(page: &AppContext, tree: &BranchTree, depth: usize, branch: &BranchSummar
     let (name, number) = (branch_name(branch, lang), id.0);
     let mut details = Vec::new();
     if let Some((_, fork)) = branch.parent {
-        details.push(render(&say!("branches.parted", at = fork.at), lang));
+        details.push(render(&say!("branches.forked", at = fork.at), lang));
     }
     details.push(render(&say!("branches.until", at = branch.end.at), lang));
     let has_children = tree

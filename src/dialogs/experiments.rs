@@ -132,13 +132,13 @@ impl Component for ExperimentPanel {
         let specs = self.experiment().sliders.iter().enumerate();
         html! {
             <div class="numbers">
-                <select data-testid="numbers-question" aria-label={t(lang, key!("numbers.title"))}
+                <select data-testid="numbers-question" aria-label={t(lang, key!("experiment.title"))}
                     onchange={link.callback(|event: Event| Msg::SelectExperiment(selected_index(&event)))}>
                     { for EXPERIMENTS.iter().enumerate().map(|(index, experiment)| html! {
                         <option key={experiment.id} selected={index == self.experiment}>{ t(lang, experiment.question) }</option>
                     }) }
                 </select>
-                <figure ref={self.figure.clone()} data-testid="numbers-picture" title={t(lang, key!("numbers.point"))}
+                <figure ref={self.figure.clone()} data-testid="numbers-picture" title={t(lang, key!("experiment.point"))}
                     onpointermove={link.callback(|event: PointerEvent| Msg::PointerMoved(event.client_x()))}
                     onclick={link.callback(|_| Msg::OpenRun(1))}>
                     { Html::from_html_unchecked(picture.into()) }
@@ -149,7 +149,7 @@ impl Component for ExperimentPanel {
                 </div>
                 <div class="runs">{ self.sweep_controls(ctx) }{ self.sample_run_links(ctx) }</div>
                 <details class="fold">
-                    <summary>{ t(lang, key!("numbers.table")) }</summary>
+                    <summary>{ t(lang, key!("experiment.table")) }</summary>
                     { table(&self.plot_data(ctx, DESKTOP_WIDTH)) }
                     { self.download_buttons(ctx) }
                 </details>
@@ -271,7 +271,7 @@ impl ExperimentPanel {
                 { slider.draw(ctx, Msg::SelectX) }
                 { row.map(|row| html! {
                     <dl class="sr-only" data-testid="numbers-here">
-                        { row.measured.map(|measured| field(key!("numbers.measured"), format_measured(measured, question.unit))) }
+                        { row.measured.map(|measured| field(key!("experiment.measured"), format_measured(measured, question.unit))) }
                         { for curves(row.curves) }
                     </dl>
                 }) }
@@ -284,29 +284,29 @@ impl ExperimentPanel {
         let link = ctx.link();
         if self.worker.is_none() {
             let error = self.error.as_ref().map(|error| {
-                let error = say!("numbers.failed", why = error.as_str());
+                let error = say!("experiment.failed", why = error.as_str());
                 html! { <p role="alert" class="refused">{ render(&error, lang) }</p> }
             });
             return html! {
                 <>
                     { error }
                     <button type="button" class="primary" data-testid="numbers-begin" hidden={self.runs >= SEEDS}
-                        onclick={link.callback(|_| Msg::Start)}>{ t(lang, key!("numbers.begin")) }</button>
+                        onclick={link.callback(|_| Msg::Start)}>{ t(lang, key!("experiment.begin")) }</button>
                 </>
             };
         }
-        let progress = say!("numbers.going", count = self.runs, of = SEEDS);
+        let progress = say!("experiment.progress", count = self.runs, of = SEEDS);
         let pause = if self.paused {
-            key!("hunt.go_on")
+            key!("search.resume")
         } else {
-            key!("hunt.pause")
+            key!("search.pause")
         };
         html! {
             <div class="actions" data-testid="numbers-going">
                 <progress max={SEEDS.to_string()} value={self.runs.to_string()} aria-label={render(&progress, lang)} />
                 <span role="status">{ render(&progress, lang) }</span>
                 <button type="button" onclick={link.callback(|_| Msg::TogglePause)}>{ t(lang, pause) }</button>
-                <button type="button" onclick={link.callback(|_| Msg::Stop)}>{ t(lang, key!("hunt.stop")) }</button>
+                <button type="button" onclick={link.callback(|_| Msg::Stop)}>{ t(lang, key!("search.stop")) }</button>
             </div>
         }
     }
@@ -319,9 +319,9 @@ impl ExperimentPanel {
         let slow = summary.and_then(|summary| summary.slowest_seed);
         let odd = summary.and_then(|summary| summary.anomalous_seed);
         let seeds = [
-            ("watch-one", key!("numbers.watch"), Some(1)),
-            ("watch-slow", key!("numbers.watch_slow"), slow),
-            ("watch-odd", key!("numbers.watch_odd"), odd),
+            ("watch-one", key!("experiment.watch"), Some(1)),
+            ("watch-slow", key!("experiment.watch_slow"), slow),
+            ("watch-odd", key!("experiment.watch_failure"), odd),
         ];
         let watch = |(id, name, seed): (&'static str, TextKey, Option<u64>)| {
             let seed = seed?;
@@ -343,8 +343,8 @@ impl ExperimentPanel {
         let save_table = save(name("csv"), "text/csv", answers.csv());
         html! {
             <div class="actions">
-                <button type="button" data-testid="numbers-svg" onclick={save_picture}>{ t(lang, key!("numbers.save_svg")) }</button>
-                <button type="button" data-testid="numbers-csv" onclick={save_table}>{ t(lang, key!("numbers.save_csv")) }</button>
+                <button type="button" data-testid="numbers-svg" onclick={save_picture}>{ t(lang, key!("experiment.save_svg")) }</button>
+                <button type="button" data-testid="numbers-csv" onclick={save_table}>{ t(lang, key!("experiment.save_csv")) }</button>
             </div>
         }
     }
@@ -390,7 +390,7 @@ fn table(answers: &ExperimentPlot<'_>) -> Html {
             <thead><tr>
                 <th>{ t(lang, question.x_label) }</th>
                 { for question.curves.iter().map(|curve| html! { <th>{ t(lang, curve.name) }</th> }) }
-                <th>{ t(lang, key!("numbers.measured")) }</th>
+                <th>{ t(lang, key!("experiment.measured")) }</th>
             </tr></thead>
             <tbody>{ for answers.rows().into_iter().map(|row| html! {
                 <tr key={row.x}>

@@ -135,7 +135,7 @@ fn body(page: &AppContext, sharing: &ShareState) -> Html {
                         ) }
                     }
                     if sharing.has_narration() {
-                        { option("share-words", sharing.with_narration, ShareIntent::IncludeNarration, page.t(key!("share.with_words")).to_owned()) }
+                        { option("share-words", sharing.with_narration, ShareIntent::IncludeNarration, page.t(key!("share.with_narration")).to_owned()) }
                     }
                     { option("share-lang", sharing.with_lang, ShareIntent::IncludeLang, render(&language, lang)) }
                     { option(

@@ -16,13 +16,13 @@ pub fn card(exercise: &Exercise, page: &AppContext) -> Html {
     html! {
         <section class={classes!("writing-task", exercise.solved.then_some("solved"))} data-testid="program-task">
             <Button id="program-task-leave" class="quiet square close" intent={Intent::Exercise(ExerciseIntent::Leave)}
-                label={page.t(key!("own.task.leave"))}>{ outline_icon(Icon::Close) }</Button>
+                label={page.t(key!("editor.task.leave"))}>{ outline_icon(Icon::Close) }</Button>
             <h2>{ task.title.in_lang(page.lang) }</h2>
             if exercise.solved {
                 <p>{ inline_markup(task.idea.in_lang(page.lang)) }</p>
                 if let Some(next) = exercise.next_index() {
                     <Button id="program-task-next" class="small" intent={Intent::Exercise(ExerciseIntent::Start(next))}>
-                        { page.t(key!("own.task.next")) }
+                        { page.t(key!("editor.task.next")) }
                     </Button>
                 }
             } else {
@@ -32,7 +32,7 @@ pub fn card(exercise: &Exercise, page: &AppContext) -> Html {
                 }
                 if has_more_hints {
                     <Button id="program-task-more" class="quiet small" intent={Intent::Exercise(ExerciseIntent::Hint)}>
-                        { page.t(key!("own.task.hint")) }
+                        { page.t(key!("editor.task.hint")) }
                     </Button>
                 }
             }

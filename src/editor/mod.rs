@@ -48,21 +48,21 @@ pub struct ProgramPanelProps {
 
 /// Names with a special meaning in scripted protocols, and their help texts.
 const BUILTIN_HELP: [(&str, TextKey); 15] = [
-    ("ask", key!("own.word.ask")),
-    ("nodes", key!("own.word.nodes")),
-    ("others", key!("own.word.others")),
-    ("majority", key!("own.word.majority")),
-    ("disk", key!("own.word.disk")),
-    ("self", key!("own.word.self")),
-    ("write", key!("own.word.write")),
-    ("read", key!("own.word.read")),
-    ("start", key!("own.word.start")),
-    ("sleep", key!("own.word.sleep")),
-    ("random", key!("own.word.random")),
-    ("decide", key!("own.word.decide")),
-    ("lead", key!("own.word.lead")),
-    ("assert", key!("own.word.assert")),
-    ("within", key!("own.word.within")),
+    ("ask", key!("editor.builtin.ask")),
+    ("nodes", key!("editor.builtin.nodes")),
+    ("others", key!("editor.builtin.others")),
+    ("majority", key!("editor.builtin.majority")),
+    ("disk", key!("editor.builtin.disk")),
+    ("self", key!("editor.builtin.self")),
+    ("write", key!("editor.builtin.write")),
+    ("read", key!("editor.builtin.read")),
+    ("start", key!("editor.builtin.start")),
+    ("sleep", key!("editor.builtin.sleep")),
+    ("random", key!("editor.builtin.random")),
+    ("decide", key!("editor.builtin.decide")),
+    ("lead", key!("editor.builtin.lead")),
+    ("assert", key!("editor.builtin.assert")),
+    ("within", key!("editor.builtin.within")),
 ];
 
 #[component]
@@ -86,9 +86,9 @@ pub fn ProgramPanel(props: &ProgramPanelProps) -> Html {
         Callback::from(move |new_word| word.set(new_word))
     };
     let (intent, label) = match (props.verifying, &props.exercise) {
-        (true, _) => (SearchIntent::Stop, key!("own.stop")),
-        (false, Some(_)) => (SearchIntent::VerifyProgram, key!("own.check")),
-        (false, None) => (SearchIntent::VerifyProgram, key!("own.break")),
+        (true, _) => (SearchIntent::Stop, key!("editor.stop")),
+        (false, Some(_)) => (SearchIntent::VerifyProgram, key!("editor.check")),
+        (false, None) => (SearchIntent::VerifyProgram, key!("editor.search")),
     };
     // Switch to the stage when there is a counterexample to watch.
     {
@@ -105,7 +105,8 @@ pub fn ProgramPanel(props: &ProgramPanelProps) -> Html {
     let help = BUILTIN_HELP.iter().find(|(name, _)| *name == *word);
     let status = match (&props.error, help) {
         (Some((line, reason)), _) => {
-            let line = quorate_core::say!("own.fault", line = *line, why = reason.clone());
+            let line =
+                quorate_core::say!("editor.runtime_error", line = *line, why = reason.clone());
             html! { <p class="says wrong" data-testid="program-says">{ inline_markup(&render(&line, lang)) }</p> }
         }
         (None, _) if props.verification_status.is_some() => html! {
@@ -114,7 +115,7 @@ pub fn ProgramPanel(props: &ProgramPanelProps) -> Html {
                 if let Some(line) = props.faulty_line {
                     { " " }
                     <button type="button" class="link" data-testid="program-mend" onclick={move |_: MouseEvent| go_to_line(line)}>
-                        { page.t(key!("own.mend")) }
+                        { page.t(key!("editor.show_line")) }
                     </button>
                 }
             </p>
@@ -127,9 +128,9 @@ pub fn ProgramPanel(props: &ProgramPanelProps) -> Html {
             let description = description.or(props.description.as_deref());
             html! {
                 <div class="says" data-testid="program-says">
-                    { inline_markup(description.unwrap_or(page.t(key!("own.type")))) }{ " " }
+                    { inline_markup(description.unwrap_or(page.t(key!("editor.type")))) }{ " " }
                     <details class="words">
-                        <summary>{ page.t(key!("own.words")) }</summary>
+                        <summary>{ page.t(key!("editor.builtins")) }</summary>
                         <dl>
                             for (word, help) in BUILTIN_HELP {
                                 <dt key={word}><code>{ word }</code></dt>
@@ -145,7 +146,7 @@ pub fn ProgramPanel(props: &ProgramPanelProps) -> Html {
         <aside class={classes!("program", "float", "left", is_open.then_some("open"))} aria-label={page.t(key!("own.param.program"))} data-testid="program-panel">
             <div class="views tabs" role="group">
                 { tab(true, key!("own.param.program"), "tab-program") }
-                { tab(false, key!("own.stage"), "tab-stage") }
+                { tab(false, key!("editor.stage"), "tab-stage") }
             </div>
             <div class="examples">
                 { example_picker(&props.examples, &page) }
@@ -175,8 +176,8 @@ fn example_picker(examples: &[Preset], page: &AppContext) -> Html {
         }
     });
     html! {
-        <select data-testid="program-examples" aria-label={page.t(key!("own.examples"))} data-at="0" {onchange}>
-            <option selected={true}>{ page.t(key!("own.examples")) }</option>
+        <select data-testid="program-examples" aria-label={page.t(key!("editor.examples"))} data-at="0" {onchange}>
+            <option selected={true}>{ page.t(key!("editor.examples")) }</option>
             for example in examples {
                 <option key={example.id}>{ localized_text(page.lang, &example.name).to_owned() }</option>
             }
@@ -193,8 +194,8 @@ fn exercise_picker(solved: &CompletedSet, page: &AppContext) -> Html {
                 None => Intent::Panel(None),
             });
     html! {
-        <select data-testid="program-tasks" aria-label={page.t(key!("own.tasks"))} data-at="0" {onchange}>
-            <option selected={true}>{ page.t(key!("own.tasks")) }</option>
+        <select data-testid="program-tasks" aria-label={page.t(key!("editor.tasks"))} data-at="0" {onchange}>
+            <option selected={true}>{ page.t(key!("editor.tasks")) }</option>
             for (index, task) in coding::all().iter().enumerate() {
                 <option key={index}>
                     { index + 1 }{ if solved.contains(&task.id) { " ✓ " } else { "  " } }{ task.title.in_lang(page.lang) }

@@ -61,7 +61,7 @@ fn open_section(error: Option<&LocalizedMsg>, lang: Lang) -> Html {
             <span>{ t(lang, key!("export.drop")) }</span>
             if let Some(reason) = error {
                 <p class="files-refused" role="alert" data-testid="file-refused">
-                    { render(&say!("file.refused", why = reason.clone()), lang) }
+                    { render(&say!("file.rejected", why = reason.clone()), lang) }
                 </p>
             }
         </div>

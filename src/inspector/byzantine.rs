@@ -63,12 +63,12 @@ pub fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
                 </dl>
             }
             <details data-testid="lies">
-                <summary>{ t(lang, if is_byzantine { key!("node.lie_more") } else { key!("node.lie") }) }</summary>
-                <p class="soft small-text">{ t(lang, key!("node.lie_hint")) }</p>
+                <summary>{ t(lang, if is_byzantine { key!("node.equivocate_more") } else { key!("node.equivocate") }) }</summary>
+                <p class="soft small-text">{ t(lang, key!("node.equivocate_hint")) }</p>
                 <div class="actions">{ for peers.map(peer) }</div>
                 <div class="actions">
                     <Button id="lie" class="danger" intent={Intent::Act(Action::Equivocate { node, to: *recipients })}>
-                        { t(lang, key!("node.lie")) }
+                        { t(lang, key!("node.equivocate")) }
                     </Button>
                 </div>
             </details>

@@ -44,7 +44,7 @@ pub fn LinkPanel(props: &LinkPanelProps) -> Html {
         true => (
             Action::Heal { from, to, both },
             "primary",
-            key!("link.mend"),
+            key!("link.heal"),
         ),
         false => (Action::Cut { from, to, both }, "danger", key!("link.cut")),
     };
@@ -87,13 +87,13 @@ fn direction_row(fault: LinkFault, lang: Lang) -> Html {
     let LinkFault { from, to, .. } = fault;
     let both = false;
     let (cut, label) = match fault.cut {
-        true => (Action::Heal { from, to, both }, key!("link.mend_one")),
+        true => (Action::Heal { from, to, both }, key!("link.heal_one")),
         false => (Action::Cut { from, to, both }, key!("link.cut_one")),
     };
     let (class, state) = if fault.cut {
         ("bad", key!("link.is_cut"))
     } else if fault.degradation != LinkOverride::default() {
-        ("wait", key!("link.is_troubled"))
+        ("wait", key!("link.is_degraded"))
     } else {
         ("ok", key!("link.is_fine"))
     };

@@ -36,7 +36,7 @@ pub fn MessagePanel(props: &MessagePanelProps) -> Html {
     // Seek to just after the event that sent the message.
     let cause = detail.cause.step + 1;
     let (class, status) = match now < detail.sent_at {
-        true => ("plain", t(lang, key!("fate.not_sent")).to_owned()),
+        true => ("plain", t(lang, key!("delivery.not_sent")).to_owned()),
         false => delivery_status(detail.status, detail.due, now, lang),
     };
     html! {
@@ -90,22 +90,24 @@ fn delivery_status(
 ) -> (&'static str, String) {
     match status {
         // Due at exactly the current time, while playback is paused.
-        DeliveryStatus::InFlight if due <= now => ("yes", t(lang, key!("fate.arrives")).to_owned()),
+        DeliveryStatus::InFlight if due <= now => {
+            ("yes", t(lang, key!("delivery.arrives")).to_owned())
+        }
         DeliveryStatus::InFlight => {
             let remaining = due.saturating_sub(now);
             (
                 "wait",
-                render(&say!("fate.under_way", left = remaining), lang),
+                render(&say!("delivery.in_flight", left = remaining), lang),
             )
         }
-        DeliveryStatus::Deferred => ("wait", t(lang, key!("fate.at_the_door")).to_owned()),
-        DeliveryStatus::Delivered(at) => ("ok", render(&say!("fate.delivered", at = at), lang)),
+        DeliveryStatus::Deferred => ("wait", t(lang, key!("delivery.queued")).to_owned()),
+        DeliveryStatus::Delivered(at) => ("ok", render(&say!("delivery.delivered", at = at), lang)),
         DeliveryStatus::Lost(at, loss) => {
             let reason = match loss {
-                LossReason::Random => say!("fate.lost_by_chance", at = at),
-                LossReason::Cut => say!("fate.lost_by_cut", at = at),
-                LossReason::ReceiverDown => say!("fate.lost_receiver_down", at = at),
-                LossReason::Dropped => say!("fate.lost_dropped", at = at),
+                LossReason::Random => say!("delivery.lost_randomly", at = at),
+                LossReason::Cut => say!("delivery.lost_by_cut", at = at),
+                LossReason::ReceiverDown => say!("delivery.lost_receiver_down", at = at),
+                LossReason::Dropped => say!("delivery.lost_dropped", at = at),
             };
             ("bad", render(&reason, lang))
         }

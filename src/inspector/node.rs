@@ -58,7 +58,7 @@ pub fn NodePanel(props: &NodePanelProps) -> Html {
                     <span class={classes!("pill", class)} data-testid="condition">{ t(lang, name) }</span>
                 }
                 <span class="pill bad" hidden={!stage.is_cut_off(id)}>{ t(lang, key!("node.cut_off")) }</span>
-                <span class="pill bad" hidden={detail.twins.is_empty()}>{ t(lang, key!("stage.lies")) }</span>
+                <span class="pill bad" hidden={detail.twins.is_empty()}>{ t(lang, key!("stage.equivocates")) }</span>
             </div>
             if let Some(tally) = detail.view.tally.as_ref().filter(|tally| !tally.counts_blocks) {
                 { vote_tally(tally, stage, lang) }
@@ -95,10 +95,10 @@ pub fn NodePanel(props: &NodePanelProps) -> Html {
                         <dt>{ render(name, lang) }</dt>
                         <dd>
                             { render(&say!("node.timer_left", left = due.saturating_sub(now)), lang) }
-                            <Button id={FIRE_TIMER_IDS[index.min(3)]} class="tiny" hint={t(lang, key!("node.ring_hint"))}
+                            <Button id={FIRE_TIMER_IDS[index.min(3)]} class="tiny" hint={t(lang, key!("node.fire_timer_hint"))}
                                 intent={Intent::Act(Action::FireTimer { node: id, timer: index as u8 })}
                                 disabled={detail.status != NodeStatus::Up}>
-                                { t(lang, key!("node.ring")) }
+                                { t(lang, key!("node.fire_timer")) }
                             </Button>
                         </dd>
                     </div>
@@ -128,7 +128,7 @@ fn admin_commands(detail: &NodeDetail, lang: Lang) -> Html {
     };
     html! {
         <details class="orders" data-testid="orders">
-            <summary>{ t(lang, key!("node.orders")) }</summary>
+            <summary>{ t(lang, key!("node.admin_commands")) }</summary>
             <div class="actions">
                 for (index, (label, order)) in detail.admin_commands.iter().enumerate() {
                     <Button key={index} id="order" intent={send(*order)}>{ render_capitalized(label, lang) }</Button>

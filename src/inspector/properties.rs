@@ -13,10 +13,10 @@ pub fn property_list(properties: &[PropertyState], lang: Lang) -> Html {
     html! {
         <section class="card" data-panel="promises" data-testid="promises">
             <div class="card-head">
-                <h2 class="eyebrow">{ t(lang, key!("promises.title")) }</h2>
+                <h2 class="eyebrow">{ t(lang, key!("properties.title")) }</h2>
                 <Button id="hunt-open" intent={Intent::OpenTool(Tool::Search)} class="small"
-                    hint={t(lang, key!("tools.hunt_hint"))}>
-                    { t(lang, key!("tools.hunt")) }
+                    hint={t(lang, key!("tools.search_hint"))}>
+                    { t(lang, key!("tools.search")) }
                 </Button>
             </div>
             <ul class="rows">{ for properties.iter().map(|state| property_row(state, lang)) }</ul>
@@ -26,12 +26,12 @@ pub fn property_list(properties: &[PropertyState], lang: Lang) -> Html {
 
 fn property_row(state: &PropertyState, lang: Lang) -> Html {
     let (class, status_id, key) = match state.status {
-        PropertyStatus::Holds => ("ok", "holds", key!("promises.holds")),
-        PropertyStatus::Pending => ("wait", "pending", key!("promises.pending")),
-        PropertyStatus::Blocked => ("wait", "waits", key!("promises.waits")),
-        PropertyStatus::Reached => ("ok", "reached", key!("promises.reached")),
-        PropertyStatus::Violated => ("bad", "broken", key!("promises.broken")),
-        PropertyStatus::NotGuaranteed => ("plain", "not_made", key!("promises.not_made")),
+        PropertyStatus::Holds => ("ok", "holds", key!("properties.holds")),
+        PropertyStatus::Pending => ("wait", "pending", key!("properties.pending")),
+        PropertyStatus::Blocked => ("wait", "waits", key!("properties.waits")),
+        PropertyStatus::Reached => ("ok", "reached", key!("properties.reached")),
+        PropertyStatus::Violated => ("bad", "broken", key!("properties.broken")),
+        PropertyStatus::NotGuaranteed => ("plain", "not_made", key!("properties.not_guaranteed")),
     };
     // A missed deadline has a time but no event.
     let seek_to_violation = |position: RunPosition| match position.step {
@@ -52,8 +52,8 @@ fn property_row(state: &PropertyState, lang: Lang) -> Html {
             if let Some(position) = state.violated_at {
                 <Button id="jump-to-break" intent={seek_to_violation(position)} class="small">
                     { render(&match state.status {
-                        PropertyStatus::NotGuaranteed => say!("promises.jump_there", at = position.at),
-                        _ => say!("promises.jump", at = position.at),
+                        PropertyStatus::NotGuaranteed => say!("properties.jump_there", at = position.at),
+                        _ => say!("properties.jump", at = position.at),
                     }, lang) }
                 </Button>
             }

@@ -41,13 +41,13 @@ pub fn ReceivedMatrix(props: &ReceivedMatrixProps) -> Html {
     let nodes = rows.first().map_or(0, |row| row.values.len());
     html! {
         <section class="heard" data-testid="heard">
-            <h2>{ t(lang, key!("heard.title")) }</h2>
-            <p>{ t(lang, key!("heard.how")) }</p>
+            <h2>{ t(lang, key!("received.title")) }</h2>
+            <p>{ t(lang, key!("received.how")) }</p>
             <table>
                 <thead><tr>
-                    <th scope="col">{ t(lang, key!("heard.from")) }</th>
+                    <th scope="col">{ t(lang, key!("received.from")) }</th>
                     { for (1..=nodes).map(|node| html! { <th scope="col">{ node }</th> }) }
-                    <th scope="col">{ t(lang, key!("heard.same")) }</th>
+                    <th scope="col">{ t(lang, key!("received.same")) }</th>
                 </tr></thead>
                 <tbody>{ for rows.iter().map(row) }</tbody>
             </table>

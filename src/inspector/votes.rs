@@ -13,7 +13,7 @@ pub fn vote_tally(tally: &Tally, stage: &ClusterView, lang: Lang) -> Html {
         let (class, key) = vote_status(tally, stage, node);
         html! { <li key={node.0} {class} data-said={class}><b>{ node.label() }</b>{ t(lang, key) }
             if is_byzantine(stage, node) {
-                <i>{ t(lang, key!("stage.lies")) }</i>
+                <i>{ t(lang, key!("stage.equivocates")) }</i>
             }
         </li> }
     };

@@ -25,8 +25,8 @@ pub fn card(
 ) -> Html {
     let lang = page.lang;
     let toggle_label = |apart: bool| match apart {
-        true => key!("overlap.apart"),
-        false => key!("overlap.together"),
+        true => key!("intersection.apart"),
+        false => key!("intersection.together"),
     };
     let apart = groups.is_separated();
     html! {
@@ -47,7 +47,7 @@ pub fn card(
                 <Button id="overlap-part" class="outline" intent={Intent::Intersection(IntersectionIntent::Separate(!apart))}>{ page.t(toggle_label(!apart)) }</Button>
             }
             if groups.step == TutorialStep::Read && groups.is_revealed() {
-                <Button id="overlap-watch" class="outline" intent={Intent::Intersection(IntersectionIntent::OpenRun)}>{ page.t(key!("overlap.watch")) }</Button>
+                <Button id="overlap-watch" class="outline" intent={Intent::Intersection(IntersectionIntent::OpenRun)}>{ page.t(key!("intersection.watch")) }</Button>
             }
             { next_button(groups, from_intro, page) }
         </section>
@@ -57,17 +57,17 @@ pub fn card(
 fn step_nav(current: TutorialStep, page: &AppContext) -> Html {
     let step = |step: TutorialStep| {
         let (name, id) = match step {
-            TutorialStep::ThreeOfFive => (key!("overlap.three"), "overlap-three"),
-            TutorialStep::TwoOfFive => (key!("overlap.two"), "overlap-two"),
-            TutorialStep::CustomRule => (key!("overlap.rules"), "overlap-rules"),
-            TutorialStep::Read => (key!("overlap.read"), "overlap-read"),
-            TutorialStep::Vote => (key!("overlap.vote"), "overlap-vote"),
+            TutorialStep::ThreeOfFive => (key!("intersection.three"), "overlap-three"),
+            TutorialStep::TwoOfFive => (key!("intersection.two"), "overlap-two"),
+            TutorialStep::CustomRule => (key!("intersection.rules"), "overlap-rules"),
+            TutorialStep::Read => (key!("intersection.read"), "overlap-read"),
+            TutorialStep::Vote => (key!("intersection.vote"), "overlap-vote"),
         };
         html! {
             <Button {id} key={id} label={page.t(name)} pressed={step == current} intent={Intent::Intersection(IntersectionIntent::GoTo(step))} />
         }
     };
-    html! { <nav class="overlap-steps" aria-label={page.t(key!("overlap.steps"))}>{ for TutorialStep::ALL.map(step) }</nav> }
+    html! { <nav class="overlap-steps" aria-label={page.t(key!("intersection.steps"))}>{ for TutorialStep::ALL.map(step) }</nav> }
 }
 
 /// Renders a button for every candidate second quorum, marking those already tried.
@@ -76,7 +76,7 @@ fn candidates(groups: &QuorumPicker, page: &AppContext) -> Html {
     let (n, total) = (groups.tried.len() as u32, quorums.len() as u32);
     let button = |group: &NodeSet| {
         let was_tried = groups.tried.contains(group);
-        let label = say!("overlap.group", nodes = groups.node_labels(*group));
+        let label = say!("intersection.group", nodes = groups.node_labels(*group));
         html! {
             <Button id="overlap-try" class={classes!("glyph", was_tried.then_some("tried"))} intent={Intent::Intersection(IntersectionIntent::TrySecond(*group))}
                 label={render(&label, page.lang)} pressed={*group == groups.second}>{ glyph(*group, groups.first, was_tried) }</Button>
@@ -86,8 +86,8 @@ fn candidates(groups: &QuorumPicker, page: &AppContext) -> Html {
         <>
             <div class="glyphs">{ for quorums.iter().map(button) }</div>
             <p class="tried">
-                <span data-testid="overlap-tried">{ render(&say!("overlap.tried", n = n, of = total), page.lang) }</span>
-                <Button id="overlap-afresh" class="link" intent={Intent::Intersection(IntersectionIntent::Reset)}>{ page.t(key!("overlap.afresh")) }</Button>
+                <span data-testid="overlap-tried">{ render(&say!("intersection.tried", n = n, of = total), page.lang) }</span>
+                <Button id="overlap-afresh" class="link" intent={Intent::Intersection(IntersectionIntent::Reset)}>{ page.t(key!("intersection.reset")) }</Button>
             </p>
         </>
     }
@@ -141,7 +141,7 @@ fn next_button(groups: &QuorumPicker, from_intro: bool, page: &AppContext) -> Ht
     match groups.step {
         TutorialStep::ThreeOfFive if groups.is_done() => button(
             "overlap-next",
-            key!("overlap.three.next"),
+            key!("intersection.three.next"),
             true,
             step(TutorialStep::TwoOfFive),
         ),
@@ -149,7 +149,7 @@ fn next_button(groups: &QuorumPicker, from_intro: bool, page: &AppContext) -> Ht
             let emphasized = groups.tried.len() >= ATTEMPTS_BEFORE_SKIP;
             button(
                 "overlap-rest",
-                key!("overlap.rest"),
+                key!("intersection.rest"),
                 emphasized,
                 Intent::Intersection(IntersectionIntent::TryRemaining),
             )
@@ -157,31 +157,31 @@ fn next_button(groups: &QuorumPicker, from_intro: bool, page: &AppContext) -> Ht
         // The intro ends here, so offer the course.
         TutorialStep::TwoOfFive if apart && from_intro => html! {
             <>
-                { button("overlap-lesson", key!("overlap.lesson"), true, Intent::View(View::Learn)) }
-                { button("overlap-next", key!("overlap.two.next"), false, step(TutorialStep::CustomRule)) }
+                { button("overlap-lesson", key!("intersection.lesson"), true, Intent::View(View::Learn)) }
+                { button("overlap-next", key!("intersection.two.next"), false, step(TutorialStep::CustomRule)) }
             </>
         },
         TutorialStep::TwoOfFive if apart => button(
             "overlap-next",
-            key!("overlap.two.next"),
+            key!("intersection.two.next"),
             true,
             step(TutorialStep::CustomRule),
         ),
         TutorialStep::CustomRule if groups.run_rule.is_none() => button(
             "overlap-next",
-            key!("overlap.rules.next"),
+            key!("intersection.rules.next"),
             true,
             step(TutorialStep::Read),
         ),
         TutorialStep::Read if groups.is_revealed() => button(
             "overlap-next",
-            key!("overlap.read.next"),
+            key!("intersection.read.next"),
             true,
             step(TutorialStep::Vote),
         ),
         TutorialStep::Vote if groups.is_revealed() => button(
             "overlap-next",
-            key!("overlap.watch"),
+            key!("intersection.watch"),
             true,
             Intent::Intersection(IntersectionIntent::OpenRun),
         ),

@@ -82,7 +82,7 @@ pub fn IntersectionView(props: &IntersectionViewProps) -> Html {
         TutorialStep::Vote => "vote",
     };
     html! {
-        <section class={classes!("overlap", step)} ref={root} tabindex="-1" aria-label={page.t(key!("overlap.title"))}
+        <section class={classes!("overlap", step)} ref={root} tabindex="-1" aria-label={page.t(key!("intersection.title"))}
             data-testid="overlap" data-step={step} data-shared={groups.is_revealed().then(|| groups.shared().len().to_string())}>
             { card::card(groups, &props.run_rules, &text, props.from_intro, &page) }
             <div class="overlap-ground" ref={container}>

@@ -190,7 +190,7 @@ impl Component for IntersectionPicture {
         };
         let x = |event: &PointerEvent| f64::from(event.client_x());
         html! {
-            <svg ref={self.root.clone()} class="groups" viewBox={format!("0 0 {w} {h}")} role="group" aria-label={props.page.t(key!("overlap.stage"))}
+            <svg ref={self.root.clone()} class="groups" viewBox={format!("0 0 {w} {h}")} role="group" aria-label={props.page.t(key!("intersection.stage"))}
                 onpointerdown={link.callback(move |event: PointerEvent| Msg::PointerDown(x(&event)))}
                 onpointermove={link.callback(move |event: PointerEvent| Msg::PointerMove(x(&event), event.pointer_id()))}
                 onpointerup={link.callback(|_| Msg::PointerUp)} onpointercancel={link.callback(|_| Msg::PointerUp)}>
@@ -257,10 +257,19 @@ impl IntersectionPicture {
     fn node(&self, ctx: &Context<IntersectionPicture>, id: NodeId, node: NodeSprite) -> Html {
         let (props, link) = (ctx.props(), ctx.link());
         let (class, text) = match node.membership {
-            Membership::Neither => ("", say!("overlap.node", node = name_arg(props, id))),
-            Membership::First => ("a", say!("overlap.node.one", node = name_arg(props, id))),
-            Membership::Second => ("b", say!("overlap.node.other", node = name_arg(props, id))),
-            Membership::Both => ("a b", say!("overlap.node.both", node = name_arg(props, id))),
+            Membership::Neither => ("", say!("intersection.node", node = name_arg(props, id))),
+            Membership::First => (
+                "a",
+                say!("intersection.node.one", node = name_arg(props, id)),
+            ),
+            Membership::Second => (
+                "b",
+                say!("intersection.node.other", node = name_arg(props, id)),
+            ),
+            Membership::Both => (
+                "a b",
+                say!("intersection.node.both", node = name_arg(props, id)),
+            ),
         };
         let pick = link.callback(move |_: MouseEvent| Msg::Click(id));
         let press = link.batch_callback(move |event: KeyboardEvent| {

@@ -18,9 +18,9 @@ const MAX_WEIGHT: u8 = 7;
 pub fn rules(groups: &QuorumPicker, rules: &[QuorumIntersection], page: &AppContext) -> Html {
     let kind = |kind: QuorumSystemKind| {
         let (text, id) = match kind {
-            QuorumSystemKind::Sizes => (key!("overlap.kind.sizes"), "overlap-sizes"),
-            QuorumSystemKind::Weights => (key!("overlap.kind.weights"), "overlap-weights"),
-            QuorumSystemKind::Grid => (key!("overlap.kind.grid"), "overlap-grid"),
+            QuorumSystemKind::Sizes => (key!("intersection.kind.sizes"), "overlap-sizes"),
+            QuorumSystemKind::Weights => (key!("intersection.kind.weights"), "overlap-weights"),
+            QuorumSystemKind::Grid => (key!("intersection.kind.grid"), "overlap-grid"),
         };
         html! {
             <Button {id} key={id} intent={Intent::Intersection(IntersectionIntent::SetKind(kind))} pressed={kind == groups.kind()}>{ page.t(text) }</Button>
@@ -29,7 +29,7 @@ pub fn rules(groups: &QuorumPicker, rules: &[QuorumIntersection], page: &AppCont
     html! {
         <>
             { run_rule_buttons(groups, rules, page) }
-            <div class="views" role="group" aria-label={page.t(key!("overlap.kind"))}>{ for [QuorumSystemKind::Sizes, QuorumSystemKind::Weights, QuorumSystemKind::Grid].map(kind) }</div>
+            <div class="views" role="group" aria-label={page.t(key!("intersection.kind"))}>{ for [QuorumSystemKind::Sizes, QuorumSystemKind::Weights, QuorumSystemKind::Grid].map(kind) }</div>
             { size_sliders(groups, page) }
             if groups.kind() == QuorumSystemKind::Weights {
                 { weight_slider(groups, page) }
@@ -62,7 +62,7 @@ fn run_rule_buttons(
         if rules.len() > 1 {
             <div class="of-run">{ for rules.iter().enumerate().map(rule) }</div>
         } else if changed {
-            <Button id="overlap-of-run" class="link" intent={Intent::Intersection(IntersectionIntent::OpenForRun(current))}>{ page.t(key!("overlap.rules.back")) }</Button>
+            <Button id="overlap-of-run" class="link" intent={Intent::Intersection(IntersectionIntent::OpenForRun(current))}>{ page.t(key!("intersection.rules.back")) }</Button>
         }
     }
 }
@@ -113,7 +113,7 @@ fn size_sliders(groups: &QuorumPicker, page: &AppContext) -> Html {
 
 fn weight_slider(groups: &QuorumPicker, page: &AppContext) -> Html {
     let first = groups.node_label(quorate_core::ids::NodeId(0));
-    let label = render(&say!("overlap.weight", node = &*first), page.lang);
+    let label = render(&say!("intersection.weight", node = &*first), page.lang);
     html! {
         <label class="weight">
             <span>{ label }{ " " }<b>{ groups.weight() }</b></span>
@@ -145,7 +145,7 @@ fn cluster_size_buttons(groups: &QuorumPicker, page: &AppContext) -> Html {
     };
     html! {
         <>
-            <h2>{ page.t(key!("overlap.nodes")) }</h2>
+            <h2>{ page.t(key!("intersection.nodes")) }</h2>
             <div class="stairs">{ for CLUSTER_SIZES.map(step) }</div>
         </>
     }

@@ -153,7 +153,7 @@ pub fn Library(props: &LibraryProps) -> Html {
                     </Button>
                     <p class="lengths">{ for [10, 25, 45].map(|minutes| html! {
                         <Button id={format!("lecture-{minutes}")} class="small" intent={Intent::Learn(LearnIntent::StartLecture(Some(minutes).filter(|n| *n < 45)))}>
-                            { render(&say!("wall.minutes", n = minutes), page.lang) }
+                            { render(&say!("presentation.minutes", n = minutes), page.lang) }
                         </Button>
                     }) }</p>
                     { for props.user_lectures.iter().enumerate().map(|(index, lecture)| html! {
@@ -162,7 +162,7 @@ pub fn Library(props: &LibraryProps) -> Html {
                         </Button>
                     }) }
                     <Button id="own-begin" class="lesson lecture" intent={Intent::OpenProgramEditor}>
-                        { outline_icon(Icon::Edit) }<span>{ page.t(key!("own.begin")) }</span>
+                        { outline_icon(Icon::Edit) }<span>{ page.t(key!("editor.begin")) }</span>
                     </Button>
                     if props.user_lectures.is_empty() {
                         <Button id="lecture-make" class="lesson lecture" intent={Intent::Lecture(LectureIntent::Open(true))}>

@@ -34,26 +34,26 @@ pub fn bounds_form(page: &AppContext, state: &SearchState) -> Html {
     let start_time = format_duration(job.from, lang);
     html! {
         <div class="hunt-bounds">
-            <p>{ inline_markup(&render(&say!("hunt.intro", at = &*start_time), lang)) }</p>
-            <h3 class="eyebrow">{ t(lang, key!("hunt.allow")) }</h3>
+            <p>{ inline_markup(&render(&say!("search.intro", at = &*start_time), lang)) }</p>
+            <h3 class="eyebrow">{ t(lang, key!("search.allow")) }</h3>
             { for applicable_of(&labels::PRIMARY_BUDGETS).map(budget) }
-            <NumberField id="hunt-requests" label={t(lang, key!("hunt.requests"))} min={0} max={MAX_REQUESTS}
+            <NumberField id="hunt-requests" label={t(lang, key!("search.requests"))} min={0} max={MAX_REQUESTS}
                 value={u32::from(job.extra_requests)}
                 on_change={change(page, |count| SearchIntent::SetRequests(count as u8))} />
             <details class="hunt-rare">
-                <summary>{ t(lang, key!("hunt.rarely")) }</summary>
-                <p class="soft small-text">{ t(lang, key!("hunt.rarely.why")) }</p>
+                <summary>{ t(lang, key!("search.advanced")) }</summary>
+                <p class="soft small-text">{ t(lang, key!("search.advanced.why")) }</p>
                 { for applicable_of(&labels::LIVENESS_BUDGETS).map(budget) }
-                <NumberField id="hunt-most-states" label={t(lang, key!("hunt.states"))} min={KILOSTATE_RANGE.0}
+                <NumberField id="hunt-most-states" label={t(lang, key!("search.states"))} min={KILOSTATE_RANGE.0}
                     max={KILOSTATE_RANGE.1} step={100} value={job.max_states / 1_000}
                     on_change={change(page, |count| SearchIntent::SetMaxStates(count * 1_000))} />
-                <NumberField id="hunt-most-memory" label={t(lang, key!("hunt.memory"))} min={MEGABYTE_RANGE.0}
+                <NumberField id="hunt-most-memory" label={t(lang, key!("search.memory"))} min={MEGABYTE_RANGE.0}
                     max={MEGABYTE_RANGE.1} step={100} value={(job.max_bytes / MEGABYTE) as u32}
                     on_change={change(page, SearchIntent::SetMaxMegabytes)} />
             </details>
             <Switch id="hunt-ahead" on={job.check_liveness}
                 onchange={page.callback(Intent::Search(SearchIntent::CheckLiveness(!job.check_liveness)))}>
-                { t(lang, key!("hunt.ahead")) }
+                { t(lang, key!("search.check_liveness")) }
             </Switch>
             { warnings(subject, lang) }
         </div>
@@ -83,12 +83,16 @@ fn warnings(subject: &SearchTarget, lang: Lang) -> Html {
         let needs: Vec<BudgetKind> = needs.map(|(_, kind)| *kind).collect();
         if !needs.is_empty() {
             let list = labels::format_budget_kinds(&needs, lang);
-            let note = say!("hunt.lacking", rule = t(lang, rule.name), what = &*list);
+            let note = say!(
+                "search.rule_needs_faults",
+                rule = t(lang, rule.name),
+                what = &*list
+            );
             notes.push(render(&note, lang));
         }
     }
     if subject.scenario.clients.count == 1 {
-        notes.push(t(lang, key!("hunt.one_client")).to_owned());
+        notes.push(t(lang, key!("search.one_client")).to_owned());
     }
     html! {
         <ul class="hunt-warnings" data-testid="hunt-warnings" hidden={notes.is_empty()}>

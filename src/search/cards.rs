@@ -36,26 +36,26 @@ fn card(subject: &SearchTarget, index: usize, counterexample: &Counterexample, l
     html! {
         <section key={index} class="hunt-card broken" data-testid="hunt-finding"
             data-promise={counterexample.property.as_str()}>
-            <h3><span class="hunt-sign" aria-hidden="true">{ "✕" }</span>{ t(lang, key!("hunt.found")) }</h3>
+            <h3><span class="hunt-sign" aria-hidden="true">{ "✕" }</span>{ t(lang, key!("search.found")) }</h3>
             <p class="hunt-promise">{ render_capitalized(&say!("bar.broken", promise = property), lang) }</p>
             <p class="soft">
-                { render(&say!("hunt.found.steps", count = count), lang) }
+                { render(&say!("search.found.steps", count = count), lang) }
                 if counterexample.is_liveness {
-                    <span>{ " " }{ t(lang, key!("hunt.found.in_the_end")) }</span>
+                    <span>{ " " }{ t(lang, key!("search.found.liveness")) }</span>
                 }
             </p>
             if !is_replayable {
-                <p>{ t(lang, key!("hunt.found.no_times")) }</p>
+                <p>{ t(lang, key!("search.found.unschedulable")) }</p>
             }
             <div class="hunt-row">
                 if is_replayable {
                     <Button id="hunt-watch" intent={Intent::Search(SearchIntent::Replay(index))} class="primary">
-                        { t(lang, key!("hunt.watch")) }
+                        { t(lang, key!("search.replay")) }
                     </Button>
                 }
             </div>
             <details>
-                <summary>{ render(&say!("hunt.found.list", count = count), lang) }</summary>
+                <summary>{ render(&say!("search.found.list", count = count), lang) }</summary>
                 <ol class="hunt-steps">
                     for (index, step) in counterexample.steps.iter().enumerate() {
                         <li key={index}>{ render_capitalized(&step.to_message(), lang) }</li>
@@ -74,25 +74,25 @@ pub fn coverage(state: &SearchState, lang: Lang) -> Html {
         return html! { <div hidden=true /> };
     };
     let no_result_key = match coverage {
-        coverage if coverage.is_complete() => key!("hunt.nothing.all"),
-        coverage if coverage.was_cancelled() => key!("hunt.nothing.stopped"),
-        _ => key!("hunt.nothing.part"),
+        coverage if coverage.is_complete() => key!("search.not_found.all"),
+        coverage if coverage.was_cancelled() => key!("search.not_found.stopped"),
+        _ => key!("search.not_found.part"),
     };
     html! {
         <section class="hunt-card" data-testid="hunt-coverage">
             if state.counterexamples.is_empty() {
                 <>
-                    <h3>{ t(lang, key!("hunt.nothing")) }</h3>
+                    <h3>{ t(lang, key!("search.not_found")) }</h3>
                     <p data-testid="hunt-nothing">{ t(lang, no_result_key) }</p>
                 </>
             }
-            <h4 class="eyebrow">{ t(lang, key!("hunt.covered")) }</h4>
+            <h4 class="eyebrow">{ t(lang, key!("search.covered")) }</h4>
             <ul>
                 for (index, pass) in coverage.passes.iter().enumerate() {
                     <li key={index}>{ labels::coverage_summary(pass, lang) }</li>
                 }
             </ul>
-            <h4 class="eyebrow">{ t(lang, key!("hunt.not_covered")) }</h4>
+            <h4 class="eyebrow">{ t(lang, key!("search.not_covered")) }</h4>
             <ul>
                 for (index, note) in not_covered(state, coverage, subject, lang).iter().enumerate() {
                     <li key={index}>{ inline_markup(note) }</li>
@@ -110,7 +110,7 @@ fn not_covered(
 ) -> Vec<String> {
     let applicable = state.applicable_budgets();
     let allowed = labels::format_budgets(&coverage.budgets, &applicable, lang);
-    let mut notes = vec![render(&say!("hunt.not.budget", list = &*allowed), lang)];
+    let mut notes = vec![render(&say!("search.gap.budget", list = &*allowed), lang)];
     // Skip the rare fault kinds: their budgets always run out, and raising them seldom finds more.
     let exhausted = coverage.exhausted_budgets.iter().copied();
     let exhausted: Vec<BudgetKind> = exhausted
@@ -118,35 +118,44 @@ fn not_covered(
         .collect();
     if !exhausted.is_empty() {
         let list = labels::format_budget_kinds(&exhausted, lang);
-        notes.push(render(&say!("hunt.not.ran_out", list = &*list), lang));
+        notes.push(render(
+            &say!("search.gap.budget_exhausted", list = &*list),
+            lang,
+        ));
     }
     if coverage.decided == Some(false) && state.counterexamples.is_empty() {
-        notes.push(t(lang, key!("hunt.not.undecided")).to_owned());
+        notes.push(t(lang, key!("search.gap.undecided")).to_owned());
     }
     if coverage.ignored_actions > 0 {
         let count = coverage.ignored_actions;
-        notes.push(render(&say!("hunt.not.left_out", count = count), lang));
+        notes.push(render(
+            &say!("search.gap.skipped_faults", count = count),
+            lang,
+        ));
     }
     if !coverage.unchecked.is_empty() {
         let list = labels::format_properties(&subject.spec, &coverage.unchecked, lang);
-        notes.push(render(&say!("hunt.not.unjudged", list = &*list), lang));
+        notes.push(render(
+            &say!("search.gap.unchecked_properties", list = &*list),
+            lang,
+        ));
     }
-    notes.push(t(lang, key!("hunt.not.times")).to_owned());
+    notes.push(t(lang, key!("search.gap.timing")).to_owned());
     notes
 }
 
 /// Explains a worker failure and shows its error message.
 pub fn failure(error: &WorkerFailure, lang: Lang) -> Html {
     let reason = match error.had_started {
-        true => key!("hunt.failed.why"),
-        false => key!("hunt.failed.load"),
+        true => key!("search.failed.why"),
+        false => key!("search.failed.load"),
     };
     html! {
         <section class="hunt-card failed" role="alert" data-testid="hunt-failed">
-            <h3>{ t(lang, key!("hunt.failed")) }</h3>
+            <h3>{ t(lang, key!("search.failed")) }</h3>
             <p>{ t(lang, reason) }</p>
             <p class="soft small-text" hidden={error.message.is_empty()}>
-                { render(&say!("hunt.failed.said", what = &*error.message), lang) }
+                { render(&say!("search.failed.error", what = &*error.message), lang) }
             </p>
         </section>
     }

@@ -39,7 +39,7 @@ pub fn SearchDialog(props: &SearchDialogProps) -> Html {
         SearchStatus::Interrupted => "left",
     };
     html! {
-        <Dialog id="hunt-sheet" {open} title={t(lang, key!("hunt.title"))}
+        <Dialog id="hunt-sheet" {open} title={t(lang, key!("search.title"))}
             close_intent={Intent::Search(SearchIntent::Close)}>
             if open {
                 <div class="hunt" data-testid="hunt" data-stand={status_id}>
@@ -48,7 +48,7 @@ pub fn SearchDialog(props: &SearchDialogProps) -> Html {
                     { match &state.status {
                         SearchStatus::Configuring => bounds_form(page, state),
                         SearchStatus::WorkerFailed(error) => failure(error, lang),
-                        SearchStatus::Interrupted => html! { <p class="hunt-note">{ t(lang, key!("hunt.kept")) }</p> },
+                        SearchStatus::Interrupted => html! { <p class="hunt-note">{ t(lang, key!("search.interrupted")) }</p> },
                         _ => progress_panel(state, lang),
                     } }
                     { coverage(state, lang) }
@@ -69,10 +69,10 @@ fn other_run_notice(state: &SearchState, is_current_run: bool, lang: Lang) -> Ht
         <div class="hunt-away" hidden={other.is_none()}>
             if let Some(subject) = other {
                 <p>
-                    { render(&say!("hunt.elsewhere", at = subject.job.from), lang) }
+                    { render(&say!("search.other_run", at = subject.job.from), lang) }
                     { " " }
                     <Button id="hunt-go-there" intent={Intent::Search(SearchIntent::GoToSearchedRun)} class="small">
-                        { t(lang, key!("hunt.go_there")) }
+                        { t(lang, key!("search.go_to_origin")) }
                     </Button>
                 </p>
             }
@@ -84,14 +84,14 @@ fn progress_panel(state: &SearchState, lang: Lang) -> Html {
     let Some(progress) = state.progress else {
         let starting =
             state.status == SearchStatus::Starting || state.status == SearchStatus::Searching;
-        return html! { <p class="hunt-note" hidden={!starting}>{ t(lang, key!("hunt.starting")) }</p> };
+        return html! { <p class="hunt-note" hidden={!starting}>{ t(lang, key!("search.starting")) }</p> };
     };
     if state.status == SearchStatus::Finished {
         return html! { <div hidden=true /> };
     }
     let percent = u64::from(progress.states) * 100 / u64::from(progress.max_states.max(1));
     let searching = say!(
-        "hunt.searching",
+        "search.searching",
         pass = u32::from(progress.pass),
         passes = u32::from(progress.pass_count),
         topic = t(lang, labels::property_group_label(progress.group)),
@@ -100,7 +100,7 @@ fn progress_panel(state: &SearchState, lang: Lang) -> Html {
     html! {
         <div class="hunt-progress" data-testid="hunt-progress">
             <p class="hunt-line">{ render(&searching, lang) }</p>
-            <progress max="100" value={percent.to_string()} aria-label={t(lang, key!("hunt.count.share"))} />
+            <progress max="100" value={percent.to_string()} aria-label={t(lang, key!("search.count.share"))} />
             { statistics(&progress, state, lang) }
         </div>
     }
@@ -108,7 +108,7 @@ fn progress_panel(state: &SearchState, lang: Lang) -> Html {
 
 fn statistics(progress: &SearchProgress, state: &SearchState, lang: Lang) -> Html {
     let limit = say!(
-        "hunt.count.of",
+        "search.count.of",
         most = &*labels::format_thousands(progress.max_states.into())
     );
     let speed = state.states_per_second.map_or_else(
@@ -119,26 +119,26 @@ fn statistics(progress: &SearchProgress, state: &SearchState, lang: Lang) -> Htm
         (
             "hunt-states",
             labels::format_thousands(progress.states.into()),
-            key!("hunt.count.states"),
+            key!("search.count.states"),
             Some(render(&limit, lang)),
         ),
         (
             "hunt-depth",
             progress.depth.saturating_sub(1).to_string(),
-            key!("hunt.count.depth"),
+            key!("search.count.depth"),
             None,
         ),
-        ("hunt-speed", speed, key!("hunt.count.speed"), None),
+        ("hunt-speed", speed, key!("search.count.speed"), None),
         (
             "hunt-waiting",
             labels::format_thousands(progress.frontier.into()),
-            key!("hunt.count.waiting"),
+            key!("search.count.frontier"),
             None,
         ),
         (
             "hunt-memory",
             labels::format_thousands(state.memory_bytes >> 20),
-            key!("hunt.count.memory"),
+            key!("search.count.memory"),
             None,
         ),
     ];
@@ -161,7 +161,7 @@ fn statistics(progress: &SearchProgress, state: &SearchState, lang: Lang) -> Htm
 
 /// Renders the buttons that apply to the current status.
 fn action_buttons(state: &SearchState, lang: Lang) -> Html {
-    let stop = ("hunt-stop", key!("hunt.stop"), SearchIntent::Stop);
+    let stop = ("hunt-stop", key!("search.stop"), SearchIntent::Stop);
     let resume = |label| ("hunt-go-on", label, SearchIntent::Resume);
     let retry = |reduced, label| {
         (
@@ -172,32 +172,30 @@ fn action_buttons(state: &SearchState, lang: Lang) -> Html {
             },
         )
     };
-    let set_up = (
-        "hunt-set-up",
-        key!("hunt.begin_anew"),
-        SearchIntent::Configure,
-    );
+    let set_up = ("hunt-set-up", key!("search.new"), SearchIntent::Configure);
     // `has_primary` says whether the first button is styled as primary.
     let (has_primary, buttons) = match &state.status {
         SearchStatus::Configuring => (
             true,
-            vec![("hunt-begin", key!("hunt.begin"), SearchIntent::Start)],
+            vec![("hunt-begin", key!("search.start"), SearchIntent::Start)],
         ),
         SearchStatus::Starting => (false, vec![stop]),
         SearchStatus::Searching => {
-            let pause = ("hunt-pause", key!("hunt.pause"), SearchIntent::Pause);
+            let pause = ("hunt-pause", key!("search.pause"), SearchIntent::Pause);
             (false, vec![pause, stop])
         }
-        SearchStatus::Paused => (true, vec![resume(key!("hunt.go_on")), stop]),
-        SearchStatus::Found => (false, vec![resume(key!("hunt.go_on_searching")), stop]),
-        SearchStatus::Finished => (false, vec![retry(false, key!("hunt.again")), set_up]),
-        SearchStatus::Interrupted => (true, vec![retry(false, key!("hunt.again")), set_up]),
-        SearchStatus::WorkerFailed(error) if error.had_started => {
-            (true, vec![retry(true, key!("hunt.failed.less")), set_up])
-        }
-        SearchStatus::WorkerFailed(_) => {
-            (true, vec![retry(false, key!("hunt.failed.again")), set_up])
-        }
+        SearchStatus::Paused => (true, vec![resume(key!("search.resume")), stop]),
+        SearchStatus::Found => (false, vec![resume(key!("search.keep_searching")), stop]),
+        SearchStatus::Finished => (false, vec![retry(false, key!("search.again")), set_up]),
+        SearchStatus::Interrupted => (true, vec![retry(false, key!("search.again")), set_up]),
+        SearchStatus::WorkerFailed(error) if error.had_started => (
+            true,
+            vec![retry(true, key!("search.failed.lower_limits")), set_up],
+        ),
+        SearchStatus::WorkerFailed(_) => (
+            true,
+            vec![retry(false, key!("search.failed.retry")), set_up],
+        ),
     };
     html! {
         <div class="hunt-next">
@@ -215,15 +213,15 @@ fn action_buttons(state: &SearchState, lang: Lang) -> Html {
 fn status_announcement(state: &SearchState, lang: Lang) -> String {
     let key = match state.status {
         SearchStatus::Configuring => return String::new(),
-        SearchStatus::Starting => key!("hunt.starting"),
-        SearchStatus::Searching => key!("hunt.said.searching"),
-        SearchStatus::Paused => key!("hunt.said.paused"),
-        SearchStatus::Interrupted => key!("hunt.kept"),
-        SearchStatus::WorkerFailed(_) => key!("hunt.failed"),
+        SearchStatus::Starting => key!("search.starting"),
+        SearchStatus::Searching => key!("search.announce.searching"),
+        SearchStatus::Paused => key!("search.announce.paused"),
+        SearchStatus::Interrupted => key!("search.interrupted"),
+        SearchStatus::WorkerFailed(_) => key!("search.failed"),
         SearchStatus::Found | SearchStatus::Finished if !state.counterexamples.is_empty() => {
-            key!("hunt.found")
+            key!("search.found")
         }
-        SearchStatus::Found | SearchStatus::Finished => key!("hunt.nothing"),
+        SearchStatus::Found | SearchStatus::Finished => key!("search.not_found"),
     };
     t(lang, key).to_owned()
 }

@@ -75,9 +75,9 @@ pub fn Settings(props: &SettingsProps) -> Html {
             </details>
             { seed(&form) }
             <div class="actions">
-                <Button id="afresh" intent={Intent::ResetRun} hint={t(lang, key!("settings.afresh_hint"))}
+                <Button id="afresh" intent={Intent::ResetRun} hint={t(lang, key!("settings.reset_hint"))}
                     disabled={!props.has_manual_actions}>
-                    { t(lang, key!("settings.afresh")) }
+                    { t(lang, key!("settings.reset")) }
                 </Button>
             </div>
             { about(&props.spec, lang) }
@@ -98,8 +98,8 @@ fn clients(form: &SettingsForm) -> Html {
             <NumberField id="clients" label={t(lang, key!("clients.count"))} min={1} max={u32::from(MAX_CLIENTS)}
                 value={u32::from(clients.count)}
                 on_change={change(|clients, count| clients.count = count as u8)} />
-            <NumberField id="patience" label={t(lang, key!("clients.patience"))}
-                hint={t(lang, key!("clients.patience_hint"))} unit={t(lang, key!("unit.ms"))} min={100} max={60_000}
+            <NumberField id="patience" label={t(lang, key!("clients.timeout"))}
+                hint={t(lang, key!("clients.timeout_hint"))} unit={t(lang, key!("unit.ms"))} min={100} max={60_000}
                 step={100} value={millis(clients.timeout)}
                 on_change={change(|clients, span| clients.timeout = Micros::from_millis(span.into()))} />
             <NumberField id="busy" label={t(lang, key!("clients.busy"))} hint={t(lang, key!("clients.busy_hint"))}
@@ -147,7 +147,7 @@ fn seed(form: &SettingsForm) -> Html {
     let seed = u32::try_from(form.scenario.seed).unwrap_or(u32::MAX);
     let set = form.change(|scenario, seed: u32| scenario.seed = u64::from(seed));
     let roll = set.reform(|_: MouseEvent| random_seed());
-    let label = t(lang, key!("settings.dice"));
+    let label = t(lang, key!("settings.random_seed"));
     html! {
         <div class="seed">
             <NumberField id="seed" label={t(lang, key!("settings.seed"))} hint={t(lang, key!("settings.seed_hint"))}

@@ -98,10 +98,10 @@ fn distribution_fields(form: &SettingsForm, delay: Delay) -> Html {
             let (min_range, max_range) = (0..=to_ms(max), to_ms(min)..=MAX_DELAY_MS);
             html! {
                 <>
-                    { millis_field(form, "delay-min", key!("network.least"), min, min_range, move |min| {
+                    { millis_field(form, "delay-min", key!("network.min"), min, min_range, move |min| {
                         Delay::Uniform { min, max }
                     }) }
-                    { millis_field(form, "delay-max", key!("network.most"), max, max_range, move |max| {
+                    { millis_field(form, "delay-max", key!("network.max"), max, max_range, move |max| {
                         Delay::Uniform { min, max }
                     }) }
                 </>
@@ -111,7 +111,7 @@ fn distribution_fields(form: &SettingsForm, delay: Delay) -> Html {
             let (non_negative, positive) = (0..=MAX_DELAY_MS, 1..=MAX_DELAY_MS);
             html! {
                 <>
-                    { millis_field(form, "delay-min", key!("network.least"), min, non_negative, move |min| {
+                    { millis_field(form, "delay-min", key!("network.min"), min, non_negative, move |min| {
                         Delay::Exponential { min, mean }
                     }) }
                     { millis_field(

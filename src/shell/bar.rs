@@ -63,8 +63,8 @@ pub fn TopBar(props: &TopBarProps) -> Html {
                 { view_button(View::Explore, key!("bar.explore")) }
             </div>
             if props.view == View::Explore {
-                <Button id="keep" class="quiet words-only" intent={Intent::Lecture(LectureIntent::AddSlide)} hint={page.t(key!("lecture.keep_hint"))}>
-                    { outline_icon(Icon::Bookmark) }{ page.t(key!("lecture.keep")) }
+                <Button id="keep" class="quiet words-only" intent={Intent::Lecture(LectureIntent::AddSlide)} hint={page.t(key!("lecture.add_hint"))}>
+                    { outline_icon(Icon::Bookmark) }{ page.t(key!("lecture.add")) }
                 </Button>
             }
             <Button id="present" class="quiet words-only" intent={Intent::View(View::Present)} hint={page.t(key!("bar.present_hint"))}>
@@ -120,7 +120,7 @@ fn property_badge(
     };
     let intent = Intent::Panel((!open).then_some(Panel::Properties));
     html! {
-        <Button id="promises-open" class={classes!("chip", class)} {intent} pressed={open} hint={page.t(key!("promises.title"))}>
+        <Button id="promises-open" class={classes!("chip", class)} {intent} pressed={open} hint={page.t(key!("properties.title"))}>
             { outline_icon(icon) }
             <span class={short.is_some().then_some("words-only")}>{ render(&label, page.lang) }</span>
             { short.map(|short| html! { <span class="narrow-only">{ render(&short, page.lang) }</span> }) }
@@ -149,9 +149,9 @@ fn menu(theme: Theme, open: bool, page: &AppContext) -> Html {
                 <Button id="slides" intent={Intent::OpenTool(Tool::Slides)}>{ page.t(key!("slides.title")) }</Button>
                 <Button id="files" intent={Intent::OpenTool(Tool::Files)}>{ page.t(key!("header.files_hint")) }<kbd>{ "E" }</kbd></Button>
                 <Button id="lectures" intent={Intent::Lecture(LectureIntent::Open(true))}>{ page.t(key!("lecture.title")) }<kbd>{ "⇧ W" }</kbd></Button>
-                <Button id="diagram-open" intent={Intent::OpenTool(Tool::Diagram)}>{ page.t(key!("transport.diagram")) }<kbd>{ "D" }</kbd></Button>
-                <Button id="menu-numbers" intent={Intent::Panel(Some(Panel::Experiments(0)))}>{ page.t(key!("numbers.title")) }</Button>
-                <Button id="menu-undo" intent={Intent::Undo}>{ page.t(key!("transport.undo")) }<kbd>{ "Z" }</kbd></Button>
+                <Button id="diagram-open" intent={Intent::OpenTool(Tool::Diagram)}>{ page.t(key!("playback.diagram")) }<kbd>{ "D" }</kbd></Button>
+                <Button id="menu-numbers" intent={Intent::Panel(Some(Panel::Experiments(0)))}>{ page.t(key!("experiment.title")) }</Button>
+                <Button id="menu-undo" intent={Intent::Undo}>{ page.t(key!("playback.undo")) }<kbd>{ "Z" }</kbd></Button>
                 <hr />
                 <Button id="language" intent={Intent::Language(other)}><span lang={other.tag()}>{ other.native_name() }</span><kbd>{ "L" }</kbd></Button>
                 <Button id="theme" intent={Intent::Theme(theme.next())}>{ page.t(name) }<kbd>{ "T" }</kbd></Button>

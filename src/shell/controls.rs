@@ -25,8 +25,8 @@ pub fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
     let page = &use_app_context();
     let (playing, blocked) = (props.playing, props.asking);
     let (key, icon) = match playing {
-        true => (key!("transport.pause"), Icon::Pause),
-        false => (key!("transport.play"), Icon::Play),
+        true => (key!("playback.pause"), Icon::Pause),
+        false => (key!("playback.play"), Icon::Play),
     };
     // In the other views, another button is the primary action.
     let kind = match props.view {
@@ -34,15 +34,15 @@ pub fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
         _ => "outline",
     };
     html! {
-        <div class="controls" role="toolbar" aria-label={page.t(key!("transport.label"))} data-playing={playing.to_string()}>
-            <Button id="step-back" class="quiet square" intent={Intent::StepBack} label={page.t(key!("transport.back"))}>
+        <div class="controls" role="toolbar" aria-label={page.t(key!("playback.label"))} data-playing={playing.to_string()}>
+            <Button id="step-back" class="quiet square" intent={Intent::StepBack} label={page.t(key!("playback.back"))}>
                 { outline_icon(Icon::Back) }
             </Button>
             <Button id="play" class={classes!("play", kind)} intent={Intent::TogglePlay} disabled={blocked}
                 hint={page.t(key)}>
                 { outline_icon(icon) }<span>{ page.t(key) }</span>
             </Button>
-            <Button id="step-on" class="quiet square" intent={Intent::StepForward} label={page.t(key!("transport.step"))} disabled={blocked}>
+            <Button id="step-on" class="quiet square" intent={Intent::StepForward} label={page.t(key!("playback.step"))} disabled={blocked}>
                 { outline_icon(Icon::Forward) }
             </Button>
             { speed_picker(props.speed, props.automatic_pace, page) }
@@ -66,15 +66,15 @@ fn speed_picker(chosen: Speed, automatic: bool, page: &AppContext) -> Html {
     let option = |speed: Speed| {
         html! {
             <option key={speed as usize} selected={speed == chosen}>
-                { speed.label().unwrap_or(page.t(key!("transport.max"))) }
+                { speed.label().unwrap_or(page.t(key!("playback.max"))) }
             </option>
         }
     };
     html! {
         <select class="pace" data-testid="speed" data-at={(chosen as usize).to_string()} data-pace={automatic.to_string()}
-            title={page.t(key!("transport.speed"))} aria-label={page.t(key!("transport.speed"))} {onchange}>
+            title={page.t(key!("playback.speed"))} aria-label={page.t(key!("playback.speed"))} {onchange}>
             { for Speed::ALL.into_iter().map(option) }
-            <option key="pace">{ if automatic { "✓ " } else { "" } }{ page.t(key!("transport.pace")) }</option>
+            <option key="pace">{ if automatic { "✓ " } else { "" } }{ page.t(key!("playback.pace")) }</option>
         </select>
     }
 }

@@ -18,8 +18,8 @@ pub fn welcome(session: &Session, prompt: &IntroPrompt, page: &AppContext) -> Ht
         PromptTone::Blocked => "waits",
     };
     let (icon, label) = match session.active_run().playing {
-        true => (Icon::Pause, key!("transport.pause")),
-        false => (Icon::Play, key!("transport.play")),
+        true => (Icon::Pause, key!("playback.pause")),
+        false => (Icon::Play, key!("playback.play")),
     };
     // Each sentence is a keyed element, so that it animates in separately.
     let heading = render(&prompt.headline, page.lang);
@@ -28,7 +28,7 @@ pub fn welcome(session: &Session, prompt: &IntroPrompt, page: &AppContext) -> Ht
         .as_ref()
         .map(|detail| render(detail, page.lang));
     html! {
-        <section class="welcome" aria-label={page.t(key!("welcome.label"))}>
+        <section class="welcome" aria-label={page.t(key!("intro.label"))}>
             <p class="welcome-say" aria-live="polite" data-testid="welcome-say">
                 <b class={mood} key={heading.clone()}>{ heading }</b>
                 { " " }
@@ -36,7 +36,7 @@ pub fn welcome(session: &Session, prompt: &IntroPrompt, page: &AppContext) -> Ht
             </p>
             if prompt.offers_explanation {
                 <Button id="welcome-why" class="primary large" intent={Intent::Intersection(IntersectionIntent::OpenTutorial)}>
-                    { page.t(key!("overlap.why_three")) }
+                    { page.t(key!("intersection.why_three")) }
                 </Button>
             }
             { notice(session.toasts().latest(), page) }

@@ -57,11 +57,11 @@ pub fn Toolbar(props: &ToolbarProps) -> Html {
             { tool("request", Icon::Request, key!("tools.request"), key!("tools.request_hint"), Intent::WriteNextValue, false) }
             <hr />
             { tool("compare", Icon::Compare, key!("tools.compare"), key!("tools.compare_hint"), Intent::OpenTool(Tool::Compare), props.comparing) }
-            { tool("branches", Icon::Branches, key!("tools.branches"), key!("transport.branches"), Intent::OpenTool(Tool::Branches), false) }
+            { tool("branches", Icon::Branches, key!("tools.branches"), key!("playback.branches"), Intent::OpenTool(Tool::Branches), false) }
             <hr />
-            { tool("hunt-open", Icon::BrokenShield, key!("tools.hunt"), key!("tools.hunt_hint"), Intent::OpenTool(Tool::Search), false) }
-            { tool("overlap-open", Icon::Intersection, key!("overlap.tool"), key!("overlap.tool_hint"), Intent::Intersection(IntersectionIntent::OpenForRun(0)), false) }
-            { tool("numbers-open", Icon::Chart, key!("numbers.title"), key!("numbers.hint"), open_experiments, false) }
+            { tool("hunt-open", Icon::BrokenShield, key!("tools.search"), key!("tools.search_hint"), Intent::OpenTool(Tool::Search), false) }
+            { tool("overlap-open", Icon::Intersection, key!("intersection.tool"), key!("intersection.tool_hint"), Intent::Intersection(IntersectionIntent::OpenForRun(0)), false) }
+            { tool("numbers-open", Icon::Chart, key!("experiment.title"), key!("experiment.hint"), open_experiments, false) }
             { tool("settings-open", Icon::Settings, key!("tools.settings"), key!("tools.settings_hint"), open, settings) }
         </nav>
     }

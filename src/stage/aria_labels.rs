@@ -57,7 +57,7 @@ fn parts(node: &NodeDetail, stage: &ClusterView, in_selection: bool, lang: Lang)
     let flags = [
         (stage.is_cut_off(node.id), key!("stage.cut_off")),
         (node.skew_permille != 0, key!("stage.skewed")),
-        (!node.twins.is_empty(), key!("stage.lies")),
+        (!node.twins.is_empty(), key!("stage.equivocates")),
     ];
     let flags = flags.into_iter().filter(|(applies, _)| *applies);
     parts.extend(flags.map(|(_, key)| t(lang, key).to_owned()));

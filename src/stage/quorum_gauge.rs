@@ -24,7 +24,7 @@ pub fn QuorumGaugeView(props: &QuorumGaugeProps) -> Html {
     };
     let seating = QuorumGauge::new(tally);
     let label = say!(
-        "stage.hemicycle",
+        "stage.quorum_gauge",
         title = tally.title.clone(),
         have = seating.yes_votes,
         need = seating.required,

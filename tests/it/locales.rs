@@ -39,7 +39,7 @@ fn macro_keys(code: &str) -> Vec<String> {
                     keys.extend(["name", "essay"].map(|part| format!("{protocol}.{part}")));
                 }
                 ("promise", [id, ..]) => {
-                    keys.extend(["name", "hint"].map(|part| format!("promise.{id}.{part}")));
+                    keys.extend(["name", "hint"].map(|part| format!("property.{id}.{part}")));
                 }
                 ("words", [protocol, param]) => {
                     let choices = choices.split(',').filter_map(|item| item.split_once('='));

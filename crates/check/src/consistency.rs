@@ -258,20 +258,25 @@ impl ConsistencyMonitor {
         let id = |ticket: OperationId| self.invocations[ticket].id;
         let shown = |value: Value| self.value_label(key, value);
         let generic_conflict = || {
-            let reason = say!("clash.no_order", who = id(blocked).client);
+            let reason = say!("anomaly.no_order", who = id(blocked).client);
             (reason, vec![id(blocked)])
         };
         match *conflict {
             Conflict::NeverWritten { .. } if self.pruned => generic_conflict(),
             Conflict::NeverWritten { value } => {
                 let client = id(blocked).client;
-                let reason = say!("clash.never_written", who = client, what = shown(value));
+                let reason = say!("anomaly.never_written", who = client, what = shown(value));
                 (reason, vec![id(blocked)])
             }
             Conflict::NotYetWritten { value, write } => {
                 let (client, writer) = (id(blocked).client, id(write).client);
                 let label = shown(value);
-                let reason = say!("clash.not_yet", who = client, what = label, writer = writer);
+                let reason = say!(
+                    "anomaly.not_yet",
+                    who = client,
+                    what = label,
+                    writer = writer
+                );
                 (reason, vec![id(blocked), id(write)])
             }
             Conflict::StaleRead {
@@ -280,13 +285,13 @@ impl ConsistencyMonitor {
                 let first = match self.invocations[newer_op].command {
                     Command::Read { .. } => {
                         say!(
-                            "clash.had_read",
+                            "anomaly.had_read",
                             who = id(newer_op).client,
                             what = shown(new)
                         )
                     }
                     _ => say!(
-                        "clash.had_written",
+                        "anomaly.had_written",
                         who = id(newer_op).client,
                         what = shown(new)
                     ),
@@ -295,14 +300,14 @@ impl ConsistencyMonitor {
                 let reason = match self.invocations[blocked].command {
                     Command::CompareAndSwap { .. } => {
                         say!(
-                            "clash.stale_swap",
+                            "anomaly.stale_swap",
                             who = client,
                             what = shown(old),
                             first = first
                         )
                     }
                     _ => say!(
-                        "clash.stale",
+                        "anomaly.stale",
                         who = client,
                         what = shown(old),
                         first = first
@@ -313,7 +318,7 @@ impl ConsistencyMonitor {
             Conflict::SwappedTwice { value, other } => {
                 let (client, other_client) = (id(blocked).client, id(other).client);
                 let reason = say!(
-                    "clash.twice",
+                    "anomaly.twice",
                     who = client,
                     with = other_client,
                     what = shown(value)
@@ -331,8 +336,8 @@ impl ConsistencyMonitor {
             false => &self.registers,
         };
         match checker.history().values.text(value).parse() {
-            Ok(value) => say!("clash.value", what = Command::Write { key, value }),
-            Err(_) => say!("clash.nothing", key = &*key.letter().to_string()),
+            Ok(value) => say!("anomaly.value", what = Command::Write { key, value }),
+            Err(_) => say!("anomaly.nothing", key = &*key.letter().to_string()),
         }
     }
 }

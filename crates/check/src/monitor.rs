@@ -184,7 +184,7 @@ impl Monitor {
                 step: world.steps(),
                 at: world.now(),
                 message: say!(
-                    "broken.final",
+                    "violation.final",
                     who = node,
                     what = decree.command,
                     place = label
@@ -215,7 +215,12 @@ impl Monitor {
             self.election_safety = Some(Violation {
                 step: world.steps(),
                 at: world.now(),
-                message: say!("broken.one_leader", one = first, other = node, term = term),
+                message: say!(
+                    "violation.one_leader",
+                    one = first,
+                    other = node,
+                    term = term
+                ),
             });
         }
     }
@@ -233,7 +238,7 @@ impl Monitor {
             }
             if self.agreement.is_none() {
                 let reason = say!(
-                    "broken.agreement",
+                    "violation.agreement",
                     one = decision.decided_by,
                     this = world.protocol.labels().decision_label(decision.value),
                     other = node,
@@ -371,13 +376,13 @@ impl Monitor {
         let command = decision.value.command;
         let reason = if holders.is_empty() {
             say!(
-                "broken.survival.none",
+                "violation.survival.none",
                 what = command,
                 place = world.protocol.labels().slot_label(slot)
             )
         } else {
             say!(
-                "broken.survival",
+                "violation.survival",
                 what = command,
                 place = world.protocol.labels().slot_label(slot),
                 holders = holders,

@@ -68,8 +68,8 @@ impl ExpectedValue {
             }
             Self::Time => say!("file.time"),
             Self::Parameter => say!("file.setting", most = u32::MAX),
-            Self::LessonStep => say!("lesson.no_beat"),
-            Self::LessonStepNumber => say!("lesson.few_beats"),
+            Self::LessonStep => say!("lesson.unknown_step"),
+            Self::LessonStepNumber => say!("lesson.step_out_of_range"),
         }
     }
 }

@@ -93,7 +93,7 @@ const fn slider(id: &'static str, name: TextKey, range: (u32, u32), default: u32
     }
 }
 
-const NODES: Slider = slider("nodes", key!("numbers.knob.nodes"), (1, 15), 5);
+const NODES: Slider = slider("nodes", key!("experiment.slider.nodes"), (1, 15), 5);
 
 /// The mean one-way message delay in the simulations.
 const MEAN_DELAY: Micros = Micros::from_millis(40);
@@ -101,23 +101,23 @@ const MEAN_DELAY: Micros = Micros::from_millis(40);
 pub const EXPERIMENTS: [Experiment; 7] = [
     Experiment {
         id: "availability",
-        question: key!("numbers.availability"),
-        x_label: key!("numbers.nodes"),
-        y_label: key!("numbers.availability.up"),
+        question: key!("experiment.availability"),
+        x_label: key!("experiment.nodes"),
+        y_label: key!("experiment.availability.y_axis"),
         unit: AxisUnit::Nines,
-        sliders: &[slider("up", key!("numbers.knob.up"), (50, 99), 90)],
+        sliders: &[slider("up", key!("experiment.slider.up"), (50, 99), 90)],
         x_values: |_| (1..=11).collect(),
         curves: &[
             Curve {
                 accuracy: Accuracy::Exact,
-                name: key!("numbers.availability.exact"),
+                name: key!("experiment.availability.exact"),
                 evaluate: |params, nodes| {
                     quorums::availability(nodes, nodes / 2 + 1, fraction(params[0]))
                 },
             },
             Curve {
                 accuracy: Accuracy::Claimed,
-                name: key!("numbers.availability.claimed"),
+                name: key!("experiment.availability.claimed"),
                 evaluate: |_, nodes| {
                     let quorum = nodes / 2 + 1;
                     quorums::binomial(nodes, quorum) / libm::pow(2.0, nodes.into())
@@ -138,28 +138,28 @@ pub const EXPERIMENTS: [Experiment; 7] = [
     },
     Experiment {
         id: "wait",
-        question: key!("numbers.wait"),
-        x_label: key!("numbers.wait.across"),
-        y_label: key!("numbers.wait.up"),
+        question: key!("experiment.wait"),
+        x_label: key!("experiment.wait.x_axis"),
+        y_label: key!("experiment.wait.y_axis"),
         unit: AxisUnit::Plain,
         sliders: &[NODES],
         x_values: |params| (1..=params[0]).collect(),
         curves: &[
             Curve {
                 accuracy: Accuracy::Exact,
-                name: key!("numbers.wait.exact"),
+                name: key!("experiment.wait.exact"),
                 evaluate: |params, quorum| {
                     2.0 + quorums::expected_round_trip_wait(params[0] - 1, quorum - 1)
                 },
             },
             Curve {
                 accuracy: Accuracy::Approximate,
-                name: key!("numbers.wait.near"),
+                name: key!("experiment.wait.approximate"),
                 evaluate: |params, quorum| quorums::expected_wait(params[0], quorum),
             },
             Curve {
                 accuracy: Accuracy::Claimed,
-                name: key!("numbers.wait.claimed"),
+                name: key!("experiment.wait.claimed"),
                 evaluate: |params, _| {
                     let nodes = f64::from(params[0]);
                     let p = 0.5 + 0.5 * 0.1 / (nodes - 1.0).max(1.0);
@@ -191,18 +191,18 @@ pub const EXPERIMENTS: [Experiment; 7] = [
     },
     Experiment {
         id: "staleness",
-        question: key!("numbers.staleness"),
-        x_label: key!("numbers.staleness.across"),
-        y_label: key!("numbers.staleness.up"),
+        question: key!("experiment.staleness"),
+        x_label: key!("experiment.staleness.x_axis"),
+        y_label: key!("experiment.staleness.y_axis"),
         unit: AxisUnit::Percent,
         sliders: &[
-            slider("nodes", key!("numbers.knob.nodes"), (1, 9), 5),
-            slider("write", key!("numbers.knob.write"), (1, 9), 2),
+            slider("nodes", key!("experiment.slider.nodes"), (1, 9), 5),
+            slider("write", key!("experiment.slider.write"), (1, 9), 2),
         ],
         x_values: |params| (1..=params[0]).collect(),
         curves: &[Curve {
             accuracy: Accuracy::Exact,
-            name: key!("numbers.staleness.exact"),
+            name: key!("experiment.staleness.exact"),
             evaluate: |params, read| {
                 1.0 - quorums::probability_within_versions(
                     params[0],
@@ -227,26 +227,26 @@ pub const EXPERIMENTS: [Experiment; 7] = [
     },
     Experiment {
         id: "messages",
-        question: key!("numbers.messages"),
-        x_label: key!("numbers.nodes"),
-        y_label: key!("numbers.messages.up"),
+        question: key!("experiment.messages"),
+        x_label: key!("experiment.nodes"),
+        y_label: key!("experiment.messages.y_axis"),
         unit: AxisUnit::Plain,
         sliders: &[],
         x_values: |_| (1..=15).collect(),
         curves: &[
             Curve {
                 accuracy: Accuracy::Exact,
-                name: key!("numbers.messages.peers"),
+                name: key!("experiment.messages.peers"),
                 evaluate: |_, nodes| quorums::messages_among_peers(nodes).into(),
             },
             Curve {
                 accuracy: Accuracy::Approximate,
-                name: key!("numbers.messages.leader"),
+                name: key!("experiment.messages.leader"),
                 evaluate: |_, nodes| quorums::messages_with_leader(nodes).into(),
             },
             Curve {
                 accuracy: Accuracy::Claimed,
-                name: key!("numbers.messages.claimed"),
+                name: key!("experiment.messages.claimed"),
                 evaluate: |_, _| quorums::messages_among_peers(3).into(),
             },
         ],
@@ -268,21 +268,26 @@ pub const EXPERIMENTS: [Experiment; 7] = [
     },
     Experiment {
         id: "double-spend",
-        question: key!("numbers.double_spend"),
-        x_label: key!("numbers.double_spend.across"),
-        y_label: key!("numbers.double_spend.up"),
+        question: key!("experiment.double_spend"),
+        x_label: key!("experiment.double_spend.x_axis"),
+        y_label: key!("experiment.double_spend.y_axis"),
         unit: AxisUnit::Percent,
-        sliders: &[slider("share", key!("numbers.knob.share"), (1, 49), 30)],
+        sliders: &[slider(
+            "share",
+            key!("experiment.slider.share"),
+            (1, 49),
+            30,
+        )],
         x_values: |_| (1..=10).collect(),
         curves: &[
             Curve {
                 accuracy: Accuracy::Exact,
-                name: key!("numbers.double_spend.exact"),
+                name: key!("experiment.double_spend.exact"),
                 evaluate: |params, depth| chains::double_spend(fraction(params[0]), depth, 0),
             },
             Curve {
                 accuracy: Accuracy::Approximate,
-                name: key!("numbers.double_spend.near"),
+                name: key!("experiment.double_spend.approximate"),
                 evaluate: |params, depth| chains::double_spend_poisson(fraction(params[0]), depth),
             },
         ],
@@ -309,21 +314,21 @@ pub const EXPERIMENTS: [Experiment; 7] = [
     },
     Experiment {
         id: "selfish-mining",
-        question: key!("numbers.selfish"),
-        x_label: key!("numbers.selfish.across"),
-        y_label: key!("numbers.selfish.up"),
+        question: key!("experiment.selfish"),
+        x_label: key!("experiment.selfish.x_axis"),
+        y_label: key!("experiment.selfish.y_axis"),
         unit: AxisUnit::Percent,
         sliders: &[],
         x_values: |_| (5..=45).step_by(5).collect(),
         curves: &[
             Curve {
                 accuracy: Accuracy::Exact,
-                name: key!("numbers.selfish.exact"),
+                name: key!("experiment.selfish.exact"),
                 evaluate: |_, share| chains::selfish_mining(fraction(share), 0.0),
             },
             Curve {
                 accuracy: Accuracy::Approximate,
-                name: key!("numbers.selfish.fair"),
+                name: key!("experiment.selfish.fair"),
                 evaluate: |_, share| fraction(share),
             },
         ],
@@ -342,15 +347,15 @@ pub const EXPERIMENTS: [Experiment; 7] = [
     },
     Experiment {
         id: "split-vote",
-        question: key!("numbers.split_vote"),
-        x_label: key!("numbers.split_vote.across"),
-        y_label: key!("numbers.split_vote.up"),
+        question: key!("experiment.split_vote"),
+        x_label: key!("experiment.split_vote.x_axis"),
+        y_label: key!("experiment.split_vote.y_axis"),
         unit: AxisUnit::Percent,
         sliders: &[NODES],
         x_values: |_| (2..=20).collect(),
         curves: &[Curve {
             accuracy: Accuracy::Exact,
-            name: key!("numbers.split_vote.exact"),
+            name: key!("experiment.split_vote.exact"),
             evaluate: |params, spread| quorums::split_vote(params[0], 0, spread.into()),
         }],
         simulation: MonteCarlo {

@@ -205,8 +205,7 @@ impl Lecture {
                 // Built-in lessons are verified by their own tests.
                 SlideContent::BuiltIn(_) => Vec::new(),
             };
-            let with_slide_number =
-                move |error| say!("lesson.moment", number = number, why = error);
+            let with_slide_number = move |error| say!("lesson.slide", number = number, why = error);
             errors.into_iter().map(with_slide_number)
         });
         errors.collect()

@@ -12,11 +12,11 @@ use crate::{Protocol, Slot};
 /// See [`Inspect::labels`](crate::inspect::Inspect::labels).
 pub trait DecisionLabels {
     fn slot_label(&self, slot: Slot) -> LocalizedMsg {
-        say!("place.slot", slot = slot + 1)
+        say!("position.slot", slot = slot + 1)
     }
 
     fn decision_label(&self, decree: LogCommand) -> LocalizedMsg {
-        say!("clash.value", what = decree.command)
+        say!("anomaly.value", what = decree.command)
     }
 }
 

@@ -206,14 +206,14 @@ pub fn response_deadline(timeout: Micros) -> Micros {
 }
 
 /// `promise!(agreement, Agreement)` defines a guaranteed property with the text keys
-/// `promise.agreement.name` and `promise.agreement.hint`.
+/// `property.agreement.name` and `property.agreement.hint`.
 macro_rules! promise {
     ($id:ident, $variant:ident) => {
         PropertyInfo {
             id: PropertyId::$variant,
             guaranteed: true,
-            name: quorate_core::key!(concat!("promise.", stringify!($id), ".name")),
-            hint: quorate_core::key!(concat!("promise.", stringify!($id), ".hint")),
+            name: quorate_core::key!(concat!("property.", stringify!($id), ".name")),
+            hint: quorate_core::key!(concat!("property.", stringify!($id), ".hint")),
         }
     };
 }

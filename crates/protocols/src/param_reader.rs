@@ -207,7 +207,7 @@ impl<'a> ParamReader<'a> {
             None => default,
             Some(value) if *value == ParamValue::switch(true) => true,
             Some(value) if *value == ParamValue::switch(false) => false,
-            Some(_) => return Err(ParamError::new(param_key.id, say!("file.yes_or_no"))),
+            Some(_) => return Err(ParamError::new(param_key.id, say!("file.expected_bool"))),
         };
         self.record(param_key, ParamKind::Switch, ParamValue::switch(on));
         Ok(on)

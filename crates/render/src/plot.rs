@@ -115,7 +115,7 @@ impl ExperimentPlot<'_> {
         for curve in experiment.curves {
             let _ = write!(out, ",\"{}\"", name(curve.name));
         }
-        let measured_label = t(self.lang, key!("numbers.measured"));
+        let measured_label = t(self.lang, key!("experiment.measured"));
         let _ = writeln!(out, ",\"{measured_label}\",\"±\"");
         for row in self.rows() {
             let _ = write!(out, "{}", row.x);
@@ -180,7 +180,11 @@ impl ExperimentPlot<'_> {
         }
         if right < self.width - 20.0 {
             let above = point(self.width - 4.0, top - 12.0);
-            picture.text(above, t(lang, key!("numbers.down")), right_aligned.bold());
+            picture.text(
+                above,
+                t(lang, key!("experiment.down")),
+                right_aligned.bold(),
+            );
         }
         let centered = TextStyle {
             anchor: Anchor::Middle,
@@ -315,7 +319,7 @@ impl ExperimentPlot<'_> {
         }
         if let Some(measured) = selected_row.and_then(|row| row.measured) {
             let value = format_measured(measured, experiment.unit);
-            entry(None, key!("numbers.measured"), value);
+            entry(None, key!("experiment.measured"), value);
         }
         y
     }
@@ -329,12 +333,12 @@ pub fn format_measured(measured: Estimate, unit: AxisUnit) -> String {
 
 /// Labels for the yearly downtime at 0%, 90%, 99%, ... availability.
 const DOWNTIME_LABELS: [TextKey; 6] = [
-    key!("numbers.down.0"),
-    key!("numbers.down.1"),
-    key!("numbers.down.2"),
-    key!("numbers.down.3"),
-    key!("numbers.down.4"),
-    key!("numbers.down.5"),
+    key!("experiment.down.0"),
+    key!("experiment.down.1"),
+    key!("experiment.down.2"),
+    key!("experiment.down.3"),
+    key!("experiment.down.4"),
+    key!("experiment.down.5"),
 ];
 
 /// The scale of the y axis.

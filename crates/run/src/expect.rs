@@ -34,7 +34,7 @@ pub fn check_expectations(run: &mut Run, expect: &Expectations) -> Vec<Localized
                 failures.push(mismatch(id, expected, status.as_str()));
             }
             None if status == PropertyStatus::Violated && state.property.is_invariant() => {
-                failures.push(say!("file.unmet.broken", what = id));
+                failures.push(say!("file.unmet.violated", what = id));
             }
             _ => {}
         }
@@ -182,7 +182,7 @@ fn event_mismatch(event: &ExpectedEvent, occurred: bool) -> LocalizedMsg {
                 ExpectedResponse::Unknown => say!("message.unsure"),
             };
             let reason = say!(
-                "file.unmet.told",
+                "file.unmet.response",
                 who = client,
                 happened = occurred_flag,
                 what = subject

@@ -32,7 +32,7 @@ pub fn find_no_ops(file: &ScenarioFile) -> Vec<LocalizedMsg> {
 }
 
 fn no_effect(path: &str, reason: LocalizedMsg) -> LocalizedMsg {
-    say!("file.idle", place = path, why = reason)
+    say!("file.no_effect", place = path, why = reason)
 }
 
 /// Returns a warning for each caption scheduled after `end`.

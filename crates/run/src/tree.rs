@@ -350,7 +350,7 @@ impl Run {
             }
             _ => {
                 if branch.snapshots[0].plan_index > index {
-                    return Err(say!("refused.let_go"));
+                    return Err(say!("rejected.history_evicted"));
                 }
                 self.ensure_branch_capacity(RedoPolicy::Keep)?;
                 origin = (self.current, self.cursor.position());

@@ -117,8 +117,8 @@ impl Intro {
         let quorum_size = cluster.nodes.len() / 2 + 1;
         let is_partitioned = cluster.is_partitioned();
         if !playing {
-            return IntroPrompt::new(PromptTone::Neutral, say!("welcome.paused"))
-                .with_detail(say!("welcome.space"));
+            return IntroPrompt::new(PromptTone::Neutral, say!("intro.paused"))
+                .with_detail(say!("intro.space"));
         }
         if is_partitioned {
             let sizes = cluster
@@ -131,60 +131,58 @@ impl Intro {
                 true => {
                     let prompt = IntroPrompt::new(
                         PromptTone::Success,
-                        say!("welcome.side_goes_on", n = u32::from(largest_side)),
+                        say!("intro.side_goes_on", n = u32::from(largest_side)),
                     );
                     match rest {
                         0 => prompt,
-                        rest => prompt.with_detail(say!("welcome.side_waits", n = u32::from(rest))),
+                        rest => prompt.with_detail(say!("intro.side_waits", n = u32::from(rest))),
                     }
                 }
-                false => IntroPrompt::new(PromptTone::Blocked, say!("welcome.both_wait"))
-                    .with_detail(say!("welcome.neither")),
+                false => IntroPrompt::new(PromptTone::Blocked, say!("intro.both_wait"))
+                    .with_detail(say!("intro.neither")),
             }
             .with_explanation();
         }
         match usize::from(up.len()) {
-            0 => IntroPrompt::new(PromptTone::Blocked, say!("welcome.all_off"))
-                .with_detail(say!("welcome.disks")),
+            0 => IntroPrompt::new(PromptTone::Blocked, say!("intro.all_off"))
+                .with_detail(say!("intro.disks")),
             up if up < quorum_size => {
-                let prompt = IntroPrompt::new(PromptTone::Blocked, say!("welcome.waits"));
+                let prompt = IntroPrompt::new(PromptTone::Blocked, say!("intro.waits"));
                 let detail = match self.has_regained_quorum {
-                    false => say!("welcome.too_few_on", n = up as u32),
-                    true => say!("welcome.too_few", n = up as u32),
+                    false => say!("intro.too_few_on", n = up as u32),
+                    true => say!("intro.too_few", n = up as u32),
                 };
                 prompt.with_detail(detail)
             }
             _ if self.demo_crashed_node.is_some() => {
-                IntroPrompt::new(PromptTone::Neutral, say!("welcome.failed"))
-                    .with_detail(say!("welcome.goes_on_by_itself"))
+                IntroPrompt::new(PromptTone::Neutral, say!("intro.failed"))
+                    .with_detail(say!("intro.goes_on_by_itself"))
             }
             _ if self.was_partitioned => {
-                IntroPrompt::new(PromptTone::Success, say!("welcome.whole")).with_explanation()
+                IntroPrompt::new(PromptTone::Success, say!("intro.whole")).with_explanation()
             }
             5 if self.has_lost_quorum => IntroPrompt {
                 shows_partition_hint: true,
-                ..IntroPrompt::new(PromptTone::Neutral, say!("welcome.all_on"))
-                    .with_detail(say!("welcome.draw"))
+                ..IntroPrompt::new(PromptTone::Neutral, say!("intro.all_on"))
+                    .with_detail(say!("intro.draw"))
                     .with_explanation()
             },
-            _ if self.has_lost_quorum => {
-                IntroPrompt::new(PromptTone::Success, say!("welcome.kept"))
-                    .with_detail(say!("welcome.others"))
-                    .with_explanation()
-            }
-            3 => IntroPrompt::new(PromptTone::Neutral, say!("welcome.still"))
-                .with_detail(say!("welcome.one_more")),
-            4 => IntroPrompt::new(PromptTone::Neutral, say!("welcome.goes_on"))
-                .with_detail(say!("welcome.another")),
+            _ if self.has_lost_quorum => IntroPrompt::new(PromptTone::Success, say!("intro.kept"))
+                .with_detail(say!("intro.others"))
+                .with_explanation(),
+            3 => IntroPrompt::new(PromptTone::Neutral, say!("intro.still"))
+                .with_detail(say!("intro.one_more")),
+            4 => IntroPrompt::new(PromptTone::Neutral, say!("intro.goes_on"))
+                .with_detail(say!("intro.another")),
             _ if self.has_interacted => {
-                IntroPrompt::new(PromptTone::Neutral, say!("welcome.how_many"))
+                IntroPrompt::new(PromptTone::Neutral, say!("intro.how_many"))
             }
             _ => {
-                let prompt = IntroPrompt::new(PromptTone::Neutral, say!("welcome.five"));
+                let prompt = IntroPrompt::new(PromptTone::Neutral, say!("intro.five"));
                 match self.idle_ms > HINT_DELAY_MS {
                     true => IntroPrompt {
                         shows_click_hint: true,
-                        ..prompt.with_detail(say!("welcome.try"))
+                        ..prompt.with_detail(say!("intro.try"))
                     },
                     false => prompt,
                 }

@@ -115,12 +115,12 @@ pub fn missing_handler_warning(text: &str) -> Option<TextKey> {
     let program = compile(text).ok()?;
     let has_method = |name| program.method_named(name).is_some();
     match program.method_named("write") {
-        Some(write) if !program.may_return_true(write) => Some(key!("own.unconfirmed")),
+        Some(write) if !program.may_return_true(write) => Some(key!("editor.unconfirmed")),
         // Single-value consensus reports its result through `decide`.
         Some(_) => {
-            (!has_method("read") && !text.contains("decide(")).then_some(key!("own.no_read"))
+            (!has_method("read") && !text.contains("decide(")).then_some(key!("editor.no_read"))
         }
         // Some programs only elect a leader or take a lock.
-        None => (!has_method("start") && !has_method("swap")).then_some(key!("own.no_write")),
+        None => (!has_method("start") && !has_method("swap")).then_some(key!("editor.no_write")),
     }
 }

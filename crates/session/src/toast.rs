@@ -58,7 +58,7 @@ impl Toasts {
 
     /// Reports a change of run, with a button that returns to the previous one.
     pub(crate) fn offer_previous_run(&mut self, text: LocalizedMsg) {
-        let undo = Some((key!("toast.take_back"), Intent::RestorePreviousRun));
+        let undo = Some((key!("toast.undo"), Intent::RestorePreviousRun));
         self.add(ToastKind::Info, text, undo);
     }
 

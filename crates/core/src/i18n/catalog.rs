@@ -94,8 +94,8 @@ impl fmt::Display for TextKey {
 /// use quorate_core::i18n::{Lang, t};
 /// use quorate_core::key;
 ///
-/// assert_eq!(t(Lang::En, key!("say.none")), "none");
-/// assert_eq!(key!(concat!("say.", "none")), key!("say.none"));
+/// assert_eq!(t(Lang::En, key!("common.none")), "none");
+/// assert_eq!(key!(concat!("say.", "none")), key!("common.none"));
 /// ```
 ///
 /// A key that is missing from the locale files is a compile error:

@@ -230,7 +230,7 @@ fn join_list(items: &[String], lang: Lang) -> String {
         Lang::Zh => ("、", " 和 "),
     };
     match items.split_last() {
-        None => t(lang, key!("say.none")).to_owned(),
+        None => t(lang, key!("common.none")).to_owned(),
         Some((only, [])) => only.clone(),
         Some((last, first)) => format!("{}{and}{last}", first.join(comma)),
     }

@@ -102,7 +102,7 @@ impl LessonStep {
         check_scenario(&self.run)?;
         ensure_time_in_range("/until", self.until, Micros::ZERO, MAX_TIME)?;
         ensure_field("/ask_at", self.ask_at <= self.until, || {
-            say!("lesson.asks_late")
+            say!("lesson.quiz_too_late")
         })?;
         for (path, text, max) in [
             ("/ask", &self.ask, MAX_LINE_LEN),
@@ -118,7 +118,7 @@ impl LessonStep {
         })?;
         let correct_count = self.options.iter().filter(|option| option.correct).count();
         let is_valid = self.options.len() <= MAX_OPTIONS && correct_count <= 1;
-        ensure_field("/options", is_valid, || say!("lesson.own_options"))?;
+        ensure_field("/options", is_valid, || say!("lesson.custom_options"))?;
         self.check_options()?;
         validate_assertions("/truth", &self.assertions, self.until)
     }
@@ -138,7 +138,7 @@ impl LessonStep {
         check_scenario(&self.run)?;
         ensure_time_in_range("/until", self.until, Micros::ZERO, MAX_TIME)?;
         ensure_field("/ask_at", self.ask_at < self.until, || {
-            say!("lesson.asks_late")
+            say!("lesson.quiz_too_late")
         })?;
         check_plain_line("/ask", &self.ask)?;
         for (path, text) in [
@@ -160,7 +160,7 @@ impl LessonStep {
             let found = self.experiment.clone().unwrap_or_default();
             let known: Vec<&str> = EXPERIMENTS.iter().map(|experiment| experiment.id).collect();
             say!(
-                "file.unknown_word",
+                "file.unknown_variant",
                 found = found.as_str(),
                 known = known.join(", ").as_str()
             )
@@ -287,7 +287,7 @@ pub(crate) fn check_markup(
             && text.split('`').step_by(2).all(bold_is_balanced)
     };
     let is_valid = is_balanced(&words.en) && is_balanced(&words.zh);
-    ensure_field(path, is_valid, || say!("lesson.marks"))
+    ensure_field(path, is_valid, || say!("lesson.invalid_markup"))
 }
 
 /// Prepends `path` to the JSON path in an error, if its first argument is one.

@@ -51,7 +51,7 @@ pub fn verify_steps(lesson: &Lesson, advance: AdvanceFn) -> Vec<LocalizedMsg> {
     for (number, step) in lesson.steps.iter().enumerate() {
         let number = number as u32 + 1;
         let step_errors = verify_step(step, advance).into_iter();
-        errors.extend(step_errors.map(|error| say!("lesson.beat", number = number, why = error)));
+        errors.extend(step_errors.map(|error| say!("lesson.step", number = number, why = error)));
     }
     errors
 }
@@ -107,7 +107,7 @@ fn verify_challenge(challenge: &Challenge) -> Result<(), LocalizedMsg> {
         fewer.remove(omitted);
         if matches!(status_after(challenge, &fewer)?, ChallengeStatus::Solved { actions } if actions < challenge.par)
         {
-            return Err(say!("lesson.spare_action", number = omitted as u32 + 1));
+            return Err(say!("lesson.redundant_action", number = omitted as u32 + 1));
         }
     }
     Ok(())
@@ -158,9 +158,15 @@ pub(crate) fn verify_step(step: &LessonStep, advance: AdvanceFn) -> Vec<Localize
         let number = number as u32 + 1;
         match failure {
             Some(error) if option.correct => {
-                errors.push(say!("lesson.false_right", number = number, why = error));
+                errors.push(say!(
+                    "lesson.wrongly_marked_correct",
+                    number = number,
+                    why = error
+                ));
             }
-            None if !option.correct => errors.push(say!("lesson.true_wrong", number = number)),
+            None if !option.correct => {
+                errors.push(say!("lesson.wrongly_marked_incorrect", number = number))
+            }
             _ => {}
         }
     }

@@ -68,7 +68,7 @@ impl Inspect for Bracha {
             simplifications: &[
                 key!("broadcast.simplified.numbers"),
                 key!("broadcast.simplified.order"),
-                key!("broadcast.simplified.liars"),
+                key!("broadcast.simplified.byzantine"),
             ],
             phases: PHASES.to_vec(),
             properties: vec![AGREEMENT, SURVIVAL, CONVERGES, COMMITS],

@@ -25,8 +25,8 @@ impl QuorumIntersection {
     pub fn for_votes(quorum_size: u8, nodes: u8) -> QuorumIntersection {
         let votes = Quorum::of_size(quorum_size);
         QuorumIntersection {
-            first: (key!("overlap.votes"), votes.clone()),
-            second: (key!("overlap.other_votes"), votes),
+            first: (key!("intersection.votes"), votes.clone()),
+            second: (key!("intersection.other_votes"), votes),
             nodes,
             max_byzantine: 0,
         }
@@ -117,8 +117,8 @@ mod tests {
 
     fn overlap(first: Quorum, second: Quorum, nodes: u8) -> QuorumIntersection {
         QuorumIntersection {
-            first: (key!("overlap.votes"), first),
-            second: (key!("overlap.other_votes"), second),
+            first: (key!("intersection.votes"), first),
+            second: (key!("intersection.other_votes"), second),
             nodes,
             max_byzantine: 0,
         }

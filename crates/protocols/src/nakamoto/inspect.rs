@@ -237,7 +237,7 @@ impl Inspect for Nakamoto {
 
 impl DecisionLabels for Nakamoto {
     fn slot_label(&self, slot: Slot) -> LocalizedMsg {
-        say!("place.block", height = slot + 1)
+        say!("position.block", height = slot + 1)
     }
 }
 

@@ -87,7 +87,7 @@ impl Inspect for Pbft {
             simplifications: &[
                 key!("pbft.simplified.signatures"),
                 key!("pbft.simplified.checkpoints"),
-                key!("pbft.simplified.liars"),
+                key!("pbft.simplified.byzantine"),
             ],
             phases: PHASES.to_vec(),
             properties: vec![AGREEMENT, SURVIVAL, LINEARIZABLE, ANSWERED, COMMITS],
@@ -138,7 +138,7 @@ impl Inspect for Pbft {
                 Some(1),
             ),
             Message::PrePrepare { decree, .. } => {
-                let text = say!("pbft.message.propose", what = decree.command);
+                let text = say!("pbft.message.pre_prepare", what = decree.command);
                 (text, SemanticColor::Accent, Some(PROPOSE))
             }
             Message::Prepare { decree, .. } => {
@@ -150,11 +150,11 @@ impl Inspect for Pbft {
                 (text, SemanticColor::Yes, Some(COMMIT))
             }
             Message::ViewChange(view_change) => {
-                let text = say!("pbft.message.change", view = view_change.view);
+                let text = say!("pbft.message.view_change", view = view_change.view);
                 (text, SemanticColor::Wait, Some(VIEW))
             }
             Message::NewView { view, .. } => {
-                let text = say!("pbft.message.begin", view = *view);
+                let text = say!("pbft.message.new_view", view = *view);
                 (text, SemanticColor::Accent, Some(VIEW))
             }
             Message::Status { .. } => (say!("pbft.message.status"), SemanticColor::Neutral, None),
@@ -197,7 +197,7 @@ impl Inspect for Pbft {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::ViewChange => say!("pbft.timer.patience"),
+            Timer::ViewChange => say!("pbft.timer.view_change"),
             Timer::Status => say!("pbft.timer.status"),
         }
     }

@@ -159,7 +159,7 @@ impl Inspect for PrimaryBackup {
             }
             Role::Candidate { pre_vote, votes } => {
                 let role = match pre_vote {
-                    true => say!("raft.role.trial"),
+                    true => say!("raft.role.pre_candidate"),
                     false => say!("role.candidate"),
                 };
                 let count = self.vote_count(me, durable.term, *pre_vote, *votes);
@@ -240,7 +240,7 @@ impl Inspect for PrimaryBackup {
             ),
             MessageBody::RequestVote { pre_vote, .. } => {
                 let (text, phase) = match pre_vote {
-                    true => (say!("raft.message.would_you", term = *term + 1), None),
+                    true => (say!("raft.message.pre_vote", term = *term + 1), None),
                     false => (say!("message.elect", term = *term), Some(ELECT)),
                 };
                 (text, SemanticColor::Wait, phase)
@@ -250,7 +250,7 @@ impl Inspect for PrimaryBackup {
             }
             MessageBody::Vote { pre_vote, .. } => {
                 let text = match pre_vote {
-                    true => say!("raft.message.i_would"),
+                    true => say!("raft.message.pre_vote_granted"),
                     false => say!("message.support"),
                 };
                 (text, SemanticColor::Yes, Some(ELECT))

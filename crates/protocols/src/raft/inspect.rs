@@ -108,7 +108,7 @@ impl Inspect for Raft {
                 votes(tally, false),
             ),
             Role::PreCandidate(tally) => (
-                say!("raft.role.trial"),
+                say!("raft.role.pre_candidate"),
                 SemanticColor::Wait,
                 votes(tally, true),
             ),
@@ -179,7 +179,7 @@ impl Inspect for Raft {
                 reason,
             } => {
                 let (text, phase) = match reason {
-                    VoteReason::PreVote => (say!("raft.message.would_you", term = *term), None),
+                    VoteReason::PreVote => (say!("raft.message.pre_vote", term = *term), None),
                     VoteReason::ElectionTimeout => {
                         (say!("message.elect", term = *term), Some(ELECT))
                     }
@@ -207,7 +207,7 @@ impl Inspect for Raft {
             } => {
                 let (text, tone) = match (vote_granted, pre_vote) {
                     (true, false) => (say!("message.support"), SemanticColor::Yes),
-                    (true, true) => (say!("raft.message.i_would"), SemanticColor::Yes),
+                    (true, true) => (say!("raft.message.pre_vote_granted"), SemanticColor::Yes),
                     (false, _) => (say!("message.refuse"), SemanticColor::No),
                 };
                 label(text, tone, Some(ELECT), vec![term_field(*term)])
@@ -281,7 +281,7 @@ impl Inspect for Raft {
                 )
             }
             Message::TimeoutNow { term: term } => label(
-                say!("raft.message.take_over"),
+                say!("raft.message.timeout_now"),
                 SemanticColor::Wait,
                 Some(ELECT),
                 vec![term_field(*term)],
@@ -316,7 +316,7 @@ impl Inspect for Raft {
             Timer::Heartbeat => say!("timer.heartbeat"),
             Timer::CheckQuorum => say!("raft.timer.quorum"),
             Timer::LeaderContact => say!("raft.timer.loyalty"),
-            Timer::LeadershipTransfer => say!("raft.timer.hand_over"),
+            Timer::LeadershipTransfer => say!("raft.timer.transfer"),
         }
     }
 
@@ -475,7 +475,7 @@ fn node_fields(durable: &Durable, volatile: &Volatile) -> Vec<InspectorField> {
         fields.extend(
             leader
                 .transferee
-                .map(|node| node_field(say!("raft.field.hands_to"), node)),
+                .map(|node| node_field(say!("raft.field.transferee"), node)),
         );
         fields.extend(leader.target_members.as_deref().map(|goal| InspectorField {
             name: say!("raft.field.goal"),

@@ -176,11 +176,11 @@ impl Inspect for Register {
             }
             Message::Handoff { key, item } => {
                 let label = self.value_label(*key, *item);
-                let text = say!("register.message.hand_over", what = label);
+                let text = say!("register.message.handoff", what = label);
                 (text, SemanticColor::Neutral, Some(STORE_PHASE))
             }
             Message::HandoffAck { .. } => (
-                say!("register.message.took_over"),
+                say!("register.message.handoff_ack"),
                 SemanticColor::Yes,
                 Some(STORE_PHASE),
             ),
@@ -212,7 +212,7 @@ impl Inspect for Register {
         match timer {
             Timer::Timeout(client) => say!("register.timer.late", who = client),
             Timer::Speculate(client) => say!("register.timer.slow", who = client),
-            Timer::Handoff => say!("register.timer.hand_over"),
+            Timer::Handoff => say!("register.timer.handoff"),
             Timer::AntiEntropy => say!("register.timer.compare"),
         }
     }

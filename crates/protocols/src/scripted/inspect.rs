@@ -40,7 +40,7 @@ pub fn read_config(reader: &mut ParamReader<'_>) -> Result<ScriptedProtocol, Par
         let (line, column) = line_column(&source, error.offset.0);
         let (line, column) = (line as u32, column as u32);
         let reason = say!(
-            "own.wrong",
+            "editor.compile_error",
             line = line,
             column = column,
             why = error.message
@@ -61,7 +61,7 @@ const ASK: usize = 1;
 
 /// Wraps untranslated text from the program in a message.
 fn verbatim(text: &str) -> LocalizedMsg {
-    say!("own.is", what = text)
+    say!("editor.value", what = text)
 }
 
 fn node_set(bits: u128) -> NodeSet {
@@ -88,7 +88,7 @@ fn reply_count(
     let quorum = u32::from(yes.len()) + pending_call.missing?;
     Some(VoteCount {
         subject: (replies.call_id, pending_call.filter),
-        title: say!("own.answers", what = method),
+        title: say!("editor.answers", what = method),
         phase: ASK,
         term: replies.call_id.into(),
         request: None,
@@ -173,11 +173,11 @@ impl Inspect for ScriptedProtocol {
         for task in memory.coroutine_views(program, durable) {
             let locals = task.locals.iter();
             let locals = locals.map(|(name, value)| format!("{name} = {value}"));
-            let location = say!("own.at", what = task.method, line = task.line as u32);
+            let location = say!("editor.at", what = task.method, line = task.line as u32);
             fields.push(field(location, &locals.collect::<Vec<_>>().join(", ")));
         }
         NodeReport {
-            role: role.map_or(say!("own.role"), verbatim),
+            role: role.map_or(say!("editor.role"), verbatim),
             tone: match role == Some("leader") || !counts.is_empty() {
                 true => SemanticColor::Accent,
                 false => SemanticColor::Neutral,
@@ -252,8 +252,8 @@ impl Inspect for ScriptedProtocol {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Sleep(_) => say!("own.timer.sleep"),
-            Timer::Call(_) => say!("own.timer.call"),
+            Timer::Sleep(_) => say!("editor.timer.sleep"),
+            Timer::Call(_) => say!("editor.timer.call"),
         }
     }
 }
@@ -261,17 +261,20 @@ impl Inspect for ScriptedProtocol {
 impl DecisionLabels for ScriptedProtocol {
     fn slot_label(&self, slot: Slot) -> LocalizedMsg {
         match &*self.program.interned_text(slot) {
-            "" => say!("own.about_all"),
-            subject => say!("own.about", what = subject),
+            "" => say!("editor.global_subject"),
+            subject => say!("editor.subject", what = subject),
         }
     }
 
     fn decision_label(&self, decree: LogCommand) -> LocalizedMsg {
         match decree.command {
             Command::Write { value, .. } => {
-                say!("own.is", what = self.program.interned_text(value).as_str())
+                say!(
+                    "editor.value",
+                    what = self.program.interned_text(value).as_str()
+                )
             }
-            other => say!("clash.value", what = other),
+            other => say!("anomaly.value", what = other),
         }
     }
 }

@@ -212,8 +212,8 @@ impl Protocol for ScriptedProtocol {
         let line = line as u32;
         let reason = fault.message.clone();
         Some(match fault.is_assertion {
-            true => say!("own.asserted", line = line, why = reason),
-            false => say!("own.fault", line = line, why = reason),
+            true => say!("editor.assertion_failed", line = line, why = reason),
+            false => say!("editor.runtime_error", line = line, why = reason),
         })
     }
 
@@ -354,7 +354,10 @@ impl StepContext<'_, ScriptedProtocol> {
                 .memory
                 .last_output_offset
                 .unwrap_or(SourceOffset(0)),
-            message: say!("own.odd_read", what = &*display_string(&[], returned)),
+            message: say!(
+                "editor.invalid_read",
+                what = &*display_string(&[], returned)
+            ),
             is_assertion: false,
         });
         self.out.persist();

@@ -53,7 +53,7 @@ pub fn summarize<P: Inspect>(protocol: &P, cluster: &ClusterSnapshot<'_, P>) -> 
     let first_phase = phases.iter().copied().min().unwrap_or(count.phase);
     let last_phase = phases.into_iter().fold(count.phase, usize::max);
     let headline = match info.has_leader && !leaders.contains(node) {
-        true => say!("verdict.electing"),
+        true => say!("status.electing"),
         false => say!("present.phase", name = info.phases[last_phase].name),
     };
     let best_case = Tally {
@@ -76,7 +76,7 @@ pub fn summarize<P: Inspect>(protocol: &P, cluster: &ClusterSnapshot<'_, P>) -> 
         status: match rejection {
             Some(reason) => StatusLine {
                 kind: StatusKind::Blocked,
-                headline: say!("verdict.blocked"),
+                headline: say!("status.blocked"),
                 body: reason,
                 detail: None,
             },
@@ -92,8 +92,8 @@ fn all_down_summary() -> ClusterSummary {
         progress: PhaseChartState::NONE,
         status: StatusLine {
             kind: StatusKind::Blocked,
-            headline: say!("verdict.blocked"),
-            body: say!("verdict.all_down"),
+            headline: say!("status.blocked"),
+            body: say!("status.all_down"),
             detail: None,
         },
         tally: None,
@@ -169,7 +169,7 @@ fn vote_status(headline: LocalizedMsg, tally: &Tally, connected: NodeSet) -> Sta
     } else if next_attempt.is_reachable() {
         (StatusKind::Working, say!("present.refused"))
     } else {
-        (StatusKind::Blocked, say!("verdict.blocked"))
+        (StatusKind::Blocked, say!("status.blocked"))
     };
     StatusLine {
         kind,
@@ -256,8 +256,8 @@ fn idle_summary<P: Inspect>(
             // In a leader-based protocol, a decision that no node stores is lost.
             let is_lost = info.has_leader && decision.holders.is_empty();
             let verdict = match is_lost {
-                true => verdict(StatusKind::Blocked, say!("verdict.lost"), body),
-                false => verdict(StatusKind::Committed, say!("verdict.committed"), body),
+                true => verdict(StatusKind::Blocked, say!("status.lost"), body),
+                false => verdict(StatusKind::Committed, say!("status.committed"), body),
             };
             let progress = match cluster.pending_requests.is_empty() {
                 true => message_progress.complete_inactive(),
@@ -270,7 +270,7 @@ fn idle_summary<P: Inspect>(
                 Some(leader) => say!("present.ready.led", who = leader),
                 None => say!("present.ready"),
             };
-            let verdict = verdict(StatusKind::Idle, say!("verdict.idle"), body);
+            let verdict = verdict(StatusKind::Idle, say!("status.idle"), body);
             (message_progress, verdict, None)
         }
     };
@@ -320,7 +320,7 @@ fn chain_status<P: Inspect>(
     };
     let verdict = StatusLine {
         kind: StatusKind::Committed,
-        headline: say!("verdict.for_now"),
+        headline: say!("status.for_now"),
         body: say!("present.in_a_chain", what = command, have = count),
         detail: None,
     };
@@ -391,18 +391,18 @@ fn with_pending_requests<P: Inspect>(
             let command = in_transit.map_or(oldest, |(_, command)| command);
             let (headline, body) = match in_transit {
                 Some(_) => (
-                    say!("verdict.asked"),
-                    say!("verdict.asked.body", what = *command),
+                    say!("status.asked"),
+                    say!("status.asked.body", what = *command),
                 ),
                 None => {
                     let is_processing = |node: &NodeId| {
                         protocol.is_processing(cluster.nodes[node.index()].volatile, *id)
                     };
                     let body = match cluster.up().iter().find(is_processing) {
-                        Some(node) => say!("verdict.waiting.for", who = node, what = *command),
-                        None => say!("verdict.waiting.body", what = *command),
+                        Some(node) => say!("status.waiting.for", who = node, what = *command),
+                        None => say!("status.waiting.body", what = *command),
                     };
-                    (say!("verdict.waiting"), body)
+                    (say!("status.waiting"), body)
                 }
             };
             // No node stores the new value yet, so show the previous gauge with empty seats.

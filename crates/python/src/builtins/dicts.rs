@@ -40,7 +40,7 @@ pub fn insert_all(vm: &mut Vm<'_>, dict: &Val, source: &Val) -> RuntimeResult<()
     }
     for pair in vm.items(source)? {
         let [key, val] = &vm.items(&pair)?[..] else {
-            return Err(say!("script.no_pair"));
+            return Err(say!("python.expected_pairs"));
         };
         index::set(vm, dict, key.clone(), val.clone())?;
     }
@@ -100,7 +100,7 @@ fn pop(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 fn popitem(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     match entries_mut(vm, args).pop() {
         Some((key, val)) => vm.new_tuple(vec![key, val]),
-        None => Err(say!("script.of_nothing", name = "popitem")),
+        None => Err(say!("python.empty_sequence", name = "popitem")),
     }
 }
 

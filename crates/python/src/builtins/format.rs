@@ -17,12 +17,14 @@ pub fn format_value(vm: &mut Vm<'_>, val: &Val, spec: &Val) -> RuntimeResult<Val
         Some(format) => {
             let text = match (format.precision, as_float(val)) {
                 (Some(precision), Some(number)) => format!("{number:.precision$}"),
-                (Some(_), None) => return Err(say!("script.no_float", what = vm.type_name(val))),
+                (Some(_), None) => {
+                    return Err(say!("python.expected_number", what = vm.type_name(val)));
+                }
                 (None, _) => vm.stringify(val, &**spec == "r")?,
             };
             vm.new_str(&format.pad(&text))
         }
-        None => Err(say!("script.format", how = &**spec)),
+        None => Err(say!("python.format", how = &**spec)),
     }
 }
 

@@ -23,7 +23,7 @@ pub fn len(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let value = args.first();
     match length(&vm.heap, value) {
         Some(length) => Ok(Val::Int(length)),
-        None => Err(say!("script.not_several", what = vm.type_name(value))),
+        None => Err(say!("python.not_iterable", what = vm.type_name(value))),
     }
 }
 
@@ -32,7 +32,7 @@ pub fn range(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let numbers: Vec<i64> = numbers.collect::<RuntimeResult<_>>()?;
     match numbers[..] {
         [start, stop, step] if step != 0 => Ok(Val::Range(start, stop, step)),
-        [_, _, _] => Err(say!("script.no_step")),
+        [_, _, _] => Err(say!("python.zero_step")),
         [start, stop] => Ok(Val::Range(start, stop, 1)),
         _ => Ok(Val::Range(0, numbers[0], 1)),
     }

@@ -15,7 +15,11 @@ pub fn resolve_index(vm: &Vm<'_>, subscript: &Val, length: usize) -> RuntimeResu
     };
     match usize::try_from(position) {
         Ok(position) if position < length => Ok(position),
-        _ => Err(say!("script.no_place", length = length as u32, at = number)),
+        _ => Err(say!(
+            "python.index_out_of_range",
+            length = length as u32,
+            at = number
+        )),
     }
 }
 
@@ -40,7 +44,7 @@ pub fn pairs<'a>(vm: &'a Vm<'_>, container: &Val) -> &'a [(Val, Val)] {
 /// Returns the equivalent of Python's `KeyError`.
 pub fn key_error<T>(vm: &Vm<'_>, key: &Val) -> RuntimeResult<T> {
     let key = vm.stringify(key, true)?;
-    Err(say!("script.no_key", key = key))
+    Err(say!("python.missing_key", key = key))
 }
 
 pub fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResult<Val> {
@@ -60,19 +64,25 @@ pub fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResult<V
                 Some(position) => Ok(pairs[position].1.clone()),
                 None => key_error(vm, subscript),
             },
-            Obj::Set(_) => Err(say!("script.no_places", what = vm.type_name(container))),
+            Obj::Set(_) => Err(say!(
+                "python.not_subscriptable",
+                what = vm.type_name(container)
+            )),
             obj => {
                 let items = obj.items().unwrap_or_default();
                 Ok(items[resolve_index(vm, subscript, items.len())?].clone())
             }
         },
-        _ => Err(say!("script.no_places", what = vm.type_name(container))),
+        _ => Err(say!(
+            "python.not_subscriptable",
+            what = vm.type_name(container)
+        )),
     }
 }
 
 pub fn set(vm: &mut Vm<'_>, container: &Val, subscript: Val, val: Val) -> RuntimeResult<()> {
     let Val::Ref(address) = container else {
-        return Err(say!("script.fixed", what = vm.type_name(container)));
+        return Err(say!("python.immutable", what = vm.type_name(container)));
     };
     match &vm.heap[*address as usize] {
         Obj::List(items) => {
@@ -95,14 +105,14 @@ pub fn set(vm: &mut Vm<'_>, container: &Val, subscript: Val, val: Val) -> Runtim
                 }
             }
         }
-        _ => return Err(say!("script.fixed", what = vm.type_name(container))),
+        _ => return Err(say!("python.immutable", what = vm.type_name(container))),
     }
     Ok(())
 }
 
 pub fn delete(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResult<()> {
     let Val::Ref(address) = container else {
-        return Err(say!("script.fixed", what = vm.type_name(container)));
+        return Err(say!("python.immutable", what = vm.type_name(container)));
     };
     let position = match &vm.heap[*address as usize] {
         Obj::List(items) => resolve_index(vm, subscript, items.len())?,
@@ -110,7 +120,7 @@ pub fn delete(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResul
             Some(position) => position,
             None => return key_error(vm, subscript),
         },
-        _ => return Err(say!("script.fixed", what = vm.type_name(container))),
+        _ => return Err(say!("python.immutable", what = vm.type_name(container))),
     };
     match vm.object_mut(*address) {
         Obj::List(items) => drop(items.remove(position)),
@@ -130,7 +140,7 @@ pub fn slice(vm: &mut Vm<'_>, container: &Val, parts: &[Val]) -> RuntimeResult<V
     };
     let (start, stop, step) = (part(0)?, part(1)?, part(2)?.unwrap_or(1));
     if step == 0 {
-        return Err(say!("script.no_step"));
+        return Err(say!("python.zero_step"));
     }
     // A negative step starts at the last item and stops before the first.
     let (low, high) = if step > 0 {

@@ -92,7 +92,7 @@ pub fn position_of(vm: &Vm<'_>, args: &CallArgs) -> RuntimeResult<usize> {
         Some(position) => Ok(position),
         None => {
             let repr = vm.stringify(args.second(), true)?;
-            Err(say!("script.not_in", what = repr))
+            Err(say!("python.not_in", what = repr))
         }
     }
 }

@@ -163,9 +163,9 @@ pub fn call_method(
     let Some(method) = table.iter().find(|builtin| builtin.name == name_str) else {
         let is_collection = matches!(receiver, Val::Tuple(_) | Val::Ref(_));
         return Err(match is_collection && vm.program.method(name).is_some() {
-            true => say!("script.ask_several", name = name_str),
+            true => say!("python.ask_several", name = name_str),
             false => say!(
-                "script.has_no",
+                "python.no_attribute",
                 what = vm.type_name(&receiver),
                 name = name_str
             ),
@@ -217,12 +217,12 @@ fn run(
             .find(|keyword| **keyword == name_str)
         else {
             let message = say!(
-                "script.no_such_argument",
+                "python.no_such_argument",
                 name = builtin.name,
                 odd = name_str
             );
             return Err(match builtin.keywords {
-                [only] => say!("script.did_you_mean", why = message, near = *only),
+                [only] => say!("python.did_you_mean", why = message, near = *only),
                 _ => message,
             });
         };
@@ -232,7 +232,7 @@ fn run(
     if arg_count < builtin.min_args {
         let (name, min_args) = (builtin.name, builtin.min_args as u32);
         return Err(say!(
-            "script.too_few",
+            "python.too_few",
             name = name,
             least = min_args,
             have = arg_count as u32
@@ -241,7 +241,7 @@ fn run(
     if arg_count > builtin.max_args {
         let (name, max_args) = (builtin.name, builtin.max_args as u32);
         return Err(say!(
-            "script.too_many",
+            "python.too_many",
             name = name,
             most = max_args,
             have = arg_count as u32

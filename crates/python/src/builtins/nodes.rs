@@ -24,7 +24,7 @@ pub fn ask(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let mut nodes = Vec::new();
     for target in targets {
         let Val::Node(node) = target else {
-            return Err(say!("script.ask_nodes", what = vm.type_name(&target)));
+            return Err(say!("python.ask_nodes", what = vm.type_name(&target)));
         };
         if !nodes.contains(&node) {
             nodes.push(node);
@@ -47,7 +47,7 @@ pub fn delay_range(vm: &Vm<'_>, delay: &Val) -> RuntimeResult<(i64, i64)> {
     match min >= 0 && DELAY_RANGE_MS.contains(&max) {
         // A zero delay could let a loop spin without advancing simulated time.
         true => Ok((min.max(1), max)),
-        false => Err(say!("script.time")),
+        false => Err(say!("python.time")),
     }
 }
 
@@ -55,7 +55,7 @@ pub fn random(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let (min, max) = (vm.expect_int(args.first())?, vm.expect_int(args.second())?);
     match min <= max {
         true => Ok(Val::RandomRange(min, max)),
-        false => Err(say!("script.random")),
+        false => Err(say!("python.random")),
     }
 }
 
@@ -96,7 +96,7 @@ fn canonical_dict_repr(vm: &Vm<'_>, pairs: &[(Val, Val)]) -> RuntimeResult<Strin
 
 pub fn lead(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let term = vm.expect_int(args.first())?;
-    let term = u32::try_from(term).map_err(|_| say!("script.term"))?;
+    let term = u32::try_from(term).map_err(|_| say!("python.term"))?;
     vm.emit_observable(VmOutput::Lead(term));
     Ok(Val::None)
 }

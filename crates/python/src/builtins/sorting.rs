@@ -42,7 +42,7 @@ fn extremum(
     let mut items = with_keys(vm, items, args.keyword("key"))?.into_iter();
     let Some(mut best) = items.next() else {
         let default = args.keyword("default").cloned();
-        return default.ok_or_else(|| say!("script.of_nothing", name = name));
+        return default.ok_or_else(|| say!("python.empty_sequence", name = name));
     };
     for candidate in items {
         if vm.compare_values(&candidate.0, &best.0)? == preferred {

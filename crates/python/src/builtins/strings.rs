@@ -25,7 +25,7 @@ pub const METHODS: &[Builtin] = &[
 fn expect_str<'a>(vm: &Vm<'_>, val: &'a Val) -> RuntimeResult<&'a str> {
     match val {
         Val::Str(text) => Ok(text),
-        _ => Err(say!("script.no_text", what = vm.type_name(val))),
+        _ => Err(say!("python.expected_string", what = vm.type_name(val))),
     }
 }
 
@@ -59,7 +59,7 @@ fn split(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let parts: Vec<Val> = match args.positional.get(1) {
         None => string.split_whitespace().map(str_value).collect(),
         Some(separator) => match expect_str(vm, separator)? {
-            "" => return Err(say!("script.empty_text")),
+            "" => return Err(say!("python.empty_separator")),
             separator => string.split(separator).map(str_value).collect(),
         },
     };

@@ -21,7 +21,7 @@ impl Compiler {
                         self.builder.emit(offset, Instruction::Sleep);
                         return Ok(());
                     }
-                    ("sleep", _) => return compile_error(offset, say!("script.sleep")),
+                    ("sleep", _) => return compile_error(offset, say!("python.sleep")),
                     _ => {}
                 }
             }
@@ -81,9 +81,9 @@ impl Compiler {
             return Ok(self.intern(name));
         }
         let message = match name {
-            "format" => say!("script.use_f_string"),
-            "randint" => say!("script.use_random"),
-            _ => say!("script.no_method", name = name),
+            "format" => say!("python.use_f_string"),
+            "randint" => say!("python.use_random"),
+            _ => say!("python.no_method", name = name),
         };
         compile_error(offset, with_suggestion(message, name, self.method_names()))
     }

@@ -31,7 +31,7 @@ pub fn compile(source: &str) -> CompileResult<Program> {
         let max_chars = MAX_SOURCE_CHARS as u32;
         return compile_error(
             SourceOffset(offset as u32),
-            say!("script.long", most = max_chars),
+            say!("python.program_too_long", most = max_chars),
         );
     }
     let top_level = TopLevel::from_ast(parse(source)?)?;
@@ -65,7 +65,7 @@ impl TopLevel {
                 StmtKind::FunctionDef(def) => top_level.defs.push((def, false)),
                 StmtKind::Class(name, body) => {
                     if let Some(first) = class {
-                        return compile_error(stmt.offset, say!("script.one_class", name = first));
+                        return compile_error(stmt.offset, say!("python.one_class", name = first));
                     }
                     class = Some(name);
                     top_level.add_methods(body)?;
@@ -74,7 +74,7 @@ impl TopLevel {
             }
         }
         if !top_level.defs.iter().any(|(_, is_method)| *is_method) {
-            return compile_error(SourceOffset(0), say!("script.no_class"));
+            return compile_error(SourceOffset(0), say!("python.no_class"));
         }
         Ok(top_level)
     }
@@ -84,13 +84,13 @@ impl TopLevel {
             match stmt.kind {
                 StmtKind::FunctionDef(def) => {
                     if def.params.first().is_none_or(|(name, _)| name != "self") {
-                        return compile_error(def.offset, say!("script.no_self", name = def.name));
+                        return compile_error(def.offset, say!("python.no_self", name = def.name));
                     }
                     self.defs.push((def, true));
                 }
                 StmtKind::Pass => {}
                 StmtKind::Expr(expr) if matches!(expr.kind, ExprKind::Literal(_)) => {}
-                _ => return compile_error(stmt.offset, say!("script.class_body")),
+                _ => return compile_error(stmt.offset, say!("python.class_body")),
             }
         }
         Ok(())
@@ -133,7 +133,10 @@ impl Compiler {
                     .any(|(existing, _)| *existing == def.name),
             };
             if is_duplicate {
-                return compile_error(def.offset, say!("script.twice", name = def.name.as_str()));
+                return compile_error(
+                    def.offset,
+                    say!("python.duplicate_name", name = def.name.as_str()),
+                );
             }
             match is_method {
                 true => self.program.methods.push((name, code)),
@@ -165,7 +168,10 @@ impl Compiler {
         self.builder = CodeBuilder::default();
         for (index, (name, default)) in def.params.iter().enumerate() {
             if self.builder.find_local(name).is_some() {
-                return compile_error(def.offset, say!("script.twice", name = name.as_str()));
+                return compile_error(
+                    def.offset,
+                    say!("python.duplicate_name", name = name.as_str()),
+                );
             }
             let symbol = self.intern(name);
             self.builder.add_local(name, symbol);
@@ -188,13 +194,13 @@ impl Compiler {
         let Some(default) = default else {
             return match defaults.is_empty() {
                 true => Ok(()),
-                false => compile_error(def.offset, say!("script.usual_last")),
+                false => compile_error(def.offset, say!("python.default_order")),
             };
         };
         match &default.kind {
             ExprKind::Literal(value) => defaults.push(value.clone()),
             ExprKind::Tuple(items) if items.is_empty() => defaults.push(Val::Tuple([].into())),
-            _ => return compile_error(default.offset, say!("script.usual")),
+            _ => return compile_error(default.offset, say!("python.invalid_default")),
         }
         Ok(())
     }

@@ -13,7 +13,7 @@ pub fn with_suggestion<'a>(
     candidates: impl Iterator<Item = &'a str>,
 ) -> LocalizedMsg {
     match closest_name(word, candidates) {
-        Some(suggestion) => say!("script.did_you_mean", why = message, near = suggestion),
+        Some(suggestion) => say!("python.did_you_mean", why = message, near = suggestion),
         None => message,
     }
 }

@@ -37,7 +37,7 @@ impl Lexer<'_> {
         };
         match number {
             Some(number) => Ok(Token::Number(number)),
-            None => compile_error(offset, say!("script.number")),
+            None => compile_error(offset, say!("python.number")),
         }
     }
 

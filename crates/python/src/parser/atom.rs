@@ -31,11 +31,11 @@ impl Parser {
             Token::Punct("(") => return self.parse_parenthesized(),
             Token::Punct("[") => self.parse_list()?,
             Token::Punct("{") => self.parse_dict_or_set()?,
-            Token::Punct("*" | "**") => return compile_error(offset, say!("script.no_stars")),
+            Token::Punct("*" | "**") => return compile_error(offset, say!("python.no_stars")),
             _ => {
                 return compile_error(
                     offset,
-                    say!("script.missing.value", found = self.describe_next()),
+                    say!("python.missing.value", found = self.describe_next()),
                 );
             }
         };
@@ -144,7 +144,7 @@ impl Parser {
         match (pairs.is_empty(), items.is_empty()) {
             (_, true) => Ok(ExprKind::Dict(pairs)),
             (true, false) => Ok(ExprKind::Set(items)),
-            (false, false) => compile_error(offset, say!("script.half_a_dict")),
+            (false, false) => compile_error(offset, say!("python.mixed_dict_and_set")),
         }
     }
 

@@ -227,7 +227,7 @@ impl Parser {
             value = Expr { offset, kind };
             self.postfix_count += 1;
             if self.postfix_count > MAX_POSTFIX_OPS {
-                return compile_error(offset, say!("script.deep"));
+                return compile_error(offset, say!("python.nesting_too_deep"));
             }
         }
     }
@@ -236,7 +236,7 @@ impl Parser {
         let (mut args, mut keyword_args) = (Vec::new(), Vec::new());
         self.parse_list_until(")", |parser| {
             if parser.at_punct("*") || parser.at_punct("**") {
-                return compile_error(parser.offset(), say!("script.no_stars"));
+                return compile_error(parser.offset(), say!("python.no_stars"));
             }
             if parser.peek_second() == &Token::Punct("=") {
                 let name = parser.parse_identifier()?;
@@ -271,7 +271,7 @@ impl Parser {
         }
         let [first, _, _] = &mut parts;
         match (colons, first.take()) {
-            (0, None) => compile_error(offset, say!("script.empty_index")),
+            (0, None) => compile_error(offset, say!("python.empty_index")),
             (0, Some(index)) => Ok(ExprKind::Subscript(Box::new(operand), index)),
             (1 | 2, start) => {
                 let [_, stop, step] = parts;

@@ -40,7 +40,7 @@ impl Parser {
                 }
                 ('{', _) => {
                     let Some(field) = split_field(&raw[position - 1..]) else {
-                        return compile_error(offset, say!("script.bracket.open", open = "{"));
+                        return compile_error(offset, say!("python.bracket.open", open = "{"));
                     };
                     parts.push(literal_part(offset, &std::mem::take(&mut literal)));
                     self.parse_field(&field, offset, &mut parts)?;
@@ -88,7 +88,10 @@ impl Parser {
         let value = parser.parse_expr_list()?;
         if parser.peek() != &Token::Newline {
             let found = parser.describe_next();
-            return compile_error(parser.offset(), say!("script.line_goes_on", found = found));
+            return compile_error(
+                parser.offset(),
+                say!("python.expected_newline", found = found),
+            );
         }
         parts.push((value, spec.to_owned()));
         Ok(())

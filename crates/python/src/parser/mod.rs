@@ -30,7 +30,7 @@ pub fn parse(source: &str) -> CompileResult<Vec<Stmt>> {
     let mut program = Vec::new();
     while parser.peek() != &Token::Eof {
         if parser.peek() == &Token::Indent {
-            return compile_error(parser.offset(), say!("script.indent.none"));
+            return compile_error(parser.offset(), say!("python.indent.unexpected"));
         }
         parser.parse_stmt(&mut program)?;
     }
@@ -108,7 +108,7 @@ impl Parser {
     ) -> CompileResult<T> {
         self.depth += 1;
         if self.depth > MAX_DEPTH {
-            return compile_error(self.offset(), say!("script.deep"));
+            return compile_error(self.offset(), say!("python.nesting_too_deep"));
         }
         let result = parse(self)?;
         self.depth -= 1;
@@ -117,14 +117,14 @@ impl Parser {
 
     /// Describes the next token for an error message.
     fn describe_next(&self) -> LocalizedMsg {
-        let quoted = |token_text: &str| say!("script.found.this", what = token_text);
+        let quoted = |token_text: &str| say!("python.found.this", what = token_text);
         match self.peek() {
             Token::Identifier(word) => quoted(word),
             Token::Punct(punct) => quoted(punct),
-            Token::Number(_) => say!("script.found.number"),
-            Token::Str(_) | Token::FString(..) => say!("script.found.text"),
+            Token::Number(_) => say!("python.found.number"),
+            Token::Str(_) | Token::FString(..) => say!("python.found.string"),
             Token::Newline | Token::Indent | Token::Dedent | Token::Eof => {
-                say!("script.found.end")
+                say!("python.found.end")
             }
         }
     }
@@ -134,7 +134,7 @@ impl Parser {
             return Ok(());
         }
         if self.at_punct("=") {
-            return compile_error(self.offset(), say!("script.equals"));
+            return compile_error(self.offset(), say!("python.equals"));
         }
         self.expected_error(punct)
     }
@@ -148,7 +148,7 @@ impl Parser {
 
     fn expected_error<T>(&self, expected: &str) -> CompileResult<T> {
         let message = say!(
-            "script.missing",
+            "python.missing",
             what = expected,
             found = self.describe_next()
         );
@@ -159,11 +159,11 @@ impl Parser {
         let Token::Identifier(word) = self.peek() else {
             return compile_error(
                 self.offset(),
-                say!("script.missing.name", found = self.describe_next()),
+                say!("python.missing.name", found = self.describe_next()),
             );
         };
         if KEYWORDS.contains(&word.as_str()) {
-            return compile_error(self.offset(), say!("script.keyword", word = word.as_str()));
+            return compile_error(self.offset(), say!("python.keyword", word = word.as_str()));
         }
         let name = word.clone();
         self.advance();

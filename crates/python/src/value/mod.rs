@@ -206,25 +206,25 @@ fn range_len(start: i64, stop: i64, step: i64) -> i64 {
 /// Returns the localized name of the value's type, for error messages.
 pub fn type_name(heap: &[Obj], val: &Val) -> LocalizedMsg {
     match val {
-        Val::Unbound | Val::None => say!("script.kind.none"),
-        Val::Bool(_) => say!("script.kind.bool"),
-        Val::Int(_) => say!("script.kind.number"),
-        Val::Float(_) => say!("script.kind.float"),
-        Val::Str(_) => say!("script.kind.text"),
-        Val::Tuple(_) => say!("script.kind.tuple"),
-        Val::Node(_) => say!("script.kind.node"),
-        Val::Range(..) => say!("script.kind.range"),
-        Val::RandomRange(..) => say!("script.kind.between"),
+        Val::Unbound | Val::None => say!("python.kind.none"),
+        Val::Bool(_) => say!("python.kind.bool"),
+        Val::Int(_) => say!("python.kind.number"),
+        Val::Float(_) => say!("python.kind.float"),
+        Val::Str(_) => say!("python.kind.string"),
+        Val::Tuple(_) => say!("python.kind.tuple"),
+        Val::Node(_) => say!("python.kind.node"),
+        Val::Range(..) => say!("python.kind.range"),
+        Val::RandomRange(..) => say!("python.kind.random_duration"),
         Val::Function(_) | Val::Closure(_) | Val::Builtin(_) | Val::BoundMethod(_) => {
-            say!("script.kind.function")
+            say!("python.kind.function")
         }
-        Val::RpcTargets(..) => say!("script.kind.asked"),
-        Val::Busy => say!("script.kind.busy"),
+        Val::RpcTargets(..) => say!("python.kind.asked"),
+        Val::Busy => say!("python.kind.busy"),
         Val::Ref(address) => match &heap[*address as usize] {
-            Obj::List(_) | Obj::Free => say!("script.kind.list"),
-            Obj::Dict(_) => say!("script.kind.dict"),
-            Obj::Set(_) => say!("script.kind.set"),
-            Obj::Replies(_) => say!("script.kind.answers"),
+            Obj::List(_) | Obj::Free => say!("python.kind.list"),
+            Obj::Dict(_) => say!("python.kind.dict"),
+            Obj::Set(_) => say!("python.kind.set"),
+            Obj::Replies(_) => say!("python.kind.answers"),
         },
     }
 }

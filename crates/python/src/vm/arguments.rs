@@ -27,7 +27,7 @@ impl Vm<'_> {
             Val::BoundMethod(callee) => {
                 return self.call_method(callee.0.clone(), callee.1, args, keywords, false);
             }
-            other => return Err(say!("script.not_a_function", what = self.type_name(other))),
+            other => return Err(say!("python.not_a_function", what = self.type_name(other))),
         };
         let args = self.bind_arguments(self.program.code(code), args, keywords)?;
         Ok(Flow::Enter(self.new_frame(code, args, captured)))
@@ -54,7 +54,7 @@ impl Vm<'_> {
         let Some(method) = self.program.method(name) else {
             let name = self.program.resolve(name);
             return Err(say!(
-                "script.has_no",
+                "python.no_attribute",
                 what = self.type_name(&receiver),
                 name = name
             ));
@@ -110,9 +110,9 @@ impl Vm<'_> {
             .map(|param| self.program.resolve(*param))
             .collect();
         match params.is_empty() {
-            true => say!("script.takes_nothing", name = name),
+            true => say!("python.takes_no_arguments", name = name),
             false => say!(
-                "script.takes",
+                "python.argument_count",
                 name = name,
                 want = params.len() as u32,
                 names = params.join(", "),

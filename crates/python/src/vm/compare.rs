@@ -95,7 +95,7 @@ impl Vm<'_> {
             _ => {}
         }
         let (a, b) = (self.type_name(a), self.type_name(b));
-        Err(say!("script.no_order", a = a, b = b))
+        Err(say!("python.not_comparable", a = a, b = b))
     }
 }
 

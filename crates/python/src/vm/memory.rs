@@ -33,7 +33,7 @@ impl Vm<'_> {
             .set(self.work_done.get().saturating_add(cost));
         match self.work_done.get() <= MAX_WORK {
             true => Ok(()),
-            false => Err(say!("script.endless")),
+            false => Err(say!("python.step_limit")),
         }
     }
 
@@ -49,7 +49,7 @@ impl Vm<'_> {
     pub(crate) fn check_size(&self, size: usize) -> RuntimeResult<()> {
         match size <= MAX_COLLECTION_LEN {
             true => Ok(()),
-            false => Err(say!("script.too_large", most = MAX_COLLECTION_LEN as u32)),
+            false => Err(say!("python.too_large", most = MAX_COLLECTION_LEN as u32)),
         }
     }
 
@@ -84,7 +84,7 @@ impl Vm<'_> {
         self.charge_copies(size)?;
         match size < MAX_NESTED_SIZE {
             true => Ok(val),
-            false => Err(say!("script.large_tuple")),
+            false => Err(say!("python.large_tuple")),
         }
     }
 
@@ -97,7 +97,7 @@ impl Vm<'_> {
     /// Returns the items of an iterable: its elements, characters or dict keys.
     pub(crate) fn items(&self, iterable: &Val) -> RuntimeResult<Vec<Val>> {
         let Some(length) = value::length(&self.heap, iterable) else {
-            return Err(say!("script.not_several", what = self.type_name(iterable)));
+            return Err(say!("python.not_iterable", what = self.type_name(iterable)));
         };
         self.charge_allocation(usize::try_from(length).unwrap_or(usize::MAX))?;
         Ok(match iterable {
@@ -122,7 +122,7 @@ impl Vm<'_> {
     }
 
     pub(crate) fn expect_int(&self, val: &Val) -> RuntimeResult<i64> {
-        as_int(val).ok_or_else(|| say!("script.whole", what = self.type_name(val)))
+        as_int(val).ok_or_else(|| say!("python.expected_int", what = self.type_name(val)))
     }
 
     /// Returns `repr(val)` if `quoted` is set, and `str(val)` otherwise.
@@ -159,7 +159,7 @@ impl Vm<'_> {
     /// Stops the node with an out-of-memory error and drops its state, which would otherwise be too
     /// large to simulate.
     pub(super) fn abort_out_of_memory(&mut self) {
-        self.record_error(say!("script.full"));
+        self.record_error(say!("python.memory_limit"));
         self.memory.attributes.clear();
         self.memory.globals.fill(Val::Unbound);
         self.heap[0] = Obj::Dict(Vec::new());

@@ -30,43 +30,51 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
     (
         "class Node:\n def a(self): pass\n def a(self): pass",
         3,
-        "twice",
+        "duplicate_name",
     ),
-    ("class Node:\n def a(self, x=[]): pass", 2, "usual"),
-    ("class Node:\n def a(self, x=1, y): pass", 2, "usual_last"),
+    (
+        "class Node:\n def a(self, x=[]): pass",
+        2,
+        "invalid_default",
+    ),
+    (
+        "class Node:\n def a(self, x=1, y): pass",
+        2,
+        "default_order",
+    ),
     // Syntax
-    ("if True:\n        a = 1\n    b = 1", 3, "indent.odd"),
-    ("a = 1\n  b = 2", 2, "indent.none"),
+    ("if True:\n        a = 1\n    b = 1", 3, "indent.mismatch"),
+    ("a = 1\n  b = 2", 2, "indent.unexpected"),
     ("if True:\na = 1", 2, "indent.missing"),
     ("print((1 + 2)\na = 1", 1, "bracket.open"),
     ("print(f'{1')", 1, "bracket.open"),
     ("a = 1)", 1, "bracket.none"),
     ("a = [1)", 1, "bracket.other"),
-    ("a = 1 ? 2", 1, "sign.odd"),
-    ("if 1 && 2: pass", 1, "sign.foreign"),
-    ("a = 1\na++\na = 2", 2, "sign.foreign"),
-    ("if 1: pass\nelse if 2: pass", 2, "sign.foreign"),
+    ("a = 1 ? 2", 1, "symbol.unknown"),
+    ("if 1 && 2: pass", 1, "symbol.foreign"),
+    ("a = 1\na++\na = 2", 2, "symbol.foreign"),
+    ("if 1: pass\nelse if 2: pass", 2, "symbol.foreign"),
     ("a = 99999999999999999999", 1, "number"),
     ("a = 9999999999 * 9999999999", 1, "number"),
-    ("a = 'x", 1, "text.open"),
+    ("a = 'x", 1, "string.open"),
     ("while True\n    pass", 1, "missing"),
     ("for 3 i in 4: pass", 1, "missing"),
     ("def", 1, "missing.name"),
     ("a = 1 +", 1, "missing.value"),
     ("a = [*nodes]", 1, "no_stars"),
     ("retrun 3", 1, "did_you_mean"),
-    ("if {'ok': 1}.ok: pass", 1, "has_no"),
+    ("if {'ok': 1}.ok: pass", 1, "no_attribute"),
     ("fro node in nodes: pass", 1, "did_you_mean"),
-    ("a = 3 'x'", 1, "line_goes_on"),
-    ("a = 'x' 3", 1, "line_goes_on"),
+    ("a = 3 'x'", 1, "expected_newline"),
+    ("a = 'x' 3", 1, "expected_newline"),
     ("a = 1\nif a = 1: pass", 2, "equals"),
     ("class = 1", 1, "missing.name"),
     ("a = in", 1, "keyword"),
-    ("a = 1\na == 2", 2, "only_compares"),
+    ("a = 1\na == 2", 2, "unused_comparison"),
     ("self.start", 1, "not_called"),
     ("1 = 2", 1, "no_target"),
     ("a = 1\ndel a", 2, "delete"),
-    ("def f(): pass", 1, "inner"),
+    ("def f(): pass", 1, "nested_function"),
     ("break", 1, "no_loop"),
     (
         "return 1\nclass Node:\n def a(self): pass",
@@ -74,22 +82,22 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
         "no_function",
     ),
     ("a = 1\nelse: a = 2", 2, "no_if"),
-    ("try:\n    pass", 1, "no_errors"),
-    ("with nodes: pass", 1, "not_here"),
+    ("try:\n    pass", 1, "no_exceptions"),
+    ("with nodes: pass", 1, "unsupported"),
     ("global a", 1, "no_global"),
     ("import time", 1, "no_import"),
     ("print(*nodes)", 1, "no_stars"),
-    ("a = {1: 2, 3}", 1, "half_a_dict"),
+    ("a = {1: 2, 3}", 1, "mixed_dict_and_set"),
     ("a = nodes[]", 1, "empty_index"),
     (
         "a = ((((((((((((((((((((((((((((((((((((((((((1))))))))))))))))))))))))))))))))))))))))))",
         1,
-        "deep",
+        "nesting_too_deep",
     ),
     // Name resolution
     ("if 2 > majorty: pass", 1, "did_you_mean"),
-    ("a = something", 1, "unknown"),
-    ("self.a = 1\na = a + self.a\na = b", 3, "unknown"),
+    ("a = something", 1, "undefined_name"),
+    ("self.a = 1\na = a + self.a\na = b", 3, "undefined_name"),
     ("self.a = 1\nprint(a)", 2, "write_self"),
     ("print(self.abc)", 1, "never_set"),
     ("print(self.nodes)", 1, "without_self"),
@@ -101,19 +109,19 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
     ("sleep()", 1, "sleep"),
     ("if False: a = 1\nprint(a)", 2, "no_value"),
     ("self.count += 1", 1, "not_set"),
-    ("print(others[0].disk)", 1, "others_memory"),
+    ("print(others[0].disk)", 1, "remote_attribute"),
     ("a = 1\na.b = 2", 2, "no_attributes"),
     // Calls
-    ("self.start(3)", 1, "takes_nothing"),
+    ("self.start(3)", 1, "takes_no_arguments"),
     (
         "class Node:\n def start(self):\n  self.a(1)\n def a(self, x, y): pass",
         3,
-        "takes",
+        "argument_count",
     ),
     ("len()", 1, "too_few"),
     ("len([], [])", 1, "too_many"),
     ("sorted([], by=len)", 1, "no_such_argument"),
-    ("a = {}\na.append(1)", 2, "has_no"),
+    ("a = {}\na.append(1)", 2, "no_attribute"),
     ("nodes.start()", 1, "ask_several"),
     ("ask(nodes, timeout=300).start()", 1, "did_you_mean"),
     ("a = 3\na()", 2, "not_a_function"),
@@ -128,43 +136,47 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
         "cannot_wait",
     ),
     // Values and types
-    ("a = range('3')", 1, "whole"),
-    ("a = float([])", 1, "no_float"),
-    ("a = int('three')", 1, "no_number"),
-    ("a = 'x'.join([1])", 1, "no_text"),
-    ("a = 'x'.split('')", 1, "empty_text"),
-    ("for a in 3: pass", 1, "not_several"),
+    ("a = range('3')", 1, "expected_int"),
+    ("a = float([])", 1, "expected_number"),
+    ("a = int('three')", 1, "invalid_number"),
+    ("a = 'x'.join([1])", 1, "expected_string"),
+    ("a = 'x'.split('')", 1, "empty_separator"),
+    ("for a in 3: pass", 1, "not_iterable"),
     ("a, b = 1, 2, 3", 1, "unpack"),
-    ("a = [1][1]", 1, "no_place"),
-    ("a = 3[1]", 1, "no_places"),
-    ("a = (1, 2)\na[0] = 3", 2, "fixed"),
-    ("a = {}\nprint(a['y'])", 2, "no_key"),
+    ("a = [1][1]", 1, "index_out_of_range"),
+    ("a = 3[1]", 1, "not_subscriptable"),
+    ("a = (1, 2)\na[0] = 3", 2, "immutable"),
+    ("a = {}\nprint(a['y'])", 2, "missing_key"),
     ("[1].remove(2)", 1, "not_in"),
-    ("a = max([])", 1, "of_nothing"),
-    ("a = dict([1, 2])", 1, "not_several"),
-    ("a = dict([[1, 2, 3]])", 1, "no_pair"),
-    ("a = {[1]: 2}", 1, "changing_key"),
-    ("print(max([3, None]))", 1, "no_order"),
+    ("a = max([])", 1, "empty_sequence"),
+    ("a = dict([1, 2])", 1, "not_iterable"),
+    ("a = dict([[1, 2, 3]])", 1, "expected_pairs"),
+    ("a = {[1]: 2}", 1, "unhashable"),
+    ("print(max([3, None]))", 1, "not_comparable"),
     ("a = [1] - 2.5", 1, "no_operator"),
-    ("print('a' + 1)", 1, "add_text"),
-    ("a = 1 / 0", 1, "divided_by_0"),
-    ("a = range(1, 2, 0)", 1, "no_step"),
+    ("print('a' + 1)", 1, "string_concatenation"),
+    ("a = 1 / 0", 1, "division_by_zero"),
+    ("a = range(1, 2, 0)", 1, "zero_step"),
     ("a = f'{3:x}'", 1, "format"),
     // Resource limits
-    ("while True: pass", 1, "endless"),
+    ("while True: pass", 1, "step_limit"),
     ("self.start()", 1, "recursion"),
     ("while True: ask(self).start()", 1, "many_tasks"),
     ("while True: ask(others).start()", 1, "many_messages"),
     (
         "a = [0] * 9000\nself.a = [list(a), list(a), list(a), list(a)]",
         2,
-        "full",
+        "memory_limit",
     ),
     ("a = 'ab' * 9000", 1, "too_large"),
     ("a = tuple(range(2000))", 1, "large_tuple"),
     // Assertions
-    ("a = 2\nassert a < 2, f'{a} is too much'", 2, "said"),
-    ("a = 2\nassert a < 2  # or not", 2, "not_so"),
+    (
+        "a = 2\nassert a < 2, f'{a} is too much'",
+        2,
+        "assertion_message",
+    ),
+    ("a = 2\nassert a < 2  # or not", 2, "assertion_failed"),
 ];
 
 /// Compiles and starts a program. Returns the first error's line, its message, and whether it is a
@@ -193,7 +205,7 @@ fn collect_keys(message: &LocalizedMsg, found: &mut BTreeSet<&str>) {
 
 #[test]
 fn every_error_is_reported_at_its_line() {
-    let mut found = BTreeSet::from(["script.long"]);
+    let mut found = BTreeSet::from(["python.program_too_long"]);
     let mut failures = Vec::new();
     for (program, line, key) in ERROR_CASES {
         let is_full_program = program.contains("class ") || *key == "no_class";
@@ -207,7 +219,7 @@ fn every_error_is_reported_at_its_line() {
                 )
             }
         };
-        let key = format!("script.{key}");
+        let key = format!("python.{key}");
         let Some((actual_line, message, is_assertion)) = first_error(&source) else {
             failures.push(format!(
                 "{program:?}: expected {key}, but there was no error"
@@ -216,7 +228,8 @@ fn every_error_is_reported_at_its_line() {
         };
         if actual_line != line + line_offset
             || message.key.name() != key
-            || is_assertion != (key == "script.said" || key == "script.not_so")
+            || is_assertion
+                != (key == "python.assertion_message" || key == "python.assertion_failed")
         {
             let actual_line = actual_line as i64 - line_offset as i64;
             failures.push(format!(
@@ -228,8 +241,8 @@ fn every_error_is_reported_at_its_line() {
     }
     let known = TextKey::all()
         .map(TextKey::name)
-        .filter(|key| key.starts_with("script."));
-    let missing = known.filter(|key| !found.contains(key) && !key.starts_with("script.kind."));
+        .filter(|key| key.starts_with("python."));
+    let missing = known.filter(|key| !found.contains(key) && !key.starts_with("python.kind."));
     failures.extend(missing.map(|key| format!("no test case triggers {key}")));
     assert!(failures.is_empty(), "\n{}", failures.join("\n"));
 }
@@ -241,5 +254,5 @@ fn length_limit_counts_characters() {
     assert_eq!(program.chars().count(), 20_000);
     assert!(compile(&program).is_ok());
     let error = compile(&format!("{program}多")).unwrap_err();
-    assert_eq!(error.message.key, key!("script.long"));
+    assert_eq!(error.message.key, key!("python.program_too_long"));
 }

@@ -142,8 +142,8 @@ fn hide_answer(summary: &mut ClusterSummary, is_asked: bool) {
     status.detail = None;
     if is_asked || matches!(status.kind, StatusKind::Blocked | StatusKind::Broken) {
         status.kind = StatusKind::Idle;
-        status.headline = say!("verdict.guess");
-        status.body = say!("verdict.guess.then");
+        status.headline = say!("status.guess");
+        status.body = say!("status.guess.then");
         summary.tally = None;
     }
 }

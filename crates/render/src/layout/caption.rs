@@ -84,7 +84,7 @@ fn caption_texts(node: &NodeDetail, is_coordinator: bool, lang: Lang) -> Vec<(St
         NodeStatus::Down => Some(t(lang, down_label(node)).to_owned()),
         NodeStatus::Paused => Some(t(lang, key!("stage.paused")).to_owned()),
         NodeStatus::Up if !node.twins.is_empty() => Some(render(
-            &say!("stage.liar", role = node.view.role.clone()),
+            &say!("stage.byzantine", role = node.view.role.clone()),
             lang,
         )),
         NodeStatus::Up => (is_coordinator || is_collecting || node.is_service).then(role),

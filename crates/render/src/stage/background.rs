@@ -119,7 +119,7 @@ pub fn draw_logs(layout: &StageLayout, stage: &ClusterView, lang: Lang) -> Vec<S
             Paint::fill(ColorToken::Success).with_opacity(0.08),
         );
         let baseline = point(rect.x + 6.0, rect.y + 12.0);
-        let committed = t(lang, key!("verdict.committed"));
+        let committed = t(lang, key!("status.committed"));
         grid_group.text(
             baseline,
             committed,

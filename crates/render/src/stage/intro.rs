@@ -112,7 +112,7 @@ fn draw_node(node: &NodeDetail, disc: Disc, color: ColorToken, lang: Lang) -> Sh
         let style =
             TextStyle::new((r * 0.4).max(13.0), Anchor::Middle, ColorToken::Danger).halo(0.0);
         let baseline = center.plus(point(0.0, r * 0.74));
-        group.text(baseline, t(lang, key!("welcome.off")), style.bold());
+        group.text(baseline, t(lang, key!("intro.off")), style.bold());
     }
     group
 }

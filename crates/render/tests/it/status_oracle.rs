@@ -101,12 +101,12 @@ proptest! {
         let (bands, stage) = (active_faults(&run), run.cluster_view());
         for NodeDetail { id, status, .. } in &stage.nodes {
             let (id, condition) = (*id, *status);
-            let down = has_fault(&bands, Some(id), &[key!("did.kill"), key!("did.lose_disk")]);
+            let down = has_fault(&bands, Some(id), &[key!("action.kill"), key!("action.lose_disk")]);
             prop_assert_eq!(down, condition == NodeStatus::Down, "{:?}: {:?}", id, bands);
-            let paused = has_fault(&bands, Some(id), &[key!("did.pause")]);
+            let paused = has_fault(&bands, Some(id), &[key!("action.pause")]);
             prop_assert_eq!(paused, condition == NodeStatus::Paused, "{:?}: {:?}", id, bands);
         }
-        let cuts = [key!("did.cut"), key!("did.cut_one_way"), key!("did.split"), key!("did.isolate")];
+        let cuts = [key!("action.cut"), key!("action.cut_one_way"), key!("action.partition"), key!("action.isolate")];
         let cut = stage.faults.iter().any(|fault| fault.cut);
         prop_assert_eq!(has_fault(&bands, None, &cuts), cut, "{:?}", bands);
         let agreement_holds = |item: &PropertyState| item.property.id == PropertyId::Agreement && item.status == PropertyStatus::Holds;

@@ -103,7 +103,7 @@ impl Run {
                 at: next
                     .saturating_sub(GROUPING_WINDOW)
                     .saturating_sub(GROUPING_WINDOW),
-                highlight: Highlight::Other(say!("story.waits", who = who, what = what)),
+                highlight: Highlight::Other(say!("narration.waits", who = who, what = what)),
             })
         });
         highlights.collect()
@@ -135,7 +135,7 @@ impl Run {
                 state.leader = Some(who);
                 is_new_leader.then(|| {
                     let role = self.protocol.info().leader_name();
-                    Highlight::Other(say!("story.leads", who = who, role = role))
+                    Highlight::Other(say!("narration.leads", who = who, role = role))
                 })
             }
             // A new leader's no-op only commits earlier entries, and reads are reported when
@@ -144,13 +144,13 @@ impl Run {
                 match entry.command {
                     Command::Noop | Command::Read { .. } => None,
                     _ => report_once(say!(
-                        "story.decided",
+                        "narration.decided",
                         what = self.protocol.labels().decision_label(entry)
                     )),
                 }
             }
             MarkerEvent::Protocol(_, ProtocolEvent::WriteCommitted { command }) => {
-                report_once(say!("story.wrote", what = command))
+                report_once(say!("narration.wrote", what = command))
             }
             MarkerEvent::Protocol(
                 who,
@@ -172,7 +172,7 @@ impl Run {
                 let command = entry.command;
                 Some(match self.acknowledged_client(who, entry.request?) {
                     Some(client) => Highlight::Other(say!(
-                        "story.lost",
+                        "narration.lost",
                         who = who,
                         what = command,
                         client = client
@@ -194,25 +194,25 @@ impl Run {
                                 match self.missed_write(operation, value) {
                                     Some(newer) => {
                                         say!(
-                                            "story.reads_old",
+                                            "narration.stale_read",
                                             who = who,
                                             what = found,
                                             newer = newer
                                         )
                                     }
-                                    None => say!("story.reads", who = who, what = found),
+                                    None => say!("narration.reads", who = who, what = found),
                                 }
                             }
-                            None => say!("story.reads_nothing", who = who),
+                            None => say!("narration.reads_nothing", who = who),
                         }))
                     }
                     Response::Failed => Some(Highlight::Other(say!(
-                        "story.failed",
+                        "narration.failed",
                         who = who,
                         what = what
                     ))),
                     Response::Indeterminate => Some(Highlight::Other(say!(
-                        "story.unsure",
+                        "narration.timed_out",
                         who = who,
                         what = what
                     ))),
@@ -271,12 +271,12 @@ fn action_highlight(action: &Action) -> Option<Highlight> {
         Action::Equivocate { node, .. } => on_node(node, NodeEvent::TurnedByzantine),
         Action::Isolate(node) => on_node(node, NodeEvent::Partitioned),
         Action::Partition(group) => Highlight::Nodes(group, NodeEvent::Partitioned),
-        Action::HealAll => Highlight::Other(say!("story.healed")),
+        Action::HealAll => Highlight::Other(say!("narration.healed")),
         Action::Degrade { a, b, settings }
             if settings.slow_percent.is_some_and(|slow| slow > 100) =>
         {
             let (from, on_node) = (timeline::peer(a), timeline::peer(b));
-            Highlight::Other(say!("story.slow", from = from, to = on_node))
+            Highlight::Other(say!("narration.slow", from = from, to = on_node))
         }
         // Only the consequences of these actions are narrated.
         Action::Request { .. } | Action::FireTimer { .. } => return None,
@@ -335,20 +335,24 @@ impl Highlight {
 
     pub(super) fn into_message(self) -> LocalizedMsg {
         match self {
-            Highlight::Nodes(nodes, NodeEvent::Crashed) => say!("story.down", nodes = nodes),
-            Highlight::Nodes(nodes, NodeEvent::Restarted) => say!("story.back", nodes = nodes),
-            Highlight::Nodes(nodes, NodeEvent::Paused) => say!("story.paused", nodes = nodes),
-            Highlight::Nodes(nodes, NodeEvent::Resumed) => say!("story.resumed", nodes = nodes),
+            Highlight::Nodes(nodes, NodeEvent::Crashed) => say!("narration.down", nodes = nodes),
+            Highlight::Nodes(nodes, NodeEvent::Restarted) => {
+                say!("narration.restarted", nodes = nodes)
+            }
+            Highlight::Nodes(nodes, NodeEvent::Paused) => say!("narration.paused", nodes = nodes),
+            Highlight::Nodes(nodes, NodeEvent::Resumed) => say!("narration.resumed", nodes = nodes),
             Highlight::Nodes(nodes, NodeEvent::TurnedByzantine) => {
-                say!("story.lies", nodes = nodes)
+                say!("narration.equivocates", nodes = nodes)
             }
-            Highlight::Nodes(nodes, NodeEvent::Partitioned) => say!("story.split", nodes = nodes),
+            Highlight::Nodes(nodes, NodeEvent::Partitioned) => {
+                say!("narration.partitioned", nodes = nodes)
+            }
             Highlight::Nodes(nodes, NodeEvent::RolledBack(what)) => {
-                say!("story.undone", nodes = nodes, what = what)
+                say!("narration.undone", nodes = nodes, what = what)
             }
-            Highlight::BlockMined(node) => say!("story.block", who = node),
-            Highlight::Violation(name) => say!("story.broken", promise = name),
-            Highlight::Action(what) => say!("story.did", what = what),
+            Highlight::BlockMined(node) => say!("narration.block", who = node),
+            Highlight::Violation(name) => say!("narration.violation", promise = name),
+            Highlight::Action(what) => say!("narration.action", what = what),
             Highlight::Routine(message) | Highlight::Other(message) => message,
         }
     }

@@ -71,7 +71,7 @@ pub fn narrate(
         stops.push(group.into_stop(next_at));
     }
     if stops.last().is_none_or(|last| last.at < until) {
-        let captions = vec![say!("story.end")];
+        let captions = vec![say!("narration.end")];
         stops.push(NarrationStop {
             at: until,
             captions,
@@ -169,11 +169,11 @@ mod tests {
     #[test]
     fn lost_writes_and_stale_reads_are_narrated() {
         for (id, key) in [
-            ("redis-sentinel", key!("story.lost")),
-            ("redis-cluster", key!("story.lost")),
-            ("mongodb-one", key!("story.lost")),
-            ("zab-old-read", key!("story.reads_old")),
-            ("register-stale-read", key!("story.reads_old")),
+            ("redis-sentinel", key!("narration.lost")),
+            ("redis-cluster", key!("narration.lost")),
+            ("mongodb-one", key!("narration.lost")),
+            ("zab-old-read", key!("narration.stale_read")),
+            ("register-stale-read", key!("narration.stale_read")),
         ] {
             let entry = catalog::EMBEDDED_SCENARIOS
                 .iter()

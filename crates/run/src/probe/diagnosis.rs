@@ -107,24 +107,28 @@ impl Diagnosis {
         }
         if self.stranded {
             let others = match self.accepting.is_empty() {
-                true => say!("advice.others"),
+                true => say!("diagnosis.others"),
                 false => self.describe_accepting(),
             };
-            return say!("advice.both", one = self.describe_repairs(), other = others);
+            return say!(
+                "diagnosis.both",
+                one = self.describe_repairs(),
+                other = others
+            );
         }
         let tolerance = match self.critical.is_empty() {
-            true if self.any_node_suffices => say!("advice.alone"),
-            true if self.all_up && self.tolerated_failures == 1 => say!("advice.one_can_fail"),
-            true if self.all_up => say!("advice.can_fail", spare = self.tolerated_failures),
-            true if self.tolerated_failures == 1 => say!("advice.one_spare"),
-            true => say!("advice.spare", spare = self.tolerated_failures),
-            false => say!("advice.vital", vital = self.critical),
+            true if self.any_node_suffices => say!("diagnosis.alone"),
+            true if self.all_up && self.tolerated_failures == 1 => say!("diagnosis.one_can_fail"),
+            true if self.all_up => say!("diagnosis.can_fail", spare = self.tolerated_failures),
+            true if self.tolerated_failures == 1 => say!("diagnosis.one_spare"),
+            true => say!("diagnosis.spare", spare = self.tolerated_failures),
+            false => say!("diagnosis.vital", vital = self.critical),
         };
         match self.accepting.is_empty() {
             true => tolerance,
             false => {
                 say!(
-                    "advice.both",
+                    "diagnosis.both",
                     one = self.describe_accepting(),
                     other = tolerance
                 )
@@ -134,27 +138,27 @@ impl Diagnosis {
 
     fn describe_accepting(&self) -> LocalizedMsg {
         match self.leader_role.clone() {
-            Some(role) => say!("advice.able_led", able = self.accepting, role = role),
-            None => say!("advice.able", able = self.accepting),
+            Some(role) => say!("diagnosis.able_led", able = self.accepting, role = role),
+            None => say!("diagnosis.able", able = self.accepting),
         }
     }
 
     fn describe_repairs(&self) -> LocalizedMsg {
         let subject = match self.request {
-            Some(request) => say!("advice.request", what = request),
-            None => say!("advice.any_request"),
+            Some(request) => say!("diagnosis.request", what = request),
+            None => say!("diagnosis.any_request"),
         };
         let help = self.repair_phrases().into_iter();
-        let help = help.reduce(|first, second| say!("advice.or", one = first, other = second));
+        let help = help.reduce(|first, second| say!("diagnosis.or", one = first, other = second));
         let help = help.or(self.combined_repair.map(CombinedRepair::to_message));
         let blocked = match help {
-            Some(help) => say!("advice.blocked", what = subject, help = help),
-            None => say!("advice.hopeless", what = subject),
+            Some(help) => say!("diagnosis.blocked", what = subject, help = help),
+            None => say!("diagnosis.hopeless", what = subject),
         };
         match self.blocker {
             Some(Blocker { node, heard_by }) => {
-                let reason = say!("advice.held_up", who = node, heard_by = heard_by);
-                say!("advice.both", one = reason, other = blocked)
+                let reason = say!("diagnosis.held_up", who = node, heard_by = heard_by);
+                say!("diagnosis.both", one = reason, other = blocked)
             }
             None => blocked,
         }
@@ -184,14 +188,14 @@ impl Diagnosis {
         let heals_all = self.repairs.contains(&Repair::HealAll);
         let names_links = (1..=MAX_NAMED_NODES).contains(&healed.len());
         let phrases = [
-            (!restarted.is_empty()).then(|| say!("advice.restart", nodes = restarted)),
-            (!resumed.is_empty()).then(|| say!("advice.resume", nodes = resumed)),
-            (!killed.is_empty()).then(|| say!("advice.kill", nodes = killed)),
+            (!restarted.is_empty()).then(|| say!("diagnosis.restart", nodes = restarted)),
+            (!resumed.is_empty()).then(|| say!("diagnosis.resume", nodes = resumed)),
+            (!killed.is_empty()).then(|| say!("diagnosis.kill", nodes = killed)),
             names_links.then(|| match healed == killed {
-                true => say!("advice.mend_its"),
-                false => say!("advice.mend", nodes = healed),
+                true => say!("diagnosis.heal_its_links"),
+                false => say!("diagnosis.heal", nodes = healed),
             }),
-            (heals_all && !names_links).then(|| say!("advice.mend_all")),
+            (heals_all && !names_links).then(|| say!("diagnosis.heal_all")),
         ];
         phrases.into_iter().flatten().collect()
     }
@@ -201,13 +205,17 @@ impl CombinedRepair {
     fn to_message(self) -> LocalizedMsg {
         let (count, nodes) = (self.count, self.candidates);
         let revival = match (self.paused, count == nodes.len()) {
-            (false, true) => say!("advice.restart_all", nodes = nodes),
-            (false, false) => say!("advice.restart_any", count = count, nodes = nodes),
-            (true, true) => say!("advice.bring_back", nodes = nodes),
-            (true, false) => say!("advice.bring_back_any", count = count, nodes = nodes),
+            (false, true) => say!("diagnosis.restart_all", nodes = nodes),
+            (false, false) => say!("diagnosis.restart_any", count = count, nodes = nodes),
+            (true, true) => say!("diagnosis.recover", nodes = nodes),
+            (true, false) => say!("diagnosis.recover_any", count = count, nodes = nodes),
         };
         match self.heal {
-            true => say!("advice.and", one = say!("advice.mend_all"), other = revival),
+            true => say!(
+                "diagnosis.and",
+                one = say!("diagnosis.heal_all"),
+                other = revival
+            ),
             false => revival,
         }
     }

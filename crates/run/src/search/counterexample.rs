@@ -74,7 +74,7 @@ impl Counterexample {
             at: position.at,
             reason: match describe_divergence(&run) {
                 Some((first_side, second_side)) => say!(
-                    "broken.on_disks",
+                    "violation.on_disks",
                     why = violated.reason,
                     this = first_side,
                     that = second_side
@@ -103,12 +103,12 @@ fn describe_divergence(run: &Run) -> Option<(LocalizedMsg, LocalizedMsg)> {
     let (key, first_side, second_side) = differing?;
     let describe = |(who, value): (NodeSet, Option<u32>)| match value {
         Some(value) => say!(
-            "broken.has",
+            "violation.has",
             who = who,
             what = Command::Write { key, value }
         ),
         None => say!(
-            "broken.has_none",
+            "violation.has_none",
             who = who,
             key = key.letter().to_string().as_str()
         ),
@@ -182,33 +182,35 @@ impl TraceStep {
         };
         match self {
             TraceStep::Delivered(from, to) => {
-                say!("hunt.step.heard", from = peer(from), to = peer(to))
+                say!("search.step.delivered", from = peer(from), to = peer(to))
             }
             TraceStep::Dropped(from, to) => {
-                say!("hunt.step.lost", from = peer(from), to = peer(to))
+                say!("search.step.lost", from = peer(from), to = peer(to))
             }
             TraceStep::Duplicated(from, to) => {
-                say!("hunt.step.doubled", from = peer(from), to = peer(to))
+                say!("search.step.duplicated", from = peer(from), to = peer(to))
             }
-            TraceStep::TimerFired(node) => say!("hunt.step.rang", who = node),
-            TraceStep::Killed(node) => say!("hunt.step.killed", who = node),
-            TraceStep::Restarted(node) => say!("hunt.step.restarted", who = node),
-            TraceStep::LostDisk(node) => say!("did.lose_disk", who = node),
-            TraceStep::Paused(node) => say!("hunt.step.paused", who = node),
-            TraceStep::Resumed(node) => say!("hunt.step.resumed", who = node),
-            TraceStep::Requested(client) => say!("hunt.step.asked", who = client),
-            TraceStep::Retried(client) => say!("hunt.step.asked_again", who = client),
-            TraceStep::Cut(from, to) => say!("hunt.step.cut", from = from, to = to),
-            TraceStep::AdminCommand(node) => say!("hunt.step.ordered", who = node),
-            TraceStep::Equivocated(node, to) => say!("hunt.step.lied", who = node, to = to),
-            TraceStep::TimePassed(None) => say!("hunt.step.time"),
-            TraceStep::TimePassed(Some(node)) => say!("hunt.step.time_late", who = node),
+            TraceStep::TimerFired(node) => say!("search.step.timer_fired", who = node),
+            TraceStep::Killed(node) => say!("search.step.killed", who = node),
+            TraceStep::Restarted(node) => say!("search.step.restarted", who = node),
+            TraceStep::LostDisk(node) => say!("action.lose_disk", who = node),
+            TraceStep::Paused(node) => say!("search.step.paused", who = node),
+            TraceStep::Resumed(node) => say!("search.step.resumed", who = node),
+            TraceStep::Requested(client) => say!("search.step.request", who = client),
+            TraceStep::Retried(client) => say!("search.step.retry", who = client),
+            TraceStep::Cut(from, to) => say!("search.step.cut", from = from, to = to),
+            TraceStep::AdminCommand(node) => say!("search.step.admin_command", who = node),
+            TraceStep::Equivocated(node, to) => {
+                say!("search.step.equivocated", who = node, to = to)
+            }
+            TraceStep::TimePassed(None) => say!("search.step.time"),
+            TraceStep::TimePassed(Some(node)) => say!("search.step.time_late", who = node),
             TraceStep::ClockSkewed(node, permille) => {
                 let percent = u32::from(permille.unsigned_abs()) / 10;
                 if permille > 0 {
-                    say!("hunt.step.clock_slow", who = node, percent = percent)
+                    say!("search.step.clock_slow", who = node, percent = percent)
                 } else {
-                    say!("hunt.step.clock_fast", who = node, percent = percent)
+                    say!("search.step.clock_fast", who = node, percent = percent)
                 }
             }
         }

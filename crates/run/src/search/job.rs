@@ -70,7 +70,7 @@ impl SearchJob {
         let protocol = build_protocol(scenario)?;
         let link = permalink::encode(scenario);
         if link.len() > MAX_LINK_BYTES {
-            return Err(say!("hunt.too_long"));
+            return Err(say!("search.too_long"));
         }
         let mut job = SearchJob {
             link,
@@ -267,7 +267,7 @@ mod tests {
         assert!(permalink::decode(&permalink::encode(&scenario)).is_err());
         let error = SearchJob::for_scenario(&scenario, Micros::ZERO)
             .expect_err("the scenario is too long for a permalink");
-        assert_eq!(error.key, key!("hunt.too_long"));
+        assert_eq!(error.key, key!("search.too_long"));
     }
 
     #[test]

@@ -53,12 +53,12 @@ impl Run {
             },
             SimEvent::TimerFired(node, timer) => {
                 say!(
-                    "event.rang",
+                    "event.timer_fired",
                     who = node,
                     what = self.protocol.timer_label(timer)
                 )
             }
-            SimEvent::ClientRequest(client) => say!("event.asked", who = client),
+            SimEvent::ClientRequest(client) => say!("event.request", who = client),
             SimEvent::Action(action) => timeline::describe_action(&action),
         };
         EventSummary {

@@ -34,22 +34,22 @@ impl Run {
             PropertyId::Final => invariant_status(&monitor.revoked, holds_message(monitor.commits)),
             PropertyId::OneLeader => invariant_status(
                 &monitor.election_safety,
-                say!("promise.held_leaders", count = monitor.terms_with_leader),
+                say!("property.held_leaders", count = monitor.terms_with_leader),
             ),
             PropertyId::Linearizable => self.linearizability_status(),
             PropertyId::Sequential => self.sequential_consistency_status(),
             PropertyId::Converges => self.convergence_status(),
             PropertyId::Commits if monitor.commits > 0 => (
                 PropertyStatus::Reached,
-                say!("promise.commits", count = monitor.commits),
+                say!("property.commits", count = monitor.commits),
                 None,
             ),
             PropertyId::Commits if monitor.writes > 0 => (
                 PropertyStatus::Reached,
-                say!("promise.writes", count = monitor.writes),
+                say!("property.writes", count = monitor.writes),
                 None,
             ),
-            PropertyId::Commits => (PropertyStatus::Pending, say!("promise.not_yet"), None),
+            PropertyId::Commits => (PropertyStatus::Pending, say!("property.not_yet"), None),
             PropertyId::Answered => self.response_status(),
             PropertyId::ValueSeen
             | PropertyId::Steady
@@ -69,7 +69,7 @@ impl Run {
             .map(|position: RunPosition| monitor.lost_disks(position.at));
         let reason = match lost_disks {
             Some(lost_disks) if !lost_disks.is_empty() => {
-                say!("broken.disk", why = reason, who = lost_disks)
+                say!("violation.disk", why = reason, who = lost_disks)
             }
             _ => reason,
         };
@@ -77,7 +77,10 @@ impl Run {
         // kept.
         let (status, reason) = match (property.guaranteed, status) {
             (false, PropertyStatus::Violated) => (PropertyStatus::NotGuaranteed, reason),
-            (false, _) => (PropertyStatus::NotGuaranteed, say!("promise.not_made")),
+            (false, _) => (
+                PropertyStatus::NotGuaranteed,
+                say!("property.not_guaranteed"),
+            ),
             _ => (status, reason),
         };
         PropertyState {
@@ -90,7 +93,7 @@ impl Run {
 
     fn linearizability_status(&self) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
         let Some(monitor) = &self.branch().trace.consistency else {
-            return (PropertyStatus::Pending, say!("promise.not_yet"), None);
+            return (PropertyStatus::Pending, say!("property.not_yet"), None);
         };
         match monitor.violation() {
             Some(violation) if violation.step <= self.cursor.world.steps() => {
@@ -104,9 +107,11 @@ impl Run {
                     Some(position),
                 )
             }
-            None if monitor.verdict() == Consistency::Unknown => {
-                (PropertyStatus::Pending, say!("promise.too_much"), None)
-            }
+            None if monitor.verdict() == Consistency::Unknown => (
+                PropertyStatus::Pending,
+                say!("property.too_concurrent"),
+                None,
+            ),
             _ => (
                 PropertyStatus::Holds,
                 self.consistent_responses_message(),
@@ -117,18 +122,22 @@ impl Run {
 
     fn sequential_consistency_status(&self) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
         let Some(monitor) = &self.branch().trace.consistency else {
-            return (PropertyStatus::Pending, say!("promise.not_yet"), None);
+            return (PropertyStatus::Pending, say!("property.not_yet"), None);
         };
         match monitor.sequential() {
             (Consistency::Violated, Some((step, at))) if step <= self.cursor.world.steps() => {
-                let reason = say!("promise.not_sequential");
+                let reason = say!("property.not_sequential");
                 (
                     PropertyStatus::Violated,
                     reason,
                     Some(RunPosition { step, at }),
                 )
             }
-            (Consistency::Unknown, _) => (PropertyStatus::Pending, say!("promise.too_much"), None),
+            (Consistency::Unknown, _) => (
+                PropertyStatus::Pending,
+                say!("property.too_concurrent"),
+                None,
+            ),
             _ => (
                 PropertyStatus::Holds,
                 self.consistent_responses_message(),
@@ -140,13 +149,16 @@ impl Run {
     fn consistent_responses_message(&self) -> LocalizedMsg {
         let trace = &self.branch().trace;
         if let (true, Some(monitor)) = (self.is_at_tip(), &trace.consistency) {
-            return say!("promise.answers_fit", count = monitor.response_count());
+            return say!(
+                "property.linearizable_count",
+                count = monitor.response_count()
+            );
         }
         let steps = self.cursor.world.steps();
         let operations = trace.operations.iter();
         let answered = operations.filter(|operation| operation.answered_by(steps).is_some());
         let count = answered.count() as u32;
-        say!("promise.answers_fit", count = count)
+        say!("property.linearizable_count", count = count)
     }
 
     /// Checks that the replicas agree within a deadline after the last response or fault. The
@@ -154,7 +166,7 @@ impl Run {
     fn convergence_status(&self) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
         let Cursor { world, monitor, .. } = &self.cursor;
         let Some((key, node_a, node_b)) = monitor.find_divergence(world) else {
-            return (PropertyStatus::Holds, say!("promise.same"), None);
+            return (PropertyStatus::Holds, say!("property.same"), None);
         };
         let describe = |node: NodeId| {
             let slot = &world.nodes[node.index()];
@@ -162,13 +174,13 @@ impl Run {
                 .protocol
                 .local_value(&slot.durable, &slot.volatile, key)
             {
-                Some(value) => say!("clash.value", what = Command::Write { key, value }),
-                None => say!("clash.nothing", key = &*key.letter().to_string()),
+                Some(value) => say!("anomaly.value", what = Command::Write { key, value }),
+                None => say!("anomaly.nothing", key = &*key.letter().to_string()),
             }
         };
         let (value_a, value_b) = (describe(node_a), describe(node_b));
         let reason = say!(
-            "promise.differ",
+            "property.differ",
             one = node_a,
             this = value_a,
             other = node_b,
@@ -213,13 +225,15 @@ impl Run {
         let waiting = world.clients.iter().filter_map(|slot| slot.client.pending);
         let pending = waiting.count() as u32;
         if pending == 0 {
-            return (PropertyStatus::Holds, say!("promise.nobody_waits"), None);
+            return (PropertyStatus::Holds, say!("property.none_pending"), None);
         }
         let reason = match self.prognosis() {
             Prognosis::Answered => None,
-            Prognosis::NoQuorum => Some(say!("promise.no_group", open = pending)),
-            Prognosis::BlockedBy(node) => Some(say!("promise.one_way", open = pending, who = node)),
-            Prognosis::Partitioned => Some(say!("promise.links_cut", open = pending)),
+            Prognosis::NoQuorum => Some(say!("property.no_quorum", open = pending)),
+            Prognosis::BlockedBy(node) => {
+                Some(say!("property.one_way", open = pending, who = node))
+            }
+            Prognosis::Partitioned => Some(say!("property.links_cut", open = pending)),
         };
         if let Some(reason) = reason {
             return (PropertyStatus::Blocked, reason, None);
@@ -239,7 +253,7 @@ impl Run {
         match overdue {
             Some(operation) => {
                 let reason = say!(
-                    "promise.overdue",
+                    "property.overdue",
                     what = operation.command,
                     within = timeout
                 );
@@ -252,7 +266,7 @@ impl Run {
             }
             None => (
                 PropertyStatus::Pending,
-                say!("promise.open", open = pending),
+                say!("property.open", open = pending),
                 None,
             ),
         }
@@ -301,7 +315,7 @@ pub fn first_new_violation<'a>(
 }
 
 fn holds_message(commits: u64) -> LocalizedMsg {
-    say!("promise.held", count = commits)
+    say!("property.held", count = commits)
 }
 
 fn invariant_status(

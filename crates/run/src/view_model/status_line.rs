@@ -27,10 +27,10 @@ fn with_violation(summary: &ClusterSummary, properties: &[PropertyState]) -> Clu
         let previous = &summary.status;
         summary.status = StatusLine {
             kind: StatusKind::Broken,
-            headline: say!("verdict.broken"),
+            headline: say!("status.broken"),
             body: state.reason.clone(),
             detail: Some(say!(
-                "verdict.broken.more",
+                "status.broken.more",
                 head = previous.headline.clone(),
                 body = previous.body.clone()
             )),
@@ -56,21 +56,21 @@ fn with_diagnosis(summary: &ClusterSummary, diagnosis: Option<&Diagnosis>) -> Cl
         (true, previous, _) => {
             // A blocked tally explains the problem; any other status is out of date.
             if previous != StatusKind::Blocked {
-                status.body = say!("advice.stuck");
+                status.body = say!("diagnosis.stuck");
                 *tally = None;
             }
             status.kind = StatusKind::Blocked;
-            status.headline = say!("verdict.blocked");
+            status.headline = say!("status.blocked");
         }
         // The request will be answered by another route, but the tally is still accurate.
         (false, StatusKind::Blocked, Some(_)) => {
             status.kind = StatusKind::Working;
-            status.headline = say!("verdict.waiting");
+            status.headline = say!("status.waiting");
         }
         (false, StatusKind::Blocked, None) => {
             status.kind = StatusKind::Idle;
-            status.headline = say!("verdict.idle");
-            status.body = say!("advice.goes_on");
+            status.headline = say!("status.idle");
+            status.body = say!("diagnosis.available");
         }
         _ => {}
     }

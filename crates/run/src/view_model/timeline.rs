@@ -23,62 +23,64 @@ pub fn peer(peer: Endpoint) -> LocalizedMsg {
 /// Describes an admin command.
 pub fn describe_command(command: AdminCommand) -> LocalizedMsg {
     match command {
-        AdminCommand::TransferLeadership(to) => say!("order.hand_over", who = to),
-        AdminCommand::AddLearner(node) => say!("order.add_learner", who = node),
-        AdminCommand::AddVoter(node) => say!("order.add_voter", who = node),
-        AdminCommand::Remove(node) => say!("order.remove", who = node),
-        AdminCommand::SetVoters(nodes) => say!("order.voters", nodes = nodes),
+        AdminCommand::TransferLeadership(to) => say!("admin.transfer_leadership", who = to),
+        AdminCommand::AddLearner(node) => say!("admin.add_learner", who = node),
+        AdminCommand::AddVoter(node) => say!("admin.add_voter", who = node),
+        AdminCommand::Remove(node) => say!("admin.remove", who = node),
+        AdminCommand::SetVoters(nodes) => say!("admin.voters", nodes = nodes),
     }
 }
 
 /// Describes an action that has been performed.
 pub fn describe_action(action: &Action) -> LocalizedMsg {
     match *action {
-        Action::Kill(node) => say!("did.kill", who = node),
-        Action::Restart(node) => say!("did.restart", who = node),
-        Action::Pause(node) => say!("did.pause", who = node),
-        Action::Resume(node) => say!("did.resume", who = node),
-        Action::Skew { node, .. } => say!("did.skew", who = node),
+        Action::Kill(node) => say!("action.kill", who = node),
+        Action::Restart(node) => say!("action.restart", who = node),
+        Action::Pause(node) => say!("action.pause", who = node),
+        Action::Resume(node) => say!("action.resume", who = node),
+        Action::Skew { node, .. } => say!("action.skew", who = node),
         Action::Cut {
             from,
             to,
             both: true,
-        } => say!("did.cut", from = peer(from), to = peer(to)),
+        } => say!("action.cut", from = peer(from), to = peer(to)),
         Action::Cut {
             from,
             to,
             both: false,
         } => {
-            say!("did.cut_one_way", from = peer(from), to = peer(to))
+            say!("action.cut_one_way", from = peer(from), to = peer(to))
         }
-        Action::Heal { from, to, .. } => say!("did.mend", from = peer(from), to = peer(to)),
-        Action::Partition(group) => say!("did.split", group = group),
-        Action::Isolate(node) => say!("did.isolate", who = node),
-        Action::HealAll => say!("did.heal_all"),
-        Action::Degrade { a, b, .. } => say!("did.trouble", from = peer(a), to = peer(b)),
-        Action::Drop(key) => say!("did.drop", from = peer(key.from), to = peer(key.to)),
-        Action::Duplicate(key) => say!("did.duplicate", from = peer(key.from), to = peer(key.to)),
+        Action::Heal { from, to, .. } => say!("action.heal", from = peer(from), to = peer(to)),
+        Action::Partition(group) => say!("action.partition", group = group),
+        Action::Isolate(node) => say!("action.isolate", who = node),
+        Action::HealAll => say!("action.heal_all"),
+        Action::Degrade { a, b, .. } => say!("action.degrade_link", from = peer(a), to = peer(b)),
+        Action::Drop(key) => say!("action.drop", from = peer(key.from), to = peer(key.to)),
+        Action::Duplicate(key) => {
+            say!("action.duplicate", from = peer(key.from), to = peer(key.to))
+        }
         Action::Delay { message, .. } => {
             say!(
-                "did.delay",
+                "action.delay",
                 from = peer(message.from),
                 to = peer(message.to)
             )
         }
-        Action::DeliverNow(key) => say!("did.deliver", from = peer(key.from), to = peer(key.to)),
+        Action::DeliverNow(key) => say!("action.deliver", from = peer(key.from), to = peer(key.to)),
         Action::Request {
             client, command, ..
         } => {
-            say!("did.request", who = client, what = command)
+            say!("action.request", who = client, what = command)
         }
-        Action::FireTimer { node, .. } => say!("did.ring", who = node),
-        Action::Equivocate { node, .. } => say!("did.lie", who = node),
+        Action::FireTimer { node, .. } => say!("action.fire_timer", who = node),
+        Action::Equivocate { node, .. } => say!("action.equivocate", who = node),
         Action::Admin { node, command } => say!(
-            "did.order",
+            "action.admin_command",
             who = node,
             what = self::describe_command(command)
         ),
-        Action::LoseDisk(node) => say!("did.lose_disk", who = node),
+        Action::LoseDisk(node) => say!("action.lose_disk", who = node),
     }
 }
 
@@ -115,7 +117,7 @@ pub fn timeline_marker(marker: &TraceMarker, protocol: &AnyProtocol) -> Option<T
             },
         ) => {
             let description = say!(
-                "mark.decided",
+                "marker.decided",
                 who = n,
                 what = protocol.labels().decision_label(entry),
                 place = protocol.labels().slot_label(slot)
@@ -125,12 +127,12 @@ pub fn timeline_marker(marker: &TraceMarker, protocol: &AnyProtocol) -> Option<T
         MarkerEvent::Protocol(n, ProtocolEvent::WriteCommitted { command }) => (
             node(n),
             MarkerKind::Decided,
-            say!("mark.wrote", who = n, what = command),
+            say!("marker.wrote", who = n, what = command),
         ),
         MarkerEvent::Protocol(n, ProtocolEvent::BecameLeader { term }) => (
             node(n),
             MarkerKind::Elected,
-            say!("mark.leads", who = n, term = term),
+            say!("marker.leads", who = n, term = term),
         ),
         MarkerEvent::Protocol(
             n,
@@ -143,7 +145,7 @@ pub fn timeline_marker(marker: &TraceMarker, protocol: &AnyProtocol) -> Option<T
             node(n),
             MarkerKind::GaveUp,
             say!(
-                "mark.taken_back",
+                "marker.rolled_back",
                 who = n,
                 what = entry.command,
                 place = protocol.labels().slot_label(slot)
@@ -152,13 +154,13 @@ pub fn timeline_marker(marker: &TraceMarker, protocol: &AnyProtocol) -> Option<T
         MarkerEvent::Protocol(n, ProtocolEvent::Discarded { decree: entry }) => (
             node(n),
             MarkerKind::GaveUp,
-            say!("mark.dropped", who = n, what = entry.command),
+            say!("marker.dropped", who = n, what = entry.command),
         ),
         MarkerEvent::Protocol(n, ProtocolEvent::Abandoned { slot }) => (
             node(n),
             MarkerKind::GaveUp,
             say!(
-                "mark.gave_up",
+                "marker.gave_up",
                 who = n,
                 place = protocol.labels().slot_label(slot)
             ),
@@ -174,12 +176,12 @@ pub fn timeline_marker(marker: &TraceMarker, protocol: &AnyProtocol) -> Option<T
         MarkerEvent::Invoked(id, command) => (
             Some(Endpoint::Client(id.client)),
             MarkerKind::Requested,
-            say!("mark.asked", who = id.client, what = command),
+            say!("marker.asked", who = id.client, what = command),
         ),
         MarkerEvent::Completed(id) => (
             Some(Endpoint::Client(id.client)),
             MarkerKind::Answered,
-            say!("mark.answered", who = id.client),
+            say!("marker.answered", who = id.client),
         ),
     };
     Some(TimelineMarker {

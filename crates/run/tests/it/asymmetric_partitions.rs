@@ -108,7 +108,7 @@ fn send_only_leader_blocks_progress() {
             assert_eq!(state.status, PropertyStatus::Blocked, "{name}, {second} s");
             assert_eq!(
                 state.reason.key,
-                key!("promise.one_way"),
+                key!("property.one_way"),
                 "{name}, {second} s"
             );
         }
@@ -167,7 +167,7 @@ fn pre_vote_keeps_send_only_leader_in_place() {
     cut(&mut run, leader, others[0]);
     submit_write(&mut run, 2);
     wait(&mut run, 60);
-    assert_eq!(liveness(&run).reason.key, key!("promise.one_way"));
+    assert_eq!(liveness(&run).reason.key, key!("property.one_way"));
 }
 
 /// With CheckQuorum, a leader that receives no replies from a majority steps down.
@@ -218,7 +218,7 @@ fn hub_connected_to_leader_does_not_take_over() {
             let state = liveness(&run);
             assert_eq!(
                 state.reason.key,
-                key!("promise.one_way"),
+                key!("property.one_way"),
                 "{name}, {second} s"
             );
         }
@@ -247,7 +247,7 @@ fn cuts_before_first_election_do_not_block() {
         cut(&mut run, NodeId(follower), NodeId(0));
     }
     submit_write(&mut run, 2);
-    while run.cluster_view().summary.status.headline.key != key!("verdict.committed") {
+    while run.cluster_view().summary.status.headline.key != key!("status.committed") {
         assert_ne!(liveness(&run).status, PropertyStatus::Blocked);
         wait(&mut run, 1);
         assert!(run.position().at < Micros::from_millis(60_000));
@@ -271,7 +271,7 @@ fn minority_leader_can_block_pre_vote() {
     }
     submit_write(&mut run, 2);
     wait(&mut run, 60);
-    assert_eq!(liveness(&run).reason.key, key!("promise.one_way"));
+    assert_eq!(liveness(&run).reason.key, key!("property.one_way"));
     let diagnosis = diagnose(&run);
     assert_eq!(diagnosis.blocker.map(|blocker| blocker.node), Some(leader));
     assert!(diagnosis.repairs.contains(&Repair::Kill(leader)));
@@ -289,7 +289,7 @@ fn isolated_client_is_diagnosed() {
     }
     submit_write(&mut run, 2);
     wait(&mut run, 60);
-    assert_eq!(liveness(&run).reason.key, key!("promise.links_cut"));
+    assert_eq!(liveness(&run).reason.key, key!("property.links_cut"));
     let diagnosis = diagnose(&run);
     let heal_client = Repair::Heal(ClientId(0).into());
     assert!(
@@ -310,5 +310,5 @@ fn dueling_candidates_have_no_single_blocker() {
     wait(&mut run, 60);
     let diagnosis = diagnose(&run);
     assert!(diagnosis.blocked && diagnosis.blocker.is_none());
-    assert_eq!(liveness(&run).reason.key, key!("promise.links_cut"));
+    assert_eq!(liveness(&run).reason.key, key!("property.links_cut"));
 }

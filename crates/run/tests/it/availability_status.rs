@@ -111,7 +111,7 @@ fn stalled_request_is_reported() {
     wait(&mut run, 1);
     assert_eq!(
         run.cluster_view().summary.status.headline.key,
-        key!("verdict.asked")
+        key!("status.asked")
     );
     wait(&mut run, 1_000);
     assert_eq!(
@@ -125,7 +125,7 @@ fn stalled_request_is_reported() {
     for _ in 0..300 {
         wait(&mut run, 5);
         let ClusterSummary { status, .. } = run.cluster_view().summary;
-        waited |= status.headline.key == key!("verdict.waiting");
+        waited |= status.headline.key == key!("status.waiting");
     }
     assert!(
         waited,
@@ -145,8 +145,8 @@ fn request_in_progress_is_reported() {
     }
     status_keys.dedup();
     let expected = [
-        key!("verdict.asked.body"),
-        key!("verdict.waiting.for"),
+        key!("status.asked.body"),
+        key!("status.waiting.for"),
         key!("present.committed"),
     ];
     assert_eq!(status_keys, expected);

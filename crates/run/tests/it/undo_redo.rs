@@ -110,15 +110,23 @@ fn no_op_actions_are_rejected() {
         assert_eq!(run.scenario().plan, schedule);
         assert_eq!(run.branch_summaries().len(), 1, "no branch was created");
     };
-    assert_rejected(&mut run, Action::HealAll, key!("refused.healthy"));
+    assert_rejected(&mut run, Action::HealAll, key!("rejected.healthy"));
     run.seek_to_time(millis(300));
-    assert_rejected(&mut run, Action::HealAll, key!("refused.healthy"));
+    assert_rejected(&mut run, Action::HealAll, key!("rejected.healthy"));
     run.seek_to_time(millis(900));
     run.act(Action::Isolate(NodeId(2)))
         .expect("the node is connected");
-    assert_rejected(&mut run, Action::Isolate(NodeId(2)), key!("refused.apart"));
+    assert_rejected(
+        &mut run,
+        Action::Isolate(NodeId(2)),
+        key!("rejected.already_cut"),
+    );
     let group = NodeSet::EMPTY.with(NodeId(2));
-    assert_rejected(&mut run, Action::Partition(group), key!("refused.apart"));
+    assert_rejected(
+        &mut run,
+        Action::Partition(group),
+        key!("rejected.already_cut"),
+    );
     // Once one direction of a link is healed, isolating the node has an effect again.
     let (from, to) = (NodeId(2).into(), NodeId(0).into());
     let heal = |both| Action::Heal { from, to, both };
@@ -224,10 +232,10 @@ fn branch_limit_error_does_not_move_cursor() {
     let mut run = run_at_branch_limit();
     let before = checkpoint(&run);
     let error = run.undo().expect_err("the branch limit is reached");
-    assert_eq!(error.key, key!("refused.branches"));
+    assert_eq!(error.key, key!("rejected.branches"));
     assert_eq!(checkpoint(&run), before);
     let error = run.act(kill(1)).expect_err("the branch limit is reached");
-    assert_eq!(error.key, key!("refused.branches"));
+    assert_eq!(error.key, key!("rejected.branches"));
     assert_eq!(checkpoint(&run), before);
     assert_eq!(run.current_branch_id(), BranchId(0));
     // Undo still works if it needs no new branch.
@@ -323,8 +331,8 @@ fn view_does_not_depend_on_later_events() {
             );
             let consistency_reasons = |run: &Run| {
                 let properties = run.properties().into_iter();
-                let matching =
-                    properties.filter(|state| state.reason.key == key!("promise.answers_fit"));
+                let matching = properties
+                    .filter(|state| state.reason.key == key!("property.linearizable_count"));
                 matching.map(|state| state.reason).collect::<Vec<_>>()
             };
             let (actual, expected) = (consistency_reasons(&ahead), consistency_reasons(&fresh));

@@ -48,7 +48,7 @@ impl BranchDialogState {
             BranchIntent::Restore => {
                 self.deleted = false;
                 if !run.restore_branch() {
-                    return Err(say!("branches.not_back"));
+                    return Err(say!("branches.restore_failed"));
                 }
                 comparison.close_if_branch();
             }

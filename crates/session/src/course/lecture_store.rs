@@ -282,8 +282,8 @@ impl LectureStore {
 
 fn empty_lecture(number: usize) -> Lecture {
     let title = |lang| match number {
-        1 => t(lang, key!("lecture.mine")).to_owned(),
-        number => format!("{} {number}", t(lang, key!("lecture.mine"))),
+        1 => t(lang, key!("lecture.default_title")).to_owned(),
+        number => format!("{} {number}", t(lang, key!("lecture.default_title"))),
     };
     Lecture::new(LocalizedString {
         en: title(Lang::En),

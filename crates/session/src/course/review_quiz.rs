@@ -23,7 +23,7 @@ pub fn generate(number: u8, seed: u32) -> Lesson {
     // The second question has its own cluster size, and both sides of its partition are non-empty.
     let partition_nodes = 4 + (seed / 7 + 1) as u8 % 5;
     let split_off = 1 + (seed / 11) as u8 % (partition_nodes - 1);
-    let title = localize(&say!("again.title"));
+    let title = localize(&say!("review.title"));
     Lesson {
         version: VERSION,
         id: "again".to_owned(),
@@ -95,7 +95,7 @@ fn question_step(
         options: options.iter().map(choice).collect(),
         happened: LocalizedString::default(),
         explanation: localize(&say!(
-            "again.why",
+            "review.why",
             nodes = u32::from(nodes),
             need = quorum_size
         )),
@@ -110,21 +110,21 @@ fn crash_question(nodes: u8, down: u8) -> LessonStep {
     let has_quorum = nodes - down >= majority(nodes);
     let crashes = (nodes - down..nodes).map(|node| Action::Kill(NodeId(node)));
     let options = [
-        (say!("again.yes"), has_quorum),
-        (say!("again.no"), !has_quorum),
+        (say!("review.yes"), has_quorum),
+        (say!("review.no"), !has_quorum),
     ];
     let outcome = if has_quorum {
-        say!("again.went_on")
+        say!("review.answered")
     } else {
-        say!("again.stopped")
+        say!("review.blocked")
     };
     LessonStep {
         card: localize(&say!(
-            "again.kills",
+            "review.kills",
             nodes = u32::from(nodes),
             down = u32::from(down)
         )),
-        ask: localize(&say!("again.kills.ask")),
+        ask: localize(&say!("review.kills.ask")),
         happened: localize(&outcome),
         ..question_step(nodes, crashes.collect(), vec![request(0, 0, 7)], &options)
     }
@@ -134,30 +134,30 @@ fn crash_question(nodes: u8, down: u8) -> LessonStep {
 fn partition_question(nodes: u8, split_off: u8) -> LessonStep {
     let (rest, quorum_size) = (nodes - split_off, majority(nodes));
     let split_off_nodes: NodeSet = (rest..nodes).map(NodeId).collect();
-    let side = |size: u8| say!("again.side", size = u32::from(size));
+    let side = |size: u8| say!("review.side", size = u32::from(size));
     let mut options = vec![(side(rest), rest >= quorum_size)];
     if split_off != rest {
         options.push((side(split_off), split_off >= quorum_size));
     }
     options.push((
-        say!("again.neither"),
+        say!("review.neither"),
         rest < quorum_size && split_off < quorum_size,
     ));
     let outcome = match rest.max(split_off) {
         larger_side if larger_side >= quorum_size => {
-            say!("again.decided", size = u32::from(larger_side))
+            say!("review.decided", size = u32::from(larger_side))
         }
-        _ => say!("again.undecided"),
+        _ => say!("review.undecided"),
     };
     let requests = vec![request(0, 0, 7), request(1, nodes - 1, 9)];
     LessonStep {
         card: localize(&say!(
-            "again.split",
+            "review.split",
             nodes = u32::from(nodes),
             one = u32::from(rest),
             other = u32::from(split_off)
         )),
-        ask: localize(&say!("again.split.ask")),
+        ask: localize(&say!("review.split.ask")),
         happened: localize(&outcome),
         ..question_step(
             nodes,

@@ -40,13 +40,13 @@ impl QuorumPicker {
     pub fn card_text(&self) -> CardText {
         let [is_first_complete, _] = self.completeness();
         let heading = match (self.step, self.run_rule) {
-            (TutorialStep::ThreeOfFive, _) if self.is_done() => say!("overlap.three.none"),
-            (TutorialStep::ThreeOfFive, _) => say!("overlap.three.head"),
-            (TutorialStep::TwoOfFive, _) => say!("overlap.two.head"),
-            (TutorialStep::CustomRule, None) => say!("overlap.rules.head"),
-            (TutorialStep::CustomRule, Some(_)) => say!("overlap.rules.run"),
-            (TutorialStep::Read, _) => say!("overlap.read"),
-            (TutorialStep::Vote, _) => say!("overlap.vote"),
+            (TutorialStep::ThreeOfFive, _) if self.is_done() => say!("intersection.three.none"),
+            (TutorialStep::ThreeOfFive, _) => say!("intersection.three.head"),
+            (TutorialStep::TwoOfFive, _) => say!("intersection.two.head"),
+            (TutorialStep::CustomRule, None) => say!("intersection.rules.head"),
+            (TutorialStep::CustomRule, Some(_)) => say!("intersection.rules.run"),
+            (TutorialStep::Read, _) => say!("intersection.read"),
+            (TutorialStep::Vote, _) => say!("intersection.vote"),
         };
         let prompt = |body, caption| CardText {
             heading: heading.clone(),
@@ -57,31 +57,38 @@ impl QuorumPicker {
         };
         if !self.is_revealed() {
             return match (self.step, is_first_complete) {
-                (TutorialStep::ThreeOfFive, false) => {
-                    prompt(say!("overlap.three.first"), say!("overlap.three.first.say"))
-                }
-                (TutorialStep::ThreeOfFive, true) => prompt(
-                    say!("overlap.three.second"),
-                    say!("overlap.three.second.say"),
+                (TutorialStep::ThreeOfFive, false) => prompt(
+                    say!("intersection.three.first"),
+                    say!("intersection.three.first.say"),
                 ),
-                (TutorialStep::TwoOfFive, false) => {
-                    prompt(say!("overlap.two.first"), say!("overlap.two.first.say"))
-                }
-                (TutorialStep::TwoOfFive, true) => {
-                    prompt(say!("overlap.two.second"), say!("overlap.two.second.say"))
-                }
-                (TutorialStep::CustomRule, false) => {
-                    prompt(say!("overlap.rules.hint"), say!("overlap.rules.first"))
-                }
-                (TutorialStep::CustomRule, true) => {
-                    prompt(say!("overlap.rules.hint"), say!("overlap.rules.second"))
-                }
-                (TutorialStep::Read, _) => {
-                    prompt(say!("overlap.read.ask"), say!("overlap.read.ask.say"))
-                }
-                (TutorialStep::Vote, _) => {
-                    prompt(say!("overlap.vote.ask"), say!("overlap.vote.ask.say"))
-                }
+                (TutorialStep::ThreeOfFive, true) => prompt(
+                    say!("intersection.three.second"),
+                    say!("intersection.three.second.say"),
+                ),
+                (TutorialStep::TwoOfFive, false) => prompt(
+                    say!("intersection.two.first"),
+                    say!("intersection.two.first.say"),
+                ),
+                (TutorialStep::TwoOfFive, true) => prompt(
+                    say!("intersection.two.second"),
+                    say!("intersection.two.second.say"),
+                ),
+                (TutorialStep::CustomRule, false) => prompt(
+                    say!("intersection.rules.hint"),
+                    say!("intersection.rules.first"),
+                ),
+                (TutorialStep::CustomRule, true) => prompt(
+                    say!("intersection.rules.hint"),
+                    say!("intersection.rules.second"),
+                ),
+                (TutorialStep::Read, _) => prompt(
+                    say!("intersection.read.ask"),
+                    say!("intersection.read.ask.say"),
+                ),
+                (TutorialStep::Vote, _) => prompt(
+                    say!("intersection.vote.ask"),
+                    say!("intersection.vote.ask.say"),
+                ),
             };
         }
         let shared = self.shared();
@@ -92,25 +99,25 @@ impl QuorumPicker {
         };
         match self.step {
             TutorialStep::ThreeOfFive if self.is_done() => CardText {
-                detail: Some(say!("overlap.three.letters")),
+                detail: Some(say!("intersection.three.letters")),
                 ..result(
-                    say!("overlap.three.why"),
-                    say!("overlap.three.always"),
+                    say!("intersection.three.why"),
+                    say!("intersection.three.always"),
                     Some(true),
                 )
             },
             TutorialStep::ThreeOfFive => result(
-                say!("overlap.three.again"),
+                say!("intersection.three.again"),
                 self.describe_intersection(),
                 None,
             ),
             TutorialStep::TwoOfFive if is_disjoint => result(
-                say!("overlap.two.split"),
-                say!("overlap.two.apart"),
+                say!("intersection.two.split"),
+                say!("intersection.two.apart"),
                 Some(false),
             ),
             TutorialStep::TwoOfFive => result(
-                say!("overlap.two.again"),
+                say!("intersection.two.again"),
                 self.describe_intersection(),
                 None,
             ),
@@ -119,18 +126,26 @@ impl QuorumPicker {
                 match self.trial.as_ref().map(|trial| trial.outcome) {
                     Some(TrialOutcome::Read(Some(value))) => {
                         let write = Command::Write { key: Key(0), value };
-                        let read = say!("overlap.read.told", what = write);
-                        result(say!("overlap.read.why", nodes = nodes), read, Some(true))
+                        let read = say!("intersection.read.result", what = write);
+                        result(
+                            say!("intersection.read.why", nodes = nodes),
+                            read,
+                            Some(true),
+                        )
                     }
                     Some(TrialOutcome::Votes { yes, need }) if yes.len() < need => {
-                        let votes = say!("overlap.vote.told", yes = yes.len(), need = need);
-                        result(say!("overlap.vote.why", nodes = nodes), votes, None)
+                        let votes = say!("intersection.vote.result", yes = yes.len(), need = need);
+                        result(say!("intersection.vote.why", nodes = nodes), votes, None)
                     }
-                    _ => result(say!("overlap.vote.again"), say!("overlap.vote.all"), None),
+                    _ => result(
+                        say!("intersection.vote.again"),
+                        say!("intersection.vote.all"),
+                        None,
+                    ),
                 }
             }
             TutorialStep::CustomRule => {
-                let body = say!("overlap.rules.hint");
+                let body = say!("intersection.rules.hint");
                 let is_safe = Some(self.rule.is_guaranteed());
                 let is_user_picked = !self.tried.is_empty();
                 match is_user_picked {
@@ -155,9 +170,9 @@ impl QuorumPicker {
     fn describe_intersection(&self) -> LocalizedMsg {
         let shared = self.shared();
         match shared {
-            _ if shared.is_empty() => say!("overlap.shares_none"),
-            _ if self.first == self.second => say!("overlap.same"),
-            _ => say!("overlap.shares", nodes = self.node_labels(shared)),
+            _ if shared.is_empty() => say!("intersection.shares_none"),
+            _ if self.first == self.second => say!("intersection.same"),
+            _ => say!("intersection.shares", nodes = self.node_labels(shared)),
         }
     }
 
@@ -167,17 +182,19 @@ impl QuorumPicker {
         let (always_intersects, n) = (rule.is_guaranteed(), rule.nodes);
         let (min_shared, f) = (rule.min_intersection().len(), rule.max_byzantine);
         match self.kind() {
-            _ if f > 0 && always_intersects => say!("overlap.liars", count = min_shared, f = f),
-            _ if f > 0 => say!("overlap.liars.few", count = min_shared, f = f),
+            _ if f > 0 && always_intersects => {
+                say!("intersection.byzantine", count = min_shared, f = f)
+            }
+            _ if f > 0 => say!("intersection.byzantine.few", count = min_shared, f = f),
             QuorumSystemKind::Sizes if always_intersects => {
-                say!("overlap.more", a = a, b = b, n = n)
+                say!("intersection.more", a = a, b = b, n = n)
             }
-            QuorumSystemKind::Sizes if a + b == n => say!("overlap.just", a = a, b = b, n = n),
-            QuorumSystemKind::Sizes => say!("overlap.less", a = a, b = b, n = n),
+            QuorumSystemKind::Sizes if a + b == n => say!("intersection.just", a = a, b = b, n = n),
+            QuorumSystemKind::Sizes => say!("intersection.less", a = a, b = b, n = n),
             QuorumSystemKind::Weights | QuorumSystemKind::Grid if always_intersects => {
-                say!("overlap.must")
+                say!("intersection.must")
             }
-            QuorumSystemKind::Weights | QuorumSystemKind::Grid => say!("overlap.need_not"),
+            QuorumSystemKind::Weights | QuorumSystemKind::Grid => say!("intersection.need_not"),
         }
     }
 
@@ -194,25 +211,25 @@ impl QuorumPicker {
             false => {
                 let disjoint_pairs = binomial(n, a) * binomial(n - a, b);
                 say!(
-                    "overlap.pairs",
+                    "intersection.pairs",
                     apart = disjoint_pairs,
                     all = binomial(n, a) * binomial(n, b)
                 )
             }
-            true if a + b > n + 1 && self.run_rule.is_none() => say!("overlap.smaller"),
-            true if a.abs_diff(b) > 1 => say!("overlap.without_each", f = n - a, g = n - b),
+            true if a + b > n + 1 && self.run_rule.is_none() => say!("intersection.smaller"),
+            true if a.abs_diff(b) > 1 => say!("intersection.without_each", f = n - a, g = n - b),
             true if n > 2 && n.is_multiple_of(2) => {
                 say!(
-                    "overlap.without_too",
+                    "intersection.without_too",
                     n = n,
                     f = tolerated_failures,
                     fewer = n - 1
                 )
             }
             true if self.run_rule.is_none() => {
-                say!("overlap.one_more", n = n, f = tolerated_failures)
+                say!("intersection.one_more", n = n, f = tolerated_failures)
             }
-            true => say!("overlap.without", n = n, f = tolerated_failures),
+            true => say!("intersection.without", n = n, f = tolerated_failures),
         })
     }
 
@@ -221,12 +238,12 @@ impl QuorumPicker {
         let trial = self.trial.as_ref()?;
         let caption = trial.node_states.get(node.index())?.as_ref();
         let arg = |name| caption?.args.iter().find(|(arg_name, _)| *arg_name == name);
-        let value_label = arg("what").map(|(_, arg)| say!("overlap.has", what = arg.clone()));
-        let version = arg("version").map(|(_, arg)| say!("overlap.has", what = arg.clone()));
+        let value_label = arg("what").map(|(_, arg)| say!("intersection.has", what = arg.clone()));
+        let version = arg("version").map(|(_, arg)| say!("intersection.has", what = arg.clone()));
         let voted = match trial.outcome {
             TrialOutcome::Votes { yes, .. } if self.is_revealed() && yes.contains(node) => {
                 Some(say!(
-                    "overlap.has",
+                    "intersection.has",
                     what = Command::Write {
                         key: Key(0),
                         value: 9
@@ -242,8 +259,8 @@ impl QuorumPicker {
     pub fn reply_label(&self, node: NodeId) -> Option<LocalizedMsg> {
         let trial = self.trial.as_ref()?;
         Some(match trial.outcome {
-            TrialOutcome::Votes { yes, .. } if yes.contains(node) => say!("overlap.yes"),
-            TrialOutcome::Votes { .. } => say!("overlap.no"),
+            TrialOutcome::Votes { yes, .. } if yes.contains(node) => say!("intersection.yes"),
+            TrialOutcome::Votes { .. } => say!("intersection.no"),
             TrialOutcome::Read(_) => self.stored_labels(node)?.first()?.clone(),
         })
     }
@@ -258,13 +275,13 @@ impl QuorumPicker {
         Some(match trial.outcome {
             TrialOutcome::Read(Some(value)) if self.is_revealed() => {
                 let read = Command::Write { key: Key(0), value };
-                say!("overlap.has", what = read)
+                say!("intersection.has", what = read)
             }
-            TrialOutcome::Read(_) => say!("overlap.has", what = "x = ?"),
+            TrialOutcome::Read(_) => say!("intersection.has", what = "x = ?"),
             TrialOutcome::Votes { yes, need } if self.is_revealed() => {
-                say!("overlap.votes_of", yes = yes.len(), need = need)
+                say!("intersection.votes_of", yes = yes.len(), need = need)
             }
-            TrialOutcome::Votes { .. } => say!("overlap.has", what = conflicting_write),
+            TrialOutcome::Votes { .. } => say!("intersection.has", what = conflicting_write),
         })
     }
 
@@ -285,7 +302,7 @@ impl QuorumPicker {
                     weight: 1,
                 } => {
                     say!(
-                        "overlap.need",
+                        "intersection.need",
                         name = name,
                         need = *required,
                         of = rule.nodes
@@ -293,14 +310,14 @@ impl QuorumPicker {
                 }
                 Quorum::Votes { required, weight } => {
                     say!(
-                        "overlap.need.votes",
+                        "intersection.need.votes",
                         name = name,
                         need = *required,
                         of = rule.nodes - 1 + weight
                     )
                 }
-                Quorum::Sets(lines) if is_row(lines) => say!("overlap.need.row", name = name),
-                Quorum::Sets(_) => say!("overlap.need.column", name = name),
+                Quorum::Sets(lines) if is_row(lines) => say!("intersection.need.row", name = name),
+                Quorum::Sets(_) => say!("intersection.need.column", name = name),
             }
         })
     }

@@ -77,8 +77,8 @@ impl IntersectionOverlay {
         spec: &ProtocolInfo,
         rule: usize,
     ) -> Result<IntersectionOverlay, LocalizedMsg> {
-        let groups =
-            QuorumPicker::from_protocol(spec, rule).ok_or_else(|| say!("overlap.no_quorums"))?;
+        let groups = QuorumPicker::from_protocol(spec, rule)
+            .ok_or_else(|| say!("intersection.no_quorums"))?;
         Ok(IntersectionOverlay::new(groups))
     }
 

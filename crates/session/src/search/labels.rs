@@ -11,19 +11,19 @@ use quorate_run::search::{PassReport, PassStrategy, PropertyGroup, StopReason};
 /// Returns the label of a fault budget.
 pub fn budget_label(kind: BudgetKind) -> TextKey {
     match kind {
-        BudgetKind::Drop => key!("hunt.budget.drops"),
-        BudgetKind::Duplicate => key!("hunt.budget.duplicates"),
-        BudgetKind::Timeout => key!("hunt.budget.timeouts"),
-        BudgetKind::Kill => key!("hunt.budget.kills"),
-        BudgetKind::Restart => key!("hunt.budget.restarts"),
-        BudgetKind::Pause => key!("hunt.budget.pauses"),
-        BudgetKind::Retry => key!("hunt.budget.retries"),
-        BudgetKind::Cut => key!("hunt.budget.cuts"),
-        BudgetKind::Admin => key!("hunt.budget.orders"),
-        BudgetKind::Tick => key!("hunt.budget.ticks"),
-        BudgetKind::Skew => key!("hunt.budget.skews"),
-        BudgetKind::LoseDisk => key!("hunt.budget.disks"),
-        BudgetKind::Byzantine => key!("hunt.budget.liars"),
+        BudgetKind::Drop => key!("search.budget.drops"),
+        BudgetKind::Duplicate => key!("search.budget.duplicates"),
+        BudgetKind::Timeout => key!("search.budget.timeouts"),
+        BudgetKind::Kill => key!("search.budget.kills"),
+        BudgetKind::Restart => key!("search.budget.restarts"),
+        BudgetKind::Pause => key!("search.budget.pauses"),
+        BudgetKind::Retry => key!("search.budget.retries"),
+        BudgetKind::Cut => key!("search.budget.cuts"),
+        BudgetKind::Admin => key!("search.budget.admin_commands"),
+        BudgetKind::Tick => key!("search.budget.ticks"),
+        BudgetKind::Skew => key!("search.budget.skews"),
+        BudgetKind::LoseDisk => key!("search.budget.disks"),
+        BudgetKind::Byzantine => key!("search.budget.byzantine"),
     }
 }
 
@@ -50,27 +50,27 @@ pub const LIVENESS_BUDGETS: [BudgetKind; 4] = [
 
 pub fn property_group_label(group: PropertyGroup) -> TextKey {
     match group {
-        PropertyGroup::Safety => key!("hunt.topic.values"),
-        PropertyGroup::Linearizability => key!("hunt.topic.history"),
-        PropertyGroup::Liveness => key!("hunt.topic.answers"),
+        PropertyGroup::Safety => key!("search.topic.safety"),
+        PropertyGroup::Linearizability => key!("search.topic.history"),
+        PropertyGroup::Liveness => key!("search.topic.liveness"),
     }
 }
 
 pub fn strategy_label(strategy: PassStrategy) -> TextKey {
     match strategy {
-        PassStrategy::BreadthFirst => key!("hunt.way.near"),
-        PassStrategy::Beam => key!("hunt.way.far"),
+        PassStrategy::BreadthFirst => key!("search.strategy.bfs"),
+        PassStrategy::Beam => key!("search.strategy.beam"),
     }
 }
 
 pub fn stop_reason_label(reason: StopReason) -> TextKey {
     match reason {
-        StopReason::Exhausted => key!("hunt.ended.everything"),
-        StopReason::AllFound => key!("hunt.ended.found"),
-        StopReason::StateLimit => key!("hunt.ended.states"),
-        StopReason::MemoryLimit => key!("hunt.ended.memory"),
-        StopReason::SamplingFinished => key!("hunt.ended.chance"),
-        StopReason::Cancelled => key!("hunt.ended.stopped"),
+        StopReason::Exhausted => key!("search.ended.exhausted"),
+        StopReason::AllFound => key!("search.ended.found"),
+        StopReason::StateLimit => key!("search.ended.state_limit"),
+        StopReason::MemoryLimit => key!("search.ended.memory_limit"),
+        StopReason::SamplingFinished => key!("search.ended.sampled"),
+        StopReason::Cancelled => key!("search.ended.stopped"),
     }
 }
 
@@ -79,10 +79,10 @@ pub fn coverage_summary(pass: &PassReport, lang: Lang) -> String {
     let group = t(lang, property_group_label(pass.group));
     let stop_reason = t(lang, stop_reason_label(pass.stop_reason));
     if pass.states == 0 {
-        return render_capitalized(&say!("hunt.covered.none", topic = group), lang);
+        return render_capitalized(&say!("search.covered.none", topic = group), lang);
     }
     let message = say!(
-        "hunt.covered.line",
+        "search.covered.line",
         topic = group,
         way = t(lang, strategy_label(pass.strategy)),
         states = &*format_thousands(pass.states.into()),
@@ -98,7 +98,7 @@ pub fn format_budgets(budgets: &Budgets, applicable: &[BudgetKind], lang: Lang) 
     let items = kinds.filter(|kind| applicable.contains(kind)).map(|kind| {
         let label = t(lang, budget_label(*kind));
         let count = u32::from(budgets.get(*kind));
-        render(&say!("hunt.most", what = label, count = count), lang)
+        render(&say!("search.limit", what = label, count = count), lang)
     });
     join_list(&items.collect::<Vec<_>>(), lang)
 }

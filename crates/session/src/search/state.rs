@@ -225,11 +225,11 @@ impl SearchState {
                     labels::property_name(&self.target.as_ref()?.spec, counterexample.property);
                 Some((
                     ToastKind::Violation,
-                    say!("hunt.found.said", promise = property),
+                    say!("search.found.announce", promise = property),
                 ))
             }
-            FromWorker::Done(_) => Some((ToastKind::Info, say!("hunt.done.said"))),
-            FromWorker::Failed(_) => Some((ToastKind::Error, say!("hunt.failed"))),
+            FromWorker::Done(_) => Some((ToastKind::Info, say!("search.done.announce"))),
+            FromWorker::Failed(_) => Some((ToastKind::Error, say!("search.failed"))),
             FromWorker::Ready | FromWorker::Progress(..) | FromWorker::SweepProgress(..) => None,
         }
     }
@@ -403,7 +403,7 @@ mod tests {
         let (kind, text) = state
             .toast_for(&failed)
             .expect("a worker failure produces a toast");
-        assert_eq!((kind, text.key), (ToastKind::Error, key!("hunt.failed")));
+        assert_eq!((kind, text.key), (ToastKind::Error, key!("search.failed")));
         assert_eq!(state.toast_for(&progress(5)), None);
         let lowered_limit = state
             .target

@@ -154,14 +154,14 @@ impl Verification {
         Some(match &self.phase {
             Phase::Idle => return None,
             Phase::FailedRun(outcome) => outcome.reason()?,
-            Phase::Searching => say!("own.searching", states = states),
+            Phase::Searching => say!("editor.searching", states = states),
             Phase::Refuted(_) => match self.symptom(active.panels.moment.at) {
                 Some(symptom) => symptom.reason.clone(),
-                None => say!("own.found"),
+                None => say!("editor.found"),
             },
-            Phase::NothingFound if self.incomplete => say!("own.cut_short", states = states),
-            Phase::NothingFound if active.mode.exercise().is_some() => say!("own.task.solved"),
-            Phase::NothingFound => say!("own.nothing", states = states),
+            Phase::NothingFound if self.incomplete => say!("editor.incomplete", states = states),
+            Phase::NothingFound if active.mode.exercise().is_some() => say!("editor.task.solved"),
+            Phase::NothingFound => say!("editor.not_found", states = states),
         })
     }
 }

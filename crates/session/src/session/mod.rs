@@ -173,7 +173,7 @@ impl Session {
             }
         }
         if has_branched {
-            let undo = Some((key!("transport.undo"), Intent::Undo));
+            let undo = Some((key!("playback.undo"), Intent::Undo));
             self.toasts.add(ToastKind::Info, say!("toast.branch"), undo);
         }
         true

@@ -226,7 +226,7 @@ impl Session {
         self.files.set_error(Some(error.clone()));
         if self.modal != Modal::Files {
             self.toasts
-                .add_persistent(say!("file.refused", why = error));
+                .add_persistent(say!("file.rejected", why = error));
         }
     }
 

@@ -44,7 +44,7 @@ impl Session {
         self.active_run.undo()?;
         self.history.record_undo();
         self.toasts.dismiss_undo_offers();
-        let announcement = Announcement::Text(key!("transport.undo"));
+        let announcement = Announcement::Text(key!("playback.undo"));
         self.effects.push(BrowserEffect::Announce(announcement));
         Ok(())
     }
@@ -52,7 +52,7 @@ impl Session {
     pub(super) fn redo(&mut self) -> Result<(), LocalizedMsg> {
         if !self.history.redo_switches_run() && self.active_run.run.redo() {
             self.history.record_redo();
-            let announcement = Announcement::Text(key!("transport.redo"));
+            let announcement = Announcement::Text(key!("playback.redo"));
             self.effects.push(BrowserEffect::Announce(announcement));
         } else {
             let next = self.history.take_next();
@@ -252,7 +252,7 @@ impl Session {
     fn on_search_event(&mut self, event: Option<SearchEvent>) -> Result<(), LocalizedMsg> {
         match event {
             Some(SearchEvent::Notice(kind, text)) if self.modal != Modal::Search => {
-                let open = Some((key!("hunt.look"), Intent::Search(SearchIntent::Open)));
+                let open = Some((key!("search.show"), Intent::Search(SearchIntent::Open)));
                 self.toasts.add(kind, text, open);
             }
             Some(SearchEvent::Verified) => {
@@ -355,7 +355,7 @@ impl Session {
             next.mode = self.active_run.mode.continue_exercise();
         }
         self.load(next);
-        self.toasts.offer_previous_run(say!("hunt.went_there"));
+        self.toasts.offer_previous_run(say!("search.at_origin"));
         Ok(())
     }
 }

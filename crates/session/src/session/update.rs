@@ -178,7 +178,7 @@ impl Session {
             Intent::CloseToast(id) => self.toasts.close(id),
             Intent::ShowError(error) => return Err(error),
             Intent::UpdateAvailable => {
-                let reload = Some((key!("toast.take_update"), Intent::InstallUpdate));
+                let reload = Some((key!("toast.apply_update"), Intent::InstallUpdate));
                 self.toasts
                     .add(ToastKind::Info, say!("toast.update"), reload);
             }
@@ -314,7 +314,8 @@ impl Session {
             }
             active.pointer = PointerMode::Armed(tool);
             if self.view == View::Present {
-                self.toasts.add(ToastKind::Info, say!("wall.which"), None);
+                self.toasts
+                    .add(ToastKind::Info, say!("presentation.select_node"), None);
             }
         }
     }

@@ -78,7 +78,7 @@ fn default_scripted_scenario() -> Scenario {
 /// description, and the scenario. The vote protocol has one for each of its three modes.
 pub fn default_presets(protocol: &'static str) -> Vec<(&'static str, [TextKey; 2], Scenario)> {
     if protocol != "vote" {
-        let text_keys = [key!("offer.plain.name"), key!("offer.plain")];
+        let text_keys = [key!("suggestion.plain.name"), key!("suggestion.plain")];
         return vec![(protocol, text_keys, default_for_protocol(protocol))];
     }
     let vote = |mode, text_keys| {
@@ -95,12 +95,15 @@ pub fn default_presets(protocol: &'static str) -> Vec<(&'static str, [TextKey; 2
     vec![
         vote(
             "coordinator",
-            [key!("vote.mode.coordinator"), key!("offer.coordinator")],
+            [
+                key!("vote.mode.coordinator"),
+                key!("suggestion.coordinator"),
+            ],
         ),
-        vote("peer", [key!("vote.mode.peer"), key!("offer.peer")]),
+        vote("peer", [key!("vote.mode.peer"), key!("suggestion.peer")]),
         vote(
             "leaderless",
-            [key!("vote.mode.leaderless"), key!("offer.leaderless")],
+            [key!("vote.mode.leaderless"), key!("suggestion.leaderless")],
         ),
     ]
 }

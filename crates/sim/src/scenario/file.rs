@@ -253,7 +253,7 @@ impl Expectations {
         ensure_field(
             "/expect/hash",
             self.hash.as_ref().is_none_or(is_hash),
-            || say!("file.no_hash"),
+            || say!("file.invalid_hash"),
         )
     }
 }
@@ -281,12 +281,16 @@ pub fn validate_captions(captions: &[Caption]) -> Result<(), LocalizedMsg> {
 /// characters.
 pub fn validate_text(path: &str, en: &str, zh: &str, max: usize) -> Result<(), LocalizedMsg> {
     ensure_field(path, !(en.is_empty() && zh.is_empty()), || {
-        say!("file.no_words")
+        say!("file.missing_translation")
     })?;
     for text in [en, zh] {
         let length = text.chars().count();
         ensure_field(path, length <= max, || {
-            say!("file.long_words", most = max as u32, found = length as u32)
+            say!(
+                "file.text_too_long",
+                most = max as u32,
+                found = length as u32
+            )
         })?;
         ensure_field(path, text.chars().all(|c| !c.is_control()), || {
             say!("file.control")

@@ -68,7 +68,7 @@ impl Quiz {
     pub(super) fn validate(&self) -> Result<(), LocalizedMsg> {
         ensure_time_in_range("/question/until", self.until, Micros::ZERO, MAX_TIME)?;
         ensure_field("/question/ask_at", self.ask_at < self.until, || {
-            say!("lesson.asks_late")
+            say!("lesson.quiz_too_late")
         })?;
         let text = |name: &str, text: &LocalizedString, max| {
             validate_text(&format!("/question/{name}"), &text.en, &text.zh, max)

@@ -79,7 +79,7 @@ fn missing_next_lesson(lesson: &Lesson, path: &Path) -> Option<LocalizedMsg> {
     if lesson::is_built_in(next) || next.starts_with('/') || path.with_file_name(next).is_file() {
         return None;
     }
-    let reason = say!("file.not_there", name = next.as_str());
+    let reason = say!("file.not_found", name = next.as_str());
     Some(say!("error.param", field = "/next", why = reason))
 }
 

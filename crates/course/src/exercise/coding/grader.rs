@@ -99,14 +99,14 @@ impl CodingTask {
             .contains_key(PropertyId::Agreement.as_str())
             && !compiled.uses_builtin("decide")
         {
-            return Some(failure(say!("task.undecided")));
+            return Some(failure(say!("exercise.undecided")));
         }
         let mut run = match open(&self.scenario(program)) {
             Ok(run) => run,
             Err(reason) => return Some(Grade::Invalid { line: 1, reason }),
         };
         if !run.advance_bounded(self.expect.until) {
-            return Some(failure(say!("task.too_much")));
+            return Some(failure(say!("exercise.too_many")));
         }
         let unmet = check_expectations(&mut run, &self.expect)
             .into_iter()
@@ -141,7 +141,7 @@ impl CodingTask {
             .any(|op| op.answered.is_some());
         (!is_answered).then(|| Grade::ScenarioFailed {
             property: None,
-            reason: say!("task.slower", delay = delay),
+            reason: say!("exercise.slower", delay = delay),
             line: None,
             delay: Some(delay),
         })
@@ -186,7 +186,7 @@ impl CodingTask {
             }
             let is_solution = expected == "solved";
             errors.push(match grade.reason() {
-                None => say!("error.param", field = path, why = say!("task.already")),
+                None => say!("error.param", field = path, why = say!("exercise.already")),
                 Some(reason) if is_solution || matches!(grade, Grade::Invalid { .. }) => {
                     say!("error.param", field = path, why = reason)
                 }
@@ -250,9 +250,11 @@ impl Grade {
     pub fn reason(&self) -> Option<LocalizedMsg> {
         match self {
             Grade::Solved => None,
-            Grade::Invalid { line, reason } => {
-                Some(say!("own.fault", line = *line, why = reason.clone()))
-            }
+            Grade::Invalid { line, reason } => Some(say!(
+                "editor.runtime_error",
+                line = *line,
+                why = reason.clone()
+            )),
             Grade::ScenarioFailed { reason, .. } | Grade::CounterexampleFound { reason, .. } => {
                 Some(reason.clone())
             }
@@ -298,7 +300,7 @@ fn find_counterexample(
             let reason = violation.map_or_else(
                 || {
                     say!(
-                        "hunt.found.said",
+                        "search.found.announce",
                         promise = counterexample.property.as_str()
                     )
                 },

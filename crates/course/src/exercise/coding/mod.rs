@@ -285,7 +285,7 @@ fn check_known_names(path: &str, names: &[&String], known: &[&str]) -> Result<()
         return Ok(());
     };
     let (found, known) = (parse::sanitize(unknown), known.join(", "));
-    let error = say!("file.unknown_word", found = found, known = known);
+    let error = say!("file.unknown_variant", found = found, known = known);
     Err(say!("error.param", field = path, why = error))
 }
 

@@ -25,7 +25,7 @@ impl Inspect for MultiPaxos {
             simplifications: &[
                 key!("paxos.simplified.roles"),
                 key!("paxos.simplified.reads"),
-                key!("paxos.simplified.folding"),
+                key!("paxos.simplified.compaction"),
                 key!("paxos.simplified.members"),
                 key!("settings.honest"),
             ],

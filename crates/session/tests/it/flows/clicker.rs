@@ -206,7 +206,7 @@ fn clicker_navigates_built_in_lecture() {
         }
         user.press_keys(&["PageDown"]);
     }
-    assert_eq!(user.toast_key(), Some(key!("wall.last")));
+    assert_eq!(user.toast_key(), Some(key!("presentation.last_slide")));
     assert!(user.session.presentation().is_closing());
     // Back out of the closing slide, to the start of the last slide, and then to the previous
     // slide.
@@ -224,7 +224,7 @@ fn clicker_navigates_built_in_lecture() {
     assert_eq!(user.session.active_run().position.slide_index(), 11);
     // Some clickers send Escape, so it must not end the presentation.
     user.press_keys(&["Escape"]);
-    assert_eq!(user.toast_key(), Some(key!("wall.stays")));
+    assert_eq!(user.toast_key(), Some(key!("presentation.exit_hint")));
     user.press_keys(&["⇧Escape"]);
     assert_eq!(user.session.view(), View::Learn);
 }
@@ -241,10 +241,10 @@ fn custom_lecture_is_saved_presented_and_exported() {
     user.press_keys(&["4", "k", "Escape", "r", "ArrowRight", "ArrowRight"]);
     let slide_hash = user.hash();
     user.press_keys(&["w"]);
-    assert_eq!(user.toast_key(), Some(key!("lecture.kept")));
+    assert_eq!(user.toast_key(), Some(key!("lecture.added")));
     storage.full.set(true);
     user.press_keys(&["w"]);
-    assert_eq!(user.toast_key(), Some(key!("lecture.only_here")));
+    assert_eq!(user.toast_key(), Some(key!("lecture.not_saved")));
     storage.full.set(false);
     user.dispatch(Intent::Lecture(LectureIntent::Edit(LectureEdit::Undo)));
     user.dispatch(Intent::Lecture(LectureIntent::Edit(

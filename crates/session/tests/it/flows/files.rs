@@ -120,7 +120,7 @@ fn scenario_file_narration_is_played_and_shared() {
             .into(),
     );
     user.dispatch(Intent::Files(invalid));
-    assert_eq!(user.toast_key(), Some(key!("file.refused")));
+    assert_eq!(user.toast_key(), Some(key!("file.rejected")));
     assert_eq!(user.hash(), before);
 }
 

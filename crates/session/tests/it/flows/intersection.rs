@@ -36,7 +36,7 @@ fn tutorial_explains_picked_quorums() {
     toggle_nodes(&mut user, &[0, 1, 2]);
     assert_eq!(
         card_text(&user.session).caption.key,
-        key!("overlap.three.second.say")
+        key!("intersection.three.second.say")
     );
     // Toggling a node twice removes it again. Letter and digit keys also pick nodes.
     toggle_nodes(&mut user, &[0, 0]);
@@ -44,16 +44,16 @@ fn tutorial_explains_picked_quorums() {
     // The shared nodes are revealed only after the separation animation.
     assert_eq!(
         card_text(&user.session).caption.key,
-        key!("overlap.three.second.say")
+        key!("intersection.three.second.say")
     );
     user.wait_for("the shared nodes to be revealed", |session| {
-        card_text(session).caption.key == key!("overlap.shares")
+        card_text(session).caption.key == key!("intersection.shares")
     });
     let caption = render(&card_text(&user.session).caption, Lang::En);
     assert_eq!(caption, "**They share node C.**");
     user.dispatch(Intent::Intersection(IntersectionIntent::TryRemaining));
     user.wait_for("all ten quorums to be tried", |session| {
-        card_text(session).caption.key == key!("overlap.three.always")
+        card_text(session).caption.key == key!("intersection.three.always")
     });
 
     user.dispatch(Intent::Intersection(IntersectionIntent::GoTo(
@@ -109,5 +109,5 @@ fn overlay_uses_quorum_sizes_of_run() {
         "insync",
     ))));
     user.press_keys(&["o"]);
-    assert_eq!(user.toast_key(), Some(key!("overlap.no_quorums")));
+    assert_eq!(user.toast_key(), Some(key!("intersection.no_quorums")));
 }

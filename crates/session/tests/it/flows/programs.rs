@@ -107,7 +107,7 @@ fn edited_program_runs_and_verification_finds_counterexample() {
         .verification()
         .status(user.session.active_run())
         .expect("verification has a status");
-    assert_eq!(status.key, key!("own.found"));
+    assert_eq!(status.key, key!("editor.found"));
     user.wait_for("the linearizability violation", |session| {
         let mut properties = session.active_run().panels.properties.iter();
         properties.any(|state| {
@@ -123,7 +123,7 @@ fn edited_program_runs_and_verification_finds_counterexample() {
         .verification()
         .status(user.session.active_run())
         .expect("verification has a status");
-    assert_eq!(status.key, key!("broken.on_disks"), "{status:?}");
+    assert_eq!(status.key, key!("violation.on_disks"), "{status:?}");
     let line = user
         .session
         .search()
@@ -166,7 +166,7 @@ fn exercise_rejects_starter_code_and_accepts_solution() {
         .verification()
         .status(user.session.active_run())
         .expect("verification has a status");
-    assert_ne!(status.key, key!("own.task.solved"));
+    assert_ne!(status.key, key!("editor.task.solved"));
     assert!(
         user.session.active_run().playing,
         "the failing run should be playing"
@@ -220,7 +220,7 @@ fn worker_failure_does_not_stop_other_searches() {
         .verification()
         .status(user.session.active_run())
         .expect("verification has a status");
-    assert_eq!(status.key, key!("own.cut_short"));
+    assert_eq!(status.key, key!("editor.incomplete"));
 }
 
 #[test]
@@ -290,7 +290,7 @@ fn incomplete_program_gets_warning() {
         let read = "    def read(self, key):\n        return self.disk.get(key)\n";
         let program =
             format!("class Node:\n{read}    def write(self, key, value):\n        {body}\n");
-        let expected = never_confirms.then_some(key!("own.unconfirmed"));
+        let expected = never_confirms.then_some(key!("editor.unconfirmed"));
         assert_eq!(missing_handler_warning(&program), expected, "{body}");
     }
     // A missing `write` or `read` method also produces a warning.
@@ -304,11 +304,11 @@ fn incomplete_program_gets_warning() {
     assert_eq!(missing_handler_warning(text), None);
     assert_eq!(
         missing_handler_warning(&text.replace("write(", "put(")),
-        Some(key!("own.no_write"))
+        Some(key!("editor.no_write"))
     );
     assert_eq!(
         missing_handler_warning(&text.replace("read(", "get(")),
-        Some(key!("own.no_read"))
+        Some(key!("editor.no_read"))
     );
 }
 
@@ -382,7 +382,7 @@ fn fixed_sleep_fails_under_longer_message_delay() {
         .verification()
         .status(user.session.active_run())
         .expect("verification has a status");
-    assert_eq!(status.key, key!("task.slower"));
+    assert_eq!(status.key, key!("exercise.slower"));
     assert_eq!(user.session.active_run().program(), Some(&*program));
     let delay = |user: &TestUser| user.session.active_run().base.network.delay;
     assert_ne!(delay(&user), task.run.network.delay);

@@ -22,7 +22,7 @@ macro_rules! whole_numbers {
             };
             let Some(number) = number else {
                 let (min, max) = (<$kind>::MIN.to_string(), <$kind>::MAX.to_string());
-                let wanted = say!("file.whole", min = min.as_str(), max = max.as_str());
+                let wanted = say!("file.expected_integer", min = min.as_str(), max = max.as_str());
                 return Err(ParseError::new(wanted));
             };
             visitor.$visit(number)
@@ -60,21 +60,21 @@ impl<'de> Deserializer<'de> for &'de Value {
     fn deserialize_bool<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
         match self {
             Value::Bool(value) => visitor.visit_bool(*value),
-            _ => Err(ParseError::new(say!("file.yes_or_no"))),
+            _ => Err(ParseError::new(say!("file.expected_bool"))),
         }
     }
 
     fn deserialize_char<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
         match self {
             Value::String(text) if text.chars().count() == 1 => visitor.visit_str(text),
-            _ => Err(ParseError::new(say!("file.letter"))),
+            _ => Err(ParseError::new(say!("file.expected_char"))),
         }
     }
 
     fn deserialize_str<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
         match self {
             Value::String(text) => visitor.visit_borrowed_str(text),
-            _ => Err(ParseError::new(say!("file.text"))),
+            _ => Err(ParseError::new(say!("file.expected_string"))),
         }
     }
 
@@ -100,14 +100,14 @@ impl<'de> Deserializer<'de> for &'de Value {
     fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
         match self {
             Value::Array(items) => visitor.visit_seq(SeqAccessor { items, next: 0 }),
-            _ => Err(ParseError::new(say!("file.list"))),
+            _ => Err(ParseError::new(say!("file.expected_list"))),
         }
     }
 
     fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
         match self {
             Value::Object(fields) => visitor.visit_map(MapAccessor { fields, next: 0 }),
-            _ => Err(ParseError::new(say!("file.object"))),
+            _ => Err(ParseError::new(say!("file.expected_object"))),
         }
     }
 
@@ -248,7 +248,7 @@ impl<'de> EnumAccessor<'de> {
 
     fn payload(&self) -> Result<&'de Value, ParseError> {
         self.payload
-            .ok_or_else(|| self.add_context(ParseError::new(say!("file.empty_choice"))))
+            .ok_or_else(|| self.add_context(ParseError::new(say!("file.variant_needs_value"))))
     }
 }
 
@@ -271,7 +271,7 @@ impl<'de> VariantAccess<'de> for EnumAccessor<'de> {
     fn unit_variant(self) -> Result<(), ParseError> {
         match self.payload {
             None | Some(Value::Null) => Ok(()),
-            Some(_) => Err(self.add_context(ParseError::new(say!("file.full_choice")))),
+            Some(_) => Err(self.add_context(ParseError::new(say!("file.variant_takes_no_value")))),
         }
     }
 

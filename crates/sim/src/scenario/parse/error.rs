@@ -84,7 +84,7 @@ impl de::Error for ParseError {
     fn custom<T: fmt::Display>(description: T) -> ParseError {
         let description = description.to_string();
         ParseError::new(say!(
-            "file.odd_value",
+            "file.invalid_value",
             found = sanitize(&description).as_str()
         ))
     }
@@ -100,7 +100,7 @@ impl de::Error for ParseError {
     fn unknown_variant(found: &str, known: &'static [&'static str]) -> ParseError {
         let (found, known) = (sanitize(found), join_names(known));
         ParseError::new(say!(
-            "file.unknown_word",
+            "file.unknown_variant",
             found = found.as_str(),
             known = known.as_str()
         ))
@@ -120,6 +120,6 @@ fn expected_message(expected: &dyn Expected) -> LocalizedMsg {
     let description = expected.to_string();
     match ExpectedValue::from_description(&description) {
         Some(expected) => expected.message(),
-        None => say!("file.odd_value", found = sanitize(&description)),
+        None => say!("file.invalid_value", found = sanitize(&description)),
     }
 }

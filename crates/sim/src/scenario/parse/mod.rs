@@ -43,7 +43,7 @@ pub fn deserialize<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, LocalizedMsg>
 fn parse_json(bytes: &[u8]) -> Result<Value, LocalizedMsg> {
     if bytes.len() > MAX_FILE_BYTES {
         let max = (MAX_FILE_BYTES >> 20) as u32;
-        return Err(say!("file.large", most = max));
+        return Err(say!("file.too_large", most = max));
     }
     let text = std::str::from_utf8(bytes).map_err(|_| say!("file.not_text"))?;
     // Some editors prepend a byte order mark.

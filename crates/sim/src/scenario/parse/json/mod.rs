@@ -78,8 +78,8 @@ fn syntax_error(text: &str, error: &serde_json::Error) -> LocalizedMsg {
     let (before, reason) = match next {
         // Web servers often return an HTML page for a directory or a missing file.
         '<' if before.trim().is_empty() => return say!("file.web_page"),
-        _ if error.is_eof() => (before, say!("file.ended")),
-        '}' | ']' if last.ends_with(',') => (&last[..last.len() - 1], say!("file.comma_spare")),
+        _ if error.is_eof() => (before, say!("file.unexpected_end")),
+        '}' | ']' if last.ends_with(',') => (&last[..last.len() - 1], say!("file.trailing_comma")),
         '"' | '{' | '[' if expects_comma => (last, say!("file.comma_missing")),
         _ if next.is_control() => (before, say!("file.line_break")),
         _ => (
@@ -90,7 +90,7 @@ fn syntax_error(text: &str, error: &serde_json::Error) -> LocalizedMsg {
     let line = before.matches('\n').count() + 1;
     let column = before.chars().rev().take_while(|c| *c != '\n').count() + 1;
     say!(
-        "file.no_json",
+        "file.invalid_json",
         line = line as u32,
         column = column as u32,
         why = reason
@@ -109,7 +109,7 @@ fn unexpected_token(next: char, rest: &str, after_string: bool) -> LocalizedMsg 
         '［' | '【' => "[",
         '］' | '】' => "]",
         '/' | '#' => return say!("file.no_comments"),
-        _ if after_string && next.is_alphanumeric() => return say!("file.quote_within"),
+        _ if after_string && next.is_alphanumeric() => return say!("file.unescaped_quote"),
         _ => "",
     };
     let token_end = rest.find(|c: char| !c.is_ascii_alphanumeric());
@@ -158,10 +158,10 @@ impl<'de> DeserializeSeed<'de> for ValueParser<'_> {
     fn deserialize<D: Deserializer<'de>>(mut self, input: D) -> Result<Value, D::Error> {
         self.state.values += 1;
         if self.state.values > MAX_VALUES {
-            return self.fail(say!("file.many", most = MAX_VALUES as u32));
+            return self.fail(say!("file.too_many", most = MAX_VALUES as u32));
         }
         if self.remaining_depth == 0 {
-            return self.fail(say!("file.deep", most = MAX_DEPTH as u32));
+            return self.fail(say!("file.too_deep", most = MAX_DEPTH as u32));
         }
         input.deserialize_any(self)
     }
@@ -220,10 +220,10 @@ impl<'de> Visitor<'de> for ValueParser<'_> {
         while let Some(name) = input.next_key::<String>()? {
             // This limit also bounds the quadratic search for duplicates.
             if fields.len() >= MAX_FIELDS {
-                return self.fail(say!("file.many", most = MAX_FIELDS as u32));
+                return self.fail(say!("file.too_many", most = MAX_FIELDS as u32));
             }
             let value = match fields.iter().any(|(existing, _)| *existing == name) {
-                true => self.fail(say!("file.twice")),
+                true => self.fail(say!("file.duplicate")),
                 false => input.next_value_seed(self.child()),
             };
             match value {
