@@ -281,7 +281,7 @@ impl SpeakerWindow {
                 <section class="speaker-notes">{ position.step().map(|step| notes(step, position, state)) }</section>
                 <aside>
                     <h2>{ t(lang, if state.blacked_out { key!("speaker.black") } else { key!("speaker.screen") }) }</h2>
-                    <div class="speaker-wall">{ self.preview(position) }</div>
+                    <div class="speaker-preview">{ self.preview(position) }</div>
                     <h2>{ t(lang, key!("speaker.next")) }</h2>
                     <p>{ next }</p>
                 </aside>
@@ -367,7 +367,7 @@ fn notes(step: &LessonStep, position: &CoursePosition, state: &PresentationState
         return html! {
             <>
                 <h1>{ inline_markup(heading) }</h1>
-                <p class="speaker-say" data-testid="speaker-notes">{ notes.map(|notes| inline_markup(notes.in_lang(lang))) }</p>
+                <p class="speaker-text" data-testid="speaker-notes">{ notes.map(|notes| inline_markup(notes.in_lang(lang))) }</p>
                 { if_asked_section.filter(|_| is_intersection_slide) }
             </>
         };
@@ -375,7 +375,7 @@ fn notes(step: &LessonStep, position: &CoursePosition, state: &PresentationState
     html! {
         <>
             <h1>{ step_title(step, lang) }</h1>
-            <p class="speaker-say" data-testid="speaker-notes">{ notes.map(|notes| inline_markup(notes.in_lang(lang))) }</p>
+            <p class="speaker-text" data-testid="speaker-notes">{ notes.map(|notes| inline_markup(notes.in_lang(lang))) }</p>
             { letter.map(|letter| html! {
                 <h2>{ render(&say!("speaker.answer", letter = letter.to_string().as_str()), lang) }</h2>
             }) }

@@ -75,7 +75,7 @@ if (self.document) {
       return false;
     }
   };
-  document.querySelector(".first")?.classList.toggle("neutral", Boolean(location.hash || location.search) || hasSavedState());
+  document.querySelector(".skeleton")?.classList.toggle("neutral", Boolean(location.hash || location.search) || hasSavedState());
   // Trunk emits preload links for the JavaScript glue and the WebAssembly module.
   const preloadSelectors = ["link[rel=modulepreload]", "link[rel=preload][as=fetch]"];
   try {

@@ -289,7 +289,7 @@ impl App {
             <div class="app embedded" data-testid="run" data-hash={run.hash} data-step={run.step} data-at={run.at}
                 data-end={run.end} data-in-flight={run.in_flight} data-playing={if session.active_run().playing { "yes" } else { "no" }}>
                 <header class="sr-only"><h1>{ "Quorate" }</h1></header>
-                <main class="ground" id="stage-area" tabindex="-1">
+                <main class="workspace" id="stage-area" tabindex="-1">
                     <div class="captions">
                         if has_quiz { { embedded_quiz(&session.active_run().position, &self.page()) } }
                         { self.caption() }

@@ -48,7 +48,7 @@ impl App {
             <>
                 <FilesDialog key={request} export={self.exporter.current()} on_options={self.on_export_options.clone()}
                     error={session.files().error().cloned()} />
-                <div class="files-held" data-testid="drop-here" hidden={!session.files().is_dragging()}>
+                <div class="files-drop-overlay" data-testid="drop-here" hidden={!session.files().is_dragging()}>
                     <p>{ t(session.lang(), key!("export.drop_here")) }</p>
                 </div>
             </>
@@ -142,7 +142,7 @@ fn assertion_results(unmet: &[LocalizedMsg], lang: Lang) -> Html {
         _ => ("no", key!("file.not_as_expected")),
     };
     html! {
-        <div class="files-held-against" data-testid="as-expected" data-met={all_met}>
+        <div class="files-unmet" data-testid="as-expected" data-met={all_met}>
             <p>{ t(lang, heading) }</p>
             { message_list(unmet, lang) }
         </div>

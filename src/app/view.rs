@@ -63,7 +63,9 @@ impl App {
                 .is_some()
                 .then_some("comparing"),
             self.has_diagram().then_some("with-diagram"),
-            self.presentation.controls_visible.then_some("awake"),
+            self.presentation
+                .controls_visible
+                .then_some("pointer-active"),
             session.presentation().is_blacked_out().then_some("black"),
             session
                 .active_run()
@@ -90,7 +92,7 @@ impl App {
                     <header hidden={true} />
                 }
                 <TopBar {view} theme={session.theme()} properties={session.active_run().panels.properties.clone()} hide_spoilers={session.lesson().is_answer_hidden()} panel={session.panel()} run_name={session.run_name()} is_intro={welcome.is_some()} />
-                <main class="ground" id="stage-area" tabindex="-1">
+                <main class="workspace" id="stage-area" tabindex="-1">
                     <div class="captions">{ self.caption() }</div>
                     { self.stages() }
                     { if self.has_diagram() { self.diagram() } else { Html::default() } }
@@ -168,7 +170,7 @@ impl App {
         };
         html! {
             <div class="sides">
-                <p class="parting" data-testid="parting" hidden={second.fork.is_none()}>{ self.fork_summary() }</p>
+                <p class="fork-note" data-testid="parting" hidden={second.fork.is_none()}>{ self.fork_summary() }</p>
                 { column(Side::First, &session.active_run().panels, &second.active.panels, &self.stage) }
                 { column(Side::Second, &second.active.panels, &session.active_run().panels, &self.second_stage) }
             </div>
@@ -439,8 +441,8 @@ impl App {
             .map(|event| render_capitalized(&event.description, lang));
         html! {
             <div class="last">
-                <span data-testid="event-count">{ render(&count, lang) }</span>
-                <span data-testid="last-event">{ last }</span>
+                <span class="event-count" data-testid="event-count">{ render(&count, lang) }</span>
+                <span class="last-event" data-testid="last-event">{ last }</span>
                 <Button id="undo" class="quiet small" intent={Intent::Undo}>{ outline_icon(Icon::Undo) }{ t(lang, key!("playback.undo")) }</Button>
                 <Button id="redo" class="quiet small" intent={Intent::Redo}>{ t(lang, key!("playback.redo")) }</Button>
             </div>

@@ -45,17 +45,17 @@ pub fn LectureEditor(props: &LectureEditorProps) -> Html {
     html! {
         <Dialog id="lecture-sheet" {open} title={page.t(key!("lecture.title"))} close_intent={Intent::Lecture(LectureIntent::Open(false))}>
             if open {
-                <div class="desk">
+                <div class="lecture-editor">
                     { lecture.filter(|_| slide_count > 0).map(|lecture| editor_body(lecture, props.slide.min(slide_count - 1), page)) }
                     if slide_count == 0 {
-                        <div class="desk-empty" data-testid="lecture-empty">
+                        <div class="lecture-empty" data-testid="lecture-empty">
                             <p>{ inline_markup(page.t(key!("lecture.empty"))) }</p>
                             { button(page, "lecture-keep", key!("lecture.add_current"), LectureIntent::AddSlide, "primary large") }
                             { button(page, "lecture-ready-made", key!("lecture.built_in"), LectureIntent::Edit(LectureEdit::AppendBuiltIn), "large") }
                         </div>
                     }
                     { props.error.as_ref().map(|reason| html! {
-                        <p class="files-refused" role="alert" data-testid="lecture-refused">{ render(&say!("file.rejected", why = reason.clone()), page.lang) }</p>
+                        <p class="files-error" role="alert" data-testid="lecture-refused">{ render(&say!("file.rejected", why = reason.clone()), page.lang) }</p>
                     }) }
                     <footer>
                         if props.can_undo {
@@ -132,21 +132,21 @@ fn editor_body(lecture: &Rc<Lecture>, selected: usize, page: &AppContext) -> Htm
     };
     html! {
         <>
-            <div class="desk-head">
+            <div class="lecture-head">
                 <input type="text" data-testid="lecture-name" aria-label={page.t(key!("lecture.name"))} maxlength={MAX_LINE_LEN.to_string()}
                     value={lecture.title.in_lang(lang).to_owned()} onchange={on_title} />
                 <Button id="lecture-present" class="primary large" intent={Intent::Lecture(LectureIntent::Present(0))}>
                     { outline_icon(Icon::Present) }{ page.t(key!("bar.present")) }
                 </Button>
             </div>
-            <div class="desk-moments">
+            <div class="lecture-slides">
                 <ol>{ for lecture.slides.iter().enumerate().map(row) }</ol>
                 { button(page, "lecture-keep", key!("lecture.add_current"), LectureIntent::AddSlide, "") }
-                <label class="desk-field">{ page.t(key!("lecture.closing")) }
+                <label class="form-field">{ page.t(key!("lecture.closing")) }
                     <textarea rows="3" data-testid="lecture-closing" value={closing} onchange={on_closing} />
                 </label>
             </div>
-            <section class="desk-form" key={selected} aria-label={render(&say!("speaker.slide", n = (selected + 1) as u32, of = (last + 1) as u32), lang)}>
+            <section class="slide-form" key={selected} aria-label={render(&say!("speaker.slide", n = (selected + 1) as u32, of = (last + 1) as u32), lang)}>
                 { form.render_fields() }
             </section>
         </>
@@ -183,7 +183,7 @@ impl SlideForm {
                 { self.text_area("own-if-asked", key!("lecture.if_asked"), &if_asked, move |slide, text| {
                     set_translation(slide.if_asked.get_or_insert_default(), lang, text);
                 }) }
-                <div class="desk-numbers">
+                <div class="slide-timing">
                     { self.time_fields() }
                     <NumberField id="own-minutes" label={self.page.t(key!("lecture.minutes"))} min={0} max={90}
                         value={self.slide.minutes.unwrap_or(0)} on_change={minutes} />
@@ -209,7 +209,7 @@ impl SlideForm {
             <>
                 { self.text_field("own-card", key!("lecture.card"), &step.card, placeholder(&step.card, &run), MAX_CARD_LEN, move |step, text| set_translation(&mut step.card, lang, text)) }
                 { self.text_field("own-ask", key!("lecture.ask"), &step.ask, None, MAX_LINE_LEN, move |step, text| set_translation(&mut step.ask, lang, text)) }
-                <fieldset class="desk-options">
+                <fieldset class="slide-options">
                     <legend>{ self.page.t(key!("lecture.options")) }</legend>
                     { for (0..MAX_OPTIONS).map(|index| self.option(step, index)) }
                 </fieldset>
@@ -245,7 +245,7 @@ impl SlideForm {
         });
         let is_correct = option.is_some_and(|option| option.correct);
         html! {
-            <div key={index} class="desk-option">
+            <div key={index} class="slide-option">
                 <input type="text" data-testid={format!("own-option-{}", index + 1)} aria-label={letter.clone()} placeholder={letter} maxlength={MAX_LINE_LEN.to_string()}
                     value={option.map_or("", |option| option.text.in_lang(lang)).to_owned()} onchange={on_text} />
                 <button type="button" class="small" data-testid={format!("own-right-{}", index + 1)} hidden={option.is_none()}
@@ -291,7 +291,7 @@ impl SlideForm {
             return Html::default();
         }
         html! {
-            <fieldset class="desk-stops">
+            <fieldset class="slide-stops">
                 <legend>{ self.page.t(key!("lecture.stops")) }</legend>
                 <ol>{ for self.slide.captions.iter().enumerate().map(row) }</ol>
             </fieldset>
@@ -334,7 +334,7 @@ impl SlideForm {
     ) -> Html {
         let onchange = self.edit_step(move |step, event: Event| change(step, field_value(&event)));
         html! {
-            <label class="desk-field">{ self.page.t(label) }
+            <label class="form-field">{ self.page.t(label) }
                 <input type="text" data-testid={id} {placeholder} maxlength={max_length.to_string()} value={localized.in_lang(self.page.lang).to_owned()} {onchange} />
             </label>
         }
@@ -350,7 +350,7 @@ impl SlideForm {
         let onchange =
             self.edit_slide(move |slide, event: Event| change(slide, field_value(&event)));
         html! {
-            <label class="desk-field">{ self.page.t(label) }
+            <label class="form-field">{ self.page.t(label) }
                 <textarea data-testid={id} rows="2" maxlength={MAX_NOTES_LEN.to_string()} value={localized.in_lang(self.page.lang).to_owned()} {onchange} />
             </label>
         }

@@ -101,7 +101,7 @@ pub fn closing_slide(lecture: &Lecture, url: &str, page: &AppContext) -> Html {
                 <figure>{ qr_code(&code, url, lang) }<figcaption>{ url }</figcaption></figure>
             }) }
             if !is_reachable_url(url) {
-                <Button id="closing-phones" class="while-awake" intent={Intent::OpenTool(Tool::Share)}>{ page.t(key!("presentation.show_qr")) }</Button>
+                <Button id="closing-phones" class="while-pointer-active" intent={Intent::OpenTool(Tool::Share)}>{ page.t(key!("presentation.show_qr")) }</Button>
             }
         </section>
     }

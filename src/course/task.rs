@@ -29,7 +29,7 @@ pub fn challenge_banner(
         }
         ChallengeStatus::Unsolved => (None, None, false),
         ChallengeStatus::ForbiddenAction(tool) => {
-            (Some(forbidden_tool_message(tool)), Some("foul"), true)
+            (Some(forbidden_tool_message(tool)), Some("forbidden"), true)
         }
         ChallengeStatus::Solved { actions } => (
             Some(success_message(actions, challenge.par)),

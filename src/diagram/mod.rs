@@ -172,7 +172,7 @@ fn elide_placeholders(text: &str) -> String {
 fn selection_summary(info: &DiagramInfo, lang: Lang, handlers: &DiagramHandlers) -> Html {
     let handlers = handlers.clone();
     html! {
-        <p key="words" class="diagram-words" id="diagram-words" aria-live="polite"
+        <p key="words" class="diagram-description" id="diagram-words" aria-live="polite"
             data-testid="diagram-words">
             if let Some(SelectedEvent { event, past_count, future_count }) = &info.selected {
                 <>

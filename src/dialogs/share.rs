@@ -59,7 +59,7 @@ fn slide_options(page: &AppContext, sharing: &ShareState) -> Html {
                     <a class="download" href={url} download="quorate.html">{ page.t(key!("bar.one_file")) }</a>
                 </>
             }) }
-            <p class="share-said" role="status" data-testid="share-said">{ copy_status(sharing.copy_status).map(|key| page.t(key)) }</p>
+            <p class="share-status" role="status" data-testid="share-said">{ copy_status(sharing.copy_status).map(|key| page.t(key)) }</p>
         </div>
     }
 }
@@ -117,7 +117,7 @@ fn body(page: &AppContext, sharing: &ShareState) -> Html {
                         </Button>
                     }
                 </div>
-                <p class="share-said" role="status" data-testid="share-said">{ t(lang, status) }</p>
+                <p class="share-status" role="status" data-testid="share-said">{ t(lang, status) }</p>
                 if !is_reachable_url(&link) {
                     <p class="share-far" data-testid="share-far">{ inline_markup(t(lang, key!("share.far"))) }</p>
                 }
@@ -159,7 +159,7 @@ fn public_url_field(page: &AppContext, link: &str) -> Html {
         Intent::Share(ShareIntent::SetPublicUrl(input.value()))
     });
     html! {
-        <label class="desk-field">{ page.t(key!("share.public")) }
+        <label class="form-field">{ page.t(key!("share.public")) }
             <input type="url" class="share-link" data-testid="share-public" placeholder="https://" value={current} {onchange} />
         </label>
     }

@@ -107,10 +107,10 @@ pub fn ProgramPanel(props: &ProgramPanelProps) -> Html {
         (Some((line, reason)), _) => {
             let line =
                 quorate_core::say!("editor.runtime_error", line = *line, why = reason.clone());
-            html! { <p class="says wrong" data-testid="program-says">{ inline_markup(&render(&line, lang)) }</p> }
+            html! { <p class="editor-status wrong" data-testid="program-says">{ inline_markup(&render(&line, lang)) }</p> }
         }
         (None, _) if props.verification_status.is_some() => html! {
-            <p class="says" data-testid="program-says">
+            <p class="editor-status" data-testid="program-says">
                 { props.verification_status.as_ref().map(|message| inline_markup(&render(message, lang))) }
                 if let Some(line) = props.faulty_line {
                     { " " }
@@ -121,13 +121,13 @@ pub fn ProgramPanel(props: &ProgramPanelProps) -> Html {
             </p>
         },
         (None, Some((word, key))) => html! {
-            <p class="says" data-testid="program-says"><code>{ *word }</code>{ " " }{ inline_markup(page.t(*key)) }</p>
+            <p class="editor-status" data-testid="program-says"><code>{ *word }</code>{ " " }{ inline_markup(page.t(*key)) }</p>
         },
         (None, None) => {
             let description = missing_handler_warning(&props.text).map(|key| page.t(key));
             let description = description.or(props.description.as_deref());
             html! {
-                <div class="says" data-testid="program-says">
+                <div class="editor-status" data-testid="program-says">
                     { inline_markup(description.unwrap_or(page.t(key!("editor.type")))) }{ " " }
                     <details class="words">
                         <summary>{ page.t(key!("editor.builtins")) }</summary>

@@ -60,7 +60,7 @@ fn open_section(error: Option<&LocalizedMsg>, lang: Lang) -> Html {
             </Button>
             <span>{ t(lang, key!("export.drop")) }</span>
             if let Some(reason) = error {
-                <p class="files-refused" role="alert" data-testid="file-refused">
+                <p class="files-error" role="alert" data-testid="file-refused">
                     { render(&say!("file.rejected", why = reason.clone()), lang) }
                 </p>
             }

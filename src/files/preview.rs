@@ -44,7 +44,7 @@ pub fn Preview(props: &PreviewProps) -> Html {
     match &props.content {
         // Focusable, so that a wide image can be scrolled with the keyboard.
         ExportContent::Picture(picture) => html! {
-            <div key="picture" class="files-room" tabindex="0" role="group"
+            <div key="picture" class="files-preview" tabindex="0" role="group"
                 aria-label={t(lang, key!("export.preview"))}>
                 <canvas class="files-picture" role="img" data-testid="export-picture"
                     aria-label={picture.title.clone()} ref={props.canvas.clone()} />

@@ -48,7 +48,7 @@ pub fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
     };
     let is_byzantine = !props.detail.twins.is_empty();
     html! {
-        <section class="lies">
+        <section class="equivocation">
             if is_byzantine {
                 <dl data-testid="stories">
                     for (index, (to, report)) in props.detail.twins.iter().enumerate() {

@@ -43,7 +43,7 @@ pub fn MessagePanel(props: &MessagePanelProps) -> Html {
         <>
             <div class="panel-head">
                 <h2>{ render(&detail.view.label, lang) }</h2>
-                <span class={classes!("pill", class)} data-testid="fate">{ status }</span>
+                <span class={classes!("pill", "delivery-status", class)} data-testid="fate">{ status }</span>
             </div>
             <p class={classes!("route", color_class(detail.view.tone))}>
                 { peer_name(key.from, lang) }

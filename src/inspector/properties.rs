@@ -39,7 +39,7 @@ fn property_row(state: &PropertyState, lang: Lang) -> Html {
         step => Intent::GoToStep(step),
     };
     html! {
-        <li key={state.property.id.as_str()} class={classes!("row", "promise", status_id)} data-promise={state.property.id.as_str()}
+        <li key={state.property.id.as_str()} class={classes!("row", "property", status_id)} data-promise={state.property.id.as_str()}
             data-standing={status_id}>
             <details>
                 <summary>
@@ -147,7 +147,7 @@ fn history_row(op: &ClientOp, many_clients: bool, lang: Lang) -> Html {
                 { description }
                 <span class="soft small-text">{ latency_text(op, lang) }</span>
                 if op.in_conflict {
-                    <span class="clash-sign">{ t(lang, key!("history.clash")) }</span>
+                    <span class="anomaly-label">{ t(lang, key!("history.clash")) }</span>
                 }
             </span>
             <span class="row-end">

@@ -40,7 +40,7 @@ pub fn ReceivedMatrix(props: &ReceivedMatrixProps) -> Html {
     };
     let nodes = rows.first().map_or(0, |row| row.values.len());
     html! {
-        <section class="heard" data-testid="heard">
+        <section class="received-matrix" data-testid="heard">
             <h2>{ t(lang, key!("received.title")) }</h2>
             <p>{ t(lang, key!("received.how")) }</p>
             <table>

@@ -85,11 +85,11 @@ pub fn IntersectionView(props: &IntersectionViewProps) -> Html {
         <section class={classes!("overlap", step)} ref={root} tabindex="-1" aria-label={page.t(key!("intersection.title"))}
             data-testid="overlap" data-step={step} data-shared={groups.is_revealed().then(|| groups.shared().len().to_string())}>
             { card::card(groups, &props.run_rules, &text, props.from_intro, &page) }
-            <div class="overlap-ground" ref={container}>
+            <div class="overlap-diagram" ref={container}>
                 <IntersectionPicture pair={groups.render_data()} viewport={CanvasSize { w, h }} {names} {stored} {replies} {client} reduced_motion={props.reduced_motion}
                     decided={groups.step == TutorialStep::TwoOfFive} page={page.clone()} />
             </div>
-            <p class={classes!("overlap-say", class)} aria-live="polite" data-testid="overlap-say">
+            <p class={classes!("overlap-caption", class)} aria-live="polite" data-testid="overlap-say">
                 <span>{ inline_markup(&render(&text.caption, page.lang)) }</span>
                 { text.detail.as_ref().map(|detail| html! { <small>{ inline_markup(&render(detail, page.lang)) }</small> }) }
             </p>

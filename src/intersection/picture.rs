@@ -195,7 +195,7 @@ impl Component for IntersectionPicture {
                 onpointermove={link.callback(move |event: PointerEvent| Msg::PointerMove(x(&event), event.pointer_id()))}
                 onpointerup={link.callback(|_| Msg::PointerUp)} onpointercancel={link.callback(|_| Msg::PointerUp)}>
                 { wave(0) }{ wave(1) }
-                <path class="tear" d={shapes.partition_line.clone()} />
+                <path class="partition-line" d={shapes.partition_line.clone()} />
                 { area(0) }{ area(1) }
                 { side(0) }{ side(1) }
                 { for self.motion.nodes().map(|(id, node)| self.node(ctx, id, node)) }
@@ -247,7 +247,7 @@ impl IntersectionPicture {
         let text = props.replies[node.index()].as_ref().filter(|_| is_reply);
         let r = if is_reply { "20" } else { "8" };
         html! {
-            <g class={classes!("letter", decides.filter(|_| is_reply))} transform={format!("translate({:.1} {:.1}) scale({scale:.2})", position.x, position.y)}>
+            <g class={classes!("envelope", decides.filter(|_| is_reply))} transform={format!("translate({:.1} {:.1}) scale({scale:.2})", position.x, position.y)}>
                 <circle {r} />
                 <text y="4.5" font-size="13">{ text }</text>
             </g>

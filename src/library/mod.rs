@@ -145,7 +145,7 @@ pub fn Library(props: &LibraryProps) -> Html {
                     { outline_icon(Icon::Search) }
                     <input type="search" autofocus={true} {onkeydown} value={(*query).clone()} {oninput} data-testid="library-search"
                         placeholder={page.t(key!("library.find"))} aria-label={page.t(key!("library.find"))} />
-                    <span class="library-words">{ for ["split brain", "PreVote", "脑裂", "宕机"].map(suggestion) }</span>
+                    <span class="library-suggestions">{ for ["split brain", "PreVote", "脑裂", "宕机"].map(suggestion) }</span>
                 </div>
                 <section class="library-lessons" aria-label={page.t(key!("library.lessons"))}>
                     <Button id="lecture" class="lesson lecture" intent={Intent::Learn(LearnIntent::StartLecture(None))} hint={page.t(key!("library.lecture"))}>

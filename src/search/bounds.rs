@@ -33,14 +33,14 @@ pub fn bounds_form(page: &AppContext, state: &SearchState) -> Html {
     let budget = |kind: &BudgetKind| budget(page, *kind, job.budgets.get(*kind).into());
     let start_time = format_duration(job.from, lang);
     html! {
-        <div class="hunt-bounds">
+        <div class="search-bounds">
             <p>{ inline_markup(&render(&say!("search.intro", at = &*start_time), lang)) }</p>
             <h3 class="eyebrow">{ t(lang, key!("search.allow")) }</h3>
             { for applicable_of(&labels::PRIMARY_BUDGETS).map(budget) }
             <NumberField id="hunt-requests" label={t(lang, key!("search.requests"))} min={0} max={MAX_REQUESTS}
                 value={u32::from(job.extra_requests)}
                 on_change={change(page, |count| SearchIntent::SetRequests(count as u8))} />
-            <details class="hunt-rare">
+            <details class="search-advanced">
                 <summary>{ t(lang, key!("search.advanced")) }</summary>
                 <p class="soft small-text">{ t(lang, key!("search.advanced.why")) }</p>
                 { for applicable_of(&labels::LIVENESS_BUDGETS).map(budget) }
@@ -95,7 +95,7 @@ fn warnings(subject: &SearchTarget, lang: Lang) -> Html {
         notes.push(t(lang, key!("search.one_client")).to_owned());
     }
     html! {
-        <ul class="hunt-warnings" data-testid="hunt-warnings" hidden={notes.is_empty()}>
+        <ul class="search-warnings" data-testid="hunt-warnings" hidden={notes.is_empty()}>
             for (index, note) in notes.into_iter().enumerate() {
                 <li key={index}>{ note }</li>
             }

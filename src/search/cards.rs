@@ -14,7 +14,7 @@ use crate::widgets::inline_markup;
 
 pub fn counterexample_cards(state: &SearchState, lang: Lang) -> Html {
     html! {
-        <div class="hunt-found">
+        <div class="search-results">
             if let Some(subject) = &state.target {
                 <div>
                     {
@@ -34,10 +34,10 @@ fn card(subject: &SearchTarget, index: usize, counterexample: &Counterexample, l
     let count = counterexample.steps.len() as u32;
     let is_replayable = counterexample.schedule.is_some();
     html! {
-        <section key={index} class="hunt-card broken" data-testid="hunt-finding"
+        <section key={index} class="search-card broken" data-testid="hunt-finding"
             data-promise={counterexample.property.as_str()}>
-            <h3><span class="hunt-sign" aria-hidden="true">{ "✕" }</span>{ t(lang, key!("search.found")) }</h3>
-            <p class="hunt-promise">{ render_capitalized(&say!("bar.broken", promise = property), lang) }</p>
+            <h3><span class="search-icon" aria-hidden="true">{ "✕" }</span>{ t(lang, key!("search.found")) }</h3>
+            <p class="search-property">{ render_capitalized(&say!("bar.broken", promise = property), lang) }</p>
             <p class="soft">
                 { render(&say!("search.found.steps", count = count), lang) }
                 if counterexample.is_liveness {
@@ -47,7 +47,7 @@ fn card(subject: &SearchTarget, index: usize, counterexample: &Counterexample, l
             if !is_replayable {
                 <p>{ t(lang, key!("search.found.unschedulable")) }</p>
             }
-            <div class="hunt-row">
+            <div class="search-row">
                 if is_replayable {
                     <Button id="hunt-watch" intent={Intent::Search(SearchIntent::Replay(index))} class="primary">
                         { t(lang, key!("search.replay")) }
@@ -56,7 +56,7 @@ fn card(subject: &SearchTarget, index: usize, counterexample: &Counterexample, l
             </div>
             <details>
                 <summary>{ render(&say!("search.found.list", count = count), lang) }</summary>
-                <ol class="hunt-steps">
+                <ol class="search-steps">
                     for (index, step) in counterexample.steps.iter().enumerate() {
                         <li key={index}>{ render_capitalized(&step.to_message(), lang) }</li>
                     }
@@ -79,7 +79,7 @@ pub fn coverage(state: &SearchState, lang: Lang) -> Html {
         _ => key!("search.not_found.part"),
     };
     html! {
-        <section class="hunt-card" data-testid="hunt-coverage">
+        <section class="search-card" data-testid="hunt-coverage">
             if state.counterexamples.is_empty() {
                 <>
                     <h3>{ t(lang, key!("search.not_found")) }</h3>
@@ -151,7 +151,7 @@ pub fn failure(error: &WorkerFailure, lang: Lang) -> Html {
         false => key!("search.failed.load"),
     };
     html! {
-        <section class="hunt-card failed" role="alert" data-testid="hunt-failed">
+        <section class="search-card failed" role="alert" data-testid="hunt-failed">
             <h3>{ t(lang, key!("search.failed")) }</h3>
             <p>{ t(lang, reason) }</p>
             <p class="soft small-text" hidden={error.message.is_empty()}>

@@ -42,13 +42,13 @@ pub fn SearchDialog(props: &SearchDialogProps) -> Html {
         <Dialog id="hunt-sheet" {open} title={t(lang, key!("search.title"))}
             close_intent={Intent::Search(SearchIntent::Close)}>
             if open {
-                <div class="hunt" data-testid="hunt" data-stand={status_id}>
+                <div class="search" data-testid="hunt" data-stand={status_id}>
                     { other_run_notice(state, is_current_run, lang) }
                     { counterexample_cards(state, lang) }
                     { match &state.status {
                         SearchStatus::Configuring => bounds_form(page, state),
                         SearchStatus::WorkerFailed(error) => failure(error, lang),
-                        SearchStatus::Interrupted => html! { <p class="hunt-note">{ t(lang, key!("search.interrupted")) }</p> },
+                        SearchStatus::Interrupted => html! { <p class="search-note">{ t(lang, key!("search.interrupted")) }</p> },
                         _ => progress_panel(state, lang),
                     } }
                     { coverage(state, lang) }
@@ -66,7 +66,7 @@ fn other_run_notice(state: &SearchState, is_current_run: bool, lang: Lang) -> Ht
     let subject = state.target.as_ref();
     let other = subject.filter(|_| !is_current_run && state.status != SearchStatus::Configuring);
     html! {
-        <div class="hunt-away" hidden={other.is_none()}>
+        <div class="search-origin" hidden={other.is_none()}>
             if let Some(subject) = other {
                 <p>
                     { render(&say!("search.other_run", at = subject.job.from), lang) }
@@ -84,7 +84,7 @@ fn progress_panel(state: &SearchState, lang: Lang) -> Html {
     let Some(progress) = state.progress else {
         let starting =
             state.status == SearchStatus::Starting || state.status == SearchStatus::Searching;
-        return html! { <p class="hunt-note" hidden={!starting}>{ t(lang, key!("search.starting")) }</p> };
+        return html! { <p class="search-note" hidden={!starting}>{ t(lang, key!("search.starting")) }</p> };
     };
     if state.status == SearchStatus::Finished {
         return html! { <div hidden=true /> };
@@ -98,8 +98,8 @@ fn progress_panel(state: &SearchState, lang: Lang) -> Html {
         way = t(lang, labels::strategy_label(progress.strategy))
     );
     html! {
-        <div class="hunt-progress" data-testid="hunt-progress">
-            <p class="hunt-line">{ render(&searching, lang) }</p>
+        <div class="search-progress" data-testid="hunt-progress">
+            <p class="search-status">{ render(&searching, lang) }</p>
             <progress max="100" value={percent.to_string()} aria-label={t(lang, key!("search.count.share"))} />
             { statistics(&progress, state, lang) }
         </div>
@@ -143,7 +143,7 @@ fn statistics(progress: &SearchProgress, state: &SearchState, lang: Lang) -> Htm
         ),
     ];
     html! {
-        <dl class="hunt-counts">
+        <dl class="search-counts">
             for (id, number, label, detail) in rows {
                 <div key={id}>
                     <dd data-testid={id}>{ number }</dd>
@@ -198,7 +198,7 @@ fn action_buttons(state: &SearchState, lang: Lang) -> Html {
         ),
     };
     html! {
-        <div class="hunt-next">
+        <div class="search-actions">
             for (index, (id, label, intent)) in buttons.into_iter().enumerate() {
                 <Button key={index} {id} intent={Intent::Search(intent)}
                     class={classes!((has_primary && index == 0).then_some("primary"))}>

@@ -46,11 +46,11 @@ pub fn TopBar(props: &TopBarProps) -> Html {
                 <Button id="home" class="quiet" intent={Intent::ShowIntro} hint={page.t(key!("bar.home"))}>{ logo() }<span>{ "Quorate" }</span></Button>
             </h1>
             <Button id="library" class="quiet" intent={Intent::OpenTool(Tool::Library)} label={page.t(key!("bar.library"))}>
-                { outline_icon(Icon::Library) }<span class="words-only">{ page.t(key!("bar.library")) }</span>
-                <kbd class="words-only">{ "/" }</kbd>
+                { outline_icon(Icon::Library) }<span class="wide-label">{ page.t(key!("bar.library")) }</span>
+                <kbd class="wide-label">{ "/" }</kbd>
             </Button>
             if props.view == View::Explore {
-                <Button id="about-open" class="quiet crumb words-only" pressed={props.panel == Some(Panel::About)}
+                <Button id="about-open" class="quiet crumb wide-label" pressed={props.panel == Some(Panel::About)}
                     intent={Intent::Panel((props.panel != Some(Panel::About)).then_some(Panel::About))}
                     hint={page.t(key!("bar.about"))}>{ &props.run_name }</Button>
             }
@@ -63,11 +63,11 @@ pub fn TopBar(props: &TopBarProps) -> Html {
                 { view_button(View::Explore, key!("bar.explore")) }
             </div>
             if props.view == View::Explore {
-                <Button id="keep" class="quiet words-only" intent={Intent::Lecture(LectureIntent::AddSlide)} hint={page.t(key!("lecture.add_hint"))}>
+                <Button id="keep" class="quiet wide-label" intent={Intent::Lecture(LectureIntent::AddSlide)} hint={page.t(key!("lecture.add_hint"))}>
                     { outline_icon(Icon::Bookmark) }{ page.t(key!("lecture.add")) }
                 </Button>
             }
-            <Button id="present" class="quiet words-only" intent={Intent::View(View::Present)} hint={page.t(key!("bar.present_hint"))}>
+            <Button id="present" class="quiet wide-label" intent={Intent::View(View::Present)} hint={page.t(key!("bar.present_hint"))}>
                 { outline_icon(Icon::Present) }{ page.t(key!("bar.present")) }
             </Button>
             { menu(props.theme, props.panel == Some(Panel::Menu), &page) }
@@ -122,7 +122,7 @@ fn property_badge(
     html! {
         <Button id="promises-open" class={classes!("chip", class)} {intent} pressed={open} hint={page.t(key!("properties.title"))}>
             { outline_icon(icon) }
-            <span class={short.is_some().then_some("words-only")}>{ render(&label, page.lang) }</span>
+            <span class={short.is_some().then_some("wide-label")}>{ render(&label, page.lang) }</span>
             { short.map(|short| html! { <span class="narrow-only">{ render(&short, page.lang) }</span> }) }
         </Button>
     }

@@ -29,7 +29,7 @@ pub fn welcome(session: &Session, prompt: &IntroPrompt, page: &AppContext) -> Ht
         .map(|detail| render(detail, page.lang));
     html! {
         <section class="welcome" aria-label={page.t(key!("intro.label"))}>
-            <p class="welcome-say" aria-live="polite" data-testid="welcome-say">
+            <p class="welcome-caption" aria-live="polite" data-testid="welcome-say">
                 <b class={mood} key={heading.clone()}>{ heading }</b>
                 { " " }
                 { detail.map(|detail| html! { <span key={detail.clone()}>{ detail }</span> }) }
@@ -40,7 +40,7 @@ pub fn welcome(session: &Session, prompt: &IntroPrompt, page: &AppContext) -> Ht
                 </Button>
             }
             { notice(session.toasts().latest(), page) }
-            <Button id="play" class="quiet square" intent={Intent::TogglePlay} label={page.t(label)}>{ outline_icon(icon) }</Button>
+            <Button id="play" class="quiet square intro-play" intent={Intent::TogglePlay} label={page.t(label)}>{ outline_icon(icon) }</Button>
         </section>
     }
 }

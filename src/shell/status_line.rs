@@ -67,12 +67,12 @@ pub fn StatusLineView(props: &StatusLineProps) -> Html {
     html! {
         <div class={classes!("verdict", kind, props.hide_spoilers.then_some("secret"))} data-testid="verdict" data-kind={kind}>
             <QuorumGaugeView {tally} size={116} />
-            <div class="say">
-                <p class="say-main">
+            <div class="status-text">
+                <p class="status-main">
                     <b data-testid="verdict-head">{ heading }</b>{ sentence_separator(lang) }
                     <span data-testid="verdict-body">{ body }</span>
                 </p>
-                <div class="say-more">
+                <div class="status-detail">
                     <p hidden={props.notice.is_some()} data-testid="verdict-more">{ detail }</p>
                     { notice(props.notice.as_ref(), &page) }
                 </div>

@@ -35,8 +35,9 @@ pub fn Toolbar(props: &ToolbarProps) -> Html {
                 hint: TextKey,
                 intent: Intent,
                 pressed: bool| {
+        let wide_only = matches!(icon, Icon::Chart).then_some("wide-only");
         html! {
-            <Button {id} class="tool" {intent} pressed={pressed} hint={page.t(hint)}>
+            <Button {id} class={classes!("tool", wide_only)} {intent} pressed={pressed} hint={page.t(hint)}>
                 { outline_icon(icon) }<span>{ page.t(key) }</span>
             </Button>
         }

@@ -46,8 +46,9 @@ pub fn ActionBar(props: &ActionBarProps) -> Html {
         style.set_property("top", &format!("{top:.0}px")).ok();
     });
     let button = |id: &'static str, action: Action, path: &'static str, label: TextKey| {
+        let class = classes!(matches!(action, Action::Kill(_)).then_some("kill"));
         html! {
-            <Button key={id} {id} intent={Intent::Act(action)} label={t(lang, label)}>
+            <Button key={id} {class} {id} intent={Intent::Act(action)} label={t(lang, label)}>
                 <svg viewBox="0 0 16 16" width="16" height="16" aria-hidden="true"><path d={path} /></svg>
             </Button>
         }

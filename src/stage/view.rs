@@ -252,7 +252,7 @@ pub fn StageView(props: &StageViewProps) -> Html {
             onpointerdown={pointer(StageHandlers::press)} onpointermove={pointer(StageHandlers::move_to)}
             onpointerup={pointer(StageHandlers::release)} onpointercancel={pointer(StageHandlers::cancel)} {onclick}
             {onkeydown}>
-            <canvas key="ground" class="ground-areas" aria-hidden="true" ref={background} />
+            <canvas key="ground" class="stage-background" aria-hidden="true" ref={background} />
             <svg key="picture" class="picture" viewBox={stage_layout.viewport.view_box()}
                 preserveAspectRatio="xMidYMid meet" ontouchend={suppress_touch_click}>
                 <ShapeGroups key="behind" groups={link_groups} />

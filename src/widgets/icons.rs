@@ -97,7 +97,7 @@ impl Icon {
 pub fn outline_icon(icon: Icon) -> Html {
     let (stroked, filled) = icon.paths();
     html! {
-        <svg class="sign" viewBox="0 0 24 24" aria-hidden="true" focusable="false">
+        <svg class="svg-icon" viewBox="0 0 24 24" aria-hidden="true" focusable="false">
             <path d={stroked} />
             <path class="solid" d={filled} />
         </svg>
