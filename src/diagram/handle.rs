@@ -143,7 +143,7 @@ impl DiagramHandle {
                 f64::from(event.client_x()) - rect.left(),
                 f64::from(event.client_y()) - rect.top(),
             );
-            Some(pixels.times(1.0 / painter.axis.scale))
+            Some(pixels * (1.0 / painter.axis.scale))
         })
     }
 

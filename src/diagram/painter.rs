@@ -238,7 +238,7 @@ impl DiagramPainter {
         if let (Some(text), Some(pointer)) = (text, self.pointer) {
             elements.tooltip.set_text_content(Some(&text));
             let half = f64::from(elements.tooltip.offset_width()) / 2.0;
-            let position = pointer.times(self.axis.scale);
+            let position = pointer * self.axis.scale;
             let left = position
                 .x
                 .clamp(half, (self.axis.size_px.0 - half).max(half));

@@ -372,11 +372,11 @@ impl Picture {
 
     /// Draws the head of an arrow that points from `from` to `tip`.
     pub fn arrowhead(&mut self, from: Point, tip: Point, size: f64, fill: ColorToken) {
-        let direction = tip.minus(from).normalize();
-        let base = tip.minus(direction.times(size));
-        let half_width = direction.perp().times(size * 0.45);
+        let direction = (tip - from).normalize();
+        let base = tip - direction * size;
+        let half_width = direction.perp() * (size * 0.45);
         self.polygon(
-            &[tip, base.plus(half_width), base.minus(half_width)],
+            &[tip, base + half_width, base - half_width],
             fill,
             ColorToken::None,
         );
@@ -412,7 +412,7 @@ impl Picture {
     }
 
     pub fn cross(&mut self, center: Point, r: f64, color: ColorToken) {
-        let corner = |x: f64, y: f64| center.plus(point(x, y));
+        let corner = |x: f64, y: f64| center + point(x, y);
         self.line(corner(-r, -r), corner(r, r), color, 1.6, false);
         self.line(corner(-r, r), corner(r, -r), color, 1.6, false);
     }
@@ -436,7 +436,7 @@ impl Picture {
         let mut position = top;
         for line in wrap_lines(text, style.size, max_width) {
             self.text(position, &line, style);
-            position = position.plus(point(0.0, style.size * 1.4));
+            position = position + point(0.0, style.size * 1.4);
         }
         position
     }

@@ -126,7 +126,7 @@ pub fn block_tree_layout(
     let blend = |position: &dyn Fn(&Keyframe) -> Point| {
         let positions = keyframes.iter();
         positions.fold(point(0.0, 0.0), |sum, (weight, keyframe)| {
-            sum.plus(position(keyframe).times(*weight))
+            sum + position(keyframe) * *weight
         })
     };
     let nodes: Vec<Disc> = (0..current.nodes.len())
@@ -176,12 +176,12 @@ pub fn block_tree_layout(
     };
     let position_sum = nodes
         .iter()
-        .fold(point(0.0, 0.0), |sum, disc| sum.plus(disc.center));
+        .fold(point(0.0, 0.0), |sum, disc| sum + disc.center);
     StageLayout {
         viewport,
         arrangement: Arrangement::Ring,
         captions: vec![None; nodes.len()],
-        center: position_sum.times(1.0 / nodes.len().max(1) as f64),
+        center: position_sum * (1.0 / nodes.len().max(1) as f64),
         nodes,
         clients,
         chart: None,

@@ -270,8 +270,8 @@ impl DiagramPainter<'_> {
                 (_, DiagramEventKind::TimerFired) => {
                     let half = point(0.0, 5.0);
                     self.picture.line(
-                        position.minus(half),
-                        position.plus(half),
+                        position - half,
+                        position + half,
                         ColorToken::Muted,
                         1.6,
                         false,
@@ -306,7 +306,7 @@ impl DiagramPainter<'_> {
         let picture = &mut *self.picture;
         let strokes = |picture: &mut Picture, color, segments: &[[f64; 4]]| {
             for [x, y, to_x, to_y] in segments {
-                let corner = |x: f64, y: f64| position.plus(point(x * r * 0.85, y * r * 0.85));
+                let corner = |x: f64, y: f64| position + point(x * r * 0.85, y * r * 0.85);
                 picture.line(
                     corner(*x, *y),
                     corner(*to_x, *to_y),

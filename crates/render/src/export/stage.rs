@@ -114,7 +114,7 @@ pub fn picture(
         &now,
         TextStyle::new(14.0, Anchor::End, ColorToken::Muted),
     );
-    let text = status_origin.plus(point(176.0, 24.0));
+    let text = status_origin + point(176.0, 24.0);
     let max_width = WIDTH - text.x - 110.0;
     let color = match status.kind {
         StatusKind::Broken | StatusKind::Blocked => ColorToken::Danger,

@@ -2,6 +2,8 @@
 
 pub mod outline;
 
+use std::ops::{Add, Mul, Sub};
+
 /// A point or a displacement vector.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Point {
@@ -14,6 +16,30 @@ pub const fn point(x: f64, y: f64) -> Point {
     Point { x, y }
 }
 
+impl Add for Point {
+    type Output = Point;
+
+    fn add(self, other: Point) -> Point {
+        point(self.x + other.x, self.y + other.y)
+    }
+}
+
+impl Sub for Point {
+    type Output = Point;
+
+    fn sub(self, other: Point) -> Point {
+        point(self.x - other.x, self.y - other.y)
+    }
+}
+
+impl Mul<f64> for Point {
+    type Output = Point;
+
+    fn mul(self, factor: f64) -> Point {
+        point(self.x * factor, self.y * factor)
+    }
+}
+
 impl Point {
     /// Returns the point at `distance` from `center`, where an angle of 0 points to the right.
     pub fn polar(center: Point, angle: f64, distance: f64) -> Point {
@@ -23,24 +49,12 @@ impl Point {
         )
     }
 
-    pub fn plus(self, offset: Point) -> Point {
-        point(self.x + offset.x, self.y + offset.y)
-    }
-
-    pub fn minus(self, other: Point) -> Point {
-        point(self.x - other.x, self.y - other.y)
-    }
-
-    pub fn times(self, factor: f64) -> Point {
-        point(self.x * factor, self.y * factor)
-    }
-
     pub fn length(self) -> f64 {
         self.dot(self).sqrt()
     }
 
     pub fn distance(self, other: Point) -> f64 {
-        self.minus(other).length()
+        (self - other).length()
     }
 
     pub fn cross(self, other: Point) -> f64 {
@@ -57,7 +71,7 @@ impl Point {
         if length < 1e-9 {
             point(0.0, 1.0)
         } else {
-            self.times(1.0 / length)
+            self * (1.0 / length)
         }
     }
 
@@ -167,19 +181,14 @@ pub struct QuadBezier {
 impl QuadBezier {
     pub fn point_at(self, t: f64) -> Point {
         let rest = 1.0 - t;
-        self.start
-            .times(rest * rest)
-            .plus(self.control.times(2.0 * rest * t))
-            .plus(self.end.times(t * t))
+        self.start * (rest * rest) + self.control * (2.0 * rest * t) + self.end * (t * t)
     }
 
     /// Returns the unit tangent at parameter `t`.
     pub fn tangent_at(self, t: f64) -> Point {
         let rest = 1.0 - t;
-        let direction = self.control.minus(self.start).times(rest);
-        direction
-            .plus(self.end.minus(self.control).times(t))
-            .normalize()
+        let direction = (self.control - self.start) * rest;
+        (direction + (self.end - self.control) * t).normalize()
     }
 
     /// Returns SVG path data for the curve.
@@ -209,18 +218,18 @@ impl QuadBezier {
 
 /// Returns the distance from `p` to the segment `start`–`end`.
 pub fn distance_to_segment(p: Point, a: Point, b: Point) -> f64 {
-    let direction = b.minus(a);
+    let direction = b - a;
     let length_squared = direction.dot(direction);
     if length_squared < 1e-12 {
         return p.distance(a);
     }
-    let t = (p.minus(a).dot(direction) / length_squared).clamp(0.0, 1.0);
+    let t = ((p - a).dot(direction) / length_squared).clamp(0.0, 1.0);
     p.distance(a.lerp(b, t))
 }
 
 /// Returns whether the segments `start`–`end` and `control`–`d` intersect. Touching at an endpoint counts.
 pub fn segments_intersect(a: Point, b: Point, c: Point, d: Point) -> bool {
-    let side = |p: Point, q: Point, r: Point| q.minus(p).cross(r.minus(p));
+    let side = |p: Point, q: Point, r: Point| (q - p).cross(r - p);
     let (s1, s2) = (side(a, b, c), side(a, b, d));
     let (s3, s4) = (side(c, d, a), side(c, d, b));
     if s1 == 0.0 && s2 == 0.0 {

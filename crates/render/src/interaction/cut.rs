@@ -40,8 +40,8 @@ fn links_across_line(
     links: &[(Endpoint, Endpoint)],
     [from, to]: [Point; 2],
 ) -> Vec<(Endpoint, Endpoint)> {
-    let direction = to.minus(from);
-    let side = |peer| Some(layout.position(peer)?.minus(from).dot(direction.perp()) > 0.0);
+    let direction = to - from;
+    let side = |peer| Some((layout.position(peer)? - from).dot(direction.perp()) > 0.0);
     let is_long = direction.length() > 2.0 * layout.node_radius();
     let links = links.iter().copied().filter(|_| is_long);
     links
@@ -130,7 +130,7 @@ mod tests {
     fn short_line_cuts_one_link() {
         let (layout, links) = five_node_ring();
         let center = layout.nodes[1].center.lerp(layout.nodes[2].center, 0.5);
-        let line = [center.plus(point(-9.0, 0.0)), center.plus(point(9.0, 0.0))];
+        let line = [center + point(-9.0, 0.0), center + point(9.0, 0.0)];
         let cut = classify_cut(&layout, crossed_links(&layout, &links, line));
         assert_eq!(
             cut,
@@ -153,9 +153,9 @@ mod tests {
         let (layout, _) = five_node_ring();
         let c = layout.nodes[2].center;
         let lasso = [
-            c.plus(point(-40., -40.)),
-            c.plus(point(40., -40.)),
-            c.plus(point(0., 50.)),
+            c + point(-40., -40.),
+            c + point(40., -40.),
+            c + point(0., 50.),
         ];
         assert_eq!(
             nodes_in_lasso(&layout, &lasso),
@@ -183,15 +183,12 @@ mod tests {
             point(-ring_radius, -0.2 * ring_radius),
             point(0.6 * ring_radius, 0.5 * ring_radius),
         ]
-        .map(|p| center.plus(p));
+        .map(|p| center + p);
         assert!(matches!(cut(line[0], line[1]), CutEffect::Partition(_)));
+        assert_eq!(cut(center, center + point(4.0, 3.0)), CutEffect::Nothing);
+        let outside = center + point(-3.0 * ring_radius, 0.0);
         assert_eq!(
-            cut(center, center.plus(point(4.0, 3.0))),
-            CutEffect::Nothing
-        );
-        let outside = center.plus(point(-3.0 * ring_radius, 0.0));
-        assert_eq!(
-            cut(outside, outside.plus(point(0.0, ring_radius))),
+            cut(outside, outside + point(0.0, ring_radius)),
             CutEffect::Nothing
         );
     }

@@ -150,7 +150,7 @@ mod tests {
             hit(on_link, HitTolerance::MOUSE),
             Some(HitTarget::Link(a, b))
         );
-        let near_link = on_link.plus(to.minus(from).normalize().perp().times(12.0));
+        let near_link = on_link + (to - from).normalize().perp() * 12.0;
         assert_eq!(hit(near_link, HitTolerance::MOUSE), None);
         assert_eq!(
             hit(near_link, HitTolerance::TOUCH),

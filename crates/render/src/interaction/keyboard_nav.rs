@@ -23,7 +23,7 @@ pub fn neighbor(layout: &StageLayout, from: Endpoint, direction: Direction) -> O
         Direction::Down => point(0.0, 1.0),
     };
     let cost = |position: Point| {
-        let offset = position.minus(origin);
+        let offset = position - origin;
         let ahead = offset.dot(heading);
         // Ignore peers that are more than twice as far to the side as they are ahead.
         let sideways = offset.cross(heading).abs();

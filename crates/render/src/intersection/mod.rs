@@ -226,12 +226,9 @@ impl IntersectionAnimation {
                 (body.position, body.velocity, body.scale) = (*target, Point::default(), scale);
                 continue;
             }
-            let acceleration = target
-                .minus(body.position)
-                .times(stiffness)
-                .minus(body.velocity.times(damping));
-            body.velocity = body.velocity.plus(acceleration.times(seconds));
-            body.position = body.position.plus(body.velocity.times(seconds));
+            let acceleration = (*target - body.position) * stiffness - body.velocity * damping;
+            body.velocity = body.velocity + acceleration * seconds;
+            body.position = body.position + body.velocity * seconds;
             body.scale += (scale - body.scale) * (seconds * 14.0).min(1.0);
             let is_at_rest = body.position.distance(*target) < 0.1 && body.velocity.length() < 1.0;
             is_moving |= !is_at_rest || (scale - body.scale).abs() > 0.004;

@@ -40,10 +40,11 @@ impl IntersectionAnimation {
             let position = |node: u8| {
                 let (column, row) = (f64::from(node % columns), f64::from(node / columns));
                 let center_index = |count: u8| f64::from(count - 1) / 2.0;
-                center.plus(point(
-                    (column - center_index(columns)) * spacing,
-                    (row - center_index(rows)) * spacing,
-                ))
+                center
+                    + point(
+                        (column - center_index(columns)) * spacing,
+                        (row - center_index(rows)) * spacing,
+                    )
             };
             return (0..nodes).map(position).collect();
         }
@@ -56,7 +57,7 @@ impl IntersectionAnimation {
         let position = |node: u8| {
             let angle = std::f64::consts::TAU * f64::from(node) / f64::from(nodes);
             let (x, y) = (libm::sin(angle), -libm::cos(angle));
-            center.plus(point(x * radius * 1.08, y * radius + y_offset))
+            center + point(x * radius * 1.08, y * radius + y_offset)
         };
         (0..nodes).map(position).collect()
     }
@@ -148,7 +149,7 @@ impl IntersectionAnimation {
             let in_column = rows.min(count - column * rows);
             let x = (column as f64 - (columns - 1) as f64 / 2.0) * r * 2.5;
             let y = (row as f64 - (in_column - 1) as f64 / 2.0) * r * 2.55;
-            (node, center.plus(point(x, y)))
+            (node, center + point(x, y))
         };
         group.into_iter().enumerate().map(position).collect()
     }

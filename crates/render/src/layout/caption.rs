@@ -120,7 +120,7 @@ fn position_lines(texts: &[(String, bool)], slot: CaptionSlot) -> Vec<CaptionLin
         CaptionLine {
             text: ellipsize(text, CAPTION_FONT_SIZE, slot.max_width),
             is_role: *is_role,
-            baseline: slot.anchor.plus(point(0.0, dy)),
+            baseline: slot.anchor + point(0.0, dy),
             side: slot.side,
         }
     };

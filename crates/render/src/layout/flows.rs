@@ -34,9 +34,9 @@ pub fn vote_lines(layout: &StageLayout, tally: Option<&Tally>) -> Vec<VoteLine> 
         let seat = seat.unwrap_or(disc);
         let x = seat.center.x.clamp(center_x - spread, center_x + spread);
         let to = point(x, chart.commit_box.y);
-        let direction = to.minus(seat.center).normalize();
+        let direction = (to - seat.center).normalize();
         VoteLine {
-            from: seat.center.plus(direction.times(seat.r)),
+            from: seat.center + direction * seat.r,
             to,
             voted_yes: voted_yes(id),
         }

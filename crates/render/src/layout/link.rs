@@ -12,10 +12,10 @@ impl StageLayout {
     /// Returns the endpoints of the straight link between the edges of two peers.
     pub fn link_endpoints(&self, a: Endpoint, b: Endpoint) -> Option<(Point, Point)> {
         let (from, to) = (self.position(a)?, self.position(b)?);
-        let direction = to.minus(from);
+        let direction = to - from;
         Some((
             self.edge_point(a, from, direction),
-            self.edge_point(b, to, direction.times(-1.0)),
+            self.edge_point(b, to, direction * -1.0),
         ))
     }
 
@@ -42,7 +42,7 @@ impl StageLayout {
             return Some((curve.point_at(0.5), curve.tangent_at(0.5)));
         }
         let (from, to) = self.link_endpoints(a, b)?;
-        Some((from.lerp(to, 0.5), to.minus(from).normalize()))
+        Some((from.lerp(to, 0.5), (to - from).normalize()))
     }
 
     /// Approximates a link by line segments, for distance and intersection tests.

@@ -156,7 +156,7 @@ pub(crate) fn message_arc(a: Disc, b: Disc) -> QuadBezier {
     let bulge = (22.0 + distance * 0.42).min(MAX_ARC_OFFSET);
     // Offset the two directions so that they do not overlap.
     let offset = if a.center.y < b.center.y { 0.0 } else { 9.0 };
-    let left_edge = |disc: Disc| disc.center.minus(point(disc.r + 2.0, 0.0));
+    let left_edge = |disc: Disc| disc.center - point(disc.r + 2.0, 0.0);
     let control = point(
         a.center.x - a.r - bulge - offset,
         (a.center.y + b.center.y) / 2.0,

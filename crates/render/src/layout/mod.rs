@@ -90,7 +90,7 @@ impl CaptionSlot {
             Side::Left => (-w / 2.0, 0.0),
             Side::Right => (w / 2.0, 0.0),
         };
-        Rect::from_center(self.anchor.plus(point(x, y)), w, h)
+        Rect::from_center(self.anchor + point(x, y), w, h)
     }
 }
 
@@ -251,20 +251,18 @@ impl StageLayout {
         if let (Some(_), Endpoint::Node(from), Endpoint::Node(to)) = (self.log_grid, from, to) {
             return Some(logs::message_arc(self.node(from)?, self.node(to)?));
         }
-        let chord = b.minus(a);
+        let chord = b - a;
         let bend = match (from, to) {
             (Endpoint::Node(_), Endpoint::Node(_)) => self.bend(chord),
             // Client messages bend less, so that they do not appear to head for another node.
             _ => self.bend(chord) * 0.5,
         };
         // The apex of a quadratic curve is halfway to its control point.
-        let control = a
-            .lerp(b, 0.5)
-            .plus(chord.normalize().perp().times(2.0 * bend));
+        let control = a.lerp(b, 0.5) + chord.normalize().perp() * (2.0 * bend);
         Some(QuadBezier {
-            start: self.edge_point(from, a, control.minus(a)),
+            start: self.edge_point(from, a, control - a),
             control,
-            end: self.edge_point(to, b, control.minus(b)),
+            end: self.edge_point(to, b, control - b),
         })
     }
 
@@ -285,9 +283,9 @@ impl StageLayout {
     fn self_loop(&self, center: Point) -> QuadBezier {
         let r = self.node_radius();
         QuadBezier {
-            start: center.plus(point(-0.6 * r, -0.8 * r)),
-            control: center.plus(point(0.0, -3.4 * r)),
-            end: center.plus(point(0.6 * r, -0.8 * r)),
+            start: center + point(-0.6 * r, -0.8 * r),
+            control: center + point(0.0, -3.4 * r),
+            end: center + point(0.6 * r, -0.8 * r),
         }
     }
 
@@ -298,11 +296,7 @@ impl StageLayout {
             Endpoint::Node(node) => self.nodes[node.index()].r + 1.0,
             Endpoint::Client(client) => self.clients[client.index()].distance_to_edge(direction),
         };
-        center.plus(
-            direction
-                .normalize()
-                .times(edge_distance.min(direction.length() * 0.45)),
-        )
+        center + direction.normalize() * edge_distance.min(direction.length() * 0.45)
     }
 
     /// Returns the smallest node radius.
@@ -441,7 +435,7 @@ mod tests {
             );
             let captions = layout.captions.iter().flatten();
             for caption in captions.filter(|caption| caption.side == Side::Below) {
-                let center = caption.anchor.plus(point(0.0, 6.5));
+                let center = caption.anchor + point(0.0, 6.5);
                 let text_bounds = Rect::from_center(center, caption.max_width.min(68.0), 13.0);
                 for (i, disc) in layout.nodes.iter().enumerate() {
                     let gap = text_bounds.distance(disc.center) - disc.r;

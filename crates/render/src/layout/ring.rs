@@ -295,7 +295,7 @@ fn staggered_positions(
         .map(|i| {
             let inward = (i % rows) as f64 * depth;
             let (a, b) = ((a - inward).max(r), (b - inward).max(r));
-            center.plus(point(a * libm::cos(angles[i]), b * libm::sin(angles[i])))
+            center + point(a * libm::cos(angles[i]), b * libm::sin(angles[i]))
         })
         .collect();
     (positions, center)
@@ -350,7 +350,7 @@ pub(crate) fn caption_slots(
     discs
         .iter()
         .map(|disc| {
-            let direction = disc.center.minus(center);
+            let direction = disc.center - center;
             let is_top = discs.len() > 1 && disc.center.y < top + 1.0 && direction.y < 0.0;
             let is_sideways = direction.x.abs() > 0.4 * direction.y.abs();
             let side_margin = match caption_mode {

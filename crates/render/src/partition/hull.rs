@@ -131,8 +131,8 @@ impl RegionOutline {
         for i in 0..count {
             let (a, b) = (corners[i], corners[(i + 1) % count]);
             // The corners run clockwise on screen, so the outside is on the left.
-            let outward = b.minus(a).normalize().perp().times(*padding);
-            let (from, to) = (a.plus(outward), b.plus(outward));
+            let outward = (b - a).normalize().perp() * *padding;
+            let (from, to) = (a + outward, b + outward);
             path.push_str(&match i {
                 0 => format!("M{:.1} {:.1}", from.x, from.y),
                 _ => format!(
@@ -142,12 +142,8 @@ impl RegionOutline {
             });
             path.push_str(&format!("L{:.1} {:.1}", to.x, to.y));
         }
-        let first = corners[1 % count]
-            .minus(corners[0])
-            .normalize()
-            .perp()
-            .times(*padding);
-        let start = corners[0].plus(first);
+        let first = (corners[1 % count] - corners[0]).normalize().perp() * *padding;
+        let start = corners[0] + first;
         path.push_str(&format!(
             "A{:.1} {:.1} 0 0 1 {:.1} {:.1}Z",
             *padding, *padding, start.x, start.y
@@ -166,7 +162,7 @@ pub(crate) fn convex_hull(mut points: Vec<Point>) -> Vec<Point> {
         let mut chain: Vec<Point> = Vec::new();
         for p in points {
             while let [.., a, b] = chain[..] {
-                if b.minus(a).cross(p.minus(a)) > 1e-9 {
+                if (b - a).cross(p - a) > 1e-9 {
                     break;
                 }
                 chain.pop();
@@ -241,14 +237,14 @@ fn find_corridor(
     width: f64,
 ) -> Option<QuadBezier> {
     let midpoint = a.center.lerp(b.center, 0.5);
-    let inwards = center.minus(midpoint);
+    let inwards = center - midpoint;
     // At the center of the ring there is no inward direction, so bend sideways.
     let bend_direction = if inwards.length() < 1.0 {
-        b.center.minus(a.center).perp().times(0.5)
+        (b.center - a.center).perp() * 0.5
     } else {
         inwards
     };
-    let bend_step = bend_direction.normalize().times(a.r);
+    let bend_step = bend_direction.normalize() * a.r;
     let bends = (0..12).flat_map(|i| {
         let bend = f64::from(i) * 1.5;
         [bend, -bend]
@@ -256,7 +252,7 @@ fn find_corridor(
     bends
         .map(|bend| QuadBezier {
             start: a.center,
-            control: midpoint.plus(bend_step.times(bend)),
+            control: midpoint + bend_step * bend,
             end: b.center,
         })
         .find(|corridor| {

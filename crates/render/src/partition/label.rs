@@ -16,8 +16,8 @@ pub(crate) fn label_position(
 ) -> Point {
     let sum = members
         .iter()
-        .fold(Point::default(), |sum, disc| sum.plus(disc.center));
-    let center = sum.times(1.0 / members.len() as f64);
+        .fold(Point::default(), |sum, disc| sum + disc.center);
+    let center = sum * (1.0 / members.len() as f64);
     let furthest = |direction: Point| {
         members.iter().fold(members[0], |best, disc| {
             if disc.center.dot(direction) > best.center.dot(direction) {
@@ -37,7 +37,7 @@ pub(crate) fn label_position(
             x * (padding + LABEL_SIZE.0 / 2.0 + 6.0),
             y * (padding + LABEL_SIZE.1 / 2.0 + 5.0),
         );
-        furthest(direction).center.plus(offset)
+        furthest(direction).center + offset
     };
     let (above, below) = (outside(0.0, -1.0), outside(0.0, 1.0));
     // Captions are below their nodes, except for the topmost node.
@@ -54,7 +54,7 @@ pub(crate) fn label_position(
         if center_is_inside { center } else { first },
         first,
         second,
-        below.plus(point(0.0, LABEL_SIZE.1 + 8.0)),
+        below + point(0.0, LABEL_SIZE.1 + 8.0),
         outside(-1.0, 0.0),
         outside(1.0, 0.0),
     ];

@@ -86,7 +86,7 @@ pub fn partition_line(
             -amplitude
         };
         let variation = if tooth.is_multiple_of(3) { 0.5 } else { 1.0 };
-        position.plus(tangent.perp().times(lateral * variation + edge_offset))
+        position + tangent.perp() * (lateral * variation + edge_offset)
     };
     let left_edge = (0..=teeth).map(|tooth| corner(tooth, 1.0));
     let right_edge = (1..teeth).rev().map(|tooth| corner(tooth, -1.0));
@@ -103,19 +103,16 @@ pub fn partition_line(
 /// Returns the point at distance `far` along a polyline, and the unit tangent there.
 fn point_along(path: &[Point], mut distance: f64) -> (Point, Point) {
     for segment in path.windows(2) {
-        let (from, delta) = (segment[0], segment[1].minus(segment[0]));
+        let (from, delta) = (segment[0], segment[1] - segment[0]);
         if distance <= delta.length() {
-            return (
-                from.plus(delta.normalize().times(distance)),
-                delta.normalize(),
-            );
+            return (from + delta.normalize() * distance, delta.normalize());
         }
         distance -= delta.length();
     }
     let [.., previous, last] = path else {
         return (Point::default(), point(0.0, 1.0));
     };
-    (*last, last.minus(*previous).normalize())
+    (*last, (*last - *previous).normalize())
 }
 
 fn straight_path(layout: &StageLayout, nodes: NodeSet, gap: Gap) -> Vec<Point> {
@@ -126,8 +123,8 @@ fn straight_path(layout: &StageLayout, nodes: NodeSet, gap: Gap) -> Vec<Point> {
         |(min, max), projection| (min.min(projection), max.max(projection)),
     );
     let position = |distance: f64| {
-        let lateral = gap.direction.perp().times(gap.offset);
-        gap.direction.times(distance).plus(lateral)
+        let lateral = gap.direction.perp() * gap.offset;
+        gap.direction * distance + lateral
     };
     vec![position(from - OVERHANG), position(to + OVERHANG)]
 }
@@ -150,8 +147,8 @@ fn curved_path(
     let centroid = |discs: &[Disc]| {
         let sum = discs
             .iter()
-            .fold(point(0.0, 0.0), |sum, disc| sum.plus(disc.center));
-        sum.times(1.0 / (discs.len() as f64).max(1.0))
+            .fold(point(0.0, 0.0), |sum, disc| sum + disc.center);
+        sum * (1.0 / (discs.len() as f64).max(1.0))
     };
     let hull = RegionOutline::padded_hull(
         small.iter().map(|disc| disc.center).collect(),
@@ -163,27 +160,23 @@ fn curved_path(
         .min(MAX_CURVE_OFFSET * 2.0)
         / 2.0;
     let center = centroid(&small);
-    let to_other_side = centroid(&large).minus(center);
-    let normal = gap_direction
-        .perp()
-        .times(to_other_side.dot(gap_direction.perp()).signum());
+    let to_other_side = centroid(&large) - center;
+    let normal = gap_direction.perp() * to_other_side.dot(gap_direction.perp()).signum();
     // Sweep a ray from the smaller side's center across the direction of the other side, and bisect
     // along it for the point at the desired distance.
     let corner = |step: u32| {
         let angle = PI * 1.1 * (f64::from(step) / f64::from(CURVE_SEGMENTS) - 0.5);
-        let direction = normal
-            .times(libm::cos(angle))
-            .plus(gap_direction.times(libm::sin(angle)));
+        let direction = normal * libm::cos(angle) + gap_direction * libm::sin(angle);
         let (mut low, mut high) = (0.0, layout.viewport.width + layout.viewport.height);
         for _ in 0..20 {
             let mid = (low + high) / 2.0;
-            if hull.distance(center.plus(direction.times(mid))) < offset {
+            if hull.distance(center + direction * mid) < offset {
                 low = mid;
             } else {
                 high = mid;
             }
         }
-        center.plus(direction.times(low))
+        center + direction * low
     };
     (0..=CURVE_SEGMENTS).map(corner).collect()
 }

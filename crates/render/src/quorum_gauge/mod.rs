@@ -152,12 +152,12 @@ impl QuorumGauge {
     }
 
     pub fn translate(mut self, offset: Point) -> QuorumGauge {
-        self.center = self.center.plus(offset);
+        self.center = self.center + offset;
         for seat in &mut self.seats {
-            seat.center = seat.center.plus(offset);
+            seat.center = seat.center + offset;
         }
         for vertex in &mut self.threshold_line {
-            *vertex = vertex.plus(offset);
+            *vertex = *vertex + offset;
         }
         self
     }
@@ -339,7 +339,7 @@ mod tests {
     }
 
     fn angle(gauge: &QuorumGauge, p: Point) -> f64 {
-        let direction = p.minus(gauge.center);
+        let direction = p - gauge.center;
         let angle = libm::atan2(direction.y, direction.x);
         // Map the semicircle from left to right onto π..=2π.
         if angle < -1e-9 {

@@ -37,7 +37,7 @@ impl QuorumGauge {
         };
         let style = TextStyle::new(if is_long { 14.5 } else { 20.0 }, Anchor::Middle, color);
         Shape::Text {
-            position: self.center.plus(point(0.0, 1.0)),
+            position: self.center + point(0.0, 1.0),
             text,
             style: style.bold().halo(0.0),
         }
@@ -117,7 +117,7 @@ impl QuorumGauge {
             }
         };
         let corner = |(x, y): &(f64, f64)| {
-            let corner = seat.center.plus(point(x * r, y * r));
+            let corner = seat.center + point(x * r, y * r);
             format!("{:.2} {:.2}", corner.x, corner.y)
         };
         let path = strokes.iter().map(|stroke| {

@@ -47,7 +47,7 @@ pub fn draw_chart(layout: &StageLayout, summary: &ClusterSummary, lang: Lang) ->
             Outline::Circle(seat.center, seat.r),
             muted.dashed(&[4.0, 5.0]),
         );
-        let label_position = seat.center.plus(point(seat.r + 10.0, 4.5));
+        let label_position = seat.center + point(seat.r + 10.0, 4.5);
         let style = TextStyle::new(CAPTION_FONT_SIZE, Anchor::Start, ColorToken::Muted).halo(7.0);
         background.text(label_position, t(lang, key!("stage.no_coordinator")), style);
     }
@@ -60,7 +60,7 @@ pub fn draw_chart(layout: &StageLayout, summary: &ClusterSummary, lang: Lang) ->
         if own_vote_seat.r >= 20.0 {
             let style =
                 TextStyle::new(CAPTION_FONT_SIZE, Anchor::Middle, ColorToken::Muted).halo(5.0);
-            let baseline = own_vote_seat.center.plus(point(0.0, 4.5));
+            let baseline = own_vote_seat.center + point(0.0, 4.5);
             background.text(baseline, t(lang, key!("stage.own_vote")), style);
         }
     }
@@ -87,7 +87,7 @@ fn draw_commit_box(rect: Rect, summary: &ClusterSummary, lang: Lang) -> ShapeGro
     }
     let check_mark = if is_reached { "✓ " } else { "" };
     let style = TextStyle::new(14.0, Anchor::Middle, color).bold().halo(0.0);
-    let baseline = rect.center().plus(point(0.0, 5.0));
+    let baseline = rect.center() + point(0.0, 5.0);
     let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::CommitBox)
         .with_shape(Outline::Rect(rect, 10.0), paint);
     group.text(baseline, format!("{check_mark}{text}"), style);
@@ -145,7 +145,7 @@ pub fn draw_logs(layout: &StageLayout, stage: &ClusterView, lang: Lang) -> Vec<S
             .attempt
             .map_or(ColorToken::Muted, ColorToken::for_term);
         grid_group.draw(Outline::Rect(rect, 3.0), cell_style(entry.state, color).0);
-        let baseline = entry.position.plus(point(21.0, 1.0));
+        let baseline = entry.position + point(21.0, 1.0);
         grid_group.text(
             baseline,
             entry.text,
@@ -172,13 +172,13 @@ pub fn draw_logs(layout: &StageLayout, stage: &ClusterView, lang: Lang) -> Vec<S
             let center = rect.center();
             if log_cell.state == SlotState::Conflicting {
                 let half = point(text_width(&text, CAPTION_FONT_SIZE) / 2.0, 0.0);
-                let strikethrough = Outline::line(center.minus(half), center.plus(half));
+                let strikethrough = Outline::line(center - half, center + half);
                 group.draw(strikethrough, Paint::line(color, 1.4));
             }
             let style = style(Anchor::Middle, color)
                 .bold()
                 .with_opacity(paint.opacity);
-            group.text(center.plus(point(0.0, 4.5)), text, style);
+            group.text(center + point(0.0, 4.5), text, style);
         }
         groups.push(group);
     }

@@ -102,7 +102,7 @@ impl BlockTreePainter<'_> {
                 true => (point(-offset, -half), point(-offset, half)),
                 false => (point(-half, offset), point(half, offset)),
             };
-            let line = Outline::line(placement.center.plus(from), placement.center.plus(to));
+            let line = Outline::line(placement.center + from, placement.center + to);
             underlines.draw(line, Paint::line(ColorToken::Foreground, 4.0));
         }
         let key = match block.height {
@@ -119,11 +119,11 @@ impl BlockTreePainter<'_> {
         let along = steps_back.map(|step| -placement.size * BLOCK_PITCH * f64::from(step));
         let candidates = along.map(|along| match is_vertical {
             true => (
-                placement.center.plus(point(-offset - 6.0, 4.5 + along)),
+                placement.center + point(-offset - 6.0, 4.5 + along),
                 Anchor::End,
             ),
             false => (
-                placement.center.plus(point(along, offset + 17.0)),
+                placement.center + point(along, offset + 17.0),
                 Anchor::Middle,
             ),
         });
@@ -156,28 +156,23 @@ impl BlockTreePainter<'_> {
             max_width - 8.0,
         );
         let tag = Rect::from_center(
-            placement.center.minus(point(0.0, placement.size / 2.0)),
+            placement.center - point(0.0, placement.size / 2.0),
             (text_width(&payment, TAG_FONT_SIZE) + 14.0).min(max_width),
             TAG_HEIGHT,
         );
         let background = Paint::fill(color).with_stroke(ColorToken::Background, 2.0);
         tags.draw(Outline::Rect(tag, TAG_HEIGHT / 2.0), background);
         let style = TextStyle::new(TAG_FONT_SIZE, Anchor::Middle, ColorToken::Background);
-        let baseline = tag.center().plus(point(0.0, TAG_FONT_SIZE * 0.36));
+        let baseline = tag.center() + point(0.0, TAG_FONT_SIZE * 0.36);
         tags.text(baseline, payment, style.bold().halo(0.0));
         let side_offset = placement.size / 2.0 + 6.0;
         let above = (point(placement.center.x, tag.y - 4.0), Anchor::Middle);
         let below = (
-            placement
-                .center
-                .plus(point(0.0, placement.size / 2.0 + 16.0)),
+            placement.center + point(0.0, placement.size / 2.0 + 16.0),
             Anchor::Middle,
         );
-        let right = (
-            placement.center.plus(point(side_offset, 5.0)),
-            Anchor::Start,
-        );
-        let left = (placement.center.plus(point(-side_offset, 5.0)), Anchor::End);
+        let right = (placement.center + point(side_offset, 5.0), Anchor::Start);
+        let left = (placement.center + point(-side_offset, 5.0), Anchor::End);
         Some(LabelRequest {
             texts: match is_reverted {
                 true => vec![t(self.lang, key!("blocks.undone")).to_owned()],

@@ -158,10 +158,10 @@ impl<'a> BlockTreePainter<'a> {
                 .iter()
                 .filter_map(|node| self.layout.node(node));
             let count = f64::from(miners.nodes.len());
-            let position_sum = discs.fold(point(0.0, 0.0), |sum, disc| sum.plus(disc.center));
+            let position_sum = discs.fold(point(0.0, 0.0), |sum, disc| sum + disc.center);
             let paint =
                 Paint::line(branch_color(miners.lane.branch), width * 0.6).with_opacity(0.5);
-            let curve = self.s_curve(tip.center, position_sum.times(1.0 / count));
+            let curve = self.s_curve(tip.center, position_sum * (1.0 / count));
             group.draw(curve, paint.dashed(&[2.0, 6.0]).round_caps());
         }
         // Draw abandoned branches first, so that they are at the back.
@@ -238,7 +238,7 @@ impl<'a> BlockTreePainter<'a> {
         let style = TextStyle::new(size, Anchor::Middle, text_color)
             .bold()
             .halo(0.0);
-        let baseline = placement.center.plus(point(0.0, size * 0.36));
+        let baseline = placement.center + point(0.0, size * 0.36);
         group.text(baseline, block.height.to_string(), style);
         group
     }
@@ -255,7 +255,7 @@ fn block_outline(placement: &BlockPlacement) -> Outline {
     }
     let (sin, cos) = (libm::sin(placement.rotation), libm::cos(placement.rotation));
     let corner = |x: f64, y: f64| {
-        let rotated = point(x * cos - y * sin, x * sin + y * cos).plus(placement.center);
+        let rotated = point(x * cos - y * sin, x * sin + y * cos) + placement.center;
         format!("{:.1} {:.1}", rotated.x, rotated.y)
     };
     let arc = format!("A{corner_radius:.1} {corner_radius:.1} 0 0 1 ");

@@ -45,18 +45,18 @@ fn draw_text(body: &mut ShapeGroup, client: &ClientDetail, bounds: Rect, lang: L
         .pending
         .map(|(request, _, attempts)| (request, attempts));
     let Some((request, attempts)) = pending.or(client.last_read.map(|result| (result, 0))) else {
-        body.text(center.plus(point(0.0, 5.0)), name, title);
+        body.text(center + point(0.0, 5.0), name, title);
         return;
     };
     let (title_position, request_position, max_width) = match is_flat {
         true => (
             point(bounds.x + 13.0, center.y + 5.0),
-            center.plus(point(8.0, 4.8)),
+            center + point(8.0, 4.8),
             max_width - 16.0,
         ),
         false => (
-            center.plus(point(0.0, -4.0)),
-            center.plus(point(0.0, 13.5)),
+            center + point(0.0, -4.0),
+            center + point(0.0, 13.5),
             max_width,
         ),
     };
@@ -88,6 +88,6 @@ fn queue_badge(owner: GroupOwner, queued: usize, bounds: Rect) -> ShapeGroup {
         ShapeGroup::new(owner, GroupKind::Queue).with_shape(Outline::Rect(badge, 8.5), paint);
     let style = TextStyle::new(10.0, Anchor::Middle, ColorToken::Panel).bold();
     let count = format!("+{}", queued.min(99));
-    group.text(badge.center().plus(point(0.0, 3.7)), count, style);
+    group.text(badge.center() + point(0.0, 3.7), count, style);
     group
 }

@@ -39,7 +39,7 @@ pub fn intro_layout(viewport: Viewport, nodes: usize) -> StageLayout {
     let position = |node: usize| {
         let angle = std::f64::consts::TAU * (node as f64 / nodes as f64 - 0.25);
         let offset = Point::polar(point(0.0, 0.0), angle, ring_radius);
-        let position = center.plus(point(offset.x * RING_ASPECT, offset.y));
+        let position = center + point(offset.x * RING_ASPECT, offset.y);
         Disc {
             center: position,
             r,
@@ -107,11 +107,11 @@ fn draw_node(node: &NodeDetail, disc: Disc, color: ColorToken, lang: Lang) -> Sh
     };
     let value = stored_value(node).map_or_else(String::new, |value| value.to_string());
     let style = TextStyle::new(r * 0.76, Anchor::Middle, color).halo(0.0);
-    group.text(center.plus(point(0.0, r * 0.26)), value, style.bold());
+    group.text(center + point(0.0, r * 0.26), value, style.bold());
     if !is_up {
         let style =
             TextStyle::new((r * 0.4).max(13.0), Anchor::Middle, ColorToken::Danger).halo(0.0);
-        let baseline = center.plus(point(0.0, r * 0.74));
+        let baseline = center + point(0.0, r * 0.74);
         group.text(baseline, t(lang, key!("intro.off")), style.bold());
     }
     group
@@ -130,13 +130,11 @@ fn draw_committed_value(stage: &ClusterView, layout: &StageLayout) -> Option<Sha
         (true, Some(majority_side)) => {
             let discs = majority_side.iter().filter_map(|node| layout.node(node));
             let sum = discs.fold(point(0.0, 0.0), |sum, disc| {
-                sum.plus(disc.center.minus(layout.center))
+                sum + (disc.center - layout.center)
             });
             let ring_radius = layout.node(NodeId(0))?.center.distance(layout.center);
             (
-                layout
-                    .center
-                    .plus(sum.normalize().times(ring_radius * MAJORITY_SHIFT)),
+                layout.center + sum.normalize() * (ring_radius * MAJORITY_SHIFT),
                 true,
             )
         }
@@ -156,7 +154,7 @@ fn draw_committed_value(stage: &ClusterView, layout: &StageLayout) -> Option<Sha
     let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::CommittedValue);
     let style = TextStyle::new(size, Anchor::Middle, color).halo(size * 0.14);
     group.text(
-        position.plus(point(0.0, size * 0.35)),
+        position + point(0.0, size * 0.35),
         value.to_string(),
         style.bold(),
     );

@@ -208,8 +208,8 @@ impl NetworkView {
             let text = degradation_label(degradation, lang);
             // Prefer the midpoint, but move along the link if another node is in the way.
             let candidates = [0.0, 1.0, -1.0, 2.0, -2.0].map(|distance| {
-                let offset = tangent.times(distance * 0.8 * layout.node_radius());
-                midpoint.plus(offset).plus(point(0.0, -6.0))
+                let offset = tangent * (distance * 0.8 * layout.node_radius());
+                midpoint + offset + point(0.0, -6.0)
             });
             let is_free = |position: &Point| {
                 let bounds = Rect::from_center(*position, text_width(&text, 12.0), 14.0);
@@ -297,16 +297,10 @@ fn draw_own_vote_link(layout: &StageLayout) -> Option<ShapeGroup> {
     let Arrangement::Chart { coordinator } = layout.arrangement else {
         return None;
     };
-    let direction = own_vote_seat
-        .center
-        .minus(chart.coordinator_seat.center)
-        .normalize();
+    let direction = (own_vote_seat.center - chart.coordinator_seat.center).normalize();
     let line = Outline::line(
-        chart
-            .coordinator_seat
-            .center
-            .plus(direction.times(chart.coordinator_seat.r)),
-        own_vote_seat.center.minus(direction.times(own_vote_seat.r)),
+        chart.coordinator_seat.center + direction * chart.coordinator_seat.r,
+        own_vote_seat.center - direction * own_vote_seat.r,
     );
     let paint = Paint::line(ColorToken::Muted, 1.6)
         .dashed(&[1.0, 5.0])
@@ -330,16 +324,16 @@ fn draw_cut_mark(
     {
         let (end, direction) = match layout.link_curve(from, to) {
             Some(curve) if from < to => (curve.end, curve.tangent_at(1.0)),
-            Some(curve) => (curve.start, curve.tangent_at(0.0).times(-1.0)),
-            None => (end, end.minus(start).normalize()),
+            Some(curve) => (curve.start, curve.tangent_at(0.0) * -1.0),
+            None => (end, (end - start).normalize()),
         };
-        let tip = end.minus(direction.times(9.0));
+        let tip = end - direction * 9.0;
         // On a short link, move the break symbol back so that it does not hide the arrowhead.
         let back = (26.0 - tip.distance(midpoint)).max(0.0);
-        break_position = midpoint.minus(direction.times(back.min(midpoint.distance(start) * 0.7)));
-        let back = tip.minus(direction.times(11.0));
-        let side = direction.perp().times(5.5);
-        let arrowhead = vec![tip, back.plus(side), back.minus(side)];
+        break_position = midpoint - direction * back.min(midpoint.distance(start) * 0.7);
+        let back = tip - direction * 11.0;
+        let side = direction.perp() * 5.5;
+        let arrowhead = vec![tip, back + side, back - side];
         group.draw(Outline::Polygon(arrowhead), Paint::fill(ColorToken::Danger));
     }
     group.with_shape(
@@ -351,10 +345,10 @@ fn draw_cut_mark(
 /// Returns two slanted strokes, like an axis break. A cross is reserved for lost messages.
 fn break_symbol(p: Point, tangent: Point) -> Outline {
     let tangent = tangent.normalize();
-    let slant = tangent.perp().times(6.0).plus(tangent.times(2.5));
+    let slant = tangent.perp() * 6.0 + tangent * 2.5;
     let strokes = [-2.5, 2.5].map(|offset| {
-        let midpoint = p.plus(tangent.times(offset));
-        (midpoint.minus(slant), midpoint.plus(slant))
+        let midpoint = p + tangent * offset;
+        (midpoint - slant, midpoint + slant)
     });
     Outline::Lines(strokes.to_vec())
 }

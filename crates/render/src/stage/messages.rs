@@ -393,14 +393,14 @@ fn marker_symbol(tone: SemanticColor, center: Point, r: f64) -> Option<Outline> 
         | SemanticColor::Wait
         | SemanticColor::Client => return None,
     };
-    let end = |x: f64, y: f64| center.plus(point(x * r, y * r));
+    let end = |x: f64, y: f64| center + point(x * r, y * r);
     let lines = lines.iter();
     let lines = lines.map(|[x, y, to_x, to_y]| (end(*x, *y), end(*to_x, *to_y)));
     Some(Outline::Lines(lines.collect()))
 }
 
 fn cross(p: Point, r: f64) -> [(Point, Point); 2] {
-    let corner = |x: f64, y: f64| p.plus(point(x, y));
+    let corner = |x: f64, y: f64| p + point(x, y);
     [
         (corner(-r, -r), corner(r, r)),
         (corner(r, -r), corner(-r, r)),
@@ -442,13 +442,13 @@ fn message_position(
     }
     let queue_index = queues.next_position(message.to).min(MAX_QUEUE_POSITION);
     let receiver = layout.position(message.to).unwrap_or(path.end);
-    let outwards = receiver.minus(layout.center);
+    let outwards = receiver - layout.center;
     // Extend the queue along the ring's tangent, where it covers nothing.
     let side = if outwards.length() < 1.0 {
         outwards.normalize()
     } else {
         outwards.normalize().perp()
     };
-    let first = receiver.plus(side.times(layout.node_radius() + 12.0));
-    first.plus(side.times(QUEUE_PITCH * queue_index as f64))
+    let first = receiver + side * (layout.node_radius() + 12.0);
+    first + side * (QUEUE_PITCH * queue_index as f64)
 }

@@ -105,7 +105,7 @@ fn draw_body(
         number_style.color = ColorToken::Muted;
         number_style.halo = 4.0;
     }
-    let baseline = center.plus(point(0.0, size * 0.36));
+    let baseline = center + point(0.0, size * 0.36);
     group.text(baseline, node.id.label().to_string(), number_style);
     group
 }
@@ -117,9 +117,9 @@ fn hatch(center: Point, r: f64) -> Vec<(Point, Point)> {
     let max_index = (r / PITCH) as i32;
     let line = |index: i32| {
         let offset = f64::from(index) * PITCH;
-        let half_chord = direction.times((r * r - offset * offset).sqrt());
-        let center = center.plus(direction.perp().times(offset));
-        (center.minus(half_chord), center.plus(half_chord))
+        let half_chord = direction * (r * r - offset * offset).sqrt();
+        let center = center + direction.perp() * offset;
+        (center - half_chord, center + half_chord)
     };
     (-max_index..=max_index).map(line).collect()
 }

@@ -185,8 +185,8 @@ fn draw_availability_label(
     let discs: Vec<_> = side.iter().filter_map(|node| layout.node(node)).collect();
     let sum = discs
         .iter()
-        .fold(point(0.0, 0.0), |sum, disc| sum.plus(disc.center));
-    let center = sum.times(1.0 / (discs.len() as f64).max(1.0));
+        .fold(point(0.0, 0.0), |sum, disc| sum + disc.center);
+    let center = sum * (1.0 / (discs.len() as f64).max(1.0));
     let (count, total) = (u32::from(up), layout.nodes.len() as u32);
     let count = render(&say!("stage.side", count = count, of = total), lang);
     let color = if is_available {

@@ -250,11 +250,7 @@ impl HighlightPainter<'_> {
         write(center, count, size);
         if let Some(status) = status {
             let status_size = status_font_size(size);
-            write(
-                center.plus(point(0.0, status_size * 1.3)),
-                status,
-                status_size,
-            );
+            write(center + point(0.0, status_size * 1.3), status, status_size);
         }
         Some(rect)
     }
@@ -267,8 +263,8 @@ impl HighlightPainter<'_> {
         let r = discs.first()?.r;
         let sum = discs
             .iter()
-            .fold(point(0.0, 0.0), |sum, disc| sum.plus(disc.center));
-        let center = sum.times(1.0 / discs.len() as f64);
+            .fold(point(0.0, 0.0), |sum, disc| sum + disc.center);
+        let center = sum * (1.0 / discs.len() as f64);
         let default_size = (r * 0.85).max(17.0);
         // Try the center and slightly below it, then rings of increasing radius.
         let center_offsets = [0.0, 0.3, 0.6].map(|down| point(0.0, down * default_size));
@@ -306,9 +302,7 @@ impl HighlightPainter<'_> {
             let is_free = |rect: &Rect| {
                 hull.distance(rect.center()) == 0.0 && self.is_free(*rect, avoid_captions)
             };
-            let mut candidates = offsets
-                .iter()
-                .map(|offset| label_bounds(center.plus(*offset)));
+            let mut candidates = offsets.iter().map(|offset| label_bounds(center + *offset));
             if let Some(rect) = candidates.find(is_free) {
                 return Some((rect, size));
             }
