@@ -158,7 +158,7 @@ impl Checker {
         let key_index = self.orders.len();
         let spans = spans(&self.history, self.ops_by_key.get(key_index)?);
         Some(KeyCheck {
-            key_index: key_index,
+            key_index,
             attempt: Attempt::new(&self.history, &spans),
             spans,
             phase: CheckPhase::Deciding,
@@ -249,7 +249,7 @@ impl Checker {
         let last_valid_return = good.checked_sub(1).map(|last| returns[last]);
         let order = std::mem::take(partial_order);
         let violation = Violation {
-            key: key,
+            key,
             failed_op,
             conflict: find_conflict(
                 &self.history,

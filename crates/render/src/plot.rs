@@ -80,7 +80,7 @@ impl ExperimentPlot<'_> {
             let curves = self.experiment.curves.iter();
             let summary = summary.filter(|summary| summary.runs > 0);
             PlotRow {
-                x: x,
+                x,
                 curves: curves
                     .map(|curve| (curve.evaluate)(self.slider_values, x))
                     .collect(),

@@ -67,7 +67,7 @@ pub fn placeholders(text: &str) -> Result<Vec<&str>, &'static str> {
         .into_iter()
         .filter_map(|segment| match segment {
             Segment::Literal(_) => None,
-            Segment::Placeholder(name) | Segment::Plural { name: name, .. } => Some(name),
+            Segment::Placeholder(name) | Segment::Plural { name, .. } => Some(name),
         })
         .collect();
     names.sort_unstable();

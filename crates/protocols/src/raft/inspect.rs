@@ -173,7 +173,7 @@ impl Inspect for Raft {
         let index_field = |end: Slot| number_field(say!("raft.field.end"), end);
         match message {
             Message::RequestVote {
-                term: term,
+                term,
                 last_log_index,
                 last_log_term,
                 reason,
@@ -200,7 +200,7 @@ impl Inspect for Raft {
                 )
             }
             Message::RequestVoteResponse {
-                term: term,
+                term,
                 pre_vote,
                 vote_granted,
                 ..
@@ -213,7 +213,7 @@ impl Inspect for Raft {
                 label(text, tone, Some(ELECT), vec![term_field(*term)])
             }
             Message::AppendEntries {
-                term: term,
+                term,
                 prev_log_index,
                 prev_log_term,
                 entries,
@@ -238,9 +238,7 @@ impl Inspect for Raft {
                 label(text, tone, phase, fields)
             }
             Message::AppendAccepted {
-                term: term,
-                match_index,
-                ..
+                term, match_index, ..
             } => {
                 let text = say!("raft.message.appended", end = *match_index);
                 label(
@@ -251,7 +249,7 @@ impl Inspect for Raft {
                 )
             }
             Message::AppendRejected {
-                term: term,
+                term,
                 prev_log_index,
                 conflict_index,
                 ..
@@ -267,11 +265,7 @@ impl Inspect for Raft {
                     vec![term_field(*term), index_field(*conflict_index)],
                 )
             }
-            Message::InstallSnapshot {
-                term: term,
-                snapshot,
-                ..
-            } => {
+            Message::InstallSnapshot { term, snapshot, .. } => {
                 let text = say!("log.message.install", end = snapshot.end);
                 label(
                     text,
@@ -280,7 +274,7 @@ impl Inspect for Raft {
                     vec![term_field(*term), index_field(snapshot.end)],
                 )
             }
-            Message::TimeoutNow { term: term } => label(
+            Message::TimeoutNow { term } => label(
                 say!("raft.message.timeout_now"),
                 SemanticColor::Wait,
                 Some(ELECT),

@@ -63,7 +63,7 @@ pub(crate) fn ring_layout(viewport: Viewport, nodes: usize, clients: usize) -> S
     let (mut discs, mut center) = if nodes == 1 {
         let center = area.center();
         let disc = Disc {
-            center: center,
+            center,
             r: MAX_RADIUS,
         };
         (vec![disc], center)

@@ -83,7 +83,7 @@ pub fn draw(stage: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeG
 }
 
 fn draw_node(node: &NodeDetail, disc: Disc, color: ColorToken, lang: Lang) -> ShapeGroup {
-    let Disc { center: center, r } = disc;
+    let Disc { center, r } = disc;
     let border_width = (r * 0.1).max(2.0);
     let mut group = ShapeGroup::new(node.id, GroupKind::Body);
     let is_up = node.status != NodeStatus::Down;

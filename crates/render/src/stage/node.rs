@@ -55,7 +55,7 @@ fn draw_body(
     branch_color: Option<ColorToken>,
     has_decided: bool,
 ) -> ShapeGroup {
-    let Disc { center: center, r } = disc;
+    let Disc { center, r } = disc;
     let mut group = ShapeGroup::new(node.id, GroupKind::Body);
     let border_width = (r * 0.105).clamp(1.4, 3.5);
     let color = branch_color.unwrap_or(match node.view.tone {

@@ -100,7 +100,7 @@ impl ShareState {
             with_lang: true,
             with_layout: true,
             qr_enlarged: lesson.view() == View::Present,
-            for_slides: for_slides,
+            for_slides,
             copy_status: CopyStatus::NotCopied,
         }
     }

@@ -153,7 +153,7 @@ pub(crate) fn open_link(
     active.playing = fragment.play;
     active.source_file = opened;
     let info = LinkInfo {
-        truncated: truncated,
+        truncated,
         question,
         modified,
     };

@@ -116,12 +116,7 @@ impl StepContext<'_, MultiPaxos> {
         } else if !log.is_decided(slot) {
             // The slot is beyond this node's window, so it must catch up first.
             let from_slot = log.applied_end();
-            return self.out.send(
-                from,
-                Message::CatchUp {
-                    from_slot: from_slot,
-                },
-            );
+            return self.out.send(from, Message::CatchUp { from_slot });
         }
         self.out.send(from, Message::Accepted { ballot, slot });
     }
