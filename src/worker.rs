@@ -179,9 +179,10 @@ impl WorkerState {
                 sweep_runner.runs(),
             ));
         }
-        match done {
-            true => self.sweep_runner = None,
-            false => self.schedule_slice(),
+        if done {
+            self.sweep_runner = None
+        } else {
+            self.schedule_slice()
         }
     }
 

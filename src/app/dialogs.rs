@@ -71,9 +71,10 @@ impl App {
         let tree = tree.map(|dialog| BranchTree::new(session.active_run().run(), dialog));
         let lectures = session.lectures();
         let is_editing = *session.modal() == Modal::LectureEditor;
-        let user_lectures = match *session.modal() == Modal::Library {
-            true => lectures.lectures().to_vec(),
-            false => Vec::new(),
+        let user_lectures = if *session.modal() == Modal::Library {
+            lectures.lectures().to_vec()
+        } else {
+            Vec::new()
         };
         html! {
             <>

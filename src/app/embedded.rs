@@ -137,10 +137,11 @@ impl App {
         let number = |name: &str| field(message, name)?.as_f64();
         let string = |name: &str| field(message, name)?.as_string();
         let name = string("do").unwrap_or_default();
-        let result = match number("quorate") == Some(VERSION.into()) {
-            true => embed::parse_command(&name, number, string)
-                .and_then(|command| self.session.handle_command(command)),
-            false => Err(say!("embed.version", version = VERSION)),
+        let result = if number("quorate") == Some(VERSION.into()) {
+            embed::parse_command(&name, number, string)
+                .and_then(|command| self.session.handle_command(command))
+        } else {
+            Err(say!("embed.version", version = VERSION))
         };
         match result {
             Ok(effects) => {

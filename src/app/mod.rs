@@ -192,9 +192,10 @@ impl Component for App {
 
     fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
         let (session, lang) = (&self.session, self.session.lang());
-        self.live_status.pending = match session.lesson().is_asking() {
-            true => t(lang, key!("status.guess")).to_owned(),
-            false => shell::status_announcement(&session.active_run().panels.cluster.summary, lang),
+        self.live_status.pending = if session.lesson().is_asking() {
+            t(lang, key!("status.guess")).to_owned()
+        } else {
+            shell::status_announcement(&session.active_run().panels.cluster.summary, lang)
         };
         listen::sync_form_controls();
         self.focus.restore();

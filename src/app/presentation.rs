@@ -56,9 +56,10 @@ impl PresentationMode {
 fn replacement_text(session: &Session) -> Option<Vec<String>> {
     let lang = session.lang();
     if let Some(lecture) = session.closing_lecture() {
-        let lines = match lecture.closing.is_empty() {
-            true => std::slice::from_ref(&lecture.title),
-            false => &lecture.closing[..],
+        let lines = if lecture.closing.is_empty() {
+            std::slice::from_ref(&lecture.title)
+        } else {
+            &lecture.closing[..]
         };
         let lines = lines.iter().map(|line| line.in_lang(lang).to_owned());
         return Some(lines.collect());

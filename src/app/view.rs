@@ -411,9 +411,10 @@ impl App {
         let session = &self.session;
         let lang = session.lang();
         let expanded = self.is_timeline_expanded();
-        let (icon, label) = match expanded {
-            true => (Icon::Down, key!("time.less")),
-            false => (Icon::Up, key!("time.more")),
+        let (icon, label) = if expanded {
+            (Icon::Down, key!("time.less"))
+        } else {
+            (Icon::Up, key!("time.more"))
         };
         html! {
             <footer class="time" aria-label={t(lang, key!("panel.time"))}>

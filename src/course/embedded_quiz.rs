@@ -11,15 +11,16 @@ pub fn embedded_quiz(position: &CoursePosition, page: &AppContext) -> Html {
     let Some(step) = position.step() else {
         return Html::default();
     };
-    let content = match position.answer_shown {
-        false => card::options(step, position.answer, page.lang),
-        true => html! {
+    let content = if position.answer_shown {
+        html! {
             <>
                 { card::outcome(step, position.answer, page) }
                 <p data-testid="lesson-happened">{ inline_markup(step.happened.in_lang(page.lang)) }</p>
                 <p>{ inline_markup(step.explanation.in_lang(page.lang)) }</p>
             </>
-        },
+        }
+    } else {
+        card::options(step, position.answer, page.lang)
     };
     html! {
         <section class="framed" data-testid="framed">

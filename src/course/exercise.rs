@@ -61,9 +61,10 @@ pub fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
             let percent = format!("{}.{:02}", availability / 100, availability % 100);
             render(&say!("exercise.up", share = percent.as_str()), lang)
         });
-        let (class, icon) = match results.passed {
-            true => ("yes", Icon::Check),
-            false => ("no", Icon::Close),
+        let (class, icon) = if results.passed {
+            ("yes", Icon::Check)
+        } else {
+            ("no", Icon::Close)
         };
         html! {
             <li {class}>
@@ -117,10 +118,11 @@ pub fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
         .last()
         .zip(sort.items.get(answers.len().wrapping_sub(1)));
     let previous = previous.map(|(answer, item)| {
-        let (class, icon) = match *answer == item.kind {
-            true => ("yes", Icon::Check),
-            false => ("no", Icon::Close),
-        };
+        let (class, icon) = if *answer == item.kind {
+("yes", Icon::Check)
+} else {
+("no", Icon::Close)
+};
         let category = sort.kinds[item.kind - 1].in_lang(lang);
         html! { <p class={classes!("before", class)}>{ outline_icon(icon) }<b>{ item.name.in_lang(lang) }</b><span>{ category }</span></p> }
     });

@@ -32,9 +32,10 @@ pub fn presentation_header(session: &Session, page: &AppContext) -> Html {
     // the card text, and later the outcome.
     let card = step.filter(|step| !step.ask.is_empty()).map(|step| {
         let is_over = position.is_some_and(|position| position.answer_shown);
-        match is_over && !step.happened.is_empty() {
-            true => &step.happened,
-            false => &step.card,
+        if is_over && !step.happened.is_empty() {
+            &step.happened
+        } else {
+            &step.card
         }
     });
     let progress = position.map(|position| {
@@ -78,9 +79,10 @@ fn question(position: &CoursePosition, lang: Lang) -> Option<String> {
     let both_fit = text_width(ask, 1.0) + text_width(title, 1.0) < 30.0;
     // Show the title only on the first step, and not if it is itself a question.
     Some(
-        match both_fit && position.step_index == 0 && !title.ends_with(['?', '？']) {
-            true => format!("{title}{separator}{ask}"),
-            false => ask.to_owned(),
+        if both_fit && position.step_index == 0 && !title.ends_with(['?', '？']) {
+            format!("{title}{separator}{ask}")
+        } else {
+            ask.to_owned()
         },
     )
 }

@@ -73,8 +73,9 @@ fn forbidden_tool_message(tool: ActionCategory) -> LocalizedMsg {
 
 fn success_message(actions: usize, par: usize) -> LocalizedMsg {
     let actions = actions as u32;
-    match actions as usize <= par {
-        true => say!("exercise.done", count = actions),
-        false => say!("exercise.over_par", count = actions, par = par as u32),
+    if actions as usize <= par {
+        say!("exercise.done", count = actions)
+    } else {
+        say!("exercise.over_par", count = actions, par = par as u32)
     }
 }

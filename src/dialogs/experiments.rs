@@ -107,9 +107,10 @@ impl Component for ExperimentPanel {
             Msg::Start => self.start_sweep(ctx),
             Msg::TogglePause => {
                 self.paused = !self.paused;
-                let message = match self.paused {
-                    true => ToWorker::Pause,
-                    false => ToWorker::Resume,
+                let message = if self.paused {
+                    ToWorker::Pause
+                } else {
+                    ToWorker::Resume
                 };
                 if let Some(worker) = &self.worker {
                     worker.send(&message);
@@ -123,9 +124,10 @@ impl Component for ExperimentPanel {
 
     fn view(&self, ctx: &Context<ExperimentPanel>) -> Html {
         let lang = ctx.props().page.lang;
-        let theme = match ctx.props().dark {
-            true => Theme::Dark,
-            false => Theme::Light,
+        let theme = if ctx.props().dark {
+            Theme::Dark
+        } else {
+            Theme::Light
         };
         let picture = svg::to_svg(&self.plot_data(ctx, plot_width()).picture(), theme);
         let link = ctx.link();

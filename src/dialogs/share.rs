@@ -82,9 +82,10 @@ fn body(page: &AppContext, sharing: &ShareState) -> Html {
     let lang = page.lang;
     let link = sharing.link();
     let code = qr::encode(&link);
-    let (large, size) = match sharing.qr_enlarged {
-        true => (Some("large"), key!("share.small")),
-        false => (None, key!("share.large")),
+    let (large, size) = if sharing.qr_enlarged {
+        (Some("large"), key!("share.small"))
+    } else {
+        (None, key!("share.large"))
     };
     let status = copy_status(sharing.copy_status).unwrap_or(key!("share.what"));
     let option = |id: &'static str, on: bool, intent: fn(bool) -> ShareIntent, label: String| {

@@ -142,13 +142,14 @@ async fn encode_gif(
             .rev()
             .find(|caption| caption.at <= frame.at);
         let caption = caption.map_or("", |caption| caption_text(caption, lang));
-        let kind = match job
+        let kind = if job
             .captions
             .iter()
             .all(|caption| caption_text(caption, lang).is_empty())
         {
-            true => FrameKind::Animated,
-            false => FrameKind::Captioned(caption),
+            FrameKind::Animated
+        } else {
+            FrameKind::Captioned(caption)
         };
         let picture = stage::picture(&run, &diagnosis, layout, lang, kind, pending_quiz_at);
         cached = Some((cache_key, diagnosis));

@@ -33,9 +33,10 @@ pub fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
         let onclick = {
             let recipients = recipients.clone();
             Callback::from(move |_: MouseEvent| {
-                recipients.set(match is_recipient {
-                    true => recipients.without(peer),
-                    false => recipients.with(peer),
+                recipients.set(if is_recipient {
+                    recipients.without(peer)
+                } else {
+                    recipients.with(peer)
                 });
             })
         };

@@ -40,13 +40,14 @@ pub fn LinkPanel(props: &LinkPanelProps) -> Html {
     };
     let (forward, backward) = (fault(a, b), fault(b, a));
     let (from, to, both) = (a, b, true);
-    let (cut, class, label) = match forward.cut && backward.cut {
-        true => (
+    let (cut, class, label) = if forward.cut && backward.cut {
+        (
             Action::Heal { from, to, both },
             "primary",
             key!("link.heal"),
-        ),
-        false => (Action::Cut { from, to, both }, "danger", key!("link.cut")),
+        )
+    } else {
+        (Action::Cut { from, to, both }, "danger", key!("link.cut"))
     };
     let slow = forward.degradation.slow_percent.is_some();
     let lossy = forward.degradation.loss_permille.is_some();
@@ -86,9 +87,10 @@ pub fn LinkPanel(props: &LinkPanelProps) -> Html {
 fn direction_row(fault: LinkFault, lang: Lang) -> Html {
     let LinkFault { from, to, .. } = fault;
     let both = false;
-    let (cut, label) = match fault.cut {
-        true => (Action::Heal { from, to, both }, key!("link.heal_one")),
-        false => (Action::Cut { from, to, both }, key!("link.cut_one")),
+    let (cut, label) = if fault.cut {
+        (Action::Heal { from, to, both }, key!("link.heal_one"))
+    } else {
+        (Action::Cut { from, to, both }, key!("link.cut_one"))
     };
     let (class, state) = if fault.cut {
         ("bad", key!("link.is_cut"))

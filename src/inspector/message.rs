@@ -35,9 +35,10 @@ pub fn MessagePanel(props: &MessagePanelProps) -> Html {
         );
     // Seek to just after the event that sent the message.
     let cause = detail.cause.step + 1;
-    let (class, status) = match now < detail.sent_at {
-        true => ("plain", t(lang, key!("delivery.not_sent")).to_owned()),
-        false => delivery_status(detail.status, detail.due, now, lang),
+    let (class, status) = if now < detail.sent_at {
+        ("plain", t(lang, key!("delivery.not_sent")).to_owned())
+    } else {
+        delivery_status(detail.status, detail.due, now, lang)
     };
     html! {
         <>

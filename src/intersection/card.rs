@@ -24,9 +24,12 @@ pub fn card(
     page: &AppContext,
 ) -> Html {
     let lang = page.lang;
-    let toggle_label = |apart: bool| match apart {
-        true => key!("intersection.apart"),
-        false => key!("intersection.together"),
+    let toggle_label = |apart: bool| {
+        if apart {
+            key!("intersection.apart")
+        } else {
+            key!("intersection.together")
+        }
     };
     let apart = groups.is_separated();
     html! {

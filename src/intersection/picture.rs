@@ -169,12 +169,13 @@ impl Component for IntersectionPicture {
         let is_partitioned = shapes.partition_line.is_some();
         let side = |index: usize| {
             let group = [props.pair.first, props.pair.second][index];
-            let (position, label) = match is_partitioned && props.decided {
-                true => (
+            let (position, label) = if is_partitioned && props.decided {
+                (
                     shapes.decision_labels[index],
                     ["x = 7", "x = 9"][index].to_owned(),
-                ),
-                false => (shapes.size_labels[index], group.len().to_string()),
+                )
+            } else {
+                (shapes.size_labels[index], group.len().to_string())
             };
             let label = if group.is_empty() {
                 String::new()

@@ -127,14 +127,15 @@ fn weight_slider(groups: &QuorumPicker, page: &AppContext) -> Html {
 fn cluster_size_buttons(groups: &QuorumPicker, page: &AppContext) -> Html {
     let step = |n: u8| {
         let is_current = n == groups.rule.nodes;
-        let quorum_size = match is_current {
-            true => groups
+        let quorum_size = if is_current {
+            groups
                 .rule
                 .first
                 .1
                 .min_size()
-                .max(groups.rule.second.1.min_size()),
-            false => n / 2 + 1,
+                .max(groups.rule.second.1.min_size())
+        } else {
+            n / 2 + 1
         };
         let tolerated = usize::from(n.saturating_sub(quorum_size));
         html! {

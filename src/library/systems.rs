@@ -19,9 +19,10 @@ pub fn system_cards(systems: &'static [RealSystem], query: &str, page: &AppConte
         .filter(|system| matches_query(query, &system.search_text()));
     let mut matches: Vec<&'static RealSystem> = matches.collect();
     let is_searching = !query.trim().is_empty();
-    let others = match is_searching {
-        true => Vec::new(),
-        false => matches.split_off(MAX_EXPANDED_SYSTEMS.min(matches.len())),
+    let others = if is_searching {
+        Vec::new()
+    } else {
+        matches.split_off(MAX_EXPANDED_SYSTEMS.min(matches.len()))
     };
     let mut cards: Vec<Html> = matches.iter().map(|system| card(system, page)).collect();
     if !others.is_empty() {

@@ -146,9 +146,10 @@ fn not_covered(
 
 /// Explains a worker failure and shows its error message.
 pub fn failure(error: &WorkerFailure, lang: Lang) -> Html {
-    let reason = match error.had_started {
-        true => key!("search.failed.why"),
-        false => key!("search.failed.load"),
+    let reason = if error.had_started {
+        key!("search.failed.why")
+    } else {
+        key!("search.failed.load")
     };
     html! {
         <section class="search-card failed" role="alert" data-testid="hunt-failed">

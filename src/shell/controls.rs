@@ -24,9 +24,10 @@ pub struct PlaybackControlsProps {
 pub fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
     let page = &use_app_context();
     let (playing, blocked) = (props.playing, props.asking);
-    let (key, icon) = match playing {
-        true => (key!("playback.pause"), Icon::Pause),
-        false => (key!("playback.play"), Icon::Play),
+    let (key, icon) = if playing {
+        (key!("playback.pause"), Icon::Pause)
+    } else {
+        (key!("playback.play"), Icon::Play)
     };
     // In the other views, another button is the primary action.
     let kind = match props.view {

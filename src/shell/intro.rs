@@ -17,9 +17,10 @@ pub fn welcome(session: &Session, prompt: &IntroPrompt, page: &AppContext) -> Ht
         PromptTone::Success => "good",
         PromptTone::Blocked => "waits",
     };
-    let (icon, label) = match session.active_run().playing {
-        true => (Icon::Pause, key!("playback.pause")),
-        false => (Icon::Play, key!("playback.play")),
+    let (icon, label) = if session.active_run().playing {
+        (Icon::Pause, key!("playback.pause"))
+    } else {
+        (Icon::Play, key!("playback.play"))
     };
     // Each sentence is a keyed element, so that it animates in separately.
     let heading = render(&prompt.headline, page.lang);

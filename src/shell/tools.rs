@@ -103,9 +103,10 @@ pub fn FaultSummary(props: &FaultSummaryProps) -> Html {
         let selected = props.selected_nodes;
         let is_proper_subset =
             !selected.is_empty() && usize::from(selected.len()) < stage.nodes.len();
-        let prompt = match selected.is_empty() {
-            true => t(lang, key!("tools.choose")).to_owned(),
-            false => render(&say!("tools.chosen", nodes = selected), lang),
+        let prompt = if selected.is_empty() {
+            t(lang, key!("tools.choose")).to_owned()
+        } else {
+            render(&say!("tools.chosen", nodes = selected), lang)
         };
         return html! {
             <div class="faults asks" data-testid="splitting">

@@ -251,9 +251,10 @@ impl StageHandlers {
 fn peer_of(element: &Element) -> Option<Endpoint> {
     let key = element.get_attribute("data-peer")?;
     let number = key.get(1..)?.parse().ok()?;
-    Some(match key.starts_with('n') {
-        true => Endpoint::Node(NodeId(number)),
-        false => Endpoint::Client(ClientId(number)),
+    Some(if key.starts_with('n') {
+        Endpoint::Node(NodeId(number))
+    } else {
+        Endpoint::Client(ClientId(number))
     })
 }
 

@@ -66,9 +66,10 @@ pub fn StageView(props: &StageViewProps) -> Html {
     let drag = use_mut_ref(Drag::default);
 
     let stage = &props.stage;
-    let layout_kind = match props.is_intro {
-        true => Arrangement::Intro,
-        false => Arrangement::from_layout(props.layout, stage.summary.coordinator),
+    let layout_kind = if props.is_intro {
+        Arrangement::Intro
+    } else {
+        Arrangement::from_layout(props.layout, stage.summary.coordinator)
     };
     let (nodes, clients) = (stage.nodes.len(), stage.default_nodes());
     let settled = props.reduced_motion || props.paused;

@@ -177,9 +177,10 @@ impl ConsistencyMonitor {
         let as_string = settle(&mut self.strings, Model::Kv);
         let key = command.key().expect("only keyed commands are recorded");
         let index = usize::from(key.0 % Key::COUNT);
-        let key_state = match self.appended[index] {
-            true => as_string,
-            false => as_register,
+        let key_state = if self.appended[index] {
+            as_string
+        } else {
+            as_register
         };
         match key_state {
             KeyStatus::Linearizable => {}
@@ -208,9 +209,10 @@ impl ConsistencyMonitor {
 
     fn check_sequential(&mut self, step: u64, at: Micros) {
         let is_checkable = self.invocations.len() <= MAX_SEQUENTIAL_OPERATIONS && !self.pruned;
-        let history = match self.appended.contains(&true) {
-            true => self.strings.history(),
-            false => self.registers.history(),
+        let history = if self.appended.contains(&true) {
+            self.strings.history()
+        } else {
+            self.registers.history()
         };
         let result = is_checkable.then(|| sequential::check(history, MAX_SEQUENTIAL_STATES));
         let verdict = match result {
@@ -331,9 +333,10 @@ impl ConsistencyMonitor {
 
     /// Formats a value of `key` for a violation message.
     fn value_label(&self, key: Key, value: Value) -> LocalizedMsg {
-        let checker = match self.appended[usize::from(key.0 % Key::COUNT)] {
-            true => &self.strings,
-            false => &self.registers,
+        let checker = if self.appended[usize::from(key.0 % Key::COUNT)] {
+            &self.strings
+        } else {
+            &self.registers
         };
         match checker.history().values.text(value).parse() {
             Ok(value) => say!("anomaly.value", what = Command::Write { key, value }),

@@ -270,9 +270,10 @@ impl<'de> Visitor<'de> for SlideContentVisitor {
         }
         let id = name.split('/').next();
         let found = Unexpected::Str(name);
-        Err(match id.is_some_and(crate::lesson::is_built_in) {
-            true => E::invalid_value(found, &ExpectedValue::LessonStepNumber),
-            false => E::invalid_value(found, &self),
+        Err(if id.is_some_and(crate::lesson::is_built_in) {
+            E::invalid_value(found, &ExpectedValue::LessonStepNumber)
+        } else {
+            E::invalid_value(found, &self)
         })
     }
 

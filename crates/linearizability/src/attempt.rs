@@ -105,9 +105,10 @@ pub fn spans(history: &History, indices: &[usize]) -> Vec<OpSpan> {
     };
     let mut spans: Vec<OpSpan> = indices.iter().map(span).collect();
     for (rank, (_, is_return, position)) in events.into_iter().enumerate() {
-        match is_return {
-            true => spans[position].returned = Some(rank as Rank),
-            false => spans[position].call = rank as Rank,
+        if is_return {
+            spans[position].returned = Some(rank as Rank)
+        } else {
+            spans[position].call = rank as Rank
         }
     }
     spans

@@ -186,9 +186,10 @@ impl Replay<'_> {
     }
 
     fn holds(&self, value: Value) -> bool {
-        match self.string_valued {
-            true => self.text == self.values.text(value),
-            false => self.value == value,
+        if self.string_valued {
+            self.text == self.values.text(value)
+        } else {
+            self.value == value
         }
     }
 

@@ -26,9 +26,10 @@ pub fn is_feasible(
         })
     };
     let next_of_state = first_unsatisfied(problem.observers(lost_state, layer.rank));
-    let next_overall = match problem.states.string_valued() {
-        true => first_unsatisfied(problem.all_observers(layer.rank)),
-        false => None,
+    let next_overall = if problem.states.string_valued() {
+        first_unsatisfied(problem.all_observers(layer.rank))
+    } else {
+        None
     };
     let mut observers = next_of_state.into_iter().chain(next_overall);
     observers.all(|op| is_satisfiable(problem, search_state, op, layer.rank))

@@ -100,9 +100,10 @@ impl SearchState {
 
     pub fn status_of(&self, op: &SearchOp) -> OpStatus {
         if op.is_optional() {
-            return match get_bit(&self.applied_optional, op.slot) {
-                true => OpStatus::Linearized,
-                false => OpStatus::Flexible,
+            return if get_bit(&self.applied_optional, op.slot) {
+                OpStatus::Linearized
+            } else {
+                OpStatus::Flexible
             };
         }
         match (

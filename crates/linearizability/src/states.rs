@@ -134,9 +134,10 @@ impl StateInterner {
 
     /// Returns `state`, or [`UNOBSERVED`] if its last observer returns before `rank`.
     pub fn canonical_at(&self, state: StateId, rank: Rank) -> StateId {
-        match self.last_observed(state) < rank {
-            true => UNOBSERVED,
-            false => state,
+        if self.last_observed(state) < rank {
+            UNOBSERVED
+        } else {
+            state
         }
     }
 

@@ -201,12 +201,13 @@ impl ExperimentPlot<'_> {
         let label_stride = (rows.len() as u32).div_ceil(20).max(1);
         for (_, row) in (0..).zip(&rows).filter(|(n, _)| n % label_stride == 0) {
             let below = point(project(row.x, 0.0).x, PLOT_BOTTOM + 18.0);
-            let style = match row.x == selected_x {
-                true => TextStyle {
+            let style = if row.x == selected_x {
+                TextStyle {
                     color: ColorToken::Foreground,
                     ..centered.bold()
-                },
-                false => centered,
+                }
+            } else {
+                centered
             };
             picture.text(below, &row.x.to_string(), style);
         }
@@ -250,9 +251,10 @@ impl ExperimentPlot<'_> {
             let mut previous_value = 0.0;
             for row in &rows {
                 let (value, vertex) = (row.curves[0], project(row.x, row.curves[0]));
-                let (color, y) = match value < previous_value {
-                    true => (ColorToken::Danger, 22.0),
-                    false => (ColorToken::Success, -12.0),
+                let (color, y) = if value < previous_value {
+                    (ColorToken::Danger, 22.0)
+                } else {
+                    (ColorToken::Success, -12.0)
                 };
                 let style = TextStyle {
                     color,

@@ -53,9 +53,10 @@ impl Run {
 
     /// Moves the cursor to `at`, simulating further if the branch has not reached that time.
     pub fn seek_or_simulate(&mut self, at: Micros) {
-        match at < self.end().at {
-            true => self.seek_to_time(at),
-            false => self.advance_to(at),
+        if at < self.end().at {
+            self.seek_to_time(at)
+        } else {
+            self.advance_to(at)
         }
     }
 

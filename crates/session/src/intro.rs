@@ -127,19 +127,18 @@ impl Intro {
                 .map(|side| side.intersection(up).len());
             let largest_side = sizes.max().unwrap_or_default();
             let rest = up.len() - largest_side;
-            return match usize::from(largest_side) >= quorum_size {
-                true => {
-                    let prompt = IntroPrompt::new(
-                        PromptTone::Success,
-                        say!("intro.side_goes_on", n = u32::from(largest_side)),
-                    );
-                    match rest {
-                        0 => prompt,
-                        rest => prompt.with_detail(say!("intro.side_waits", n = u32::from(rest))),
-                    }
+            return if usize::from(largest_side) >= quorum_size {
+                let prompt = IntroPrompt::new(
+                    PromptTone::Success,
+                    say!("intro.side_goes_on", n = u32::from(largest_side)),
+                );
+                match rest {
+                    0 => prompt,
+                    rest => prompt.with_detail(say!("intro.side_waits", n = u32::from(rest))),
                 }
-                false => IntroPrompt::new(PromptTone::Blocked, say!("intro.both_wait"))
-                    .with_detail(say!("intro.neither")),
+            } else {
+                IntroPrompt::new(PromptTone::Blocked, say!("intro.both_wait"))
+                    .with_detail(say!("intro.neither"))
             }
             .with_explanation();
         }
@@ -148,9 +147,10 @@ impl Intro {
                 .with_detail(say!("intro.disks")),
             up if up < quorum_size => {
                 let prompt = IntroPrompt::new(PromptTone::Blocked, say!("intro.waits"));
-                let detail = match self.has_regained_quorum {
-                    false => say!("intro.too_few_on", n = up as u32),
-                    true => say!("intro.too_few", n = up as u32),
+                let detail = if self.has_regained_quorum {
+                    say!("intro.too_few", n = up as u32)
+                } else {
+                    say!("intro.too_few_on", n = up as u32)
                 };
                 prompt.with_detail(detail)
             }
@@ -179,12 +179,13 @@ impl Intro {
             }
             _ => {
                 let prompt = IntroPrompt::new(PromptTone::Neutral, say!("intro.five"));
-                match self.idle_ms > HINT_DELAY_MS {
-                    true => IntroPrompt {
+                if self.idle_ms > HINT_DELAY_MS {
+                    IntroPrompt {
                         shows_click_hint: true,
                         ..prompt.with_detail(say!("intro.try"))
-                    },
-                    false => prompt,
+                    }
+                } else {
+                    prompt
                 }
             }
         }

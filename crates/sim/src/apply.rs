@@ -102,9 +102,10 @@ impl<P: Protocol> World<P> {
     }
 
     fn check_targets(&self, action: &Action) -> Result<(), LocalizedMsg> {
-        match action.has_valid_targets(self.protocol.size(), self.clients.len()) {
-            true => Ok(()),
-            false => Err(say!("rejected.unknown_endpoint")),
+        if action.has_valid_targets(self.protocol.size(), self.clients.len()) {
+            Ok(())
+        } else {
+            Err(say!("rejected.unknown_endpoint"))
         }
     }
 

@@ -59,9 +59,10 @@ impl<P: Protocol> World<P> {
                     unreachable!("nodes only send responses to clients")
                 };
                 let receiver = &mut self.clients[client.index()].client;
-                let response = match self.protocol.capabilities().rejection_is_final {
-                    true => response,
-                    false => receiver.qualify_rejection(response),
+                let response = if self.protocol.capabilities().rejection_is_final {
+                    response
+                } else {
+                    receiver.qualify_rejection(response)
                 };
                 let output = receiver.on_response(from, id, response);
                 self.apply_client_output(client, output, observer);
@@ -82,9 +83,10 @@ impl<P: Protocol> World<P> {
     ) {
         let slot = &mut self.nodes[node.index()];
         let clock = slot.clock(self.now);
-        let protocol = match slot.is_byzantine() {
-            true => &self.byzantine_protocol,
-            false => &self.protocol,
+        let protocol = if slot.is_byzantine() {
+            &self.byzantine_protocol
+        } else {
+            &self.protocol
         };
         let slot = slot.twin_mut(twin_index);
         observer.on_input(protocol, node, (&slot.durable, &slot.volatile), &input);
@@ -274,9 +276,10 @@ impl<P: Protocol> World<P> {
                 // round over the nodes. This avoids retry storms while still moving past crashed
                 // nodes quickly. Jitter keeps clients from synchronizing.
                 let retries = pending.attempts - 1;
-                let rounds = match self.version < BACKOFF_PER_ROUND_SINCE {
-                    true => retries,
-                    false => retries / u32::from(slot.retry_nodes.len()).max(1),
+                let rounds = if self.version < BACKOFF_PER_ROUND_SINCE {
+                    retries
+                } else {
+                    retries / u32::from(slot.retry_nodes.len()).max(1)
                 };
                 let base = self.client_settings.timeout.0 << rounds.min(2);
                 let mut rng = KeyedRng::new(

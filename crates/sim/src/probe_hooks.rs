@@ -23,9 +23,10 @@ impl<P: Protocol> World<P> {
             key: Key(0),
             value: 0,
         };
-        self.client_settings.timeout = match self.protocol.is_retryable(write) {
-            true => self.client_settings.timeout.min(MAX_RETRY_TIMEOUT),
-            false => self.client_settings.timeout.max(MIN_GIVE_UP_TIMEOUT),
+        self.client_settings.timeout = if self.protocol.is_retryable(write) {
+            self.client_settings.timeout.min(MAX_RETRY_TIMEOUT)
+        } else {
+            self.client_settings.timeout.max(MIN_GIVE_UP_TIMEOUT)
         };
         self.drop_stale();
     }

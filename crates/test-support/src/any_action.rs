@@ -8,9 +8,10 @@ use quorate_sim::action::Action;
 /// Returns the action that cuts or heals a link in both directions.
 fn link_action(from: NodeId, to: NodeId, cut: bool) -> Action {
     let (from, to, both) = (from.into(), to.into(), true);
-    match cut {
-        true => Action::Cut { from, to, both },
-        false => Action::Heal { from, to, both },
+    if cut {
+        Action::Cut { from, to, both }
+    } else {
+        Action::Heal { from, to, both }
     }
 }
 

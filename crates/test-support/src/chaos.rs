@@ -209,9 +209,10 @@ impl<P: Inspect> Chaos<P> {
 
     /// Records that a request was decided or rejected, and detects requests that are both.
     fn record_outcome(&mut self, id: RequestId, is_decided: bool) {
-        let (same_outcome, opposite_outcome) = match is_decided {
-            true => (&mut self.decided, &self.rejected),
-            false => (&mut self.rejected, &self.decided),
+        let (same_outcome, opposite_outcome) = if is_decided {
+            (&mut self.decided, &self.rejected)
+        } else {
+            (&mut self.rejected, &self.decided)
         };
         same_outcome.insert(id);
         if opposite_outcome.contains(&id) {

@@ -392,12 +392,12 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
 
     /// Returns the change to the fingerprint from switching to the given fault state.
     fn fault_delta(&self, faults: u32) -> Fingerprint {
-        match faults == self.current.faults {
-            true => Fingerprint::default(),
-            false => self
-                .fault_states
+        if faults == self.current.faults {
+            Fingerprint::default()
+        } else {
+            self.fault_states
                 .fingerprint(faults)
-                .wrapping_sub(self.fault_states.fingerprint(self.current.faults)),
+                .wrapping_sub(self.fault_states.fingerprint(self.current.faults))
         }
     }
 

@@ -41,9 +41,10 @@ impl ScriptedClients {
                 let pending = client
                     .pending
                     .expect("a sending client has a pending request");
-                match is_first_attempt {
-                    true => output.send(pending.node, pending.id, pending.command),
-                    false => output.resend(pending.node, pending.id, pending.command),
+                if is_first_attempt {
+                    output.send(pending.node, pending.id, pending.command)
+                } else {
+                    output.resend(pending.node, pending.id, pending.command)
                 }
             }
             ClientAction::Complete(id, response) => {
@@ -83,9 +84,10 @@ impl ClientModel for ScriptedClients {
         reply: Reply,
         output: &mut ClientOutput,
     ) {
-        let response = match self.rejection_is_final {
-            true => reply.response,
-            false => client.qualify_rejection(reply.response),
+        let response = if self.rejection_is_final {
+            reply.response
+        } else {
+            client.qualify_rejection(reply.response)
         };
         let action = client.on_response(from, reply.id, response);
         self.apply_output(client, action, false, output);
@@ -114,9 +116,10 @@ impl ClientModel for ScriptedClients {
         output: &mut ClientOutput,
     ) {
         let pending = client.pending.expect("only a waiting client times out");
-        let action = match is_retryable(pending.command) {
-            true => client.retry(NodeSet::all(self.nodes)),
-            false => client.give_up(self.nodes),
+        let action = if is_retryable(pending.command) {
+            client.retry(NodeSet::all(self.nodes))
+        } else {
+            client.give_up(self.nodes)
         };
         self.apply_output(client, action, false, output);
     }

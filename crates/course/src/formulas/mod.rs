@@ -150,9 +150,12 @@ pub const FORMULAS: [Formula; 9] = [
             integer("lead", 0, 1, 1),
             choice("poisson", &["false", "true"]),
         ],
-        compute: |args| match args[3] > 0.0 {
-            true => chains::double_spend_poisson(args[0], as_u32(args[1])),
-            false => chains::double_spend(args[0], as_u32(args[1]), as_u32(args[2])),
+        compute: |args| {
+            if args[3] > 0.0 {
+                chains::double_spend_poisson(args[0], as_u32(args[1]))
+            } else {
+                chains::double_spend(args[0], as_u32(args[1]), as_u32(args[2]))
+            }
         },
     },
     Formula {
@@ -186,9 +189,10 @@ pub const FORMULAS: [Formula; 9] = [
         source: "counted",
         params: &[choice("protocol", &["leader", "peers"]), NODES],
         compute: |args| {
-            match args[0] > 0.0 {
-                true => quorums::messages_among_peers(as_u32(args[1])),
-                false => quorums::messages_with_leader(as_u32(args[1])),
+            if args[0] > 0.0 {
+                quorums::messages_among_peers(as_u32(args[1]))
+            } else {
+                quorums::messages_with_leader(as_u32(args[1]))
             }
             .into()
         },

@@ -217,9 +217,10 @@ fn todc_accepts(history: &History, key_ops: &[usize]) -> bool {
         ];
         let text_op = |index: usize| TextOp::new(history, history.operations[index].known_action());
         for &(_, is_return, index) in events.iter().filter(|(.., index)| is_included(*index)) {
-            let action = match is_return {
-                true => todc::Action::Response(text_op(index)),
-                false => todc::Action::Call(text_op(index)),
+            let action = if is_return {
+                todc::Action::Response(text_op(index))
+            } else {
+                todc::Action::Call(text_op(index))
             };
             actions.push((index + 1, action));
         }
@@ -255,9 +256,10 @@ fn verdicts_match_brute_force_stateright_and_todc() {
         assert_eq!(verdict, stateright, "{}", mismatch_message("stateright"));
         let todc = keys.iter().all(|key| todc_accepts(&history, key));
         assert_eq!(verdict, todc, "{}", mismatch_message("todc-utils"));
-        match verdict {
-            true => accepted[seed as usize % 3] += 1,
-            false => rejected[seed as usize % 3] += 1,
+        if verdict {
+            accepted[seed as usize % 3] += 1
+        } else {
+            rejected[seed as usize % 3] += 1
         }
     }
     println!("linearizable {accepted:?}, not {rejected:?}");

@@ -94,9 +94,10 @@ fn incremental_and_batch_checkers_agree() {
     let seeds = tier::seeds(2_000, 6_000);
     let minimum = seeds.len() / 6;
     for seed in seeds {
-        match check_incrementally(&small_history(seed), seed) {
-            true => accepted += 1,
-            false => rejected += 1,
+        if check_incrementally(&small_history(seed), seed) {
+            accepted += 1
+        } else {
+            rejected += 1
         }
     }
     println!("linearizable {accepted}, not {rejected}");

@@ -99,9 +99,10 @@ impl Inspect for Bracha {
                 .clone()
                 .filter(|(_, instance)| instance.delivered.is_none())
         };
-        let (role, tone) = match undelivered().any(|(slot, _)| self.sender(*slot) == me) {
-            true => (say!("broadcast.role.sender"), SemanticColor::Accent),
-            false => (say!("broadcast.role.node"), SemanticColor::Neutral),
+        let (role, tone) = if undelivered().any(|(slot, _)| self.sender(*slot) == me) {
+            (say!("broadcast.role.sender"), SemanticColor::Accent)
+        } else {
+            (say!("broadcast.role.node"), SemanticColor::Neutral)
         };
         let counts =
             undelivered().filter_map(|(slot, instance)| self.vote_count(me, *slot, instance));

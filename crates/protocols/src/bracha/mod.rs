@@ -133,9 +133,10 @@ impl Bracha {
     /// Returns the kind of a node's first message for a slot: the initial message for its sender,
     /// otherwise Echo.
     pub fn first_vote_kind(&self, me: NodeId, slot: Slot) -> VoteKind {
-        match self.sender(slot) == me {
-            true => VoteKind::Initial,
-            false => VoteKind::Echo,
+        if self.sender(slot) == me {
+            VoteKind::Initial
+        } else {
+            VoteKind::Echo
         }
     }
 
@@ -307,9 +308,10 @@ impl StepContext<'_, Bracha> {
             tally.echoes.clear();
             return self.broadcast_vote(VoteKind::Ready, slot, decree);
         }
-        let votes = match skip_ready {
-            true => &tally.echoes,
-            false => &tally.readies,
+        let votes = if skip_ready {
+            &tally.echoes
+        } else {
+            &tally.readies
         };
         if let Some(decree) = value_with_votes(quorum, votes) {
             tally.delivered = Some(decree);

@@ -46,9 +46,10 @@ impl StepContext<'_, KafkaIsr> {
         if disk_lost && state.isr.contains(from) {
             // The replica has lost the records that qualified it for the ISR.
             self.durable.leader_and_isr.isr.remove(from);
-            match state.leader == Some(from) {
-                true => self.on_session_expired(from),
-                false => self.publish(self.durable.leader_and_isr),
+            if state.leader == Some(from) {
+                self.on_session_expired(from)
+            } else {
+                self.publish(self.durable.leader_and_isr)
             }
         } else if restarted && state.leader == Some(from) && state.version == version {
             self.on_session_expired(from);

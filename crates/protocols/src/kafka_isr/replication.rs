@@ -161,9 +161,10 @@ impl StepContext<'_, KafkaIsr> {
         else {
             return;
         };
-        let required_offset = match self.config.disabled.rejoin_at_high_watermark {
-            true => self.volatile.high_watermark,
-            false => self.volatile.high_watermark.max(*epoch_start_offset),
+        let required_offset = if self.config.disabled.rejoin_at_high_watermark {
+            self.volatile.high_watermark
+        } else {
+            self.volatile.high_watermark.max(*epoch_start_offset)
         };
         let is_in_sync = |node: &NodeId| {
             let follower = followers[node.index()];

@@ -85,9 +85,10 @@ impl Nakamoto {
     /// Returns the number of nodes needed to confirm a payment while all validators have their full
     /// stake.
     pub fn quorum(&self) -> u8 {
-        match self.finality {
-            true => self.votes_needed(&FinalityState::default()),
-            false => 1,
+        if self.finality {
+            self.votes_needed(&FinalityState::default())
+        } else {
+            1
         }
     }
 
@@ -105,9 +106,10 @@ impl Nakamoto {
     fn is_supermajority(&self, state: &FinalityState, votes: NodeSet) -> bool {
         let stake = |nodes: NodeSet| nodes.iter().map(|node| state.stake(node)).sum::<u32>();
         let (voting_stake, total_stake) = (stake(votes), stake(NodeSet::all(self.nodes)));
-        match self.half_stake_quorum {
-            false => 3 * voting_stake >= 2 * total_stake,
-            true => 2 * voting_stake >= total_stake,
+        if self.half_stake_quorum {
+            2 * voting_stake >= total_stake
+        } else {
+            3 * voting_stake >= 2 * total_stake
         }
     }
 
@@ -155,9 +157,10 @@ impl Nakamoto {
     /// Returns the finality state of a child of `tip` that includes `votes`.
     fn next_finality_state(&self, tip: &Rc<Block>, votes: NodeSet) -> FinalityState {
         let (target, previous) = (tip.checkpoint().height, &tip.finality);
-        let justified = match self.is_supermajority(previous, votes) {
-            true => target,
-            false => previous.justified,
+        let justified = if self.is_supermajority(previous, votes) {
+            target
+        } else {
+            previous.justified
         };
         let confirmed_height = match self.finality {
             false => (tip.height + 2).saturating_sub(self.confirmations.into()),
@@ -165,9 +168,10 @@ impl Nakamoto {
             true => previous.confirmed_height,
         };
         let ends_epoch = (tip.height + 1).is_multiple_of(EPOCH_LENGTH);
-        let inactive = match self.inactivity_leak && ends_epoch {
-            true => self.apply_leak(previous, (target - confirmed_height) / EPOCH_LENGTH, votes),
-            false => previous.inactive.clone(),
+        let inactive = if self.inactivity_leak && ends_epoch {
+            self.apply_leak(previous, (target - confirmed_height) / EPOCH_LENGTH, votes)
+        } else {
+            previous.inactive.clone()
         };
         FinalityState {
             votes,

@@ -289,9 +289,10 @@ impl Nakamoto {
         let confirmations = payment_height.map_or(0, |height| tip.height + 1 - height);
         let checkpoint = tip.checkpoint().clone();
         let (label, quorum_size, (yes, members)) = if self.finality {
-            let (height, yes) = match checkpoint.height > tip.finality.justified {
-                true => (checkpoint.height, volatile.votes_for(&checkpoint)),
-                false => (checkpoint.height + EPOCH_LENGTH, NodeSet::EMPTY),
+            let (height, yes) = if checkpoint.height > tip.finality.justified {
+                (checkpoint.height, volatile.votes_for(&checkpoint))
+            } else {
+                (checkpoint.height + EPOCH_LENGTH, NodeSet::EMPTY)
             };
             let label = say!("tally.votes_for_block", height = height);
             let need = self.votes_needed(&tip.finality);

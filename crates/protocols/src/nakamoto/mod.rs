@@ -270,11 +270,12 @@ impl StepContext<'_, Nakamoto> {
     /// validation is disabled.
     fn next_payment(&self) -> Option<Payment> {
         let mut mempool = self.volatile.mempool.iter();
-        match self.config.skip_validation {
-            true => mempool.last().copied(),
-            false => mempool
+        if self.config.skip_validation {
+            mempool.last().copied()
+        } else {
+            mempool
                 .find(|payment| self.durable.tip.accepts(payment))
-                .copied(),
+                .copied()
         }
     }
 

@@ -78,9 +78,10 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         },
         timeout: reader.duration(param!(paxos, patience_ms), 20..=10_000, 250)?,
     };
-    Ok(match is_multi {
-        true => MultiPaxos(config).into(),
-        false => SinglePaxos(config).into(),
+    Ok(if is_multi {
+        MultiPaxos(config).into()
+    } else {
+        SinglePaxos(config).into()
     })
 }
 

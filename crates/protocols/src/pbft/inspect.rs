@@ -230,17 +230,18 @@ impl Pbft {
             let prepared = slot_votes
                 .certificate
                 .is_some_and(|certificate| certificate.view == view);
-            let (phase, votes, label) = match prepared {
-                true => (
+            let (phase, votes, label) = if prepared {
+                (
                     COMMIT,
                     &slot_votes.commits,
                     say!("pbft.counts.commits", what = command),
-                ),
-                false => (
+                )
+            } else {
+                (
                     PREPARE,
                     &slot_votes.prepares,
                     say!("pbft.counts.prepares", what = command),
-                ),
+                )
             };
             let conflicting = votes
                 .iter()

@@ -279,9 +279,10 @@ impl StepContext<'_, Pbft> {
             let decree = entry.decree;
             self.out.send(
                 to,
-                match is_primary {
-                    true => Message::PrePrepare { view, slot, decree },
-                    false => Message::Prepare { view, slot, decree },
+                if is_primary {
+                    Message::PrePrepare { view, slot, decree }
+                } else {
+                    Message::Prepare { view, slot, decree }
                 },
             );
             let certificate = self

@@ -91,9 +91,10 @@ impl StepContext<'_, PrimaryBackup> {
             .durable
             .voted_for
             .is_none_or(|candidate| candidate == from);
-        let may_vote = match pre_vote {
-            true => term >= self.durable.term && self.volatile.primary_suspected,
-            false => term == self.durable.term && (has_not_voted_for_other || disabled.vote_twice),
+        let may_vote = if pre_vote {
+            term >= self.durable.term && self.volatile.primary_suspected
+        } else {
+            term == self.durable.term && (has_not_voted_for_other || disabled.vote_twice)
         };
         let granted = may_vote
             && !self.durable.disk_lost

@@ -59,13 +59,14 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         voters != Electorate::NoFailover,
         config.preserves_acknowledged_writes(),
     );
-    let affected: &[PropertyId] = match preserves_writes {
-        true => &[
+    let affected: &[PropertyId] = if preserves_writes {
+        &[
             PropertyId::OneLeader,
             PropertyId::Agreement,
             PropertyId::Survival,
-        ],
-        false => &[PropertyId::OneLeader],
+        ]
+    } else {
+        &[PropertyId::OneLeader]
     };
     config.disabled = DisabledRules {
         vote_twice: reader.rule_disabled(rule!(primary, vote_twice), affected, has_elections),
@@ -158,9 +159,10 @@ impl Inspect for PrimaryBackup {
                 )
             }
             Role::Candidate { pre_vote, votes } => {
-                let role = match pre_vote {
-                    true => say!("raft.role.pre_candidate"),
-                    false => say!("role.candidate"),
+                let role = if pre_vote {
+                    say!("raft.role.pre_candidate")
+                } else {
+                    say!("role.candidate")
                 };
                 let count = self.vote_count(me, durable.term, *pre_vote, *votes);
                 (role, SemanticColor::Wait, None, Some(count))
@@ -239,9 +241,10 @@ impl Inspect for PrimaryBackup {
                 replication_phase,
             ),
             MessageBody::RequestVote { pre_vote, .. } => {
-                let (text, phase) = match pre_vote {
-                    true => (say!("raft.message.pre_vote", term = *term + 1), None),
-                    false => (say!("message.elect", term = *term), Some(ELECT)),
+                let (text, phase) = if pre_vote {
+                    (say!("raft.message.pre_vote", term = *term + 1), None)
+                } else {
+                    (say!("message.elect", term = *term), Some(ELECT))
                 };
                 (text, SemanticColor::Wait, phase)
             }
@@ -249,9 +252,10 @@ impl Inspect for PrimaryBackup {
                 (say!("message.refuse"), SemanticColor::No, Some(ELECT))
             }
             MessageBody::Vote { pre_vote, .. } => {
-                let text = match pre_vote {
-                    true => say!("raft.message.pre_vote_granted"),
-                    false => say!("message.support"),
+                let text = if pre_vote {
+                    say!("raft.message.pre_vote_granted")
+                } else {
+                    say!("message.support")
                 };
                 (text, SemanticColor::Yes, Some(ELECT))
             }

@@ -293,9 +293,10 @@ impl Protocol for PrimaryBackup {
         }
         durable.disk_lost &= self.is_data_node(me);
         let mut volatile = Volatile {
-            role: match self.is_data_node(me) {
-                true => Role::Replica,
-                false => Role::Sentinel,
+            role: if self.is_data_node(me) {
+                Role::Replica
+            } else {
+                Role::Sentinel
             },
             primary_suspected: false,
             commit: durable.log.snapshot().end,
@@ -307,9 +308,10 @@ impl Protocol for PrimaryBackup {
             clock: Micros::ZERO,
         };
         let mut cx = StepContext::new(self, me, state, out);
-        match cx.durable.primary == Some(me) {
-            true => cx.become_primary(),
-            false => cx.reset_election_timer(),
+        if cx.durable.primary == Some(me) {
+            cx.become_primary()
+        } else {
+            cx.reset_election_timer()
         }
         volatile
     }

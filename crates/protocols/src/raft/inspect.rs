@@ -143,9 +143,10 @@ impl Inspect for Raft {
 
     fn commit_quorum(&self, leader: &Durable) -> Option<(NodeSet, u8)> {
         let members = leader.log.members();
-        let voters = match members.is_joint() {
-            true => members.new_voters,
-            false => members.voters,
+        let voters = if members.is_joint() {
+            members.new_voters
+        } else {
+            members.voters
         };
         Some((voters, majority(voters.len())))
     }
@@ -254,9 +255,10 @@ impl Inspect for Raft {
                 conflict_index,
                 ..
             } => {
-                let text = match conflict_index < prev_log_index {
-                    true => say!("raft.message.differ", slot = *prev_log_index),
-                    false => say!("message.outdated", term = *term),
+                let text = if conflict_index < prev_log_index {
+                    say!("raft.message.differ", slot = *prev_log_index)
+                } else {
+                    say!("message.outdated", term = *term)
                 };
                 label(
                     text,

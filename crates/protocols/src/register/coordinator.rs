@@ -109,12 +109,13 @@ impl StepContext<'_, Register> {
         if op.phase == OpPhase::Query {
             return self.advance(op);
         }
-        match op.newest() > previous_newest {
-            true => self.repair(&op, op.stale_nodes()),
-            false => self.repair(
+        if op.newest() > previous_newest {
+            self.repair(&op, op.stale_nodes())
+        } else {
+            self.repair(
                 &op,
                 op.stale_nodes().intersection(NodeSet::EMPTY.with(from)),
-            ),
+            )
         }
         if op.unanswered().is_empty() {
             self.stop_timers(id.client);
@@ -194,9 +195,10 @@ impl StepContext<'_, Register> {
 
     /// Picks the newest of a read's replies, and writes it back first if too few replicas have it.
     fn resolve_read(&mut self, op: Operation) {
-        let chosen = match self.config.disabled.ignore_versions {
-            true => op.replies.first().and_then(|(_, item)| *item),
-            false => op.newest(),
+        let chosen = if self.config.disabled.ignore_versions {
+            op.replies.first().and_then(|(_, item)| *item)
+        } else {
+            op.newest()
         };
         let Some(item) = chosen else {
             return self.finish(op, None);

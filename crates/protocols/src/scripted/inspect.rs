@@ -76,9 +76,12 @@ fn reply_count(
 ) -> Option<VoteCount<(u32, ReplyFilter)>> {
     let replies = pending_call.replies;
     let method = program.resolve(replies.method);
-    let counted = |reply, nodes| match pending_call.filter.accepts(&reply, false) {
-        true => nodes,
-        false => 0,
+    let counted = |reply, nodes| {
+        if pending_call.filter.accepts(&reply, false) {
+            nodes
+        } else {
+            0
+        }
     };
     let yes = replies.truthy
         | counted(Val::None, replies.returned_none)
@@ -178,9 +181,10 @@ impl Inspect for ScriptedProtocol {
         }
         NodeReport {
             role: role.map_or(say!("editor.role"), verbatim),
-            tone: match role == Some("leader") || !counts.is_empty() {
-                true => SemanticColor::Accent,
-                false => SemanticColor::Neutral,
+            tone: if role == Some("leader") || !counts.is_empty() {
+                SemanticColor::Accent
+            } else {
+                SemanticColor::Neutral
             },
             caption: memory.last_printed.as_ref().map(|printed| {
                 // Show the stored value next to the printed line.

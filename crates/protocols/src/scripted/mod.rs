@@ -211,9 +211,10 @@ impl Protocol for ScriptedProtocol {
         let (line, _) = self.program.line_column(fault.offset.0);
         let line = line as u32;
         let reason = fault.message.clone();
-        Some(match fault.is_assertion {
-            true => say!("editor.assertion_failed", line = line, why = reason),
-            false => say!("editor.runtime_error", line = line, why = reason),
+        Some(if fault.is_assertion {
+            say!("editor.assertion_failed", line = line, why = reason)
+        } else {
+            say!("editor.runtime_error", line = line, why = reason)
         })
     }
 
@@ -383,8 +384,9 @@ impl StepContext<'_, ScriptedProtocol> {
 
 fn to_wait(min_millis: i64, max_millis: i64) -> TimerDuration {
     let millis = |n: i64| Micros::from_millis(n as u64);
-    match min_millis == max_millis {
-        true => TimerDuration::Exactly(millis(min_millis)),
-        false => TimerDuration::Uniform(millis(min_millis), millis(max_millis)),
+    if min_millis == max_millis {
+        TimerDuration::Exactly(millis(min_millis))
+    } else {
+        TimerDuration::Uniform(millis(min_millis), millis(max_millis))
     }
 }

@@ -52,9 +52,10 @@ pub fn summarize<P: Inspect>(protocol: &P, cluster: &ClusterSnapshot<'_, P>) -> 
     let phases: Vec<usize> = phases.collect();
     let first_phase = phases.iter().copied().min().unwrap_or(count.phase);
     let last_phase = phases.into_iter().fold(count.phase, usize::max);
-    let headline = match info.has_leader && !leaders.contains(node) {
-        true => say!("status.electing"),
-        false => say!("present.phase", name = info.phases[last_phase].name),
+    let headline = if info.has_leader && !leaders.contains(node) {
+        say!("status.electing")
+    } else {
+        say!("present.phase", name = info.phases[last_phase].name)
     };
     let best_case = Tally {
         possible: tally.members,
@@ -255,13 +256,15 @@ fn idle_summary<P: Inspect>(
             };
             // In a leader-based protocol, a decision that no node stores is lost.
             let is_lost = info.has_leader && decision.holders.is_empty();
-            let verdict = match is_lost {
-                true => verdict(StatusKind::Blocked, say!("status.lost"), body),
-                false => verdict(StatusKind::Committed, say!("status.committed"), body),
+            let verdict = if is_lost {
+                verdict(StatusKind::Blocked, say!("status.lost"), body)
+            } else {
+                verdict(StatusKind::Committed, say!("status.committed"), body)
             };
-            let progress = match cluster.pending_requests.is_empty() {
-                true => message_progress.complete_inactive(),
-                false => message_progress,
+            let progress = if cluster.pending_requests.is_empty() {
+                message_progress.complete_inactive()
+            } else {
+                message_progress
             };
             (progress, verdict, Some(tally))
         }
@@ -350,9 +353,10 @@ fn late_voters<P: Inspect>(
     let late: NodeSet = late.filter_map(|flight| flight.from.node()).collect();
     // Retransmission duplicates votes. If too few would remain, some of these must have been
     // counted already, so treat none as late.
-    match decision.holders.difference(late).len() >= quorum_size {
-        true => late.intersection(decision.holders),
-        false => NodeSet::EMPTY,
+    if decision.holders.difference(late).len() >= quorum_size {
+        late.intersection(decision.holders)
+    } else {
+        NodeSet::EMPTY
     }
 }
 
@@ -409,9 +413,10 @@ fn with_pending_requests<P: Inspect>(
             summary.tally = summary.tally.map(|previous| Tally {
                 title: say!("tally.kept", what = *command),
                 yes: NodeSet::EMPTY,
-                possible: match previous.counts_blocks {
-                    true => previous.members,
-                    false => cluster.up().intersection(previous.members),
+                possible: if previous.counts_blocks {
+                    previous.members
+                } else {
+                    cluster.up().intersection(previous.members)
                 },
                 ..previous
             });

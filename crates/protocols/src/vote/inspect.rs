@@ -124,21 +124,22 @@ pub(super) fn protocol_info(config: &Config) -> ProtocolInfo {
         Mode::Leaderless => key!("vote.essay.leaderless"),
     };
     ProtocolInfo {
-        simplifications: match has_leader {
-            true => &[
+        simplifications: if has_leader {
+            &[
                 key!("vote.simplified.primary_coordinates"),
                 key!("vote.simplified.members"),
                 key!("vote.simplified.values"),
                 key!("vote.simplified.compaction"),
                 key!("settings.honest"),
-            ],
-            false => &[
+            ]
+        } else {
+            &[
                 key!("vote.simplified.no_order"),
                 key!("vote.simplified.split_slots"),
                 key!("vote.simplified.members"),
                 key!("vote.simplified.compaction"),
                 key!("settings.honest"),
-            ],
+            ]
         },
         phases: match config.mode {
             Mode::Coordinator | Mode::Leaderless => PHASES.to_vec(),
@@ -181,9 +182,10 @@ pub(super) fn vote_count<Q>(
     (yes, no): (NodeSet, NodeSet),
 ) -> VoteCount<Q> {
     let replies = yes.union(no).len();
-    let title = match config.disabled.count_replies_only {
-        true => say!("tally.replies", what = decree.command),
-        false => say!("tally.votes", what = decree.command),
+    let title = if config.disabled.count_replies_only {
+        say!("tally.replies", what = decree.command)
+    } else {
+        say!("tally.votes", what = decree.command)
     };
     VoteCount {
         subject,

@@ -56,9 +56,10 @@ impl StepContext<'_, Zab> {
         let Role::Looking { best, .. } = &mut self.volatile.role else {
             return; // The sender will learn of the leader from its next ping.
         };
-        let better = match self.config.disabled.ignore_zxid {
-            true => from > best.1,
-            false => (has, from) > *best,
+        let better = if self.config.disabled.ignore_zxid {
+            from > best.1
+        } else {
+            (has, from) > *best
         };
         if better {
             *best = (has, from);
@@ -145,9 +146,10 @@ impl StepContext<'_, Zab> {
             self.append_proposal(LogCommand::NOOP),
         );
         for follower in followers.without(self.me).iter() {
-            match self.config.disabled.skip_sync {
-                true => self.send(follower, MessageBody::Propose(slot, entry.clone())),
-                false => self.synchronize(follower),
+            if self.config.disabled.skip_sync {
+                self.send(follower, MessageBody::Propose(slot, entry.clone()))
+            } else {
+                self.synchronize(follower)
             }
         }
         self.out.set_timer(Timer::Ping, PING_INTERVAL);

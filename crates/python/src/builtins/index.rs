@@ -9,9 +9,10 @@ use crate::vm::{RuntimeResult, Vm};
 /// Converts a Python index, which counts from the end if negative, to a bounds-checked position.
 pub fn resolve_index(vm: &Vm<'_>, subscript: &Val, length: usize) -> RuntimeResult<usize> {
     let number = vm.expect_int(subscript)?;
-    let position = match number < 0 {
-        true => number + length as i64,
-        false => number,
+    let position = if number < 0 {
+        number + length as i64
+    } else {
+        number
     };
     match usize::try_from(position) {
         Ok(position) if position < length => Ok(position),

@@ -162,13 +162,14 @@ pub fn call_method(
     let name_str = vm.program.resolve(name);
     let Some(method) = table.iter().find(|builtin| builtin.name == name_str) else {
         let is_collection = matches!(receiver, Val::Tuple(_) | Val::Ref(_));
-        return Err(match is_collection && vm.program.method(name).is_some() {
-            true => say!("python.ask_several", name = name_str),
-            false => say!(
+        return Err(if is_collection && vm.program.method(name).is_some() {
+            say!("python.ask_several", name = name_str)
+        } else {
+            say!(
                 "python.no_attribute",
                 what = vm.type_name(&receiver),
                 name = name_str
-            ),
+            )
         });
     };
     args.insert(0, receiver);

@@ -44,18 +44,20 @@ pub fn delay_range(vm: &Vm<'_>, delay: &Val) -> RuntimeResult<(i64, i64)> {
         Val::Float(delay) => (delay.get().round() as i64, delay.get().round() as i64),
         _ => (vm.expect_int(delay)?, vm.expect_int(delay)?),
     };
-    match min >= 0 && DELAY_RANGE_MS.contains(&max) {
+    if min >= 0 && DELAY_RANGE_MS.contains(&max) {
         // A zero delay could let a loop spin without advancing simulated time.
-        true => Ok((min.max(1), max)),
-        false => Err(say!("python.time")),
+        Ok((min.max(1), max))
+    } else {
+        Err(say!("python.time"))
     }
 }
 
 pub fn random(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let (min, max) = (vm.expect_int(args.first())?, vm.expect_int(args.second())?);
-    match min <= max {
-        true => Ok(Val::RandomRange(min, max)),
-        false => Err(say!("python.random")),
+    if min <= max {
+        Ok(Val::RandomRange(min, max))
+    } else {
+        Err(say!("python.random"))
     }
 }
 

@@ -21,9 +21,10 @@ pub fn float_value(number: f64) -> RuntimeResult<Val> {
 
 /// Truncates a float toward zero.
 fn truncate(number: f64) -> RuntimeResult<Val> {
-    match number.abs() < i64::MAX as f64 {
-        true => Ok(Val::Int(number as i64)),
-        false => Err(overflow_error()),
+    if number.abs() < i64::MAX as f64 {
+        Ok(Val::Int(number as i64))
+    } else {
+        Err(overflow_error())
     }
 }
 

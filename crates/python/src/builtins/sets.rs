@@ -68,9 +68,10 @@ fn insert(vm: &Vm<'_>, set: &mut Vec<Val>, val: Val) -> RuntimeResult<()> {
 pub fn append(vm: &mut Vm<'_>, collection: &Val, val: Val) -> RuntimeResult<()> {
     let mut items = std::mem::take(items_mut(vm, collection));
     let is_set = matches!(collection, Val::Ref(address) if matches!(vm.heap[*address as usize], Obj::Set(_)));
-    let result = match is_set {
-        true => insert(vm, &mut items, val),
-        false => vm.check_size(items.len() + 1).map(|()| items.push(val)),
+    let result = if is_set {
+        insert(vm, &mut items, val)
+    } else {
+        vm.check_size(items.len() + 1).map(|()| items.push(val))
     };
     *items_mut(vm, collection) = items;
     result

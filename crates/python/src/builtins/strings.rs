@@ -41,9 +41,10 @@ fn title(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let mut title = String::new();
     let mut in_word = false;
     for ch in expect_str(vm, args.first())?.chars() {
-        match in_word {
-            true => title.extend(ch.to_lowercase()),
-            false => title.extend(ch.to_uppercase()),
+        if in_word {
+            title.extend(ch.to_lowercase())
+        } else {
+            title.extend(ch.to_uppercase())
         }
         in_word = ch.is_alphabetic();
     }

@@ -125,12 +125,12 @@ impl Compiler {
             if let ("write", [_, _, (value, _), ..]) = (&*def.name, &def.params[..]) {
                 self.value_param.clone_from(value);
             }
-            let is_duplicate = match is_method {
-                true => self.program.method(name).is_some(),
-                false => self
-                    .functions
+            let is_duplicate = if is_method {
+                self.program.method(name).is_some()
+            } else {
+                self.functions
                     .iter()
-                    .any(|(existing, _)| *existing == def.name),
+                    .any(|(existing, _)| *existing == def.name)
             };
             if is_duplicate {
                 return compile_error(
@@ -138,9 +138,10 @@ impl Compiler {
                     say!("python.duplicate_name", name = def.name.as_str()),
                 );
             }
-            match is_method {
-                true => self.program.methods.push((name, code)),
-                false => self.functions.push((def.name.clone(), code)),
+            if is_method {
+                self.program.methods.push((name, code))
+            } else {
+                self.functions.push((def.name.clone(), code))
             }
             self.program.functions.push(CodeObject::default());
             for_each_target(&def.body, &mut |target| {
@@ -192,9 +193,10 @@ impl Compiler {
     fn add_default(&mut self, def: &FunctionDef, default: Option<&Expr>) -> CompileResult<()> {
         let defaults = &mut self.builder.code.defaults;
         let Some(default) = default else {
-            return match defaults.is_empty() {
-                true => Ok(()),
-                false => compile_error(def.offset, say!("python.default_order")),
+            return if defaults.is_empty() {
+                Ok(())
+            } else {
+                compile_error(def.offset, say!("python.default_order"))
             };
         };
         match &default.kind {

@@ -27,13 +27,14 @@ impl Lexer<'_> {
             }
             digits.push_str(&self.take_digits());
         }
-        let number = match is_integer {
-            true => digits.parse().ok().map(Val::Int),
-            false => digits
+        let number = if is_integer {
+            digits.parse().ok().map(Val::Int)
+        } else {
+            digits
                 .parse()
                 .ok()
                 .and_then(FiniteFloat::new)
-                .map(Val::Float),
+                .map(Val::Float)
         };
         match number {
             Some(number) => Ok(Token::Number(number)),

@@ -66,9 +66,10 @@ impl Parser {
     /// Parses an expression or a generator expression inside parentheses.
     pub(super) fn parse_expr_or_generator(&mut self) -> CompileResult<Expr> {
         let item = self.parse_expr()?;
-        match self.at_keyword("for") {
-            true => self.parse_comprehension(ComprehensionKind::Generator, item, None),
-            false => Ok(item),
+        if self.at_keyword("for") {
+            self.parse_comprehension(ComprehensionKind::Generator, item, None)
+        } else {
+            Ok(item)
         }
     }
 
@@ -120,9 +121,10 @@ impl Parser {
         let (mut pairs, mut items) = (Vec::new(), Vec::new());
         while !self.at_punct("}") {
             let item = self.parse_expr()?;
-            let value = match self.eat_punct(":") {
-                true => Some(self.parse_expr()?),
-                false => None,
+            let value = if self.eat_punct(":") {
+                Some(self.parse_expr()?)
+            } else {
+                None
             };
             if pairs.is_empty() && items.is_empty() && self.at_keyword("for") {
                 let collection = value

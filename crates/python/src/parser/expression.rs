@@ -46,9 +46,12 @@ impl Parser {
     }
 
     pub(super) fn parse_expr(&mut self) -> CompileResult<Expr> {
-        self.nested(|parser| match parser.at_keyword("lambda") {
-            true => parser.parse_lambda(),
-            false => parser.parse_conditional(),
+        self.nested(|parser| {
+            if parser.at_keyword("lambda") {
+                parser.parse_lambda()
+            } else {
+                parser.parse_conditional()
+            }
         })
     }
 

@@ -160,9 +160,10 @@ impl Parser {
             if parser.eat_punct(":") {
                 parser.parse_expr()?;
             }
-            let default = match parser.eat_punct("=") {
-                true => Some(parser.parse_expr()?),
-                false => None,
+            let default = if parser.eat_punct("=") {
+                Some(parser.parse_expr()?)
+            } else {
+                None
             };
             params.push((name, default));
             Ok(())
@@ -218,9 +219,10 @@ impl Parser {
             "assert" => {
                 self.advance();
                 let condition = self.parse_expr()?;
-                let message = match self.eat_punct(",") {
-                    true => Some(self.parse_expr()?),
-                    false => None,
+                let message = if self.eat_punct(",") {
+                    Some(self.parse_expr()?)
+                } else {
+                    None
                 };
                 return Ok(StmtKind::Assert(condition, message));
             }
@@ -258,9 +260,10 @@ impl Parser {
             targets.push(last);
             last = self.parse_expr_list()?;
         }
-        Ok(match targets.is_empty() {
-            true => StmtKind::Expr(last),
-            false => StmtKind::Assign(targets, last),
+        Ok(if targets.is_empty() {
+            StmtKind::Expr(last)
+        } else {
+            StmtKind::Assign(targets, last)
         })
     }
 }

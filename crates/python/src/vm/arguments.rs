@@ -109,15 +109,16 @@ impl Vm<'_> {
             .iter()
             .map(|param| self.program.resolve(*param))
             .collect();
-        match params.is_empty() {
-            true => say!("python.takes_no_arguments", name = name),
-            false => say!(
+        if params.is_empty() {
+            say!("python.takes_no_arguments", name = name)
+        } else {
+            say!(
                 "python.argument_count",
                 name = name,
                 want = params.len() as u32,
                 names = params.join(", "),
                 have = arg_count as u32,
-            ),
+            )
         }
     }
 

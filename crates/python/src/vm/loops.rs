@@ -49,12 +49,11 @@ impl Vm<'_> {
             },
             _ => false,
         };
-        let iterable = match is_indexable {
-            true => iterable,
-            false => {
-                let items = self.items(&iterable)?;
-                self.new_list(items)?
-            }
+        let iterable = if is_indexable {
+            iterable
+        } else {
+            let items = self.items(&iterable)?;
+            self.new_list(items)?
         };
         frame.push(iterable);
         frame.push(Val::Int(0));

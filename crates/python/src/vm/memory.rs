@@ -31,9 +31,10 @@ impl Vm<'_> {
     fn charge(&self, cost: u32) -> RuntimeResult<()> {
         self.work_done
             .set(self.work_done.get().saturating_add(cost));
-        match self.work_done.get() <= MAX_WORK {
-            true => Ok(()),
-            false => Err(say!("python.step_limit")),
+        if self.work_done.get() <= MAX_WORK {
+            Ok(())
+        } else {
+            Err(say!("python.step_limit"))
         }
     }
 
@@ -47,9 +48,10 @@ impl Vm<'_> {
     }
 
     pub(crate) fn check_size(&self, size: usize) -> RuntimeResult<()> {
-        match size <= MAX_COLLECTION_LEN {
-            true => Ok(()),
-            false => Err(say!("python.too_large", most = MAX_COLLECTION_LEN as u32)),
+        if size <= MAX_COLLECTION_LEN {
+            Ok(())
+        } else {
+            Err(say!("python.too_large", most = MAX_COLLECTION_LEN as u32))
         }
     }
 
@@ -82,9 +84,10 @@ impl Vm<'_> {
     pub(crate) fn check_nested_size(&self, val: Val) -> RuntimeResult<Val> {
         let size = nested_size(&val, MAX_NESTED_SIZE);
         self.charge_copies(size)?;
-        match size < MAX_NESTED_SIZE {
-            true => Ok(val),
-            false => Err(say!("python.large_tuple")),
+        if size < MAX_NESTED_SIZE {
+            Ok(val)
+        } else {
+            Err(say!("python.large_tuple"))
         }
     }
 

@@ -101,9 +101,10 @@ impl Vm<'_> {
             Caller::Startup | Caller::Node(_, 0) | Caller::Local(0) => {}
             Caller::Client(client, request) => {
                 // Clients have no heap, so a value that contains references is sent as a string.
-                let val = match contains_ref(&val) {
-                    true => str_value(&display_string(&self.heap, &val)),
-                    false => val,
+                let val = if contains_ref(&val) {
+                    str_value(&display_string(&self.heap, &val))
+                } else {
+                    val
                 };
                 self.emit_observable(VmOutput::Respond {
                     client,

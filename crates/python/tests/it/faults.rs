@@ -209,15 +209,14 @@ fn every_error_is_reported_at_its_line() {
     let mut failures = Vec::new();
     for (program, line, key) in ERROR_CASES {
         let is_full_program = program.contains("class ") || *key == "no_class";
-        let (source, line_offset) = match is_full_program {
-            true => ((*program).to_owned(), 0),
-            false => {
-                let body = program.replace('\n', "\n        ");
-                (
-                    format!("class Node:\n    def start(self):\n        {body}\n"),
-                    2,
-                )
-            }
+        let (source, line_offset) = if is_full_program {
+            ((*program).to_owned(), 0)
+        } else {
+            let body = program.replace('\n', "\n        ");
+            (
+                format!("class Node:\n    def start(self):\n        {body}\n"),
+                2,
+            )
         };
         let key = format!("python.{key}");
         let Some((actual_line, message, is_assertion)) = first_error(&source) else {

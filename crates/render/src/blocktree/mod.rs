@@ -224,9 +224,10 @@ impl Dimensions {
         clients: &[Rect],
         tree: &Blocktree,
     ) -> Dimensions {
-        let (end, cross_extent) = match is_vertical {
-            true => (viewport.height, viewport.width),
-            false => (viewport.width, viewport.height),
+        let (end, cross_extent) = if is_vertical {
+            (viewport.height, viewport.width)
+        } else {
+            (viewport.width, viewport.height)
         };
         let client_starts = clients.iter().map(|client_rect| {
             if is_vertical {
@@ -289,9 +290,10 @@ impl Dimensions {
     /// Converts a main-axis position and an offset from the center line to a point.
     fn to_point(&self, main_pos: f64, offset: f64) -> Point {
         let cross_pos = self.cross_extent / 2.0 + offset;
-        match self.is_vertical {
-            true => point(cross_pos, main_pos),
-            false => point(main_pos, cross_pos),
+        if self.is_vertical {
+            point(cross_pos, main_pos)
+        } else {
+            point(main_pos, cross_pos)
         }
     }
 
@@ -299,24 +301,28 @@ impl Dimensions {
     /// share its rows.
     fn private_area(&self, nodes: &[Disc]) -> Rect {
         let from = self.cross_extent / 2.0 + self.row_height * 0.35;
-        let starts = nodes.iter().map(|disc| match self.is_vertical {
-            true => disc.center.y - disc.r,
-            false => disc.center.x - disc.r,
+        let starts = nodes.iter().map(|disc| {
+            if self.is_vertical {
+                disc.center.y - disc.r
+            } else {
+                disc.center.x - disc.r
+            }
         });
         let end = starts.fold(self.main_extent, f64::min) - self.block_size * 0.5;
-        match self.is_vertical {
-            true => Rect {
+        if self.is_vertical {
+            Rect {
                 x: from,
                 y: 0.0,
                 w: self.cross_extent - from,
                 h: end,
-            },
-            false => Rect {
+            }
+        } else {
+            Rect {
                 x: 0.0,
                 y: from,
                 w: end,
                 h: self.cross_extent - from,
-            },
+            }
         }
     }
 
@@ -366,15 +372,21 @@ impl Dimensions {
         };
         let gaps: Vec<f64> = groups
             .windows(2)
-            .map(|pair| match component(&pair[0]) == component(&pair[1]) {
-                true => GROUP_GAP,
-                false => PARTITION_GAP,
+            .map(|pair| {
+                if component(&pair[0]) == component(&pair[1]) {
+                    GROUP_GAP
+                } else {
+                    PARTITION_GAP
+                }
             })
             .collect();
         let available = self.cross_extent - 2.0 * MARGIN - gaps.iter().sum::<f64>();
-        let columns = |group: &MinerGroup, dense: bool| match dense {
-            true => self.columns,
-            false => self.columns.min(ceil_sqrt(group.nodes.len().into())),
+        let columns = |group: &MinerGroup, dense: bool| {
+            if dense {
+                self.columns
+            } else {
+                self.columns.min(ceil_sqrt(group.nodes.len().into()))
+            }
         };
         let height = |group: &MinerGroup, dense| {
             usize::from(group.nodes.len()).div_ceil(columns(group, dense)) as f64 * self.cell_size()
@@ -456,15 +468,16 @@ fn place_clients(bounds: Rect, is_vertical: bool, count: usize) -> Vec<Rect> {
         let spacing = available / in_line as f64;
         let cross_pos = spacing * (index as f64 + 0.5);
         let lines_from_edge = (lines - 1 - line) as f64;
-        let center = match is_vertical {
-            true => point(
+        let center = if is_vertical {
+            point(
                 bounds.x + cross_pos,
                 bounds.bottom() - h / 2.0 - lines_from_edge * (h + CLIENT_GAP),
-            ),
-            false => point(
+            )
+        } else {
+            point(
                 bounds.right() - w / 2.0 - lines_from_edge * (w + CLIENT_GAP),
                 bounds.y + cross_pos,
-            ),
+            )
         };
         Rect::from_center(center, w, h)
     };

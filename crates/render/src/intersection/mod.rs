@@ -245,9 +245,10 @@ impl IntersectionAnimation {
     fn pulse(&self) -> f64 {
         let since_arrival =
             self.pair.separation_ms.unwrap_or_default() - SHARED_MOVE_START_MS - SHARED_MOVE_MS;
-        match self.reduced_motion {
-            true => 0.0,
-            false => 0.13 * (1.0 - (since_arrival / 260.0).abs()).max(0.0),
+        if self.reduced_motion {
+            0.0
+        } else {
+            0.13 * (1.0 - (since_arrival / 260.0).abs()).max(0.0)
         }
     }
 

@@ -78,18 +78,18 @@ impl IntersectionAnimation {
         };
         let side = if self.first_left { -1.0 } else { 1.0 };
         // The groups overshoot, and are pulled back when the shared nodes start to move.
-        let overshoot = match shared.is_empty() {
-            true => 1.0,
-            false => {
-                1.0 + 0.12 * libm::exp(-(separation_ms - SHARED_MOVE_START_MS).max(0.0) / 240.0)
-            }
+        let overshoot = if shared.is_empty() {
+            1.0
+        } else {
+            1.0 + 0.12 * libm::exp(-(separation_ms - SHARED_MOVE_START_MS).max(0.0) / 240.0)
         };
         let distance = (self.size.w * 0.27).min(self.size.h * 0.52) * overshoot;
         let shake_ms = separation_ms - SEPARATION_MS - 100.0;
         let shake =
-            match (0.0..700.0).contains(&shake_ms) && !shared.is_empty() && !self.reduced_motion {
-                true => libm::sin(shake_ms / 26.0) * 5.0 * (1.0 - shake_ms / 700.0),
-                false => 0.0,
+            if (0.0..700.0).contains(&shake_ms) && !shared.is_empty() && !self.reduced_motion {
+                libm::sin(shake_ms / 26.0) * 5.0 * (1.0 - shake_ms / 700.0)
+            } else {
+                0.0
             };
         let shared_drag = (self.drag_offsets[0] + self.drag_offsets[1]) * 0.3;
         let mut targets = initial.clone();

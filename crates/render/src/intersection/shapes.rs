@@ -100,9 +100,10 @@ impl IntersectionAnimation {
     /// Returns the client's position, in an upper corner.
     pub fn client_position(&self) -> Point {
         let CanvasSize { w, h } = self.size;
-        match w > h * 1.3 {
-            true => point(w - 130.0, 46.0),
-            false => point(60.0, 32.0),
+        if w > h * 1.3 {
+            point(w - 130.0, 46.0)
+        } else {
+            point(60.0, 32.0)
         }
     }
 
@@ -119,13 +120,15 @@ impl IntersectionAnimation {
             let pause = if is_shared { REPLY_PAUSE_MS } else { 0.0 };
             let body = self.bodies.get(node.index())?;
             let is_reply = elapsed > 800.0;
-            let fraction = match is_reply {
-                true => 1.0 - ease_out_cubic((elapsed - 900.0 - pause) / 750.0),
-                false => ease_out_cubic(elapsed / 650.0),
+            let fraction = if is_reply {
+                1.0 - ease_out_cubic((elapsed - 900.0 - pause) / 750.0)
+            } else {
+                ease_out_cubic(elapsed / 650.0)
             };
-            let emphasis = match elapsed < 800.0 + pause {
-                true => ease_out_cubic((elapsed - 800.0) / 220.0),
-                false => 1.0 - ease_out_cubic((elapsed - 800.0 - pause) / 500.0),
+            let emphasis = if elapsed < 800.0 + pause {
+                ease_out_cubic((elapsed - 800.0) / 220.0)
+            } else {
+                1.0 - ease_out_cubic((elapsed - 800.0 - pause) / 500.0)
             };
             // Stop at the node's edge.
             let max_fraction = 1.0 - r * 1.35 / client.distance(body.position).max(r * 1.35);
@@ -146,9 +149,10 @@ impl IntersectionAnimation {
     fn partition_line(&self) -> Option<String> {
         const TEETH: usize = 12;
         let separation_ms = self.pair.separation_ms.filter(|_| self.pair.is_quorum[1])?;
-        let progress = match self.reduced_motion {
-            true => f64::from(u8::from(separation_ms > 0.0)),
-            false => ease_out_cubic((separation_ms - PARTITION_START_MS) / 300.0),
+        let progress = if self.reduced_motion {
+            f64::from(u8::from(separation_ms > 0.0))
+        } else {
+            ease_out_cubic((separation_ms - PARTITION_START_MS) / 300.0)
         };
         if !self.pair.shared().is_empty() || progress <= 0.0 {
             return None;
@@ -177,9 +181,10 @@ impl IntersectionAnimation {
 
     fn size_labels(&self) -> [Point; 2] {
         let (r, CanvasSize { w, h }) = (self.node_radius(), self.size);
-        let distance = match self.is_separating() {
-            true => (w * 0.27).min(h * 0.52) + r * 2.1,
-            false => self.ring_radius() * 1.08 + r * 2.3,
+        let distance = if self.is_separating() {
+            (w * 0.27).min(h * 0.52) + r * 2.1
+        } else {
+            self.ring_radius() * 1.08 + r * 2.3
         };
         let distance = (distance + 20.0).min(w / 2.0 - 20.0);
         let first_offset = if self.first_left { -distance } else { distance };

@@ -101,9 +101,10 @@ fn caption_texts(node: &NodeDetail, is_coordinator: bool, lang: Lang) -> Vec<(St
 
 /// Returns the status label of a crashed node.
 pub fn down_label(node: &NodeDetail) -> TextKey {
-    match node.disk_lost {
-        true => key!("stage.disk_lost"),
-        false => key!("stage.down"),
+    if node.disk_lost {
+        key!("stage.disk_lost")
+    } else {
+        key!("stage.down")
     }
 }
 

@@ -140,9 +140,10 @@ fn curved_path(
         let discs = nodes.iter().filter_map(|node| layout.node(node));
         discs.collect()
     };
-    let (small, large) = match side_a.len() <= side_b.len() {
-        true => (discs(side_a), discs(side_b)),
-        false => (discs(side_b), discs(side_a)),
+    let (small, large) = if side_a.len() <= side_b.len() {
+        (discs(side_a), discs(side_b))
+    } else {
+        (discs(side_b), discs(side_a))
     };
     let centroid = |discs: &[Disc]| {
         let sum = discs

@@ -24,9 +24,10 @@ impl QuorumGauge {
     /// Returns the label with the yes votes and the total, such as "2/5".
     fn count_label(&self) -> Shape {
         let seats = self.seats.len();
-        let text = match self.is_unbounded {
-            true => format!("{}/∞", self.yes_votes),
-            false => format!("{}/{seats}", self.yes_votes),
+        let text = if self.is_unbounded {
+            format!("{}/∞", self.yes_votes)
+        } else {
+            format!("{}/{seats}", self.yes_votes)
         };
         // Two-digit counts need a smaller font to fit inside the semicircle.
         let is_long = seats > 9 && !self.is_unbounded;

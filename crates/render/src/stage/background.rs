@@ -70,15 +70,14 @@ pub fn draw_chart(layout: &StageLayout, summary: &ClusterSummary, lang: Lang) ->
 fn draw_commit_box(rect: Rect, summary: &ClusterSummary, lang: Lang) -> ShapeGroup {
     let is_reached = summary.status.kind == StatusKind::Committed
         || summary.tally.as_ref().is_some_and(Tally::is_reached);
-    let (paint, color) = match is_reached {
-        true => (
+    let (paint, color) = if is_reached {
+        (
             Paint::fill(ColorToken::SuccessSoft).with_stroke(ColorToken::Success, 3.0),
             ColorToken::Success,
-        ),
-        false => {
-            let outline = Paint::fill(ColorToken::Panel).with_stroke(ColorToken::Border, 2.0);
-            (outline.dashed(&[6.0, 4.0]), ColorToken::Muted)
-        }
+        )
+    } else {
+        let outline = Paint::fill(ColorToken::Panel).with_stroke(ColorToken::Border, 2.0);
+        (outline.dashed(&[6.0, 4.0]), ColorToken::Muted)
     };
     let mut text = t(lang, key!("stage.commit")).to_owned();
     if let Some(tally) = &summary.tally {

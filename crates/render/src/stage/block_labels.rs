@@ -98,9 +98,10 @@ impl BlockTreePainter<'_> {
         let offset = placement.size / 2.0 + 7.0;
         if finalized >= block.height {
             let half = placement.size * BLOCK_PITCH / 2.0;
-            let (from, to) = match is_vertical {
-                true => (point(-offset, -half), point(-offset, half)),
-                false => (point(-half, offset), point(half, offset)),
+            let (from, to) = if is_vertical {
+                (point(-offset, -half), point(-offset, half))
+            } else {
+                (point(-half, offset), point(half, offset))
             };
             let line = Outline::line(placement.center + from, placement.center + to);
             underlines.draw(line, Paint::line(ColorToken::Foreground, 4.0));
@@ -117,15 +118,18 @@ impl BlockTreePainter<'_> {
             0..=0
         };
         let along = steps_back.map(|step| -placement.size * BLOCK_PITCH * f64::from(step));
-        let candidates = along.map(|along| match is_vertical {
-            true => (
-                placement.center + point(-offset - 6.0, 4.5 + along),
-                Anchor::End,
-            ),
-            false => (
-                placement.center + point(along, offset + 17.0),
-                Anchor::Middle,
-            ),
+        let candidates = along.map(|along| {
+            if is_vertical {
+                (
+                    placement.center + point(-offset - 6.0, 4.5 + along),
+                    Anchor::End,
+                )
+            } else {
+                (
+                    placement.center + point(along, offset + 17.0),
+                    Anchor::Middle,
+                )
+            }
         });
         Some(LabelRequest {
             texts: vec![t(self.lang, key).to_owned()],
@@ -174,13 +178,15 @@ impl BlockTreePainter<'_> {
         let right = (placement.center + point(side_offset, 5.0), Anchor::Start);
         let left = (placement.center + point(-side_offset, 5.0), Anchor::End);
         Some(LabelRequest {
-            texts: match is_reverted {
-                true => vec![t(self.lang, key!("blocks.undone")).to_owned()],
-                false => self.confirmation_texts(placement, block)?,
+            texts: if is_reverted {
+                vec![t(self.lang, key!("blocks.undone")).to_owned()]
+            } else {
+                self.confirmation_texts(placement, block)?
             },
-            candidates: match self.tree_layout.is_vertical {
-                true => vec![right, left],
-                false => vec![above, below],
+            candidates: if self.tree_layout.is_vertical {
+                vec![right, left]
+            } else {
+                vec![above, below]
             },
             color,
         })

@@ -192,9 +192,10 @@ impl<'a> BlockTreePainter<'a> {
     /// Returns an S-shaped cubic curve whose ends are parallel to the chain's axis.
     fn s_curve(&self, from: Point, to: Point) -> Outline {
         let midpoint = from.lerp(to, 0.5);
-        let (control_1, control_2) = match self.tree_layout.is_vertical {
-            true => (point(from.x, midpoint.y), point(to.x, midpoint.y)),
-            false => (point(midpoint.x, from.y), point(midpoint.x, to.y)),
+        let (control_1, control_2) = if self.tree_layout.is_vertical {
+            (point(from.x, midpoint.y), point(to.x, midpoint.y))
+        } else {
+            (point(midpoint.x, from.y), point(midpoint.x, to.y))
         };
         let path = [from, control_1, control_2, to].map(|p| format!("{:.1} {:.1}", p.x, p.y));
         Outline::Path(format!("M{}C{} {} {}", path[0], path[1], path[2], path[3]))

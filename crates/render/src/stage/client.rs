@@ -34,11 +34,12 @@ fn draw_text(body: &mut ShapeGroup, client: &ClientDetail, bounds: Rect, lang: L
     let max_width = bounds.w - 14.0;
     let letter = || client.id.letter().to_string();
     let name = render(&say!("stage.client", client = client.id), lang);
-    let name = match text_width(&name, 14.0) > max_width
+    let name = if text_width(&name, 14.0) > max_width
         || is_flat && (client.pending.is_some() || client.last_read.is_some())
     {
-        true => letter(),
-        false => name,
+        letter()
+    } else {
+        name
     };
     let title = style(14.0, ColorToken::Client).bold();
     let pending = client
@@ -48,24 +49,26 @@ fn draw_text(body: &mut ShapeGroup, client: &ClientDetail, bounds: Rect, lang: L
         body.text(center + point(0.0, 5.0), name, title);
         return;
     };
-    let (title_position, request_position, max_width) = match is_flat {
-        true => (
+    let (title_position, request_position, max_width) = if is_flat {
+        (
             point(bounds.x + 13.0, center.y + 5.0),
             center + point(8.0, 4.8),
             max_width - 16.0,
-        ),
-        false => (
+        )
+    } else {
+        (
             center + point(0.0, -4.0),
             center + point(0.0, 13.5),
             max_width,
-        ),
+        )
     };
     let request_text = format_command(request, lang);
     // Show the number of attempts once the request has been retried.
     let with_attempts = format!("{request_text} ({attempts}×)");
-    let request_text = match attempts > 1 && text_width(&with_attempts, 13.0) <= max_width {
-        true => with_attempts,
-        false => ellipsize(&request_text, 13.0, max_width),
+    let request_text = if attempts > 1 && text_width(&with_attempts, 13.0) <= max_width {
+        with_attempts
+    } else {
+        ellipsize(&request_text, 13.0, max_width)
     };
     body.text(title_position, name, title);
     body.text(

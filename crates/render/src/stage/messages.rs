@@ -151,9 +151,10 @@ impl MessageLayer {
             by_color[item.message.color as usize].push(item.position);
         }
         for (tone, positions) in SEMANTIC_COLORS.into_iter().zip(by_color) {
-            let (shape, size) = match not_lost.len() > MAX_SHAPED_MARKERS {
-                true => (MarkerShape::Square, r),
-                false => marker_for(tone, r),
+            let (shape, size) = if not_lost.len() > MAX_SHAPED_MARKERS {
+                (MarkerShape::Square, r)
+            } else {
+                marker_for(tone, r)
             };
             if !positions.is_empty() {
                 let markers = Outline::Markers(shape, size, positions);

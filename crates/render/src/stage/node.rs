@@ -80,9 +80,10 @@ fn draw_body(
         }
     };
     // External services are squares.
-    let outline = match node.is_service {
-        true => Outline::Rect(Rect::from_center(center, 1.8 * r, 1.8 * r), r * 0.25),
-        false => Outline::Circle(center, r),
+    let outline = if node.is_service {
+        Outline::Rect(Rect::from_center(center, 1.8 * r, 1.8 * r), r * 0.25)
+    } else {
+        Outline::Circle(center, r)
     };
     group.draw(outline, paint);
     let size = if r >= 20.0 {

@@ -205,13 +205,17 @@ fn draw_availability_label(
     let status = t(lang, status);
     let label_width = text_width(&count, 20.0).max(text_width(status, 14.0));
     let is_left = center.x < layout.center.x;
-    let edges = discs.iter().map(|disc| match is_left {
-        true => disc.center.x - disc.r - 34.0,
-        false => disc.center.x + disc.r + 34.0,
+    let edges = discs.iter().map(|disc| {
+        if is_left {
+            disc.center.x - disc.r - 34.0
+        } else {
+            disc.center.x + disc.r + 34.0
+        }
     });
-    let x = match is_left {
-        true => edges.fold(f64::INFINITY, f64::min),
-        false => edges.fold(0.0, f64::max),
+    let x = if is_left {
+        edges.fold(f64::INFINITY, f64::min)
+    } else {
+        edges.fold(0.0, f64::max)
     };
     // Move outwards if the partition line curves around this side.
     let line_corners = two_way_partition_line(layout, network)
@@ -219,9 +223,12 @@ fn draw_availability_label(
         .into_iter();
     let nearby = line_corners
         .filter(|corner| (corner.y - center.y).abs() < 36.0 && (corner.x - x).abs() < 40.0);
-    let x = nearby.fold(x, |x, corner| match is_left {
-        true => x.min(corner.x - 8.0),
-        false => x.max(corner.x + 8.0),
+    let x = nearby.fold(x, |x, corner| {
+        if is_left {
+            x.min(corner.x - 8.0)
+        } else {
+            x.max(corner.x + 8.0)
+        }
     });
     // Without space for the label, the tint and the status line still convey the result.
     let space = if is_left {

@@ -120,9 +120,10 @@ impl HighlightPainter<'_> {
     fn outlines(&self, padding: f64) -> Vec<String> {
         let points = self.points();
         let path = |corners: Vec<Point>| Hull::Hull { corners, padding }.hull_path();
-        match self.uses_hull() {
-            true => path(convex_hull(points)).into_iter().collect(),
-            false => points.into_iter().filter_map(|p| path(vec![p])).collect(),
+        if self.uses_hull() {
+            path(convex_hull(points)).into_iter().collect()
+        } else {
+            points.into_iter().filter_map(|p| path(vec![p])).collect()
         }
     }
 
@@ -158,12 +159,13 @@ impl HighlightPainter<'_> {
         let nearest = |to: Point, from: &[Point]| {
             let mut from = from.iter().copied();
             let first = from.next()?;
-            Some(
-                from.fold(first, |a, b| match b.distance(to) < a.distance(to) {
-                    true => b,
-                    false => a,
-                }),
-            )
+            Some(from.fold(first, |a, b| {
+                if b.distance(to) < a.distance(to) {
+                    b
+                } else {
+                    a
+                }
+            }))
         };
         let extending = recent.into_iter().filter_map(|node| {
             let to = position(node)?;

@@ -106,9 +106,10 @@ impl Diagnosis {
             return self.describe_repairs();
         }
         if self.stranded {
-            let others = match self.accepting.is_empty() {
-                true => say!("diagnosis.others"),
-                false => self.describe_accepting(),
+            let others = if self.accepting.is_empty() {
+                say!("diagnosis.others")
+            } else {
+                self.describe_accepting()
             };
             return say!(
                 "diagnosis.both",
@@ -124,15 +125,14 @@ impl Diagnosis {
             true => say!("diagnosis.spare", spare = self.tolerated_failures),
             false => say!("diagnosis.vital", vital = self.critical),
         };
-        match self.accepting.is_empty() {
-            true => tolerance,
-            false => {
-                say!(
-                    "diagnosis.both",
-                    one = self.describe_accepting(),
-                    other = tolerance
-                )
-            }
+        if self.accepting.is_empty() {
+            tolerance
+        } else {
+            say!(
+                "diagnosis.both",
+                one = self.describe_accepting(),
+                other = tolerance
+            )
         }
     }
 
@@ -191,9 +191,12 @@ impl Diagnosis {
             (!restarted.is_empty()).then(|| say!("diagnosis.restart", nodes = restarted)),
             (!resumed.is_empty()).then(|| say!("diagnosis.resume", nodes = resumed)),
             (!killed.is_empty()).then(|| say!("diagnosis.kill", nodes = killed)),
-            names_links.then(|| match healed == killed {
-                true => say!("diagnosis.heal_its_links"),
-                false => say!("diagnosis.heal", nodes = healed),
+            names_links.then(|| {
+                if healed == killed {
+                    say!("diagnosis.heal_its_links")
+                } else {
+                    say!("diagnosis.heal", nodes = healed)
+                }
             }),
             (heals_all && !names_links).then(|| say!("diagnosis.heal_all")),
         ];
@@ -210,13 +213,14 @@ impl CombinedRepair {
             (true, true) => say!("diagnosis.recover", nodes = nodes),
             (true, false) => say!("diagnosis.recover_any", count = count, nodes = nodes),
         };
-        match self.heal {
-            true => say!(
+        if self.heal {
+            say!(
                 "diagnosis.and",
                 one = say!("diagnosis.heal_all"),
                 other = revival
-            ),
-            false => revival,
+            )
+        } else {
+            revival
         }
     }
 }

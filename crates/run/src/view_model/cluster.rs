@@ -45,9 +45,10 @@ impl Run {
         };
         let nodes = (0..self.protocol.size()).map(NodeId);
         let nodes: Vec<_> = nodes.map(|id| self.node_detail(id, &cluster)).collect();
-        let components = match world.network.is_healthy() {
-            true => vec![NodeSet::all(self.protocol.size())],
-            false => world.network.components(),
+        let components = if world.network.is_healthy() {
+            vec![NodeSet::all(self.protocol.size())]
+        } else {
+            world.network.components()
         };
         let spec = self.protocol.info();
         ClusterView {

@@ -201,13 +201,14 @@ impl Run {
             .max(Some(monitor.last_action_at))
             .unwrap_or_default();
         let at = quiet_since.saturating_add(self.liveness_timeout());
-        match at <= self.cursor.at {
-            true => (
+        if at <= self.cursor.at {
+            (
                 PropertyStatus::Violated,
                 reason,
                 Some(RunPosition { step: 0, at }),
-            ),
-            false => (PropertyStatus::Pending, reason, None),
+            )
+        } else {
+            (PropertyStatus::Pending, reason, None)
         }
     }
 

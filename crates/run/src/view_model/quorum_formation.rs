@@ -149,9 +149,10 @@ impl Run {
             have: vote.have,
             need: vote.need,
             total: vote.total,
-            state: match decides {
-                true => QuorumState::Decided,
-                false => QuorumState::Reached,
+            state: if decides {
+                QuorumState::Decided
+            } else {
+                QuorumState::Reached
             },
             since: vote.at,
         }
@@ -261,9 +262,10 @@ fn best_open_tally(nodes: &[NodeDetail], component: NodeSet) -> Option<QuorumFor
         have: tally.yes_weight(),
         need: tally.quorum_size,
         total: tally.weight_of(tally.members),
-        state: match tally.is_reachable() || !tally.possible.is_empty() {
-            true => QuorumState::Collecting,
-            false => QuorumState::Unreachable,
+        state: if tally.is_reachable() || !tally.possible.is_empty() {
+            QuorumState::Collecting
+        } else {
+            QuorumState::Unreachable
         },
         since: Micros::ZERO,
     })

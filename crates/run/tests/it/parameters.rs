@@ -76,9 +76,10 @@ fn render_properties() -> String {
                 rows.len() - 1
             });
             let has_property = |spec: &ProtocolInfo| spec.properties.contains(property);
-            let name = match specs.iter().all(|(_, spec)| has_property(spec)) {
-                true => format!("`{protocol}`"),
-                false => format!("(`{protocol}`)"),
+            let name = if specs.iter().all(|(_, spec)| has_property(spec)) {
+                format!("`{protocol}`")
+            } else {
+                format!("(`{protocol}`)")
             };
             if !rows[index].1.contains(&name) {
                 rows[index].1.push(name);
@@ -174,9 +175,12 @@ fn render_row(param: &ParamSpec, specs: &[(String, ProtocolInfo)]) -> String {
     let variant_param = variant_param
         .and_then(|(_, spec)| find(spec))
         .filter(|_| param.id != "nodes");
-    let size_note = |same: bool| match same {
-        true => String::new(),
-        false => format!(" ({nodes} nodes)"),
+    let size_note = |same: bool| {
+        if same {
+            String::new()
+        } else {
+            format!(" ({nodes} nodes)")
+        }
     };
     let values = match &param.kind {
         ParamKind::Number { min, max } => {

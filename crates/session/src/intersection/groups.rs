@@ -234,9 +234,10 @@ impl QuorumPicker {
         } else {
             &mut self.first
         };
-        *group = match group.contains(node) {
-            true => group.without(node),
-            false => group.with(node),
+        *group = if group.contains(node) {
+            group.without(node)
+        } else {
+            group.with(node)
         };
         if self.is_complete() {
             self.on_pair_complete();
@@ -281,9 +282,10 @@ impl QuorumPicker {
             } else {
                 self.first
             };
-            let target = match is_first_complete {
-                true => self.rule.least_overlapping_with(self.first),
-                false => self.rule.least_overlapping_pair().0,
+            let target = if is_first_complete {
+                self.rule.least_overlapping_with(self.first)
+            } else {
+                self.rule.least_overlapping_pair().0
             };
             // Prefer the nodes of the target quorum, and otherwise take any node.
             let preferred = target.difference(group).iter().next();
@@ -422,9 +424,10 @@ impl QuorumPicker {
             QuorumSystemKind::Sizes => {
                 // Quorums that intersected in exactly one node still do after resizing.
                 let intersects_minimally = first + second == self.rule.nodes + 1;
-                match intersects_minimally || first.max(second) > nodes {
-                    true => self.set_sizes(nodes, majority(nodes), nodes + 1 - majority(nodes)),
-                    false => self.set_sizes(nodes, first, second),
+                if intersects_minimally || first.max(second) > nodes {
+                    self.set_sizes(nodes, majority(nodes), nodes + 1 - majority(nodes))
+                } else {
+                    self.set_sizes(nodes, first, second)
                 }
             }
             QuorumSystemKind::Weights => self.set_system(

@@ -148,15 +148,16 @@ impl QuorumPicker {
                 let body = say!("intersection.rules.hint");
                 let is_safe = Some(self.rule.is_guaranteed());
                 let is_user_picked = !self.tried.is_empty();
-                match is_user_picked {
-                    true => CardText {
+                if is_user_picked {
+                    CardText {
                         detail: Some(self.describe_rule()),
                         ..result(body, self.describe_intersection(), is_safe)
-                    },
-                    false => CardText {
+                    }
+                } else {
+                    CardText {
                         detail: self.size_consequence(),
                         ..result(body, self.describe_rule(), is_safe)
-                    },
+                    }
                 }
             }
         }

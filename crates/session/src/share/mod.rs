@@ -146,9 +146,10 @@ impl ShareState {
 
     /// Returns the encoded run, with or without its other branches.
     fn encoded_run(&self) -> &str {
-        match self.with_branches {
-            true => &self.fragment.scenario,
-            false => &self.current_branch_only,
+        if self.with_branches {
+            &self.fragment.scenario
+        } else {
+            &self.current_branch_only
         }
     }
 

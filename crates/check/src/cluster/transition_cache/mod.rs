@@ -255,9 +255,10 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
         for &sent in &outcome.sends {
             fingerprint_delta = fingerprint_delta.wrapping_add(self.envelopes.fingerprint(sent));
         }
-        let events = match outcome.events.is_empty() {
-            true => None,
-            false => Some(self.event_lists.intern(outcome.events, &self.fingerprinter)),
+        let events = if outcome.events.is_empty() {
+            None
+        } else {
+            Some(self.event_lists.intern(outcome.events, &self.fingerprinter))
         };
         let sends_start = self.sends.len() as u32;
         self.sends.extend(outcome.sends);

@@ -113,9 +113,10 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
                     Micros(tick.0 * u64::from(running.clock))
                 }),
             };
-            let protocol = match twins.is_empty() {
-                true => &self.protocol,
-                false => &self.byzantine_protocol,
+            let protocol = if twins.is_empty() {
+                &self.protocol
+            } else {
+                &self.byzantine_protocol
             };
             protocol.step(me, state, input.clone(), &mut out);
             self.apply_outputs(

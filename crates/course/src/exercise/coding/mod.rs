@@ -220,9 +220,10 @@ impl CodingTask {
             ..ScenarioFile::from_scenario(self.run.clone())
         };
         scenario_file.validate()?;
-        let reference = match self.solution.is_empty() {
-            true => &self.starter.program,
-            false => &self.solution,
+        let reference = if self.solution.is_empty() {
+            &self.starter.program
+        } else {
+            &self.solution
         };
         let spec = protocol_info(&self.scenario(reference)).map_err(|error| match &*error.id {
             PROGRAM_PARAM => say!("error.param", field = "/solution", why = error.reason),

@@ -34,9 +34,10 @@ impl Inspect for BallotlessVote {
         let mut report = voter_report(say!("role.peer"), undecided.map(|(_, entry)| entry.decree));
         if !volatile.proposals.is_empty() {
             report.tone = SemanticColor::Accent;
-            report.role = match self.is_peer_mode() {
-                true => say!("role.proposer"),
-                false => say!("role.coordinator"),
+            report.role = if self.is_peer_mode() {
+                say!("role.proposer")
+            } else {
+                say!("role.coordinator")
             };
         }
         let mut add_count = |slot, decree, voters: (NodeSet, NodeSet)| {
@@ -78,9 +79,10 @@ impl Inspect for BallotlessVote {
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let [propose_phase, vote_phase, decide_phase] = match self.is_peer_mode() {
-            true => [SEND, CONFIRM, EXECUTE],
-            false => [COLLECT, COLLECT, COMMIT],
+        let [propose_phase, vote_phase, decide_phase] = if self.is_peer_mode() {
+            [SEND, CONFIRM, EXECUTE]
+        } else {
+            [COLLECT, COLLECT, COMMIT]
         };
         let (text, tone, phase, slot) = match message {
             Message::Join => (

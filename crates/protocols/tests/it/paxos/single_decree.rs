@@ -283,9 +283,10 @@ fn promise_survives_restart_unless_rule_is_disabled() {
         node.receive(4, prepare(ballot(3, 5)));
         node.restart()
             .receive(0, accept(ballot(2, 1), other_write(2)));
-        let expected = match forget_promise {
-            false => rejected(ballot(2, 1), ballot(3, 5)),
-            true => accepted(ballot(2, 1)),
+        let expected = if forget_promise {
+            accepted(ballot(2, 1))
+        } else {
+            rejected(ballot(2, 1), ballot(3, 5))
         };
         assert_eq!(*node.reply(), expected);
         assert_eq!(

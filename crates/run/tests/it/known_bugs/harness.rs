@@ -164,9 +164,10 @@ impl CheckCase {
                 scenario::model_for_properties(protocol, &self.scenario, self.budgets, properties)
             }
         };
-        let model = match self.check_liveness {
-            true => model.with_liveness_in_all_states(),
-            false => model,
+        let model = if self.check_liveness {
+            model.with_liveness_in_all_states()
+        } else {
+            model
         };
         let mut checker = ModelChecker::new(model, self.strategy, self.limits);
         checker.run(u64::MAX);

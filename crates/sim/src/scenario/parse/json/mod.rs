@@ -195,9 +195,10 @@ impl<'de> Visitor<'de> for ValueParser<'_> {
     }
 
     fn visit_str<E: Error>(mut self, text: &str) -> Result<Value, E> {
-        match text.len() > MAX_STRING_BYTES {
-            true => self.fail(say!("file.long_text", most = MAX_STRING_BYTES as u32)),
-            false => Ok(Value::String(text.to_owned())),
+        if text.len() > MAX_STRING_BYTES {
+            self.fail(say!("file.long_text", most = MAX_STRING_BYTES as u32))
+        } else {
+            Ok(Value::String(text.to_owned()))
         }
     }
 
@@ -222,9 +223,10 @@ impl<'de> Visitor<'de> for ValueParser<'_> {
             if fields.len() >= MAX_FIELDS {
                 return self.fail(say!("file.too_many", most = MAX_FIELDS as u32));
             }
-            let value = match fields.iter().any(|(existing, _)| *existing == name) {
-                true => self.fail(say!("file.duplicate")),
-                false => input.next_value_seed(self.child()),
+            let value = if fields.iter().any(|(existing, _)| *existing == name) {
+                self.fail(say!("file.duplicate"))
+            } else {
+                input.next_value_seed(self.child())
             };
             match value {
                 Ok(value) => fields.push((name, value)),
