@@ -119,10 +119,10 @@ pub fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
         .zip(sort.items.get(answers.len().wrapping_sub(1)));
     let previous = previous.map(|(answer, item)| {
         let (class, icon) = if *answer == item.kind {
-("yes", Icon::Check)
-} else {
-("no", Icon::Close)
-};
+            ("yes", Icon::Check)
+        } else {
+            ("no", Icon::Close)
+        };
         let category = sort.kinds[item.kind - 1].in_lang(lang);
         html! { <p class={classes!("before", class)}>{ outline_icon(icon) }<b>{ item.name.in_lang(lang) }</b><span>{ category }</span></p> }
     });

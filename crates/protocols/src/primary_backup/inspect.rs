@@ -159,7 +159,7 @@ impl Inspect for PrimaryBackup {
                 )
             }
             Role::Candidate { pre_vote, votes } => {
-                let role = if pre_vote {
+                let role = if *pre_vote {
                     say!("raft.role.pre_candidate")
                 } else {
                     say!("role.candidate")
@@ -241,7 +241,7 @@ impl Inspect for PrimaryBackup {
                 replication_phase,
             ),
             MessageBody::RequestVote { pre_vote, .. } => {
-                let (text, phase) = if pre_vote {
+                let (text, phase) = if *pre_vote {
                     (say!("raft.message.pre_vote", term = *term + 1), None)
                 } else {
                     (say!("message.elect", term = *term), Some(ELECT))
@@ -252,7 +252,7 @@ impl Inspect for PrimaryBackup {
                 (say!("message.refuse"), SemanticColor::No, Some(ELECT))
             }
             MessageBody::Vote { pre_vote, .. } => {
-                let text = if pre_vote {
+                let text = if *pre_vote {
                     say!("raft.message.pre_vote_granted")
                 } else {
                     say!("message.support")

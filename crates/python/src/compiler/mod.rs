@@ -125,7 +125,7 @@ impl Compiler {
             if let ("write", [_, _, (value, _), ..]) = (&*def.name, &def.params[..]) {
                 self.value_param.clone_from(value);
             }
-            let is_duplicate = if is_method {
+            let is_duplicate = if *is_method {
                 self.program.method(name).is_some()
             } else {
                 self.functions
@@ -138,7 +138,7 @@ impl Compiler {
                     say!("python.duplicate_name", name = def.name.as_str()),
                 );
             }
-            if is_method {
+            if *is_method {
                 self.program.methods.push((name, code))
             } else {
                 self.functions.push((def.name.clone(), code))
