@@ -94,14 +94,14 @@ struct TestFieldProps {
 
 #[component]
 fn TestField(props: &TestFieldProps) -> Html {
-    let page = Page {
+    let context = AppContext {
         lang: Lang::En,
         on_intent: Callback::noop(),
     };
     html! {
-        <ContextProvider<Page> context={page}>
+        <ContextProvider<AppContext> {context}>
             <NumberField id="field" label="Nodes" min={1} max={101} value={5} on_change={props.on_change.clone()} />
-        </ContextProvider<Page>>
+        </ContextProvider<AppContext>>
     }
 }
 
@@ -179,5 +179,5 @@ fn run_hashes_match_native_build() {
 /// Covers old and malformed links too.
 #[wasm_bindgen_test]
 fn links_decode_as_in_native_build() {
-    golden_links::hold_all();
+    golden_links::assert_all();
 }

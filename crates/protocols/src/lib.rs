@@ -22,7 +22,7 @@
 //!
 //! let raft = Raft(Config::plain(1));
 //! let mut out = Outbox::default();
-//! let mut durable = raft.blank();
+//! let mut durable = raft.initial_durable();
 //! let mut volatile = raft.start(NodeId(0), &mut durable, false, &mut out);
 //!
 //! let state = State {

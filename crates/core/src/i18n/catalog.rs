@@ -95,13 +95,13 @@ impl fmt::Display for TextKey {
 /// use quorate_core::key;
 ///
 /// assert_eq!(t(Lang::En, key!("common.none")), "none");
-/// assert_eq!(key!(concat!("say.", "none")), key!("common.none"));
+/// assert_eq!(key!(concat!("common.", "none")), key!("common.none"));
 /// ```
 ///
 /// A key that is missing from the locale files is a compile error:
 ///
 /// ```compile_fail,E0080
-/// quorate_core::key!("say.no_such_message");
+/// quorate_core::key!("common.no_such_message");
 /// ```
 #[macro_export]
 macro_rules! key {
