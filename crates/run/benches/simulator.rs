@@ -1,4 +1,4 @@
-//! Simulator throughput and latency. `tests/speed.rs` in the app measures the same in a browser.
+//! Simulator throughput and latency. `cargo xtask bench wasm` measures the same in a browser.
 
 use std::cell::{Cell, RefCell};
 
