@@ -154,7 +154,7 @@ pub struct SpeakerWindow {
     lang: Lang,
     channel: Option<Rc<SpeakerChannel>>,
     state: Option<PresentationState>,
-    /// The content from the last [`Script`].
+    /// The content from the last [`SpeakerMessage::Content`].
     lesson: Option<Content<Lesson>>,
     lecture: Option<Rc<Lecture>>,
     run: Option<Run>,

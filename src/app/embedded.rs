@@ -125,7 +125,7 @@ fn field(message: &JsValue, name: &str) -> Option<JsValue> {
 }
 
 impl App {
-    /// Executes a command from the parent window, or replies with a `fields` event.
+    /// Executes a command from the parent window, or replies with a `refused` event.
     pub(super) fn on_embed_command(&mut self, message: &JsValue) -> bool {
         let Some(parent) = &mut self.parent else {
             return false;

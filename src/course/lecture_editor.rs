@@ -356,7 +356,7 @@ impl SlideForm {
         }
     }
 
-    /// Returns a callback that applies `edit_slide` to a copy of the slide and dispatches the result.
+    /// Returns a callback that applies `change` to a copy of the slide and dispatches the result.
     fn edit_slide<T: 'static>(&self, change: impl Fn(&mut Slide, T) + 'static) -> Callback<T> {
         let (page, index, slide) = (self.page.clone(), self.index, self.slide.clone());
         Callback::from(move |value| {

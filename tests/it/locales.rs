@@ -29,7 +29,7 @@ fn macro_keys(code: &str) -> Vec<String> {
     let mut keys = Vec::new();
     for name in ["param", "rule", "phase", "words", "spec", "promise"] {
         for call in code.split(&format!("{name}!(")).skip(1) {
-            // Only the arguments of `text!` can contain parentheses.
+            // Only the arguments of `words!` can contain parentheses.
             let end = if name == "words" { ");" } else { ")" };
             let arguments = call.split(end).next().unwrap_or_default();
             let (head, choices) = arguments.split_once(':').unwrap_or((arguments, ""));

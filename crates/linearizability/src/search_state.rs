@@ -40,7 +40,7 @@ const FORCE_VISIBLE_BIT: u64 = 1 << 63;
 const LAST_UNOBSERVED_BIT: u64 = 1 << 62;
 
 impl SearchState {
-    /// Creates the initial search state, with room for `width` required and `is_optional` optional
+    /// Creates the initial search state, with room for `width` required and `optional` optional
     /// operations.
     pub fn new(state: StateId, width: usize, optional: usize) -> SearchState {
         SearchState {

@@ -144,7 +144,7 @@ impl SequentialSearch<'_> {
         value.map_or_else(|| self.history.model.initial().to_owned(), String::clone)
     }
 
-    /// Returns the value after applying operation `index` to `current_value`, or `None` if its response
+    /// Returns the value after applying operation `index` to `state`, or `None` if its response
     /// does not match.
     fn state_after(&self, index: usize, state: &str) -> Option<String> {
         let text = |value| self.history.values.text(value);

@@ -91,7 +91,7 @@ impl StateInterner {
         self.string_valued
     }
 
-    /// Returns the state in which the key holds `to_value`.
+    /// Returns the state in which the key holds `value`.
     pub fn intern_value(&mut self, value: Value, values: &ValueInterner) -> StateId {
         match (&self.observed, self.string_valued) {
             (ObservedValues::All, false) => self.intern(StateRepr::Value(value), NEVER),
@@ -154,7 +154,7 @@ impl StateInterner {
         })
     }
 
-    /// Returns the state that results from appending `intern_suffix`.
+    /// Returns the state that results from appending `suffix`.
     pub fn append(&mut self, state: StateId, suffix: SuffixId) -> StateId {
         if let Some(&existing) = self.append_cache.get(&(state, suffix.0)) {
             return existing;
@@ -175,7 +175,7 @@ impl StateInterner {
         result
     }
 
-    /// Returns whether `intern_prefix` is a prefix of `state`.
+    /// Returns whether `prefix` is a prefix of `state`.
     pub fn starts_with(&self, state: StateId, prefix: StateId) -> bool {
         match (
             &self.reprs[state.0 as usize],

@@ -21,7 +21,7 @@ pub trait Inspect: Protocol {
     type VoteSubject: Clone + std::fmt::Debug;
 
     /// Returns the protocol's metadata. The caller fills in `params` and `rules` from the
-    /// [`Form`](crate::param_reader::Form) that built the protocol.
+    /// `ParamReader` that built the protocol.
     fn info(&self) -> ProtocolInfo;
 
     /// Returns the labels for slots and decided values.
@@ -38,7 +38,7 @@ pub trait Inspect: Protocol {
     ) -> NodeReport<Self::VoteSubject>;
 
     /// Returns the nodes that store decisions and how many of them must store each one, according
-    /// to the leader's state. Overrides [`ProtocolInfo::keeps`].
+    /// to the leader's state. Overrides [`ProtocolInfo::commit_quorum_size`].
     fn commit_quorum(&self, _leader: &Self::Durable) -> Option<(NodeSet, u8)> {
         None
     }
@@ -60,7 +60,7 @@ pub trait Inspect: Protocol {
     /// Describes a message between nodes.
     fn describe_message(&self, message: &Self::Message) -> MessageReport;
 
-    /// Returns whether `describe_message` is a vote for or against `subject`, or `None` if it is unrelated.
+    /// Returns whether `message` is a vote for or against `subject`, or `None` if it is unrelated.
     fn vote_in(&self, message: &Self::Message, subject: &Self::VoteSubject) -> Option<bool>;
 
     /// Returns the subject of the vote that led to a decision, if votes that arrive after the
@@ -82,7 +82,7 @@ pub trait Inspect: Protocol {
 
     /// Returns the display name of a timer.
     fn timer_label(&self, timer: Self::Timer) -> LocalizedMsg;
-    /// Returns the maximum duration of `timer_label` if it is an election timer.
+    /// Returns the maximum duration of `timer` if it is an election timer.
     fn max_election_timeout(&self, _timer: Self::Timer) -> Option<Micros> {
         None
     }

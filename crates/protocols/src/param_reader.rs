@@ -22,8 +22,8 @@ pub struct ParamKey {
     pub hint: TextKey,
 }
 
-/// `param!(raft, node_count)` describes the parameter `node_count`, with the text keys `raft.param.node_count` and
-/// `raft.param.node_count.hint`.
+/// `param!(raft, nodes)` describes the parameter `nodes`, with the text keys `raft.param.nodes` and
+/// `raft.param.nodes.hint`.
 #[macro_export]
 macro_rules! param {
     ($protocol:ident, $id:ident) => {
@@ -118,7 +118,7 @@ impl<'a> ParamReader<'a> {
         });
     }
 
-    /// Reads a number within `out_of_range`. The default is clamped to the range.
+    /// Reads a number within `range`. The default is clamped to the range.
     pub fn number(
         &mut self,
         param_key: ParamKey,

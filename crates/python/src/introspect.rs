@@ -116,7 +116,7 @@ fn coroutine_view<'a>(
     })
 }
 
-/// If `frame` is blocked on the replies at heap address `line_column`, returns which replies count and,
+/// If `frame` is blocked on the replies at heap address `address`, returns which replies count and,
 /// if known, how many more are needed.
 fn reply_requirement(
     program: &Program,

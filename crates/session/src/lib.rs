@@ -1,7 +1,7 @@
 //! Application state and logic, independent of the browser.
 //!
 //! [`Session::update`] applies an [`Intent`] and returns the [`BrowserEffect`]s that only a browser can perform.
-//! [`Session::frame`] advances time. The UI renders from `&Session` and cannot change it in any other way.
+//! [`Session::tick`] advances time. The UI renders from `&Session` and cannot change it in any other way.
 //!
 //! Each feature module owns its state and logic and does not depend on [`Session`], which routes intents
 //! and coordinates the features. State that belongs to one run lives in [`ActiveRun`], the only owner of

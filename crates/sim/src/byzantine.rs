@@ -3,7 +3,7 @@
 //! The simulator cannot forge protocol messages. Instead, a Byzantine node consists of several
 //! copies of an honest node that share one identity and each talk to a subset of the peers. This
 //! yields equivocation, double voting, selective silence and amnesia for any protocol. Messages
-//! that no honest node could send come from [`Protocol::lying`].
+//! that no honest node could send come from [`Protocol::byzantine_variant`].
 
 use quorate_core::ids::{Endpoint, EndpointSet, NodeId, NodeSet};
 use quorate_protocols::{Input, Protocol};

@@ -2,7 +2,7 @@
 //!
 //! A [`world::World`] holds the nodes, the clients, the network and the event queue. It is generic
 //! over the protocol: it feeds inputs to the nodes and carries out their outputs, one event at a
-//! time. An [`action::Action`] injects a fault or a request, and an [`observer::Sink`] receives
+//! time. An [`action::Action`] injects a fault or a request, and an [`observer::Observer`] receives
 //! everything that happens.
 //!
 //! A run is fully determined by its [`scenario::Scenario`], on every platform. The [`scenario`]

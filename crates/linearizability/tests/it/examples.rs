@@ -2,7 +2,7 @@
 
 use quorate_linearizability::{CheckResult, Conflict, Model, check, jsonl};
 
-/// Checks a history and asserts that it first fails at the 1-based line `failed_op`, or is
+/// Checks a history and asserts that it first fails at the 1-based line `failing_line`, or is
 /// linearizable if that is `None`. Returns the reported conflict.
 ///
 /// Each line has the form `client op argument call..return`. A return of `?` is an unknown outcome,

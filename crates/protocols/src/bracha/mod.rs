@@ -228,7 +228,7 @@ impl Protocol for Bracha {
     }
 }
 
-/// Returns a value that has at least `enough` votes, if any.
+/// Returns a value that has at least `threshold` votes, if any.
 fn value_with_votes(threshold: u8, votes: &Votes) -> Option<LogCommand> {
     let count = |value: &LogCommand| votes.values().filter(|vote| *vote == value).count();
     let mut values = votes.values();

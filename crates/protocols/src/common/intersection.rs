@@ -21,7 +21,7 @@ pub struct QuorumIntersection {
 }
 
 impl QuorumIntersection {
-    /// Requires any two sets of `required` voters to intersect.
+    /// Requires any two sets of `quorum_size` voters to intersect.
     pub fn for_votes(quorum_size: u8, nodes: u8) -> QuorumIntersection {
         let votes = Quorum::of_size(quorum_size);
         QuorumIntersection {

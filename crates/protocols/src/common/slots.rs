@@ -200,7 +200,7 @@ impl<B: Copy + Ord> SlotLog<B> {
         true
     }
 
-    /// Returns the snapshot if a node that needs slots starting at `entries_from` cannot catch up from the
+    /// Returns the snapshot if a node that needs slots starting at `from` cannot catch up from the
     /// entries alone.
     pub fn snapshot_for(&self, from: Slot) -> Option<Box<Snapshot>> {
         (from < self.first_slot()).then(|| Box::new(self.snapshot.clone()))

@@ -40,9 +40,9 @@ pub use inspect::build;
 pub struct KafkaIsr {
     /// The number of replicas, not counting the controller.
     pub nodes: u8,
-    /// Writes are rejected while the ISR is smaller than this (`min_insync_replicas.insync.replicas`).
+    /// Writes are rejected while the ISR is smaller than this (`min.insync.replicas`).
     pub min_insync_replicas: u8,
-    /// A follower that has not caught up for this long leaves the ISR (`replica.max_lag.time.max.ms`).
+    /// A follower that has not caught up for this long leaves the ISR (`replica.lag.time.max.ms`).
     pub max_lag: Micros,
     /// Deduplicates retried requests, like Kafka's idempotent producer.
     pub sessions: bool,

@@ -18,7 +18,7 @@
 //!   its replicas then erase their data too.
 //!
 //! Elections guarantee only that there is one primary per term. Whether the new primary has every
-//! acknowledged write depends on `required_acks`; see [`Primary::preserves_acknowledged_writes`].
+//! acknowledged write depends on `required_acks`; see `preserves_acknowledged_writes`.
 
 pub mod failover;
 pub mod inspect;

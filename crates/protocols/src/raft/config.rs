@@ -19,7 +19,7 @@ pub enum ElectionTimers {
     Identical,
 }
 
-/// How reads are served. See [`super::read_mode`].
+/// How reads are served. See `raft::reads`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ReadMode {
     /// The read is replicated as a log entry.

@@ -78,7 +78,7 @@ impl Log {
         }
     }
 
-    /// Removes the entries at or after `entries_from`, reverting to an earlier configuration if necessary.
+    /// Removes the entries at or after `from`, reverting to an earlier configuration if necessary.
     pub fn truncate(&mut self, from: Slot, out: &mut Outbox<Raft>) {
         self.log.truncate(from, out);
         if self.members.1 > from {

@@ -77,7 +77,7 @@ impl Membership {
         }
     }
 
-    /// Returns the next configuration on the way to `target_members`, or `None` while new voters are still
+    /// Returns the next configuration on the way to `target`, or `None` while new voters are still
     /// catching up. A new voter first joins as a learner, so that quorums never wait for an empty
     /// log.
     fn next_step_toward(

@@ -2,7 +2,7 @@
 //! bytecode interpreter.
 //!
 //! Every node runs the same program. Everything reachable from `self.disk` is durable, and all
-//! other state is lost on restart. Client commands invoke the methods `write`, `read_config`, `swap` and
+//! other state is lost on restart. Client commands invoke the methods `write`, `read`, `swap` and
 //! `append`, and method calls between nodes become messages. A method that waits for replies is
 //! suspended as plain data, so the model checker can clone and hash it like any other protocol
 //! state.

@@ -131,7 +131,7 @@ pub fn delete(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResul
     Ok(())
 }
 
-/// Evaluates `container[start:stop:step]`. Each container the three `parts` may be `None`.
+/// Evaluates `container[start:stop:step]`. Each of the three `parts` may be `None`.
 pub fn slice(vm: &mut Vm<'_>, container: &Val, parts: &[Val]) -> RuntimeResult<Val> {
     let items = vm.items(container)?;
     let length = items.len() as i64;

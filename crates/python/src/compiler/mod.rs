@@ -207,7 +207,7 @@ impl Compiler {
         Ok(())
     }
 
-    /// Declares every name that `compile_block` assigns as a local variable.
+    /// Declares every name that `block` assigns as a local variable.
     fn add_locals(&mut self, block: &[Stmt]) {
         for_each_target(block, &mut |target| self.add_local(target));
     }

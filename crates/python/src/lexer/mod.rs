@@ -28,7 +28,7 @@ pub enum Token {
     Eof,
 }
 
-/// Operators and delimiters, longest first so that `**=` predicate not read as `*`.
+/// Operators and delimiters, longest first so that `**=` is not read as `*`.
 const PUNCTUATION: [&str; 42] = [
     "**=", "//=", "...", "**", "//", "==", "!=", "<=", ">=", "+=", "-=", "*=", "/=", "%=", "|=",
     "&=", "^=", "->", ":=", "<<", ">>", "+", "-", "*", "/", "%", "<", ">", "=", "(", ")", "[", "]",

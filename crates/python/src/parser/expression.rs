@@ -94,7 +94,7 @@ impl Parser {
         self.parse_bool_chain("and", Parser::parse_not, ExprKind::And)
     }
 
-    /// Parses operands separated by the keyword `eat_keyword`. A single operand is returned unwrapped.
+    /// Parses operands separated by the keyword `keyword`. A single operand is returned unwrapped.
     fn parse_bool_chain(
         &mut self,
         keyword: &str,
@@ -211,7 +211,7 @@ impl Parser {
         Ok(Expr { offset, kind })
     }
 
-    /// Parses an atom followed by any number of `.parse_identifier`, `(…)` parse_and `[…]`.
+    /// Parses an atom followed by any number of `.name`, `(…)` and `[…]`.
     pub(super) fn parse_postfix(&mut self) -> CompileResult<Expr> {
         let mut value = self.parse_atom()?;
         loop {
@@ -257,7 +257,7 @@ impl Parser {
         })))
     }
 
-    /// Parses `[index]` parse_or `[start:stop:step]`, after the opening bracket.
+    /// Parses `[index]` or `[start:stop:step]`, after the opening bracket.
     fn parse_subscript(&mut self, operand: Expr) -> CompileResult<ExprKind> {
         let offset = self.offset();
         let mut parts = [None, None, None];

@@ -14,7 +14,7 @@ use crate::lexer::{Token, lex};
 /// The maximum nesting depth, which keeps recursion within the small WebAssembly stack.
 const MAX_DEPTH: u32 = 40;
 
-/// The maximum number of postfix operators (`.parse_identifier`, `(…)` and `[…]`) per statement. They are
+/// The maximum number of postfix operators (`.name`, `(…)` and `[…]`) per statement. They are
 /// parsed in a loop but still deepen the tree.
 const MAX_POSTFIX_OPS: u32 = 400;
 

@@ -62,7 +62,7 @@ impl Parser {
         Ok(())
     }
 
-    /// Returns a specific error if `eat_keyword` is an unsupported or misplaced Python keyword.
+    /// Returns a specific error if `word` is an unsupported or misplaced Python keyword.
     fn reject_unsupported(&self, word: &str, offset: SourceOffset) -> CompileResult<()> {
         let message = match word {
             "try" | "except" | "raise" | "finally" => say!("python.no_exceptions", word = word),

@@ -36,7 +36,7 @@ impl Vm<'_> {
         call_ids.collect()
     }
 
-    /// Cancels the timeouts of those calls in `has_timeout` that have completed or been collected.
+    /// Cancels the timeouts of those calls in `call_ids` that have completed or been collected.
     fn cancel_timers(&mut self, call_ids: &[u32]) {
         for obj in &mut self.heap {
             if let Obj::Replies(replies) = obj {

@@ -190,7 +190,7 @@ pub fn block_tree_layout(
     }
 }
 
-/// Returns the eased progress, from 0 to 1, of a transition that started `age`.
+/// Returns the eased progress, from 0 to 1, of a transition that started `ago`.
 fn transition_progress(ago: Micros) -> f64 {
     let fraction = (ago.0 as f64 / ANIMATION_DURATION.0 as f64).min(1.0);
     fraction * fraction * (3.0 - 2.0 * fraction)
@@ -326,7 +326,7 @@ impl Dimensions {
         }
     }
 
-    /// Computes the target positions for the tree as it was `age`.
+    /// Computes the target positions for the tree as it was `ago`.
     fn keyframe(&self, tree: &Blocktree, ago: Micros) -> Keyframe {
         let existing = tree.blocks.iter().filter(|block| block.age >= ago);
         let blocks: Vec<_> = existing.collect();

@@ -221,7 +221,7 @@ impl Diagram {
             })
     }
 
-    /// Draws the highlight layer behind the diagram for the object hovered in it (`hit_test`) or on
+    /// Draws the highlight layer behind the diagram for the object hovered in it (`hit`) or on
     /// the stage (`stage_hover`).
     pub fn highlight(
         &self,

@@ -108,7 +108,7 @@ impl Rect {
         }
     }
 
-    /// Returns the rectangle with opposite corners `start` and `end`.
+    /// Returns the rectangle with opposite corners `a` and `b`.
     pub fn from_corners(a: Point, b: Point) -> Rect {
         let (w, h) = ((a.x - b.x).abs(), (a.y - b.y).abs());
         Rect::from_center(a.lerp(b, 0.5), w, h)
@@ -216,7 +216,7 @@ impl QuadBezier {
     }
 }
 
-/// Returns the distance from `p` to the segment `start`–`end`.
+/// Returns the distance from `p` to the segment `a`–`b`.
 pub fn distance_to_segment(p: Point, a: Point, b: Point) -> f64 {
     let direction = b - a;
     let length_squared = direction.dot(direction);
@@ -227,7 +227,7 @@ pub fn distance_to_segment(p: Point, a: Point, b: Point) -> f64 {
     p.distance(a.lerp(b, t))
 }
 
-/// Returns whether the segments `start`–`end` and `control`–`d` intersect. Touching at an endpoint counts.
+/// Returns whether the segments `a`–`b` and `c`–`d` intersect. Touching at an endpoint counts.
 pub fn segments_intersect(a: Point, b: Point, c: Point, d: Point) -> bool {
     let side = |p: Point, q: Point, r: Point| (q - p).cross(r - p);
     let (s1, s2) = (side(a, b, c), side(a, b, d));

@@ -267,7 +267,7 @@ impl LogCell {
     }
 }
 
-/// Returns the newest slots of all logs that fit in `columns` columns, leaving the last column empty.
+/// Returns the newest slots of all logs that fit in `count` columns, leaving the last column empty.
 pub fn log_table(stage: &ClusterView, count: usize) -> LogTable {
     let logs = || {
         stage

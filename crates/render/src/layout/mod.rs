@@ -169,7 +169,7 @@ impl StageLayout {
     }
 
     /// Moves clients whose target node is on the left of the ring to that side, if the stage is
-    /// wide enough. `default_nodes` has each client's target node.
+    /// wide enough. `targets` has each client's target node.
     fn with_clients_near(mut self, targets: &[NodeId]) -> StageLayout {
         let center_x = self.center.x;
         let is_on_left = |node: &NodeId| {
@@ -289,7 +289,7 @@ impl StageLayout {
         }
     }
 
-    /// Returns the point on the edge of `peer` in direction `message_path`, limited to 45% of that vector's
+    /// Returns the point on the edge of `peer` in `direction`, limited to 45% of that vector's
     /// length.
     pub(crate) fn edge_point(&self, peer: Endpoint, center: Point, direction: Point) -> Point {
         let edge_distance = match peer {

@@ -224,7 +224,7 @@ impl Run {
     }
 
     /// Returns the write that a stale read missed: one acknowledged before the read began, and
-    /// issued after the write of `mined` was acknowledged.
+    /// issued after the write of `found` was acknowledged.
     fn missed_write(&self, read: &Operation, found: u32) -> Option<Command> {
         let found = as_write(read.command, found);
         let operations = self.branch().trace.operations.iter();

@@ -128,7 +128,7 @@ impl Probe {
         }
     }
 
-    /// Simulates at most `budget` events. Returns the diagnosis once it is complete.
+    /// Simulates at most `events` events. Returns the diagnosis once it is complete.
     pub fn run_for(&mut self, events: u64) -> Option<Diagnosis> {
         self.budget = events;
         self.diagnose().ok()

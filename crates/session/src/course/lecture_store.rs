@@ -256,7 +256,7 @@ impl LectureStore {
         Rc::make_mut(&mut self.lectures[0])
     }
 
-    /// Records an undo step and saves, if the lectures differ from `undo_stack`.
+    /// Records an undo step and saves, if the lectures differ from `before`.
     fn commit(&mut self, before: LectureList) {
         if before != self.lectures {
             self.undo_stack.push(before);

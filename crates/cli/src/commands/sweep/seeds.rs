@@ -6,7 +6,7 @@ use std::str::FromStr;
 
 use serde::{Deserialize, Serialize};
 
-/// A non-empty, inclusive range of seeds, written `INITIAL_WRITE_TIME..LAST`.
+/// A non-empty, inclusive range of seeds, written `FIRST..LAST`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 #[serde(into = "String", try_from = "String")]
 pub struct SeedRange {
@@ -84,7 +84,7 @@ pub enum JoinError {
 impl FromStr for SeedRange {
     type Err = ParseSeedRangeError;
 
-    /// Parses `INITIAL_WRITE_TIME..LAST`, or `N` as `1..N`.
+    /// Parses `FIRST..LAST`, or `N` as `1..N`.
     fn from_str(text: &str) -> Result<SeedRange, ParseSeedRangeError> {
         let (first, last) = text.split_once("..").unwrap_or(("1", text));
         let (first, last): (u64, u64) = (first.parse()?, last.parse()?);

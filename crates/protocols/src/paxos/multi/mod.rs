@@ -10,7 +10,7 @@
 //! - **Heartbeats** carry the leader's applied prefix, and a lagging follower requests the missing
 //!   slots. A leader steps down when an acceptor reports a higher ballot.
 //!
-//! Every node applies the log to a [`Store`](crate::common::state_machine::Store), whose client
+//! Every node applies the log to a `KvStateMachine`, whose client
 //! sessions ensure that a request decided in two slots takes effect once.
 //!
 //! The assumptions, quorum rule and simplifications are those of the [parent module](super). In

@@ -57,7 +57,7 @@ pub enum Volatile {
         reported: Vec<(Slot, Entry<u32>)>,
     },
     /// The node is asking which nodes claim to be primary. This replaces elections if
-    /// [`Broken::trust_leader_claims`](super::Broken::trust_leader_claims) is set.
+    /// `DisabledRules::trust_leader_claims` is set.
     Polling {
         claims: NodeSet,
     },
