@@ -1,7 +1,7 @@
 //! The Quorate web app: a Yew front end for [`Session`](quorate_session::Session). No other crate
 //! uses browser APIs.
 //!
-//! [`app::App`] owns the session, renders it and performs its side effects. Every other component
+//! `app::App` owns the session, renders it and performs its side effects. Every other component
 //! renders plain data and dispatches [`Intent`](quorate_session::Intent)s. Panels receive new data
 //! once per revision of the run. Between revisions, the animation loop updates only the canvases
 //! and the clock.
@@ -9,7 +9,7 @@
 //! # Test hooks
 //!
 //! Browser tests (see `tests/e2e/support/app.mjs`) find elements by `data-testid`, which does not
-//! depend on the language. A [`context::Button`] uses its `id`. The main ones are:
+//! depend on the language. A `context::Button` uses its `id`. The main ones are:
 //!
 //! - `run`: the root. Has `data-view`, `data-hash` (equal for equal runs), `data-step` and
 //!   `data-at` (the cursor), `data-end` (the last simulated step), `data-in-flight` and

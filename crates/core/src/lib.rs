@@ -1,9 +1,9 @@
 //! Identifiers, client operations and localized messages shared by all Quorate crates.
 //!
-//! - [`ids`]: node and client ids, sets of them, and simulated time.
-//! - [`op`]: the commands that clients send and the responses they receive.
-//! - [`localized`] and [`i18n`]: language-independent messages, rendered in English or Chinese.
-//! - [`serde_ids`] and [`expected`]: how ids and times are written in files, and the errors for
+//! - `ids`: node and client ids, sets of them, and simulated time.
+//! - `op`: the commands that clients send and the responses they receive.
+//! - `localized` and `i18n`: language-independent messages, rendered in English or Chinese.
+//! - `serde_ids` and `expected`: how ids and times are written in files, and the errors for
 //!   invalid ones.
 
 pub mod expected;

@@ -1,4 +1,4 @@
-//! Language-independent messages. [`i18n`](crate::i18n) renders them in English or Chinese.
+//! Language-independent messages. `i18n` renders them in English or Chinese.
 
 use serde::{Deserialize, Serialize};
 

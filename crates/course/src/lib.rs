@@ -4,12 +4,12 @@
 //! authors load at run time, and statements about a run carry assertions that are checked by
 //! simulating it.
 //!
-//! - [`lesson`]: self-study steps that pause a run and ask for a prediction.
-//! - [`lecture`]: a sequence of slides for presenting.
-//! - [`exercise`]: challenges, parameter and classification exercises, and graded coding tasks.
-//! - [`formulas`] and [`experiments`]: closed-form results, and Monte Carlo runs to compare with
+//! - `lesson`: self-study steps that pause a run and ask for a prediction.
+//! - `lecture`: a sequence of slides for presenting.
+//! - `exercise`: challenges, parameter and classification exercises, and graded coding tasks.
+//! - `formulas` and `experiments`: closed-form results, and Monte Carlo runs to compare with
 //!   them.
-//! - [`real_systems`]: quorum rules of production systems, and fact checks of the source articles.
+//! - `real_systems`: quorum rules of production systems, and fact checks of the source articles.
 
 mod content;
 pub mod exercise;

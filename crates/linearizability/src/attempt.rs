@@ -1,4 +1,4 @@
-//! A single linearizability query on one key. Uses the fast path in [`zones`] where it applies, and
+//! A single linearizability query on one key. Uses the fast path in `zones` where it applies, and
 //! the general search otherwise.
 
 use crate::history::{History, INITIAL_VALUE};

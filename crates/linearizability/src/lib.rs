@@ -31,8 +31,8 @@
 //!
 //! # Algorithm
 //!
-//! [`zones`] decides the distinct-values case in O(n log n). All other histories go to [`search`],
-//! a depth-first search that processes returns in time order. A [`search_state`] consists of the
+//! `zones` decides the distinct-values case in O(n log n). All other histories go to `search`,
+//! a depth-first search that processes returns in time order. A `search_state` consists of the
 //! next return, the key's state, and the status of each open (called but not yet returned)
 //! operation: *pending*, *flexible* or *linearized*. Operations that have already returned are not
 //! part of it, so it fits in a few machine words, and no search state is expanded twice. These
@@ -46,18 +46,18 @@
 //!   or is linearized later if that helps. The search therefore never enumerates the orders of
 //!   unobserved writes, nor the subsets of indeterminate operations that took effect.
 //! - **Unobserved values are merged** into a single state once their last observer has returned
-//!   ([`states`]). A string stays distinct while it is a prefix of a value that will be read.
+//!   (`states`). A string stays distinct while it is a prefix of a value that will be read.
 //! - **Writes are deferred** until an open operation can use the value, or until they return.
 //! - **Of two equivalent operations, the one that returns first goes first.** Swapping them in any
 //!   other valid order yields a valid order.
 //! - **Dead ends are pruned early.** A branch is abandoned if a state must still be observed and no
-//!   remaining operation can produce it in time ([`lookahead`]).
+//!   remaining operation can produce it in time (`lookahead`).
 //!
-//! A successful search is expanded into a total order ([`witness`]), which is validated by
-//! replaying it. After a failed search, [`checker`] bisects for the first return that cannot be
+//! A successful search is expanded into a total order (`witness`), which is validated by
+//! replaying it. After a failed search, `checker` bisects for the first return that cannot be
 //! linearized; this works because every prefix of a linearizable history is linearizable. Checks
-//! are resumable and have step and memory budgets. [`incremental`] checks operations as they
-//! complete, and [`sequential`] checks sequential consistency, which ignores real-time order
+//! are resumable and have step and memory budgets. `incremental` checks operations as they
+//! complete, and `sequential` checks sequential consistency, which ignores real-time order
 //! between clients.
 
 pub mod attempt;

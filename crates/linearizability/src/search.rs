@@ -112,7 +112,7 @@ impl LinearizationSearch {
     }
 
     /// Returns the initial state of the first linearization found, and its explicitly linearized
-    /// operations as `(layer, operation)` pairs. [`crate::witness`] fills in the others.
+    /// operations as `(layer, operation)` pairs. `witness` fills in the others.
     pub fn path(&self) -> (StateId, Vec<(usize, u32)>) {
         let mut path = Vec::new();
         let mut node = *self

@@ -2,7 +2,7 @@
 //!
 //! Through [`Inspect`], a protocol reports each node's role and vote counts, labels its messages, and
 //! tells which vote a message belongs to. [`crate::view_model::describe_node`] and
-//! [`crate::view_model::summary`] derive everything on screen from these reports. Availability is
+//! `view_model::summary` derive everything on screen from these reports. Availability is
 //! not reported here; it is determined by simulation.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};

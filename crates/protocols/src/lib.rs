@@ -2,14 +2,14 @@
 //!
 //! A [`Protocol`] maps a node's state and one [`Input`] (a message, client request, timeout or
 //! admin command) to a new state and a list of [`Output`]s. It never sends, sleeps, samples random
-//! numbers or writes to disk itself. A [`host::Host`] performs the outputs, so the simulator, the
+//! numbers or writes to disk itself. A `host::Host` performs the outputs, so the simulator, the
 //! model checker and the tests all run the same protocol code.
 //!
-//! - [`raft`], [`paxos`], [`zab`], [`pbft`] and their sibling modules implement one protocol each,
-//!   using the building blocks in [`common`].
-//! - [`registry`] constructs a protocol from the [`params`] of a scenario, as an
-//!   [`any::AnyProtocol`].
-//! - [`inspect`] and [`view_model`] describe protocol state for the UI.
+//! - `raft`, `paxos`, `zab`, `pbft` and their sibling modules implement one protocol each,
+//!   using the building blocks in `common`.
+//! - `registry` constructs a protocol from the `params` of a scenario, as an
+//!   `any::AnyProtocol`.
+//! - `inspect` and `view_model` describe protocol state for the UI.
 //!
 //! # Example
 //!

@@ -1,4 +1,4 @@
-//! The protocols that a scenario can name. A new protocol is added here and in [`crate::any`].
+//! The protocols that a scenario can name. A new protocol is added here and in `any`.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::key;

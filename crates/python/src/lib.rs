@@ -5,8 +5,8 @@
 //! waits for replies or a timer, others can run. The language is documented for users in
 //! `docs/python-protocols.md`.
 //!
-//! [`compiler::compile`] passes the source through the [`lexer`] and [`parser`] and produces
-//! [`bytecode`]. The stack-based [`vm`] then handles one input (a call, a reply or a timeout) at a
+//! `compiler::compile` passes the source through the `lexer` and `parser` and produces
+//! `bytecode`. The stack-based `vm` then handles one input (a call, a reply or a timeout) at a
 //! time, running until every coroutine is blocked. Between inputs, a node's state is plain data in
 //! a canonical form, so it can be cloned, hashed, rewound and model checked like that of any
 //! built-in protocol.

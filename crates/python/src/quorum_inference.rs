@@ -57,7 +57,7 @@ impl ReplyFilter {
 /// The inferred properties of one loop.
 #[derive(Clone, PartialEq, Debug)]
 pub struct LoopInfo {
-    /// The index of the loop's [`Op::Next`](crate::bytecode::Op::Next) instruction.
+    /// The index of the loop's `Instruction::NextItem` instruction.
     pub pc: u32,
     pub quorum: Option<InferredQuorum>,
     pub filter: ReplyFilter,

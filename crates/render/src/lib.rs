@@ -3,16 +3,16 @@
 //! This crate turns the view models of `quorate_run` into geometry. It has no browser dependency
 //! and no protocol-specific code, so it is tested natively and shared by the web app and the CLI.
 //!
-//! - [`layout`] positions nodes and clients on the *stage*, the main view of the cluster, and
-//!   [`stage`] builds the shapes for it. [`blocktree`], [`partition`] and [`quorum_gauge`] compute
+//! - `layout` positions nodes and clients on the *stage*, the main view of the cluster, and
+//!   `stage` builds the shapes for it. `blocktree`, `partition` and `quorum_gauge` compute
 //!   the geometry of individual parts.
-//! - [`diagram`] draws the space-time diagram, [`plot`] the experiment charts and [`intersection`]
+//! - `diagram` draws the space-time diagram, `plot` the experiment charts and `intersection`
 //!   the quorum intersection animation.
-//! - [`picture`] defines the display list, which is rendered as SVG or on a canvas.
-//! - [`interaction`] maps pointer and keyboard input to objects on the stage.
-//! - [`export`] writes SVG, GIF, Mermaid, JSON and CSV files.
+//! - `picture` defines the display list, which is rendered as SVG or on a canvas.
+//! - `interaction` maps pointer and keyboard input to objects on the stage.
+//! - `export` writes SVG, GIF, Mermaid, JSON and CSV files.
 //!
-//! Unless stated otherwise, lengths are in logical *units*, which a [`viewport::Frame`] maps to
+//! Unless stated otherwise, lengths are in logical *units*, which a `viewport::Viewport` maps to
 //! pixels. The y axis points down and angles are in radians.
 
 pub mod blocktree;

@@ -7,12 +7,12 @@
 //!
 //! The other modules build on runs:
 //!
-//! - [`view_model`] derives display data from the recorded trace.
-//! - [`probe`] diagnoses availability by simulating what-if continuations.
-//! - [`search`] drives the model checker to find replayable counterexamples.
-//! - [`sweep`] runs a scenario with many seeds and aggregates the results.
-//! - [`narration`] picks the points at which a presentation should pause.
-//! - [`expect`] checks a run against the assertions in its scenario file.
+//! - `view_model` derives display data from the recorded trace.
+//! - `probe` diagnoses availability by simulating what-if continuations.
+//! - `search` drives the model checker to find replayable counterexamples.
+//! - `sweep` runs a scenario with many seeds and aggregates the results.
+//! - `narration` picks the points at which a presentation should pause.
+//! - `expect` checks a run against the assertions in its scenario file.
 
 pub mod api;
 pub mod branch;

@@ -5,7 +5,7 @@
 //! time. An [`action::Action`] injects a fault or a request, and an [`observer::Observer`] receives
 //! everything that happens.
 //!
-//! A run is fully determined by its [`scenario::Scenario`], on every platform. The [`scenario`]
+//! A run is fully determined by its [`scenario::Scenario`], on every platform. The `scenario`
 //! module also defines the JSON file format and the permalink encoding.
 
 pub mod action;

@@ -48,7 +48,7 @@ pub struct FairOutcome {
     pub converged: bool,
     /// The times at which a leader was elected.
     pub elections: Vec<Micros>,
-    /// The period of the livelock, if an abstract state kept recurring (see [`abstraction`]).
+    /// The period of the livelock, if an abstract state kept recurring (see `abstraction`).
     pub livelock_period: Option<Micros>,
 }
 

@@ -28,7 +28,7 @@ pub(super) struct NodeLocalState<P: Protocol> {
     /// `None` while the node is down.
     pub running: Option<RunningNode<P>>,
     /// The additional twins of a Byzantine node, each with the peers it talks to. See
-    /// [`byzantine`].
+    /// `byzantine`.
     pub twins: Vec<(EndpointSet, NodeLocalState<P>)>,
 }
 

@@ -1,12 +1,12 @@
 //! A model-checking model of a cluster that runs any protocol.
 //!
 //! A state consists of the local state of every actor (node or client), the multiset of in-flight
-//! messages, the history variables that properties need ([`history_vars`]), and the faults injected
-//! so far ([`budgets`]). Message deliveries are unlimited; faults and timeouts draw on a budget.
+//! messages, the history variables that properties need (`history_vars`), and the faults injected
+//! so far (`budgets`). Message deliveries are unlimited; faults and timeouts draw on a budget.
 //!
 //! **Memoization.** A transition depends only on one actor's state and one input, and the same
-//! pairs recur constantly. Both are interned ([`crate::model_checker::interner`]) and the result is
-//! cached ([`transition_cache`]), so protocol code runs once per pair. A global state is a short
+//! pairs recur constantly. Both are interned (`model_checker::interner`) and the result is
+//! cached (`transition_cache`), so protocol code runs once per pair. A global state is a short
 //! list of ids, and computing a successor takes only lookups and fingerprint arithmetic.
 //!
 //! **No stuttering steps.** A message that would neither change its receiver nor produce output

@@ -1,6 +1,6 @@
 //! Rewrites a scheduled counterexample so that its messages visibly travel during playback.
 //!
-//! [`schedule`](super::schedule) stalls the network and forces each delivery, which is reliable but
+//! `schedule` stalls the network and forces each delivery, which is reliable but
 //! shows no movement. This pass keeps the step times but uses the scenario's own network, delaying
 //! each message when it is sent so that it arrives on time. A delivery is only forced if the
 //! message would be late. Messages that the trace never delivers arrive after the last step.

@@ -2,21 +2,21 @@
 //!
 //! # Models
 //!
-//! A [`Model`] defines initial states, successors and properties. [`crate::cluster`] builds one
+//! A [`Model`] defines initial states, successors and properties. `cluster` builds one
 //! from any protocol: it runs the same code as the simulator and branches on message order,
 //! timeouts and faults, within budgets. Time is abstracted away, so a safety result holds for all
-//! message delays. [`crate::models`] contains systems whose state counts are known from other
+//! message delays. `models` contains systems whose state counts are known from other
 //! checkers.
 //!
 //! # Search
 //!
-//! [`search`] offers breadth-first search, which finds shortest counterexamples, and depth-first
-//! search, as well as random walks and beam search for spaces too large to exhaust. [`symmetry`]
+//! `search` offers breadth-first search, which finds shortest counterexamples, and depth-first
+//! search, as well as random walks and beam search for spaces too large to exhaust. `symmetry`
 //! adds symmetry reduction.
 //!
-//! A visited state is stored as a 128-bit fingerprint and a parent index ([`visited`]). Only the
-//! [`frontier`] holds full states, compactly encoded. A trace is reconstructed by re-executing it
-//! and then minimized ([`shrink`]). The search is single-threaded and resumable, so the web worker,
+//! A visited state is stored as a 128-bit fingerprint and a parent index (`visited`). Only the
+//! `frontier` holds full states, compactly encoded. A trace is reconstructed by re-executing it
+//! and then minimized (`shrink`). The search is single-threaded and resumable, so the web worker,
 //! the CLI and tests drive it the same way.
 //!
 //! # Results

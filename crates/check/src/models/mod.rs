@@ -1,5 +1,5 @@
 //! Small reference models. Their state counts are known from other model checkers, so they validate
-//! and benchmark this one. The exception is [`broadcast`], an application protocol that is small
+//! and benchmark this one. The exception is `broadcast`, an application protocol that is small
 //! enough to check exhaustively with a Byzantine node.
 
 pub mod abd;

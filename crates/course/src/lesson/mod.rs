@@ -1,7 +1,7 @@
 //! Lessons: sequences of steps that pause a run, ask the learner for a prediction and explain the
 //! outcome.
 //!
-//! Each step carries assertions that back its text. [`verify`] checks them by simulation, so a
+//! Each step carries assertions that back its text. `verify` checks them by simulation, so a
 //! lesson cannot silently diverge from the protocol it teaches. The file format is described in
 //! `docs/lesson-format.md`.
 

@@ -1,5 +1,5 @@
 //! Static validation of lessons and lectures. Checks that need a simulation are in
-//! [`verify`](super::verify).
+//! `verify`.
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::{LocalizedMsg, LocalizedString, MsgArg};

@@ -2,7 +2,7 @@
 //!
 //! Decided slots are applied to the state machine up to the first gap. Old applied slots are
 //! compacted into a snapshot, which bounds the size of the log. For a log without gaps that is
-//! copied from a leader, see [`super::log`].
+//! copied from a leader, see `log`.
 
 use std::collections::VecDeque;
 

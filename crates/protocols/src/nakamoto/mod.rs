@@ -8,8 +8,8 @@
 //! probabilistic: each confirmation makes a reversal less likely, assuming that honest miners have
 //! most of the hash power.
 //!
-//! Optionally, the last node mounts an [`attack`], or nodes also vote on checkpoints to provide
-//! [`finality`].
+//! Optionally, the last node mounts an `attack`, or nodes also vote on checkpoints to provide
+//! `finality`.
 //!
 //! Simplifications: mining is an exponential timer, the difficulty is constant, a block holds at
 //! most one payment, and a message carries a whole chain.

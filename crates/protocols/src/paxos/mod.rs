@@ -8,16 +8,16 @@
 //!   lower ballots, and reports the value it last accepted, with its ballot.
 //! - **Phase 2.** With promises from a quorum Q1, the proposer sends `Accept` for the reported
 //!   value with the highest ballot, or for its own value if none was reported. An acceptor replies
-//!   `AcceptedValue` unless it has promised a higher ballot. A value is chosen once a quorum Q2 has
+//!   `Accepted` unless it has promised a higher ballot. A value is chosen once a quorum Q2 has
 //!   accepted it in the same ballot.
 //!
-//! [`single`] decides each key once. [`multi`] runs phase 1 once for a whole log, which makes the
+//! `single` decides each key once. `multi` runs phase 1 once for a whole log, which makes the
 //! proposer a stable leader.
 //!
 //! # Quorum rule
 //!
 //! Every Q1 must intersect every Q2. Once a value is chosen, every later proposer learns it from an
-//! acceptor in the intersection and proposes it again. See [`quorums`] for the supported systems.
+//! acceptor in the intersection and proposes it again. See `quorums` for the supported systems.
 //!
 //! # Assumptions
 //!

@@ -173,7 +173,7 @@ pub struct SafetyRule {
 }
 
 /// A property that a protocol lists and the monitor reports on. See the constants in
-/// [`crate::inspect`].
+/// `inspect`.
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[non_exhaustive]
 pub struct PropertyInfo {

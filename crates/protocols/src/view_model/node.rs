@@ -1,5 +1,5 @@
 //! Builds the view models of nodes and messages from a protocol's [`Inspect`] reports. See
-//! [`super::summary`] for the cluster as a whole.
+//! `summary` for the cluster as a whole.
 
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::localized::LocalizedMsg;

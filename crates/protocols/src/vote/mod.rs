@@ -3,12 +3,12 @@
 //!
 //! # Modes
 //!
-//! - **Coordinator** ([`coordinator`]), from "Quorum机制在集群中的应用" (Quorums in Clusters). A primary
+//! - **Coordinator** (`coordinator`), from "Quorum机制在集群中的应用" (Quorums in Clusters). A primary
 //!   orders all requests, collects the votes and announces commits. If it fails, a majority elects
 //!   a new primary, which first recovers that majority's votes.
-//! - **Peer** ([`ballotless`]), from the untitled article on quorums in practice. A proposer
+//! - **Peer** (`ballotless`), from the untitled article on quorums in practice. A proposer
 //!   broadcasts its value, every node broadcasts its vote, and each node counts the votes itself.
-//! - **Leaderless** ([`ballotless`]), from the untitled article on leaderless clusters and
+//! - **Leaderless** (`ballotless`), from the untitled article on leaderless clusters and
 //!   "Quorum机制在实际系统中的应用" (Quorums in Real Systems). The node that receives a request coordinates
 //!   it.
 //!

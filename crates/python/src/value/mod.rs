@@ -1,7 +1,7 @@
 //! Runtime values. All of them are plain data that can be cloned, compared and hashed.
 //!
 //! Immutable values are stored inline or behind an `Rc`. Mutable objects live in a heap and are
-//! referred to by address; [`crate::vm::gc`] keeps these addresses canonical.
+//! referred to by address; `vm::gc` keeps these addresses canonical.
 
 pub mod repr;
 

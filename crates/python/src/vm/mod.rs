@@ -49,7 +49,7 @@ pub struct Vm<'a> {
     disk: DurableState,
     memory: VolatileState,
     outputs: Vec<VmOutput>,
-    /// The work units spent on the current input. See [`memory`] for the costs.
+    /// The work units spent on the current input. See `memory` for the costs.
     work_done: Cell<u32>,
     /// The nesting depth of callbacks from built-ins, as in `max(…, key=f)`.
     callback_depth: u32,

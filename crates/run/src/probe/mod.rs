@@ -4,7 +4,7 @@
 //! simulates it to see whether a request is answered. The protocol's quorum rule is used only to
 //! choose which trials are worth running.
 //!
-//! A probe samples a few continuations, so its result is evidence, not proof. See [`crate::search`]
+//! A probe samples a few continuations, so its result is evidence, not proof. See `search`
 //! for model checking.
 
 pub mod candidates;

@@ -1,5 +1,5 @@
-//! Scenarios: the complete input of a run, stored as JSON in files ([`mod@file`]) and as postcard
-//! in links ([`permalink`]).
+//! Scenarios: the complete input of a run, stored as JSON in files (`file`) and as postcard
+//! in links (`permalink`).
 
 pub mod assertions;
 pub mod catalog;

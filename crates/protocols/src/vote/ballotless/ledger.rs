@@ -1,7 +1,7 @@
 //! The durable state of ballotless voting: a node's votes, the decided slots, and a summary of the
 //! compacted ones.
 //!
-//! Unlike in [`crate::common::slots`], a slot can stay undecided forever, so decisions are applied
+//! Unlike in `common::slots`, a slot can stay undecided forever, so decisions are applied
 //! as soon as they are learned. Nodes learn them in different orders, so the resulting state must
 //! not depend on the order. See `MergedState`.
 
