@@ -8,6 +8,23 @@
 //! bounds for a counterexample. `cluster` turns any protocol into a model for it, and `models`
 //! contains reference models that validate it. The monitor and the model checker share the
 //! definitions in `predicates`.
+//!
+//! # Example
+//!
+//! Two-phase commit with three resource managers is safe in all of its 288 states:
+//!
+//! ```
+//! use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStrategy};
+//! use quorate_check::models::two_phase::TwoPhase;
+//!
+//! let model = TwoPhase::new(3);
+//! let mut checker = ModelChecker::new(model, SearchStrategy::BreadthFirst, Limits::NONE);
+//! let stats = checker.run(u64::MAX);
+//!
+//! assert!(stats.complete);
+//! assert_eq!(stats.unique, 288);
+//! assert!(checker.violations().is_empty());
+//! ```
 
 pub mod bounded_map;
 pub mod cluster;
