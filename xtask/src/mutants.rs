@@ -13,7 +13,7 @@ use crate::test_counts::{TestCounts, libtest};
 
 const MUTANT_LIST: &str = "tests/mutants.txt";
 
-/// What Cargo needs to load the workspace and build the tests.
+/// The files that Cargo needs to load the workspace and build the tests.
 const WORKSPACE_FILES: [&str; 8] = [
     "Cargo.lock",
     "Cargo.toml",

@@ -26,7 +26,7 @@ pub struct RealSystem {
     pub copies: Option<WriteQuorum>,
     /// When a write counts as committed.
     pub rule: LocalizedString,
-    /// What can be lost or go wrong.
+    /// The possible data loss and other failure modes.
     pub lost: LocalizedString,
     /// The name of a scenario or lesson step that demonstrates the system.
     #[serde(default)]
@@ -37,7 +37,7 @@ pub struct RealSystem {
     keywords: String,
 }
 
-/// A write quorum: `required` out of `of` replicas must store a write before it is acknowledged.
+/// A write quorum: `required` out of `replicas` nodes must store a write before it is acknowledged.
 #[derive(Clone, Copy, Deserialize, Debug)]
 #[serde(deny_unknown_fields)]
 pub struct WriteQuorum {

@@ -35,7 +35,7 @@ pub fn is_feasible(
     observers.all(|op| is_satisfiable(problem, search_state, op, layer.rank))
 }
 
-/// Returns whether the state required by operation `waiting` is current or can still be produced
+/// Returns whether the state required by operation `observer` is current or can still be produced
 /// before that operation returns.
 fn is_satisfiable(
     problem: &SearchProblem,

@@ -2,8 +2,9 @@
 
 use quorate_core::ids::Micros;
 
-/// What the simulator, the checkers and clients may assume about a protocol. The values depend only
-/// on the protocol's parameters. The default describes a crash-tolerant quorum protocol.
+/// The assumptions that the simulator, the checkers and clients may make about a protocol. The
+/// values depend only on the protocol's parameters. The default describes a crash-tolerant quorum
+/// protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Capabilities {
     /// The number of Byzantine nodes that the protocol tolerates.

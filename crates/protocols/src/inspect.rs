@@ -1,7 +1,7 @@
 //! Protocol introspection for the UI.
 //!
 //! Through [`Inspect`], a protocol reports each node's role and vote counts, labels its messages, and
-//! tells which vote a message belongs to. [`crate::view_model::describe_node`] and
+//! tells which vote a message belongs to. `view_model::node` and
 //! `view_model::summary` derive everything on screen from these reports. Availability is
 //! not reported here; it is determined by simulation.
 
@@ -64,7 +64,7 @@ pub trait Inspect: Protocol {
     fn vote_in(&self, message: &Self::Message, subject: &Self::VoteSubject) -> Option<bool>;
 
     /// Returns the subject of the vote that led to a decision, if votes that arrive after the
-    /// decision can be told apart from other messages.
+    /// decision can be distinguished from other messages.
     fn decision_subject(&self, _decision: &LastDecision) -> Option<Self::VoteSubject> {
         None
     }

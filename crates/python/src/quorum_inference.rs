@@ -111,7 +111,7 @@ impl ThresholdExpr {
 }
 
 impl InferredQuorum {
-    /// Returns how many of the `outstanding` outstanding replies are still needed, assuming that they all
+    /// Returns how many of the `outstanding` replies are still needed, assuming that they all
     /// count. `read_variable` reads a local variable. For a threshold, returns `None` if it is unreachable
     /// or already met.
     pub fn missing(

@@ -89,7 +89,8 @@ impl OpenedScenario {
     }
 }
 
-/// A file that was parsed and validated. Warnings are meant for its author, so fetched files have none.
+/// A file that was parsed and validated. Warnings are meant for its author, so fetched lessons and
+/// lectures have none. Scenarios are checked for warnings regardless of their origin.
 pub(crate) enum Document {
     Scenario {
         opened: OpenedScenario,
@@ -216,7 +217,7 @@ impl FileState {
     }
 }
 
-/// Checks a lesson's claims against its runs and returns its start.
+/// Checks a lesson's assertions against its runs and returns its start.
 fn check_lesson(lesson: Content<Lesson>) -> CoursePosition {
     let mut position = CoursePosition::start(lesson);
     if position.lesson.steps.len() <= MAX_CHECKED_STEPS {

@@ -45,7 +45,7 @@ pub struct PendingRequest {
     maybe_duplicated: bool,
 }
 
-/// What the caller must do after a client step.
+/// The action that the caller must take after a client step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ClientAction {
     /// Send the pending request and restart the timeout.

@@ -20,10 +20,13 @@ pub enum LossReason {
 /// The delivery status of a message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DeliveryStatus {
+    /// The message has been sent and has not yet arrived.
     InFlight,
     /// The message has reached a paused node and waits for it to resume.
     Deferred,
+    /// The message was delivered to its receiver at this time.
     Delivered(Micros),
+    /// The message was lost at this time, for this reason.
     Lost(Micros, LossReason),
 }
 

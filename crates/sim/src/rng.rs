@@ -9,7 +9,7 @@ use quorate_protocols::TimerDuration;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 
-/// What a random number is used for. Recorded runs depend on the discriminants, so never change
+/// The purpose of a random number. Recorded runs depend on the discriminants, so never change
 /// them.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[repr(u64)]

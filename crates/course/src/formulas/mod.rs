@@ -216,7 +216,7 @@ impl Formula {
         FORMULAS.iter().find(|formula| formula.id == id)
     }
 
-    /// Evaluates the formula. Parameters missing from `set` take their defaults.
+    /// Evaluates the formula. Parameters missing from `overrides` take their defaults.
     pub fn evaluate(&self, overrides: &[(String, f64)]) -> Result<f64, FormulaError> {
         let mut values: Vec<f64> = self.params.iter().map(|param| param.default).collect();
         for (id, value) in overrides {

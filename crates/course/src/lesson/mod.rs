@@ -239,7 +239,7 @@ pub fn built_in(index: usize) -> Option<Content<Lesson>> {
     Some(Content::BuiltIn(index, all().get(index)?))
 }
 
-/// Checks that every beat and task of a loaded lesson can be run, and returns a handle to it.
+/// Checks that every step and exercise of a loaded lesson can be run, and returns a handle to it.
 pub fn open(lesson: Lesson) -> Result<Content<Lesson>, LocalizedMsg> {
     for (index, step) in lesson.steps.iter().enumerate() {
         let path = format!("/beats/{index}/run");

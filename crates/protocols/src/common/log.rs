@@ -167,7 +167,8 @@ impl<X: Clone + PartialEq + Default> Log<X> {
         }
     }
 
-    /// Once the log holds at least `threshold` committed entries, compacts all but `most / 2` of them.
+    /// Once the log holds at least `threshold` committed entries, compacts all but `threshold / 2`
+    /// of them.
     pub fn maybe_compact<P: Protocol>(
         &mut self,
         commit_index: Slot,

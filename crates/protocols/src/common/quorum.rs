@@ -43,14 +43,15 @@ impl Threshold {
 /// Defines which sets of nodes are quorums.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Quorum {
-    /// Any set with at least `need` votes. `NodeId(0)` has `weight` votes; other nodes have one.
+    /// Any set with at least `required` votes. `NodeId(0)` has `weight` votes; other nodes have
+    /// one.
     Votes { required: u8, weight: u8 },
     /// Any superset of one of these sets, such as the rows of a grid.
     Sets(Vec<NodeSet>),
 }
 
 impl Quorum {
-    /// Returns the system in which any `need` nodes form a quorum.
+    /// Returns the system in which any `required` nodes form a quorum.
     pub fn of_size(required: u8) -> Quorum {
         Quorum::Votes {
             required,

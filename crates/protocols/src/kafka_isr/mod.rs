@@ -128,22 +128,22 @@ pub struct FollowerState {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    /// Requests records starting at `from`, and acknowledges all earlier ones. `last_fetched_epoch` is the epoch
-    /// of the follower's last record.
+    /// Requests records starting at `fetch_offset`, and acknowledges all earlier ones.
+    /// `last_fetched_epoch` is the epoch of the follower's last record.
     Fetch {
         leader_epoch: u32,
         fetch_offset: Slot,
         last_fetched_epoch: u32,
     },
-    /// The records starting at `from`, and the leader's high watermark.
+    /// The records starting at `base_offset`, and the leader's high watermark.
     FetchResponse {
         leader_epoch: u32,
         base_offset: Slot,
         entries: Vec<Entry>,
         high_watermark: Slot,
     },
-    /// Rejects the fetch identified by `from` and `last_fetched_epoch`: the follower must truncate its log to
-    /// `truncate_to`.
+    /// Rejects the fetch identified by `fetch_offset` and `last_fetched_epoch`: the follower must
+    /// truncate its log to `truncate_to`.
     Diverged {
         leader_epoch: u32,
         fetch_offset: Slot,

@@ -274,7 +274,7 @@ impl StepContext<'_, KafkaIsr> {
         self.fetch();
     }
 
-    /// Removes the records from `from` on, except those already compacted.
+    /// Removes the records from `offset` on, except those already compacted.
     pub(super) fn truncate_log(&mut self, offset: Slot) {
         let log = &mut self.durable.log;
         let offset = offset.max(log.snapshot().end);

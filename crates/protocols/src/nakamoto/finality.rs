@@ -36,8 +36,8 @@ const INITIAL_STAKE: u32 = 32_000;
 
 /// The increase of the inactivity score per missed epoch. Ethereum uses the same value.
 const INACTIVITY_SCORE_BIAS: u32 = 4;
-/// Each missed epoch costs `score / LEAK` of the remaining stake. Ethereum uses 2²⁶, so its leak
-/// takes weeks.
+/// Each missed epoch costs `score / INACTIVITY_QUOTIENT` of the remaining stake. Ethereum uses 2²⁶,
+/// so its leak takes weeks.
 const INACTIVITY_QUOTIENT: u32 = 64;
 
 /// The inactivity score and remaining stake of a validator affected by the leak.
@@ -50,7 +50,8 @@ pub struct Inactivity {
 /// The finality state of a chain as of one block.
 #[derive(Clone, Debug, Default)]
 pub struct FinalityState {
-    /// The validators whose votes for the parent's checkpoint are included in this block.
+    /// The validators whose votes are included in this block. Their target is the latest checkpoint
+    /// at or below the parent block.
     pub votes: NodeSet,
     /// The height of the last justified checkpoint.
     pub justified: Slot,
@@ -102,7 +103,8 @@ impl Nakamoto {
         }
     }
 
-    /// Returns whether `votes` hold two thirds of the remaining stake.
+    /// Returns whether `votes` hold at least two thirds of the remaining stake, or at least half of
+    /// it if `half_stake_quorum` is set.
     fn is_supermajority(&self, state: &FinalityState, votes: NodeSet) -> bool {
         let stake = |nodes: NodeSet| nodes.iter().map(|node| state.stake(node)).sum::<u32>();
         let (voting_stake, total_stake) = (stake(votes), stake(NodeSet::all(self.nodes)));

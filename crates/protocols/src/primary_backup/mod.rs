@@ -230,7 +230,7 @@ impl PrimaryBackup {
         }
     }
 
-    /// Returns whether `yes` includes a majority of the voters.
+    /// Returns whether `votes` includes a majority of the voters.
     fn is_election_quorum(&self, votes: NodeSet) -> bool {
         let voters = self.voters();
         votes.intersection(voters).len() >= majority(voters.len())

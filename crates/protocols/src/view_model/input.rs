@@ -9,7 +9,7 @@ use crate::{Protocol, Slot};
 /// The node states, connectivity and in-flight messages at one point in time.
 pub struct ClusterSnapshot<'a, P: Protocol> {
     pub nodes: Vec<NodeSnapshot<'a, P>>,
-    /// `reach[i]` contains the nodes that node `i` has a working link to, including itself,
+    /// `reachable[i]` contains the nodes that node `i` has a working link to, including itself,
     /// regardless of whether they are up.
     pub reachable: Vec<NodeSet>,
     /// Sorted by receiver, so that the votes in flight to one node can be found by binary search.

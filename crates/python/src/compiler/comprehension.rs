@@ -42,7 +42,9 @@ impl Compiler {
         )
     }
 
-    /// Compiles `any(…)` or `all(…)` so that it short-circuits without waiting for further replies.
+    /// Compiles `any(…)` or `all(…)` with short-circuit evaluation: iteration stops at the first
+    /// element that determines the result. A loop over RPC replies therefore does not wait for the
+    /// outstanding ones.
     pub(super) fn compile_any_or_all(
         &mut self,
         offset: SourceOffset,

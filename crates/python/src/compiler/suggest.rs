@@ -6,7 +6,7 @@ use quorate_core::say;
 /// Longer names get no suggestions, which bounds the cost of computing edit distances.
 const MAX_NAME_CHARS: usize = 30;
 
-/// Adds a suggestion to an error message if one of the `candidates` names is close to `word`.
+/// Adds a suggestion to an error message if one of `candidates` is close to `word`.
 pub fn with_suggestion<'a>(
     message: LocalizedMsg,
     word: &str,

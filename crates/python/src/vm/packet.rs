@@ -5,7 +5,8 @@ use super::{RuntimeResult, Vm};
 use crate::value::{Obj, Packet, Val, nested_size};
 
 impl Vm<'_> {
-    /// Copies values and everything they reference into a packet, charging for `recipients` recipients.
+    /// Copies values and everything they reference into a packet, charging for one copy per
+    /// recipient.
     pub(super) fn pack(&self, mut vals: Vec<Val>, recipients: usize) -> RuntimeResult<Packet> {
         let mut copier = HeapCopier::new(self.heap.len(), |address| {
             match &self.heap[address as usize] {

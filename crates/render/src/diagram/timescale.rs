@@ -31,7 +31,7 @@ impl TimeWindow {
         }
     }
 
-    /// Returns a window that covers the run, or its end if the run needs more than `most`
+    /// Returns a window that covers the run, or its end if the run needs more than `max_span`
     /// microseconds. The span grows in steps of 20%, so that it does not change with every event.
     pub fn fit(beginning: Micros, end: Micros, max_span: u64) -> TimeWindow {
         let length = end.saturating_sub(beginning).0;

@@ -17,9 +17,13 @@ pub enum ExportKind {
     /// A scenario file that can be loaded again.
     #[default]
     Scenario,
+    /// The stage at the cursor, as SVG.
     Stage,
+    /// The space-time diagram, as SVG.
     Diagram,
+    /// The messages, as a Mermaid sequence diagram.
     Sequence,
+    /// The protocol's phases, as a Mermaid flowchart.
     Phases,
     /// The client history, as CSV.
     History,

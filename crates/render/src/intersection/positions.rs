@@ -130,7 +130,7 @@ impl IntersectionAnimation {
             .collect()
     }
 
-    /// Arranges a group around `middle` in as few columns as fit.
+    /// Arranges a group around `center` in as few columns as fit.
     fn arrange_group(
         &self,
         group: NodeSet,

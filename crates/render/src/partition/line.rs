@@ -100,7 +100,7 @@ pub fn partition_line(
     Some(left_edge.chain(right_edge).map(clamp_to_bounds).collect())
 }
 
-/// Returns the point at distance `far` along a polyline, and the unit tangent there.
+/// Returns the point at `distance` along a polyline, and the unit tangent there.
 fn point_along(path: &[Point], mut distance: f64) -> (Point, Point) {
     for segment in path.windows(2) {
         let (from, delta) = (segment[0], segment[1] - segment[0]);
@@ -186,7 +186,7 @@ fn curved_path(
 #[derive(Clone, Copy)]
 struct Gap {
     direction: Point,
-    /// Signed distance of the gap's center line from the origin, perpendicular to `along`.
+    /// Signed distance of the gap's center line from the origin, perpendicular to `direction`.
     offset: f64,
     width: f64,
 }

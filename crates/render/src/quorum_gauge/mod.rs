@@ -163,7 +163,7 @@ impl QuorumGauge {
     }
 }
 
-/// Returns the polyline that separates the first `need` seats from the rest.
+/// Returns the polyline that separates the first `required` seats from the rest.
 fn threshold_line(
     center: Point,
     inner_radius: f64,

@@ -18,7 +18,7 @@ use crate::layout::{Arrangement, Disc, StageLayout};
 use crate::picture::{Anchor, ColorToken, Paint, Picture, Shape, TextStyle};
 use crate::text_metrics::text_width;
 
-/// The radius of a message marker, in units.
+/// The maximum radius of a message marker, in logical units (before viewport scaling).
 pub const MESSAGE_RADIUS: f64 = 7.5;
 /// The relative size of background and queued messages.
 const MINOR_SCALE: f64 = 0.5;
@@ -50,7 +50,7 @@ pub struct DrawContext<'a> {
     /// Areas that labels must avoid.
     pub occupied: &'a [Rect],
     pub lang: Lang,
-    /// Omits trails and ripples for users who prefer reduced motion.
+    /// Omits message trails and quorum highlight animations for users who prefer reduced motion.
     pub reduced_motion: bool,
     /// The selected message, which is labeled even if it normally would not be.
     pub selected: Option<MessageId>,

@@ -99,7 +99,8 @@ impl Probe {
         candidates
     }
 
-    /// Builds the repair that revives `nodes`, reported as any that many of the set `of`.
+    /// Builds the repair that revives `nodes`, reported as any `nodes.len()` members of
+    /// `candidates`.
     fn combined_repair(
         &self,
         mend: bool,

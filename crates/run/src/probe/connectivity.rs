@@ -12,7 +12,7 @@ pub struct Connectivity {
     pub up: NodeSet,
     /// For each node, the nodes it can send to, including itself and nodes that are down.
     outgoing: Vec<NodeSet>,
-    /// Like `reach`, but only links that work in both directions.
+    /// Like `outgoing`, but only links that work in both directions.
     bidirectional: Vec<NodeSet>,
 }
 

@@ -137,8 +137,8 @@ impl Rollout {
         rollout
     }
 
-    /// Simulates while `events` remain, decrementing it. Returns whether the request was answered,
-    /// or `None` if that is not yet known.
+    /// Simulates while `budget` is positive, decrementing it. Returns whether the request was
+    /// answered, or `None` if that is not yet known.
     pub fn run(&mut self, budget: &mut u64, monitor: &Monitor) -> Option<bool> {
         let mut observer = ResponseObserver {
             client: self.client,

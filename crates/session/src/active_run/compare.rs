@@ -108,8 +108,8 @@ impl Comparison {
         self.open(with_setup(setup, &first.scenario()), None, first, clock)
     }
 
-    /// Compares `first` with another of its branches. Returns `false` if `lane` is the current branch or
-    /// does not exist.
+    /// Compares `first` with another of its branches. Returns `false` if `branch` is the current
+    /// branch or does not exist.
     pub(crate) fn open_branch(
         &mut self,
         branch: BranchId,

@@ -7,7 +7,7 @@ use crate::PendingTool;
 use crate::course::coding::Exercise;
 use crate::intro::Intro;
 
-/// What a click on the stage does.
+/// The effect of a click on the stage.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum PointerMode {
     #[default]
@@ -43,7 +43,7 @@ impl PointerMode {
     }
 }
 
-/// What a run was opened for.
+/// The purpose for which a run was opened.
 ///
 /// A comparison and the quorum intersection overlay are not modes: either can be shown on top of one.
 #[derive(Default)]

@@ -32,7 +32,7 @@ pub(crate) struct Segment {
     pub to: Micros,
 }
 
-/// What a lesson requires of playback.
+/// The constraints that a lesson places on playback.
 #[derive(Clone, Copy)]
 pub(crate) struct PlaybackLimits {
     /// Playback must not pass this time.

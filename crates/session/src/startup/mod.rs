@@ -108,7 +108,7 @@ impl StartupParams {
     }
 }
 
-/// What a link contains besides its run.
+/// The contents of a link other than its run.
 #[derive(Default)]
 pub(crate) struct LinkInfo {
     /// The run was too long to replay in full.

@@ -132,7 +132,7 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
         }
     }
 
-    /// Starts a node. `again` is `None` for the initial start and set for a restart.
+    /// Starts a node. `restart` is `None` for the initial start and set for a restart.
     pub(super) fn start_node(
         &mut self,
         me: NodeId,

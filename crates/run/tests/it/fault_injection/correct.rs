@@ -24,7 +24,7 @@ struct Target {
     made_progress: fn(&Averages) -> bool,
 }
 
-/// What is required of a cluster after it has been healed.
+/// The liveness requirement for a cluster after it has been healed.
 #[derive(Clone, Copy)]
 enum Liveness {
     /// It answers every request and converges.

@@ -91,7 +91,7 @@ fn defects() -> Vec<Defect> {
         raft("change_uncommitted", &[4], early_membership_change, 300, &[2, 13, 16]),
         raft("trust_lease", &[3], slow_leader_clock, 300, &[53]),
 
-        // The rules of PBFT and Bracha's broadcast, and `rejoin_at_high_watermark`, take a coordinated
+        // The rules of PBFT and Bracha's broadcast, and `rejoin_at_commit`, take a coordinated
         // attack. The model checker finds those in `known_bugs`.
         variants("insync", "unclean", &[0]),
         variants("insync", "cut_at_commit", &[16]),

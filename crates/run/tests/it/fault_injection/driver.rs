@@ -46,7 +46,7 @@ pub struct Outcome {
     pub converged: bool,
     /// Whether an honest node sent two conflicting messages.
     pub equivocated: bool,
-    /// Whether a request was committed although its client was told that it had failed.
+    /// Whether a request was committed although its client received a failure response.
     pub committed_failed_request: bool,
     pub consistency: Consistency,
     pub commits: u64,

@@ -39,7 +39,7 @@ fn reachable_states(mut model: TwoPhase) -> BTreeSet<Vec<u8>> {
     visited
 }
 
-/// Moves resource manager `i` to position `names[i]`.
+/// Moves resource manager `i` to position `permutation[i]`.
 fn permute(state: &[u8], permutation: &[usize]) -> Vec<u8> {
     let mut permuted = state.to_vec();
     permuted[..8].fill(0);

@@ -23,7 +23,7 @@ fn concurrent_writes_become_siblings() {
     assert!(cluster.chaos.world.nodes.iter().all(has_no_siblings));
 }
 
-/// A timestamp from a fast clock beats later writes, unless they have a query phase.
+/// A timestamp from a fast clock supersedes later writes, unless they have a query phase.
 #[test]
 fn fast_clock_loses_update_without_query_phase() {
     let final_value = |query_phase| {
