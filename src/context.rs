@@ -19,23 +19,23 @@ impl AppContext {
         t(self.lang, key)
     }
 
-    pub fn dispatch(&self, intent: Intent) {
+    pub(crate) fn dispatch(&self, intent: Intent) {
         self.on_intent.emit(intent);
     }
 
     /// Returns a callback that ignores its event and dispatches `intent`.
-    pub fn callback<E: 'static>(&self, intent: Intent) -> Callback<E> {
+    pub(crate) fn callback<E: 'static>(&self, intent: Intent) -> Callback<E> {
         self.on_intent.reform(move |_| intent.clone())
     }
 }
 
 #[hook]
-pub fn use_app_context() -> AppContext {
+pub(crate) fn use_app_context() -> AppContext {
     use_context().expect("the root component provides the context")
 }
 
 #[derive(Properties, PartialEq)]
-pub struct ButtonProps {
+pub(crate) struct ButtonProps {
     /// The `data-testid`.
     pub id: AttrValue,
     /// Dispatched on click.
@@ -60,7 +60,7 @@ pub struct ButtonProps {
 }
 
 #[component]
-pub fn Button(props: &ButtonProps) -> Html {
+pub(crate) fn Button(props: &ButtonProps) -> Html {
     let page = use_app_context();
     let onclick: Option<Callback<MouseEvent>> =
         (!props.disabled).then(|| page.callback(props.intent.clone()));

@@ -36,7 +36,7 @@ const CHANNEL: &str = "quorate-lecture";
 
 /// A message between the presentation window and the speaker window.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub enum SpeakerMessage {
+pub(crate) enum SpeakerMessage {
     /// Presentation to speaker: the presentation has started. Answered with [`SpeakerMessage::RequestState`].
     #[serde(rename = "Begins")]
     PresentationStarted,
@@ -55,7 +55,7 @@ pub enum SpeakerMessage {
 
 /// The content being presented. Sent only when it changes.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct PresentationContent {
+pub(crate) struct PresentationContent {
     pub lecture: Option<Lecture>,
     /// The current lesson, unless it is built in.
     pub lesson: Option<Lesson>,
@@ -64,7 +64,7 @@ pub struct PresentationContent {
 
 /// The current position and display state of the presentation.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub struct PresentationState {
+pub(crate) struct PresentationState {
     #[serde(rename = "learning")]
     pub position: SavedPosition,
     /// Lines of text for a slide that has no run: the quorum intersection or the closing slide.
@@ -82,7 +82,7 @@ pub struct PresentationState {
 
 /// Returns whether the speaker window may trigger `intent`. Opening dialogs and editing the run are
 /// excluded, because the audience would see them.
-pub fn is_allowed_from_speaker(intent: &Intent) -> bool {
+pub(crate) fn is_allowed_from_speaker(intent: &Intent) -> bool {
     match intent {
         Intent::Learn(intent) => !matches!(
             intent,
@@ -94,14 +94,14 @@ pub fn is_allowed_from_speaker(intent: &Intent) -> bool {
 }
 
 /// One end of the channel between the two windows.
-pub struct SpeakerChannel {
+pub(crate) struct SpeakerChannel {
     channel: BroadcastChannel,
     _listener: EventListener,
 }
 
 impl SpeakerChannel {
     /// Returns `None` if `BroadcastChannel` is unavailable or forbidden.
-    pub fn open(on_message: impl Fn(SpeakerMessage) + 'static) -> Option<SpeakerChannel> {
+    pub(crate) fn open(on_message: impl Fn(SpeakerMessage) + 'static) -> Option<SpeakerChannel> {
         let channel = BroadcastChannel::new(CHANNEL).ok()?;
         let listener = EventListener::new(&channel, "message", move |event| {
             let event = event.dyn_ref::<MessageEvent>();
@@ -117,7 +117,7 @@ impl SpeakerChannel {
         })
     }
 
-    pub fn send(&self, message: &SpeakerMessage) {
+    pub(crate) fn send(&self, message: &SpeakerMessage) {
         if let Ok(text) = serde_json::to_string(message) {
             self.channel.post_message(&text.into()).unwrap_or_default();
         }

@@ -78,7 +78,7 @@ impl App {
 
 /// Summarizes the parameters and disabled rules that distinguish `side` from `other`. Each is a
 /// protocol description and the ids of its disabled rules.
-pub fn describe_differences(
+pub(crate) fn describe_differences(
     side: (&ProtocolInfo, &[String]),
     other: (&ProtocolInfo, &[String]),
     lang: Lang,

@@ -43,7 +43,7 @@ pub(super) struct ParentWindow {
 
 impl ParentWindow {
     /// Returns `None` unless the URL requests embedded mode.
-    pub fn connect(scope: &Scope<App>) -> Option<ParentWindow> {
+    pub(crate) fn connect(scope: &Scope<App>) -> Option<ParentWindow> {
         let location = window().location();
         let (query, own_origin) = (location.search().ok()?, location.origin().ok()?);
         let origin = embed::parent_origin(&query, &own_origin, |value| {
@@ -81,7 +81,7 @@ impl ParentWindow {
         })
     }
 
-    pub fn config(&self) -> EmbedConfig {
+    pub(crate) fn config(&self) -> EmbedConfig {
         EmbedConfig {
             captures_keys: self.takes_keys,
         }

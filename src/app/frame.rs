@@ -105,7 +105,7 @@ impl App {
 }
 
 /// Returns `performance.now()`, in milliseconds.
-pub fn performance_now() -> f64 {
+pub(crate) fn performance_now() -> f64 {
     gloo::utils::window()
         .performance()
         .map_or(0.0, |clock| clock.now())

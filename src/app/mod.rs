@@ -1,18 +1,18 @@
 //! The root component. It owns the session, renders it, performs its effects and drives the
 //! animation loop.
 
-pub mod announcements;
-pub mod compare;
-pub mod dialogs;
-pub mod effects;
-pub mod embedded;
+mod announcements;
+mod compare;
+mod dialogs;
+mod effects;
+mod embedded;
 pub mod files;
-pub mod focus;
-pub mod frame;
-pub mod listen;
-pub mod presentation;
-pub mod reload;
-pub mod view;
+mod focus;
+mod frame;
+mod listen;
+mod presentation;
+mod reload;
+mod view;
 
 use gloo::events::EventListener;
 use gloo::render::AnimationFrame;
@@ -36,10 +36,10 @@ use crate::speaker::SpeakerMessage;
 use crate::stage::StageHandle;
 use embedded::ParentWindow;
 use focus::FocusTracker;
-pub use frame::performance_now;
-pub use listen::is_app_shortcut;
+pub(crate) use frame::performance_now;
+pub(crate) use listen::is_app_shortcut;
 use presentation::PresentationMode;
-pub use reload::clear_saved_state;
+pub(crate) use reload::clear_saved_state;
 
 pub enum Msg {
     Intent(Intent),

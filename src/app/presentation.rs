@@ -34,7 +34,7 @@ struct LastSent {
 }
 
 impl PresentationMode {
-    pub fn new(view: View, scope: &Scope<App>) -> PresentationMode {
+    pub(crate) fn new(view: View, scope: &Scope<App>) -> PresentationMode {
         let scope = scope.clone();
         let open =
             || SpeakerChannel::open(move |message| scope.send_message(Msg::Speaker(message)));

@@ -16,7 +16,7 @@ fn storage() -> Option<Storage> {
     window().session_storage().ok()?
 }
 
-pub fn clear_saved_state() {
+pub(crate) fn clear_saved_state() {
     if let Some(storage) = storage() {
         let _ = storage.remove_item(SAVED_STATE_KEY);
     }

@@ -12,7 +12,7 @@ use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, Path2d};
 
 /// Resolved colors and font family. A canvas cannot use CSS variables directly.
 #[derive(Clone, Debug, Default)]
-pub struct Palette {
+pub(crate) struct Palette {
     colors: Vec<String>,
     pub font: String,
 }
@@ -20,7 +20,7 @@ pub struct Palette {
 impl Palette {
     /// Reads the current theme from the style sheet. `background` names the CSS variable of the
     /// background behind the canvas.
-    pub fn read(background: &str) -> Palette {
+    pub(crate) fn read(background: &str) -> Palette {
         // A page that is not displayed has no computed style.
         let Ok(Some(style)) = window().get_computed_style(&document_element()) else {
             return Palette::default();
@@ -48,7 +48,7 @@ impl Palette {
     }
 
     /// Returns the fixed palette used for exported images.
-    pub fn for_export(theme: Theme) -> Palette {
+    pub(crate) fn for_export(theme: Theme) -> Palette {
         let colors = ColorToken::ALL
             .iter()
             .map(|(token, ..)| token.hex(theme).to_owned());
@@ -71,7 +71,7 @@ impl Index<ColorToken> for Palette {
 }
 
 /// An on-screen canvas that resizes to fit its picture.
-pub struct Surface {
+pub(crate) struct Surface {
     canvas: HtmlCanvasElement,
     context: CanvasRenderingContext2d,
     font: CachedFont,
@@ -84,7 +84,7 @@ pub struct Surface {
 const MAX_PIXEL_RATIO: f64 = 2.5;
 
 impl Surface {
-    pub fn new(canvas: HtmlCanvasElement) -> Option<Surface> {
+    pub(crate) fn new(canvas: HtmlCanvasElement) -> Option<Surface> {
         let context = canvas.get_context("2d").ok()??;
         let context = context.dyn_into::<CanvasRenderingContext2d>().ok()?;
         Some(Surface {
@@ -112,7 +112,7 @@ impl Surface {
     }
 
     /// Replaces the contents with `picture`, at `scale` CSS pixels per unit.
-    pub fn show(&mut self, picture: &Picture, palette: &Palette, scale: f64) {
+    pub(crate) fn show(&mut self, picture: &Picture, palette: &Palette, scale: f64) {
         let (w, h) = (picture.width, picture.height);
         self.resize(w * scale, h * scale);
         let context = &self.context;
@@ -126,7 +126,7 @@ impl Surface {
 
 /// Resizes `canvas` to `picture` at `scale` pixels per unit and paints it on an opaque background,
 /// for export.
-pub fn draw_for_export(
+pub(crate) fn draw_for_export(
     canvas: &HtmlCanvasElement,
     picture: &Picture,
     theme: Theme,

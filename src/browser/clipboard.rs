@@ -4,7 +4,7 @@ use gloo::utils::window;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 
 /// Copies `text` and calls `on_done` with whether it succeeded.
-pub fn copy(text: &str, on_done: impl FnOnce(bool) + 'static) {
+pub(crate) fn copy(text: &str, on_done: impl FnOnce(bool) + 'static) {
     // `navigator.clipboard` is undefined outside secure contexts.
     if !window().is_secure_context() {
         return on_done(false);

@@ -31,12 +31,12 @@ pub fn install() {
 }
 
 /// Returns whether the app has panicked. If so, listeners must not touch its state.
-pub fn has_panicked() -> bool {
+pub(crate) fn has_panicked() -> bool {
     PANICKED.get()
 }
 
 /// Stores the dialog's data in advance, because the app's state may be borrowed during a panic.
-pub fn set_recovery_link(link: String, lang: Lang) {
+pub(crate) fn set_recovery_link(link: String, lang: Lang) {
     LANG.set(lang);
     RECOVERY_LINK.with(|stored| {
         if let Ok(mut stored) = stored.try_borrow_mut() {
@@ -45,7 +45,7 @@ pub fn set_recovery_link(link: String, lang: Lang) {
     });
 }
 
-pub fn recovery_link() -> String {
+pub(crate) fn recovery_link() -> String {
     RECOVERY_LINK.with(|stored| {
         stored
             .try_borrow()

@@ -20,12 +20,12 @@ use yew::Callback;
 const OBJECT_URL_LIFETIME_MS: u32 = 60_000;
 
 /// Downloads `text` as a file.
-pub fn save_text(name: &str, mime_type: &str, text: &str) -> Result<(), JsValue> {
+pub(crate) fn save_text(name: &str, mime_type: &str, text: &str) -> Result<(), JsValue> {
     save_blob_part(name, mime_type, &text.into())
 }
 
 /// Downloads `bytes` as a file.
-pub fn save_bytes(name: &str, mime_type: &str, bytes: &[u8]) -> Result<(), JsValue> {
+pub(crate) fn save_bytes(name: &str, mime_type: &str, bytes: &[u8]) -> Result<(), JsValue> {
     save_blob_part(name, mime_type, &js_sys::Uint8Array::from(bytes))
 }
 
@@ -38,7 +38,7 @@ fn save_blob_part(name: &str, mime_type: &str, part: &JsValue) -> Result<(), JsV
 }
 
 /// Downloads the canvas as a PNG. Encoding is asynchronous and reports errors through `on_error`.
-pub fn save_canvas(
+pub(crate) fn save_canvas(
     name: String,
     canvas: &HtmlCanvasElement,
     on_error: Callback<()>,
@@ -67,13 +67,13 @@ fn save(name: &str, blob: &Blob) -> Result<(), JsValue> {
 }
 
 /// An open file picker. Dropping it removes the listener.
-pub struct FilePicker {
+pub(crate) struct FilePicker {
     _input: HtmlInputElement,
     _listener: EventListener,
 }
 
 /// Opens the file picker. Browsers allow this only right after a user gesture.
-pub fn pick_file(on_files: Callback<FilesIntent>) -> Result<FilePicker, JsValue> {
+pub(crate) fn pick_file(on_files: Callback<FilesIntent>) -> Result<FilePicker, JsValue> {
     let input: HtmlInputElement = document().create_element("input")?.dyn_into()?;
     input.set_type("file");
     input.set_accept(".json,application/json");
@@ -93,7 +93,7 @@ pub fn pick_file(on_files: Callback<FilesIntent>) -> Result<FilePicker, JsValue>
 }
 
 /// Fetches a same-origin file. `name` is relative to the page's base URL.
-pub fn fetch(name: &str, on_files: Callback<FilesIntent>) {
+pub(crate) fn fetch(name: &str, on_files: Callback<FilesIntent>) {
     let base = document().base_uri().ok().flatten().unwrap_or_default();
     let url = Url::new_with_base(name, &base).ok();
     let url = url.filter(|url| Url::new(&base).is_ok_and(|base| base.origin() == url.origin()));
@@ -119,7 +119,7 @@ pub fn fetch(name: &str, on_files: Callback<FilesIntent>) {
 }
 
 /// Reads `file`, rejecting it if it exceeds [`MAX_FILE_BYTES`].
-pub fn read_file(file: File, on_files: Callback<FilesIntent>) {
+pub(crate) fn read_file(file: File, on_files: Callback<FilesIntent>) {
     if file.size() > MAX_FILE_BYTES as f64 {
         let reason = say!("file.too_large", most = (MAX_FILE_BYTES >> 20) as u32);
         return on_files.emit(FilesIntent::Failed(reason));

@@ -1,8 +1,8 @@
 //! Wrappers around browser APIs.
 
-pub mod canvas;
-pub mod clipboard;
+pub(crate) mod canvas;
+pub(crate) mod clipboard;
 pub mod crash;
-pub mod file_io;
-pub mod prefs;
+pub(crate) mod file_io;
+pub(crate) mod prefs;
 pub mod url;

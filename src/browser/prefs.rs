@@ -22,19 +22,19 @@ impl Storage for LocalStorage {
     }
 }
 
-pub fn storage() -> Rc<dyn Storage> {
+pub(crate) fn storage() -> Rc<dyn Storage> {
     Rc::new(LocalStorage)
 }
 
 /// Returns the stored language, or else the browser's first preferred language that is supported.
-pub fn language() -> Lang {
+pub(crate) fn language() -> Lang {
     let stored = LocalStorage.get(LANGUAGE_KEY);
     let preferred = window().navigator().languages();
     let preferred: Vec<String> = preferred.iter().filter_map(|tag| tag.as_string()).collect();
     Lang::from_tags(stored.iter().chain(&preferred).map(String::as_str))
 }
 
-pub fn theme() -> Theme {
+pub(crate) fn theme() -> Theme {
     let stored = LocalStorage.get(THEME_KEY);
     let mut themes = Theme::ALL.into_iter();
     let saved = themes.find(|theme| Some(theme.id()) == stored.as_deref());
@@ -42,7 +42,7 @@ pub fn theme() -> Theme {
 }
 
 /// Sets the language and theme on the root element, for styles, fonts and screen readers.
-pub fn apply(lang: Lang, theme: Theme) {
+pub(crate) fn apply(lang: Lang, theme: Theme) {
     let root = document_element();
     let set = |name: &str, value: &str| {
         root.set_attribute(name, value)
@@ -52,13 +52,13 @@ pub fn apply(lang: Lang, theme: Theme) {
     set("data-theme", theme.id());
 }
 
-pub const REDUCED_MOTION_QUERY: &str = "(prefers-reduced-motion: reduce)";
-pub const DARK_SCHEME_QUERY: &str = "(prefers-color-scheme: dark)";
+pub(crate) const REDUCED_MOTION_QUERY: &str = "(prefers-reduced-motion: reduce)";
+pub(crate) const DARK_SCHEME_QUERY: &str = "(prefers-color-scheme: dark)";
 
-pub fn media_query(query: &str) -> Option<MediaQueryList> {
+pub(crate) fn media_query(query: &str) -> Option<MediaQueryList> {
     window().match_media(query).ok().flatten()
 }
 
-pub fn media_matches(query: &str) -> bool {
+pub(crate) fn media_matches(query: &str) -> bool {
     media_query(query).is_some_and(|list| list.matches())
 }

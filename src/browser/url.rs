@@ -4,7 +4,7 @@ use gloo::utils::window;
 use quorate_session::startup::Query;
 
 /// Returns the fragment, which encodes a run.
-pub fn fragment() -> String {
+pub(crate) fn fragment() -> String {
     window().location().hash().unwrap_or_default()
 }
 
@@ -15,7 +15,7 @@ pub fn page() -> String {
 }
 
 /// Returns the decoded `name=value` pairs of the query string.
-pub fn query() -> Query {
+pub(crate) fn query() -> Query {
     let query = window().location().search().unwrap_or_default();
     let parts = query.trim_start_matches('?').split('&');
     let pairs = parts.filter_map(|part| part.split_once('='));
@@ -27,12 +27,12 @@ pub fn query() -> Query {
 }
 
 /// Reloads the page with a new query string.
-pub fn navigate(query: &str) {
+pub(crate) fn navigate(query: &str) {
     window().location().set_search(query).unwrap_or_default();
 }
 
 /// Resets the URL to its path if it has a fragment.
-pub fn clear() {
+pub(crate) fn clear() {
     let location = window().location();
     if location.hash().is_ok_and(|hash| !hash.is_empty()) {
         replace(&location.pathname().unwrap_or_default());
@@ -40,7 +40,7 @@ pub fn clear() {
 }
 
 /// Replaces the URL without navigating.
-pub fn replace(link: &str) {
+pub(crate) fn replace(link: &str) {
     if let Ok(history) = window().history() {
         // This can fail for `file:` pages. The link itself is still valid.
         history

@@ -17,7 +17,7 @@ use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::{inline_markup, non_breaking};
 
 #[derive(Properties, PartialEq)]
-pub struct LessonCardProps {
+pub(crate) struct LessonCardProps {
     pub learning: CoursePosition,
     /// The current run is the lesson's own, unmodified.
     pub on_lesson: bool,
@@ -26,7 +26,7 @@ pub struct LessonCardProps {
 }
 
 #[component]
-pub fn LessonCard(props: &LessonCardProps) -> Html {
+pub(crate) fn LessonCard(props: &LessonCardProps) -> Html {
     let page = &use_app_context();
     let position = &props.learning;
     let lesson = &position.lesson;
@@ -90,7 +90,7 @@ fn question(step: &LessonStep, answer: Option<Answer>, asking: bool, page: &AppC
 }
 
 /// Renders the answer buttons, marking the chosen one.
-pub fn options(step: &LessonStep, answer: Option<Answer>, lang: Lang) -> Html {
+pub(crate) fn options(step: &LessonStep, answer: Option<Answer>, lang: Lang) -> Html {
     let option = |(index, choice): (usize, &lesson::QuizOption)| {
         let guessed = answer == Some(Answer::Guessed(index));
         html! {
@@ -144,7 +144,7 @@ fn explanation(
 }
 
 /// Renders the correct answer, and the learner's guess if it was wrong.
-pub fn outcome(step: &LessonStep, answer: Option<Answer>, page: &AppContext) -> Html {
+pub(crate) fn outcome(step: &LessonStep, answer: Option<Answer>, page: &AppContext) -> Html {
     let lang = page.lang;
     let correct = step.options.iter().position(|option| option.correct);
     let guess = match answer {

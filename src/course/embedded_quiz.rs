@@ -7,7 +7,7 @@ use super::card;
 use crate::context::AppContext;
 use crate::widgets::inline_markup;
 
-pub fn embedded_quiz(position: &CoursePosition, page: &AppContext) -> Html {
+pub(crate) fn embedded_quiz(position: &CoursePosition, page: &AppContext) -> Html {
     let Some(step) = position.step() else {
         return Html::default();
     };

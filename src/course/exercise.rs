@@ -13,12 +13,12 @@ use crate::context::{Button, use_app_context};
 use crate::widgets::icons::{Icon, outline_icon};
 
 #[derive(Properties, PartialEq)]
-pub struct ParameterExerciseProps {
+pub(crate) struct ParameterExerciseProps {
     pub choose: ParameterExercise,
 }
 
 #[component]
-pub fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
+pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
     let page = use_app_context();
     let lang = page.lang;
     let choose = &props.choose;
@@ -97,14 +97,14 @@ pub fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
 }
 
 #[derive(Properties, PartialEq)]
-pub struct ClassifyExerciseProps {
+pub(crate) struct ClassifyExerciseProps {
     pub sort: ClassifyExercise,
 }
 
 /// Asks for the category of each item in turn, with feedback on the previous answer and a final
 /// score.
 #[component]
-pub fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
+pub(crate) fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
     let page = use_app_context();
     let lang = page.lang;
     let sort = &props.sort;

@@ -24,7 +24,7 @@ use crate::widgets::inline_markup;
 use crate::widgets::number_field::NumberField;
 
 #[derive(Properties, PartialEq)]
-pub struct LectureEditorProps {
+pub(crate) struct LectureEditorProps {
     pub open: bool,
     pub lecture: Option<Rc<Lecture>>,
     /// Index of the selected slide.
@@ -38,7 +38,7 @@ pub struct LectureEditorProps {
 
 /// The editor dialog. It is a component so that text being typed survives re-renders of the parent.
 #[component]
-pub fn LectureEditor(props: &LectureEditorProps) -> Html {
+pub(crate) fn LectureEditor(props: &LectureEditorProps) -> Html {
     let (page, open) = (&use_app_context(), props.open);
     let lecture = props.lecture.as_ref().filter(|_| open);
     let slide_count = lecture.map_or(0, |lecture| lecture.slides.len());

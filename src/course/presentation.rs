@@ -21,7 +21,7 @@ use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::{inline_markup, non_breaking};
 
 /// Renders the question or the run's name, and the presenter's controls.
-pub fn presentation_header(session: &Session, page: &AppContext) -> Html {
+pub(crate) fn presentation_header(session: &Session, page: &AppContext) -> Html {
     let position = session
         .lesson()
         .is_run_unchanged()
@@ -88,7 +88,7 @@ fn question(position: &CoursePosition, lang: Lang) -> Option<String> {
 }
 
 /// Renders the closing slide: the takeaways and a QR code for the app.
-pub fn closing_slide(lecture: &Lecture, url: &str, page: &AppContext) -> Html {
+pub(crate) fn closing_slide(lecture: &Lecture, url: &str, page: &AppContext) -> Html {
     let lang = page.lang;
     // Drop the query, so that the audience gets the app rather than the lecture.
     let url = url.split('?').next().unwrap_or_default();
@@ -110,7 +110,7 @@ pub fn closing_slide(lecture: &Lecture, url: &str, page: &AppContext) -> Html {
 }
 
 /// Renders the answer options, labeled A, B, C and so on.
-pub fn lettered_options(position: &CoursePosition, lang: Lang) -> Html {
+pub(crate) fn lettered_options(position: &CoursePosition, lang: Lang) -> Html {
     let Some(step) = position.step() else {
         return Html::default();
     };
@@ -127,14 +127,14 @@ pub fn lettered_options(position: &CoursePosition, lang: Lang) -> Html {
 }
 
 #[derive(Properties, PartialEq)]
-pub struct SlideListProps {
+pub(crate) struct SlideListProps {
     pub open: bool,
     pub learning: CoursePosition,
 }
 
 /// The dialog for jumping to any moment of the lecture or lesson.
 #[component]
-pub fn SlideList(props: &SlideListProps) -> Html {
+pub(crate) fn SlideList(props: &SlideListProps) -> Html {
     let (open, position, page) = (props.open, &props.learning, use_app_context());
     let slide = |(index, step): (usize, &LessonStep)| {
         let lecture_slide = position

@@ -11,7 +11,7 @@ use yew::prelude::*;
 use crate::context::{AppContext, Button};
 
 /// Renders the banner. `number` is the index of the challenge within the lesson.
-pub fn challenge_banner(
+pub(crate) fn challenge_banner(
     session: &Session,
     challenge: &Challenge,
     number: usize,

@@ -21,7 +21,7 @@ use crate::stage::measure::{font_scale, use_size};
 /// The longest window chosen automatically, in microseconds. Longer ones are unreadable.
 const MAX_AUTO_SPAN_US: u64 = 4_000_000;
 
-pub struct TimeAxis {
+pub(crate) struct TimeAxis {
     pub size: DiagramSize,
     /// Width and height in CSS pixels.
     pub size_px: (f64, f64),
@@ -61,7 +61,7 @@ impl Default for TimeAxis {
 }
 
 impl TimeAxis {
-    pub fn sheet(&self) -> DiagramSpec {
+    pub(crate) fn sheet(&self) -> DiagramSpec {
         DiagramSpec {
             size: self.size,
             dimensions: (self.size_px.0 / self.scale, self.size_px.1 / self.scale),
@@ -71,12 +71,12 @@ impl TimeAxis {
         }
     }
 
-    pub fn lines(&self) -> Lifelines {
+    pub(crate) fn lines(&self) -> Lifelines {
         self.sheet().lifelines()
     }
 
     /// Updates the window for the run's cursor. Returns whether the cursor moved.
-    pub fn follow(&mut self, run: &Run) -> bool {
+    pub(crate) fn follow(&mut self, run: &Run) -> bool {
         let now = run.position().at;
         let cursor_moved = now != self.now;
         self.pinned &= !cursor_moved;
@@ -100,7 +100,7 @@ impl TimeAxis {
     }
 
     /// Returns the time at `x`, clamped to the window and the run.
-    pub fn nearest_time(&self, x: f64) -> Micros {
+    pub(crate) fn nearest_time(&self, x: f64) -> Micros {
         let fraction = self.lines().fraction_at(x).clamp(0.0, 1.0);
         let time = self.window.time_at(fraction);
         time.min(self.end).max(self.start)
@@ -108,7 +108,7 @@ impl TimeAxis {
 
     /// Multiplies the window's length by `factor`, keeping the time at x coordinate `anchor` (or
     /// the cursor) fixed.
-    pub fn zoom(&mut self, anchor: Option<f64>, factor: f64) {
+    pub(crate) fn zoom(&mut self, anchor: Option<f64>, factor: f64) {
         let anchor = anchor.map_or(self.now, |x| {
             self.window.time_at(self.lines().fraction_at(x))
         });
@@ -118,34 +118,34 @@ impl TimeAxis {
     }
 
     /// Shifts the window by a signed fraction of its length.
-    pub fn pan(&mut self, fraction: f64) {
+    pub(crate) fn pan(&mut self, fraction: f64) {
         self.window = self.window.panned(fraction, self.start);
         self.pinned = true;
     }
 
     /// Zooms to the whole run.
-    pub fn fit(&mut self) {
+    pub(crate) fn fit(&mut self) {
         self.window = TimeWindow::fit(self.start, self.end, u64::MAX);
         self.zoomed = true;
         self.pinned = true;
     }
 
     /// Discards the user's zoom and pan.
-    pub fn reset(&mut self) {
+    pub(crate) fn reset(&mut self) {
         (self.zoomed, self.pinned, self.needs_fit) = (false, false, true);
     }
 }
 
 /// A mounted diagram: its container, the container's children, and data for the surrounding
 /// components.
-pub struct MountedDiagram {
+pub(crate) struct MountedDiagram {
     pub root: NodeRef,
     pub children: Html,
     pub info: DiagramInfo,
 }
 
 #[hook]
-pub fn use_axis(
+pub(crate) fn use_axis(
     handle: &DiagramHandle,
     size: DiagramSize,
     nodes: usize,

@@ -10,14 +10,14 @@ use web_sys::{Animation, HtmlElement};
 /// Wider than any screen. One millisecond of the animation is one pixel.
 const MAX_OFFSET_PX: u32 = 32_768;
 
-pub struct HorizontalMover {
+pub(crate) struct HorizontalMover {
     element: HtmlElement,
     animation: Animation,
 }
 
 impl HorizontalMover {
     /// Returns `None` if the browser lacks the Web Animations API.
-    pub fn new(element: HtmlElement) -> Option<HorizontalMover> {
+    pub(crate) fn new(element: HtmlElement) -> Option<HorizontalMover> {
         let transforms = Array::of2(
             &"translateX(0)".into(),
             &format!("translateX({MAX_OFFSET_PX}px)").into(),
@@ -39,11 +39,11 @@ impl HorizontalMover {
     }
 
     /// Offsets the element `x` pixels to the right of its layout position.
-    pub fn move_to(&self, x: f64) {
+    pub(crate) fn move_to(&self, x: f64) {
         self.animation.set_current_time(Some(x));
     }
 
-    pub fn set_visible(&self, visible: bool) {
+    pub(crate) fn set_visible(&self, visible: bool) {
         // Cannot fail: the class name is valid.
         self.element
             .class_list()

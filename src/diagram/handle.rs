@@ -26,7 +26,7 @@ struct Inner {
 
 /// A shared handle to a diagram's painter. The root component creates one per diagram.
 #[derive(Clone, Default)]
-pub struct DiagramHandle(Rc<Inner>);
+pub(crate) struct DiagramHandle(Rc<Inner>);
 
 impl PartialEq for DiagramHandle {
     fn eq(&self, other: &DiagramHandle) -> bool {
@@ -36,7 +36,7 @@ impl PartialEq for DiagramHandle {
 
 impl DiagramHandle {
     /// Sets the callback that requests a repaint when something other than the run changes.
-    pub fn on_repaint(&self, callback: Callback<()>) {
+    pub(crate) fn on_repaint(&self, callback: Callback<()>) {
         *self.0.on_repaint.borrow_mut() = Some(callback);
     }
 
@@ -47,7 +47,7 @@ impl DiagramHandle {
     }
 
     /// Paints the run at its cursor. Called on every frame, and at least once after playback stops.
-    pub fn paint(&self, run: &Run) {
+    pub(crate) fn paint(&self, run: &Run) {
         let mut painter = self.0.painter.borrow_mut();
         painter.paint(run, performance_now);
         if painter.info == *self.0.info.borrow() {
@@ -63,16 +63,16 @@ impl DiagramHandle {
     }
 
     /// Returns the visible time window.
-    pub fn window(&self) -> TimeWindow {
+    pub(crate) fn window(&self) -> TimeWindow {
         self.with_painter(|painter| painter.axis.window)
     }
 
-    pub fn theme_changed(&self) {
+    pub(crate) fn theme_changed(&self) {
         self.update_painter(|painter| painter.palette = Palette::read("--panel"));
     }
 
     /// Clears the selection, filters and zoom, for a new run.
-    pub fn reset(&self) {
+    pub(crate) fn reset(&self) {
         self.update_painter(|painter| {
             painter.selected = None;
             painter.hover = None;
@@ -82,7 +82,7 @@ impl DiagramHandle {
     }
 
     /// Highlights the element that is hovered on the stage.
-    pub fn highlight(&self, target: Option<HitTarget>) {
+    pub(crate) fn highlight(&self, target: Option<HitTarget>) {
         if self.with_painter(|painter| painter.stage_hover) != target {
             self.0.painter.borrow_mut().stage_hover = target;
             self.repaint_highlight();

@@ -23,7 +23,7 @@ const TOUCH_TOLERANCE: f64 = 15.0;
 const DRAG_THRESHOLD: f64 = 4.0;
 
 #[derive(Default)]
-pub struct PointerState {
+pub(crate) struct PointerState {
     /// The id and last position of each pressed pointer.
     pointers: Vec<(i32, Point)>,
     /// Where the first pointer was pressed.
@@ -32,7 +32,7 @@ pub struct PointerState {
 }
 
 #[derive(Clone)]
-pub struct DiagramHandlers {
+pub(crate) struct DiagramHandlers {
     pub handle: DiagramHandle,
     pub stage: StageHandle,
     pub pointer_state: Rc<RefCell<PointerState>>,
@@ -48,7 +48,7 @@ fn tolerance(event: &PointerEvent) -> f64 {
 }
 
 impl DiagramHandlers {
-    pub fn press(&self, event: &PointerEvent) {
+    pub(crate) fn press(&self, event: &PointerEvent) {
         if event.button() != 0 {
             return;
         }
@@ -64,7 +64,7 @@ impl DiagramHandlers {
         pointer_state.pointers.push((event.pointer_id(), p));
     }
 
-    pub fn move_to(&self, event: &PointerEvent) {
+    pub(crate) fn move_to(&self, event: &PointerEvent) {
         let Some(p) = self.handle.pointer_position(event) else {
             return;
         };
@@ -114,7 +114,7 @@ impl DiagramHandlers {
         }
     }
 
-    pub fn release(&self, event: &PointerEvent) {
+    pub(crate) fn release(&self, event: &PointerEvent) {
         let (was_only, moved) = {
             let mut pointer_state = self.pointer_state.borrow_mut();
             let before = pointer_state.pointers.len();
@@ -135,14 +135,14 @@ impl DiagramHandlers {
         self.click(p, tolerance(event));
     }
 
-    pub fn cancel(&self, event: &PointerEvent) {
+    pub(crate) fn cancel(&self, event: &PointerEvent) {
         let mut pointer_state = self.pointer_state.borrow_mut();
         pointer_state
             .pointers
             .retain(|(id, _)| *id != event.pointer_id());
     }
 
-    pub fn leave(&self, _: &PointerEvent) {
+    pub(crate) fn leave(&self, _: &PointerEvent) {
         self.clear_hover();
     }
 
@@ -166,7 +166,7 @@ impl DiagramHandlers {
     }
 
     /// Seeks to the time under a double click.
-    pub fn double_click(&self, event: &MouseEvent) {
+    pub(crate) fn double_click(&self, event: &MouseEvent) {
         if let Some(p) = self.handle.pointer_position(event) {
             self.seek_to(p);
         }
@@ -190,7 +190,7 @@ impl DiagramHandlers {
         self.stage.highlight(None);
     }
 
-    pub fn key_down(&self, event: &KeyboardEvent) {
+    pub(crate) fn key_down(&self, event: &KeyboardEvent) {
         if event.ctrl_key() || event.meta_key() || event.alt_key() {
             return;
         }
@@ -246,7 +246,7 @@ impl DiagramHandlers {
         }
     }
 
-    pub fn seek_to_selected(&self) {
+    pub(crate) fn seek_to_selected(&self) {
         if let Some(step) = self.handle.with_painter(|painter| painter.selected) {
             self.on_intent.emit(Intent::GoToStep(step + 1));
         }

@@ -14,7 +14,7 @@ use crate::context::{AppContext, use_app_context};
 use crate::stage::format_coord;
 
 #[derive(Clone, PartialEq, Default)]
-pub struct BranchLanesData {
+pub(crate) struct BranchLanesData {
     branches: Vec<BranchSummary>,
     current: BranchId,
     /// The geometry of the diagram above.
@@ -24,7 +24,7 @@ pub struct BranchLanesData {
 }
 
 impl BranchLanesData {
-    pub fn new(run: &Run, sheet: DiagramSpec, scale: f64) -> BranchLanesData {
+    pub(crate) fn new(run: &Run, sheet: DiagramSpec, scale: f64) -> BranchLanesData {
         let branches = run.branch_summaries();
         // A run with one branch shows no lanes.
         if branches.len() < 2 {
@@ -40,7 +40,7 @@ impl BranchLanesData {
 }
 
 #[derive(PartialEq, Properties)]
-pub struct BranchLanesProps {
+pub(crate) struct BranchLanesProps {
     pub data: BranchLanesData,
 }
 
@@ -48,7 +48,7 @@ const ROW_HEIGHT: f64 = 16.0;
 const FONT_SIZE: f64 = 12.0;
 
 #[component]
-pub fn BranchLanes(props: &BranchLanesProps) -> Html {
+pub(crate) fn BranchLanes(props: &BranchLanesProps) -> Html {
     let page = use_app_context();
     let data = &props.data;
     if data.branches.is_empty() {

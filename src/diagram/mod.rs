@@ -1,14 +1,14 @@
 //! The space-time diagram. It appears twice: small, as the timeline under the stage, and full size,
 //! where selecting an event highlights its causal past and future (the happens-before relation).
 
-pub mod axis;
-pub mod glide;
+mod axis;
+mod glide;
 pub mod handle;
-pub mod handlers;
-pub mod lanes;
-pub mod painter;
-pub mod recorded_history;
-pub mod timeline;
+mod handlers;
+mod lanes;
+mod painter;
+mod recorded_history;
+mod timeline;
 
 use quorate_core::i18n::{Lang, TextKey, format_duration, render, t};
 use quorate_core::{key, say};
@@ -20,14 +20,14 @@ use crate::context::{Button, use_app_context};
 use crate::stage::StageHandle;
 use crate::widgets::{filled_icon, filled_icons};
 use axis::{MountedDiagram, TimeAxis, use_axis};
-pub use handle::DiagramHandle;
+pub(crate) use handle::DiagramHandle;
 use handlers::{DiagramHandlers, PointerState};
 use painter::{DiagramInfo, SelectedEvent};
 use recorded_history::RecordedLanes;
-pub use timeline::TimelineView;
+pub(crate) use timeline::TimelineView;
 
 #[derive(Clone, PartialEq, Properties)]
-pub struct DiagramProps {
+pub(crate) struct DiagramProps {
     pub handle: DiagramHandle,
     pub stage: StageHandle,
     pub nodes: usize,
@@ -35,7 +35,7 @@ pub struct DiagramProps {
 }
 
 #[component]
-pub fn DiagramView(props: &DiagramProps) -> Html {
+pub(crate) fn DiagramView(props: &DiagramProps) -> Html {
     let page = use_app_context();
     let lang = page.lang;
     let pointers = use_mut_ref(PointerState::default);

@@ -28,11 +28,11 @@ const SMALL_MOVE_DELAY_MS: f64 = 600.0;
 /// During playback the cursor moves in steps of this size, which halves the work imperceptibly.
 const CURSOR_STEP_PX: f64 = 1.5;
 /// Hit tolerance for the mouse, in diagram units.
-pub const MOUSE_TOLERANCE: f64 = 8.0;
+pub(crate) const MOUSE_TOLERANCE: f64 = 8.0;
 
 /// The selected event and the sizes of its causal past and future.
 #[derive(Clone, PartialEq, Debug)]
-pub struct SelectedEvent {
+pub(crate) struct SelectedEvent {
     pub event: EventSummary,
     pub past_count: usize,
     pub future_count: usize,
@@ -40,7 +40,7 @@ pub struct SelectedEvent {
 
 /// Diagram state that the surrounding Yew components display.
 #[derive(Clone, PartialEq, Default)]
-pub struct DiagramInfo {
+pub(crate) struct DiagramInfo {
     pub selected: Option<SelectedEvent>,
     /// Every non-background message kind seen so far, in order of appearance.
     pub kinds: Vec<TextKey>,
@@ -54,7 +54,7 @@ pub struct DiagramInfo {
 }
 
 /// The DOM elements of a mounted diagram.
-pub struct DiagramElements {
+pub(crate) struct DiagramElements {
     pub root: Element,
     pub surface: Surface,
     /// A separate layer for highlights, which change with every pointer move.
@@ -73,7 +73,7 @@ struct PaintKey {
 }
 
 #[derive(Default)]
-pub struct DiagramPainter {
+pub(crate) struct DiagramPainter {
     pub elements: Option<DiagramElements>,
     pub axis: TimeAxis,
     pub palette: Palette,
@@ -102,17 +102,17 @@ pub struct DiagramPainter {
 
 impl DiagramPainter {
     /// Forces a redraw after a change to something other than the run.
-    pub fn invalidate(&mut self) {
+    pub(crate) fn invalidate(&mut self) {
         self.generation += 1;
         self.cursor_state = None;
     }
 
-    pub fn invalidate_highlight(&mut self) {
+    pub(crate) fn invalidate_highlight(&mut self) {
         self.highlight_is_stale = true;
     }
 
     /// Paints the run at its cursor. `clock` returns wall-clock milliseconds.
-    pub fn paint(&mut self, run: &Run, clock: impl Fn() -> f64) {
+    pub(crate) fn paint(&mut self, run: &Run, clock: impl Fn() -> f64) {
         let cursor_moved = self.axis.follow(run);
         if self.elements.is_none() || self.axis.size_px.0 == 0.0 {
             return;

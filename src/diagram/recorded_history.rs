@@ -17,7 +17,7 @@ const ROW_HEIGHT: f64 = 20.0;
 const FONT_SIZE: f64 = 12.0;
 
 #[derive(Clone, PartialEq, Default)]
-pub struct RecordedLanesData {
+pub(crate) struct RecordedLanesData {
     recorded: Option<&'static RecordedHistory>,
     /// The geometry of the diagram above.
     sheet: DiagramSpec,
@@ -26,7 +26,7 @@ pub struct RecordedLanesData {
 }
 
 impl RecordedLanesData {
-    pub fn new(run: &Run, sheet: DiagramSpec, scale: f64) -> RecordedLanesData {
+    pub(crate) fn new(run: &Run, sheet: DiagramSpec, scale: f64) -> RecordedLanesData {
         RecordedLanesData {
             recorded: RecordedHistory::for_scenario(&run.scenario()),
             sheet,
@@ -36,13 +36,13 @@ impl RecordedLanesData {
 }
 
 #[derive(PartialEq, Properties)]
-pub struct RecordedLanesProps {
+pub(crate) struct RecordedLanesProps {
     pub data: RecordedLanesData,
 }
 
 /// Renders one muted lane per client.
 #[component]
-pub fn RecordedLanes(props: &RecordedLanesProps) -> Html {
+pub(crate) fn RecordedLanes(props: &RecordedLanesProps) -> Html {
     let lang = use_app_context().lang;
     let RecordedLanesData {
         recorded,

@@ -17,7 +17,7 @@ use crate::context::{Button, use_app_context};
 use crate::widgets::filled_icons;
 
 #[derive(Clone, PartialEq, Properties)]
-pub struct TimelineProps {
+pub(crate) struct TimelineProps {
     pub handle: DiagramHandle,
     pub nodes: usize,
     pub clients: usize,
@@ -30,7 +30,7 @@ pub struct TimelineProps {
 }
 
 #[component]
-pub fn TimelineView(props: &TimelineProps) -> Html {
+pub(crate) fn TimelineView(props: &TimelineProps) -> Html {
     let page = use_app_context();
     let lang = page.lang;
     let handle = &props.handle;

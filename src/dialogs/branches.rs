@@ -15,7 +15,7 @@ use crate::context::{AppContext, Button, use_app_context};
 
 /// The data shown in the open dialog.
 #[derive(PartialEq)]
-pub struct BranchTree {
+pub(crate) struct BranchTree {
     dialog: BranchDialogState,
     branches: Vec<BranchSummary>,
     current: BranchId,
@@ -23,7 +23,7 @@ pub struct BranchTree {
 }
 
 impl BranchTree {
-    pub fn new(run: &Run, dialog: BranchDialogState) -> BranchTree {
+    pub(crate) fn new(run: &Run, dialog: BranchDialogState) -> BranchTree {
         BranchTree {
             dialog,
             branches: run.branch_summaries(),
@@ -34,14 +34,14 @@ impl BranchTree {
 }
 
 #[derive(PartialEq, Properties)]
-pub struct BranchesDialogProps {
+pub(crate) struct BranchesDialogProps {
     /// `None` while the dialog is closed.
     pub tree: Option<BranchTree>,
 }
 
 /// The dialog. It is a component so that text being typed survives re-renders of the parent.
 #[component]
-pub fn BranchesDialog(props: &BranchesDialogProps) -> Html {
+pub(crate) fn BranchesDialog(props: &BranchesDialogProps) -> Html {
     let (page, tree) = (&use_app_context(), props.tree.as_ref());
     let lang = page.lang;
     html! {
@@ -90,7 +90,7 @@ fn depth_first(branches: &[BranchSummary]) -> impl Iterator<Item = (usize, &Bran
     ordered.into_iter()
 }
 
-pub fn branch_name(branch: &BranchSummary, lang: Lang) -> String {
+pub(crate) fn branch_name(branch: &BranchSummary, lang: Lang) -> String {
     match &branch.name {
         Some(name) => render_capitalized(name, lang),
         None => t(lang, key!("playback.main_branch")).to_owned(),

@@ -27,7 +27,7 @@ use crate::widgets::selected_index;
 const SEEDS: u32 = 1_000;
 
 /// Renders the panel, starting with the experiment at index `initial_experiment`.
-pub fn experiments_panel(initial_experiment: usize, dark: bool, page: AppContext) -> Html {
+pub(crate) fn experiments_panel(initial_experiment: usize, dark: bool, page: AppContext) -> Html {
     html! { <ExperimentPanel key={initial_experiment} {page} {initial_experiment} {dark} /> }
 }
 

@@ -13,7 +13,7 @@ use crate::context::{Button, use_app_context};
 use crate::widgets::{filled_icons, inline_markup};
 
 #[derive(PartialEq, Properties)]
-pub struct DialogProps {
+pub(crate) struct DialogProps {
     pub id: &'static str,
     pub open: bool,
     pub title: AttrValue,
@@ -24,7 +24,7 @@ pub struct DialogProps {
 
 /// A native modal `<dialog>`. The browser traps the focus and closes it on Escape.
 #[component]
-pub fn Dialog(props: &DialogProps) -> Html {
+pub(crate) fn Dialog(props: &DialogProps) -> Html {
     let page = use_app_context();
     let node = use_node_ref();
     use_effect_with((props.open, node.clone()), |(open, node)| {
@@ -73,12 +73,12 @@ fn commit_focused_field() {
 }
 
 #[derive(Properties, PartialEq)]
-pub struct HelpDialogProps {
+pub(crate) struct HelpDialogProps {
     pub open: bool,
 }
 
 #[component]
-pub fn HelpDialog(props: &HelpDialogProps) -> Html {
+pub(crate) fn HelpDialog(props: &HelpDialogProps) -> Html {
     let (open, lang) = (props.open, use_app_context().lang);
     html! {
         <Dialog id="help-sheet" {open} title={t(lang, key!("help.title"))} close_intent={Intent::CloseHelp}>

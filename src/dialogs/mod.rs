@@ -1,6 +1,6 @@
 //! Self-contained modal dialogs.
 
-pub mod branches;
-pub mod experiments;
-pub mod help;
-pub mod share;
+pub(crate) mod branches;
+pub(crate) mod experiments;
+pub(crate) mod help;
+pub(crate) mod share;

@@ -14,14 +14,14 @@ use crate::context::{AppContext, Button, use_app_context};
 use crate::widgets::{Switch, inline_markup};
 
 #[derive(PartialEq, Properties)]
-pub struct ShareDialogProps {
+pub(crate) struct ShareDialogProps {
     /// `None` while the dialog is closed.
     pub sharing: Option<ShareState>,
 }
 
 /// The dialog. It is a component so that text being typed survives re-renders of the parent.
 #[component]
-pub fn ShareDialog(props: &ShareDialogProps) -> Html {
+pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
     let (page, sharing) = (&use_app_context(), props.sharing.as_ref());
     let (title, body) = match sharing {
         Some(sharing) if sharing.for_slides => (key!("slides.title"), slide_options(page, sharing)),
@@ -65,7 +65,7 @@ fn slide_options(page: &AppContext, sharing: &ShareState) -> Html {
 }
 
 /// Returns the URL of the single-file build, if the host provides one.
-pub fn single_file_url() -> Option<String> {
+pub(crate) fn single_file_url() -> Option<String> {
     let link = gloo::utils::document().get_element_by_id("one-file")?;
     link.get_attribute("href")
 }
@@ -179,7 +179,7 @@ fn link_field(link: &str, lang: Lang) -> Html {
 }
 
 /// Renders a QR code, black on white in every theme, as scanners expect.
-pub fn qr_code(code: &QrPath, link: &str, lang: Lang) -> Html {
+pub(crate) fn qr_code(code: &QrPath, link: &str, lang: Lang) -> Html {
     let side = code.side.to_string();
     html! {
         <svg class="share-code" viewBox={format!("0 0 {side} {side}")} role="img"

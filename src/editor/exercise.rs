@@ -9,7 +9,7 @@ use crate::context::{AppContext, Button};
 use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::inline_markup;
 
-pub fn card(exercise: &Exercise, page: &AppContext) -> Html {
+pub(crate) fn card(exercise: &Exercise, page: &AppContext) -> Html {
     let task = &exercise.task;
     let hint = exercise.hints.min(task.hints.len()).checked_sub(1);
     let has_more_hints = exercise.hints < task.hints.len();

@@ -2,7 +2,7 @@
 //! edited.
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum TokenClass {
+pub(crate) enum TokenClass {
     Plain,
     Keyword,
     /// The name in a `def` or `class` statement.
@@ -19,12 +19,12 @@ const KEYWORDS: [&str; 24] = [
     "global",
 ];
 
-pub const BUILTINS: [&str; 10] = [
+pub(crate) const BUILTINS: [&str; 10] = [
     "nodes", "others", "majority", "ask", "sleep", "random", "decide", "lead", "self", "print",
 ];
 
 /// Splits a program into lines of classified tokens.
-pub fn tokenize(text: &str) -> Vec<Vec<(TokenClass, &str)>> {
+pub(crate) fn tokenize(text: &str) -> Vec<Vec<(TokenClass, &str)>> {
     // The delimiter of an unterminated triple-quoted string.
     let mut open_quotes = None;
     text.split('\n')

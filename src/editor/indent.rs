@@ -2,7 +2,7 @@
 
 /// Replaces the range `from..to` with new text.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct Edit {
+pub(crate) struct Edit {
     pub from: usize,
     pub to: usize,
     pub replacement: String,
@@ -16,7 +16,7 @@ const NEWLINE: u16 = b'\n' as u16;
 
 /// Returns the edit for a key press with the given selection, or `None` to keep the browser's
 /// default behavior.
-pub fn edit_for_key(
+pub(crate) fn edit_for_key(
     key: &str,
     shift: bool,
     text: &str,
@@ -73,7 +73,7 @@ pub fn edit_for_key(
 }
 
 /// Returns the offsets of a 1-based line, excluding its indentation.
-pub fn line_range(line: u32, text: &str) -> (usize, usize) {
+pub(crate) fn line_range(line: u32, text: &str) -> (usize, usize) {
     let length = |text: &str| text.encode_utf16().count();
     let before = text.split_inclusive('\n').take(line as usize - 1);
     let line_start = before.map(length).sum::<usize>();

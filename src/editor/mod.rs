@@ -1,9 +1,9 @@
 //! The editor panel for scripted protocols, which users write in a subset of Python.
 
-pub mod exercise;
-pub mod highlight;
-pub mod indent;
-pub mod text_area;
+mod exercise;
+mod highlight;
+mod indent;
+mod text_area;
 
 use std::rc::Rc;
 
@@ -25,7 +25,7 @@ use crate::widgets::{inline_markup, selected_index};
 use text_area::{Editor, go_to_line};
 
 #[derive(Properties, PartialEq)]
-pub struct ProgramPanelProps {
+pub(crate) struct ProgramPanelProps {
     pub text: AttrValue,
     /// The program's error and its line.
     pub error: Option<(u32, LocalizedMsg)>,
@@ -66,7 +66,7 @@ const BUILTIN_HELP: [(&str, TextKey); 15] = [
 ];
 
 #[component]
-pub fn ProgramPanel(props: &ProgramPanelProps) -> Html {
+pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
     let page = use_app_context();
     let lang = page.lang;
     let word = use_state_eq(String::new);

@@ -11,7 +11,7 @@ use super::highlight::{self, TokenClass};
 use super::indent::{Edit, edit_for_key, line_range};
 
 #[derive(Properties, PartialEq)]
-pub struct EditorProps {
+pub(crate) struct EditorProps {
     pub text: AttrValue,
     pub label: AttrValue,
     /// The 1-based line that has an error.
@@ -24,7 +24,7 @@ pub struct EditorProps {
 }
 
 #[component]
-pub fn Editor(props: &EditorProps) -> Html {
+pub(crate) fn Editor(props: &EditorProps) -> Html {
     let area = use_node_ref();
     // Tab directly after Escape moves the focus, so that the editor is not a keyboard trap.
     let escape_pressed = use_mut_ref(|| false);
@@ -136,7 +136,7 @@ fn selection_range(area: &HtmlTextAreaElement) -> (usize, usize) {
 }
 
 /// Focuses the editor, selects `line` and scrolls to it.
-pub fn go_to_line(line: u32) {
+pub(crate) fn go_to_line(line: u32) {
     let area = document()
         .query_selector(".written textarea")
         .ok()

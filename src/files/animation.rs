@@ -28,7 +28,7 @@ use crate::browser::file_io;
 use crate::context::use_app_context;
 
 #[derive(Clone, PartialEq, Properties)]
-pub struct GifButtonProps {
+pub(crate) struct GifButtonProps {
     pub export: Rc<Export>,
 }
 
@@ -40,7 +40,7 @@ struct GifJob {
 }
 
 #[component]
-pub fn GifButton(props: &GifButtonProps) -> Html {
+pub(crate) fn GifButton(props: &GifButtonProps) -> Html {
     let page = use_app_context();
     let lang = page.lang;
     let progress = use_state(|| None::<(usize, usize)>);

@@ -13,7 +13,7 @@ const MAX_TIME_MS: u32 = 86_400_000;
 const MAX_EVENTS: u32 = 100_000;
 
 /// Renders the list of export formats with their descriptions.
-pub fn format_list(
+pub(crate) fn format_list(
     lang: Lang,
     current: ExportOptions,
     on_change: &Callback<ExportOptions>,
@@ -42,7 +42,7 @@ pub fn format_list(
 }
 
 /// Renders the options of the selected format. `span` is the currently selected part of the run.
-pub fn options(
+pub(crate) fn options(
     lang: Lang,
     current: ExportOptions,
     span: TimeSpan,

@@ -21,7 +21,7 @@ use crate::context::{Button, use_app_context};
 use crate::dialogs::help::Dialog;
 
 #[derive(Clone, PartialEq, Properties)]
-pub struct FilesDialogProps {
+pub(crate) struct FilesDialogProps {
     /// The export to preview; `None` while the dialog is closed.
     pub export: Option<Rc<Export>>,
     pub on_options: Callback<ExportOptions>,
@@ -30,7 +30,7 @@ pub struct FilesDialogProps {
 }
 
 #[component]
-pub fn FilesDialog(props: &FilesDialogProps) -> Html {
+pub(crate) fn FilesDialog(props: &FilesDialogProps) -> Html {
     let lang = use_app_context().lang;
     html! {
         <Dialog id="files-sheet" open={props.export.is_some()} title={t(lang, key!("export.title"))}

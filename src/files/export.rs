@@ -16,7 +16,7 @@ use super::preview::ExportContent;
 
 /// A rendered export, with everything needed to save it.
 #[derive(PartialEq)]
-pub struct Export {
+pub(crate) struct Export {
     pub options: ExportOptions,
     pub settings: ExportContext,
     /// The exported part of the run.
@@ -50,14 +50,14 @@ impl Export {
         }
     }
 
-    pub fn file_name(&self, extension: &str) -> String {
+    pub(crate) fn file_name(&self, extension: &str) -> String {
         format!("{}{extension}", self.name_prefix)
     }
 }
 
 /// The user's export options, and the export last rendered from them.
 #[derive(Default)]
-pub struct Exporter {
+pub(crate) struct Exporter {
     options: ExportOptions,
     /// Serial number of the last format request applied to `options`.
     request: u32,
@@ -67,21 +67,21 @@ pub struct Exporter {
 
 impl Exporter {
     /// Returns the export to preview, or `None` while the dialog is closed.
-    pub fn current(&self) -> Option<Rc<Export>> {
+    pub(crate) fn current(&self) -> Option<Rc<Export>> {
         self.cache.as_ref().map(|(export, _)| export.clone())
     }
 
-    pub fn set_options(&mut self, options: ExportOptions) {
+    pub(crate) fn set_options(&mut self, options: ExportOptions) {
         self.options = options;
     }
 
     /// Frees the rendered export. The options are kept for the next time the dialog opens.
-    pub fn clear(&mut self) {
+    pub(crate) fn clear(&mut self) {
         self.cache = None;
     }
 
     /// Renders the export again if the run or the options have changed.
-    pub fn refresh(&mut self, session: &Session, settings: ExportContext) {
+    pub(crate) fn refresh(&mut self, session: &Session, settings: ExportContext) {
         let (format, request) = session.files().export_request();
         if self.request != request {
             self.request = request;

@@ -1,7 +1,7 @@
 //! Opening scenario files and exporting runs.
 
 pub mod animation;
-pub mod controls;
-pub mod dialog;
-pub mod export;
-pub mod preview;
+mod controls;
+pub(crate) mod dialog;
+pub(crate) mod export;
+mod preview;

@@ -12,13 +12,13 @@ use crate::browser::canvas::draw_for_export;
 use crate::context::use_app_context;
 
 #[derive(Clone, PartialEq)]
-pub enum ExportContent {
+pub(crate) enum ExportContent {
     Text(AttrValue),
     Picture(Rc<Picture>),
 }
 
 #[derive(Clone, PartialEq, Properties)]
-pub struct PreviewProps {
+pub(crate) struct PreviewProps {
     pub content: ExportContent,
     pub theme: Theme,
     /// The canvas on which an image is painted. PNG export reads it back.
@@ -30,7 +30,7 @@ const SCALE: f64 = 2.0;
 const MAX_PREVIEW_CHARS: usize = 40_000;
 
 #[component]
-pub fn Preview(props: &PreviewProps) -> Html {
+pub(crate) fn Preview(props: &PreviewProps) -> Html {
     let lang = use_app_context().lang;
     let deps = (props.content.clone(), props.theme, props.canvas.clone());
     use_effect_with(deps, |(content, theme, canvas)| {

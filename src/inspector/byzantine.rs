@@ -14,13 +14,13 @@ use crate::context::{Button, use_app_context};
 use crate::widgets::peer_name;
 
 #[derive(PartialEq, Properties)]
-pub struct ByzantinePanelProps {
+pub(crate) struct ByzantinePanelProps {
     pub detail: NodeDetail,
     pub stage: std::rc::Rc<ClusterView>,
 }
 
 #[component]
-pub fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
+pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
     let lang = use_app_context().lang;
     let (node, stage) = (props.detail.id, &props.stage);
     let (nodes, clients) = (stage.nodes.len() as u8, stage.clients.len() as u8);
@@ -78,7 +78,7 @@ pub fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
 }
 
 /// Returns the CSS class that colors a twin, here and on its links.
-pub fn twin_class(twin: usize) -> &'static str {
+pub(crate) fn twin_class(twin: usize) -> &'static str {
     ["story-1", "story-2", "story-3"][twin % 3]
 }
 

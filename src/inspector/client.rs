@@ -18,7 +18,7 @@ use crate::widgets::number_field::NumberField;
 use crate::widgets::selected_index;
 
 #[derive(PartialEq, Properties)]
-pub struct ClientPanelProps {
+pub(crate) struct ClientPanelProps {
     pub detail: ClientDetail,
     pub spec: Rc<ProtocolInfo>,
     pub nodes: u8,
@@ -28,7 +28,7 @@ pub struct ClientPanelProps {
 const MAX_VALUE: u32 = 9_999;
 
 #[component]
-pub fn ClientPanel(props: &ClientPanelProps) -> Html {
+pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
     let page = use_app_context();
     let lang = page.lang;
     let ClientPanelProps { detail, spec, .. } = props;

@@ -17,14 +17,14 @@ const SLOW_PERCENT: u32 = 500;
 const LOSSY_PERMILLE: u16 = 300;
 
 #[derive(Properties, PartialEq)]
-pub struct LinkPanelProps {
+pub(crate) struct LinkPanelProps {
     pub a: Endpoint,
     pub b: Endpoint,
     pub faults: Vec<LinkFault>,
 }
 
 #[component]
-pub fn LinkPanel(props: &LinkPanelProps) -> Html {
+pub(crate) fn LinkPanel(props: &LinkPanelProps) -> Html {
     let (a, b, faults) = (props.a, props.b, &props.faults);
     let lang = use_app_context().lang;
     let fault = |from: Endpoint, to: Endpoint| {

@@ -16,13 +16,13 @@ use crate::widgets::{color_class, peer_name};
 const DELAY_BY: Micros = Micros::from_millis(200);
 
 #[derive(Properties, PartialEq)]
-pub struct MessagePanelProps {
+pub(crate) struct MessagePanelProps {
     pub detail: MessageDetail,
     pub now: Micros,
 }
 
 #[component]
-pub fn MessagePanel(props: &MessagePanelProps) -> Html {
+pub(crate) fn MessagePanel(props: &MessagePanelProps) -> Html {
     let (detail, now) = (&props.detail, props.now);
     let lang = use_app_context().lang;
     let key = detail.key;

@@ -1,12 +1,12 @@
 //! The inspector panel: details and actions for the selected node, client, link or message.
 
-pub mod byzantine;
+mod byzantine;
 pub mod client;
-pub mod link;
+mod link;
 pub mod message;
 pub mod node;
 pub mod properties;
-pub mod received_matrix;
+pub(crate) mod received_matrix;
 pub mod votes;
 
 use std::rc::Rc;
@@ -21,7 +21,6 @@ use yew::prelude::*;
 
 use crate::context::use_app_context;
 use crate::widgets::{inline_markup, peer_name};
-pub use byzantine::twin_class;
 use client::ClientPanel;
 use link::LinkPanel;
 use message::MessagePanel;
@@ -99,7 +98,7 @@ fn empty_state(lang: Lang, partitioning: bool) -> Html {
 }
 
 /// Returns a short description of the selection.
-pub fn title(selection: Selection, lang: Lang) -> String {
+pub(crate) fn title(selection: Selection, lang: Lang) -> String {
     match selection {
         Selection::Nothing => String::new(),
         Selection::Nodes(nodes) if nodes.is_empty() => String::new(),

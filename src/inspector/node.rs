@@ -24,14 +24,14 @@ const FIRE_TIMER_IDS: [&str; 4] = ["ring-0", "ring-1", "ring-2", "ring-more"];
 const SKEWS: [i16; 5] = [-500, -200, 0, 500, 1_000];
 
 #[derive(Properties, PartialEq)]
-pub struct NodePanelProps {
+pub(crate) struct NodePanelProps {
     pub detail: NodeDetail,
     pub now: Micros,
     pub stage: Rc<ClusterView>,
 }
 
 #[component]
-pub fn NodePanel(props: &NodePanelProps) -> Html {
+pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
     let (detail, now, stage) = (&props.detail, props.now, &props.stage);
     let page = &use_app_context();
     let lang = page.lang;

@@ -9,12 +9,12 @@ use yew::prelude::*;
 use crate::context::use_app_context;
 
 #[derive(Properties, PartialEq)]
-pub struct ReceivedMatrixProps {
+pub(crate) struct ReceivedMatrixProps {
     pub rows: Vec<ReceivedValues>,
 }
 
 #[component]
-pub fn ReceivedMatrix(props: &ReceivedMatrixProps) -> Html {
+pub(crate) fn ReceivedMatrix(props: &ReceivedMatrixProps) -> Html {
     let (rows, lang) = (&props.rows, use_app_context().lang);
     let values = rows.iter().flat_map(|row| row.values.iter().flatten());
     let smallest = values.min().copied();

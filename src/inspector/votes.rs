@@ -8,7 +8,7 @@ use quorate_protocols::view_model::tally::Tally;
 use quorate_run::view_model::ClusterView;
 use yew::prelude::*;
 
-pub fn vote_tally(tally: &Tally, stage: &ClusterView, lang: Lang) -> Html {
+pub(crate) fn vote_tally(tally: &Tally, stage: &ClusterView, lang: Lang) -> Html {
     let cell = |node: NodeId| {
         let (class, key) = vote_status(tally, stage, node);
         html! { <li key={node.0} {class} data-said={class}><b>{ node.label() }</b>{ t(lang, key) }

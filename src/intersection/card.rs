@@ -16,7 +16,7 @@ use crate::widgets::inline_markup;
 /// After this many attempts, the button that tries all remaining quorums is emphasized.
 const ATTEMPTS_BEFORE_SKIP: usize = 3;
 
-pub fn card(
+pub(crate) fn card(
     groups: &QuorumPicker,
     run_rules: &[QuorumIntersection],
     card_text: &CardText,

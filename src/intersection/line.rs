@@ -10,7 +10,7 @@ use yew::prelude::*;
 use crate::context::Button;
 
 /// Renders the button, or nothing if the protocol has no quorums.
-pub fn intersection_summary(spec: &ProtocolInfo, lang: Lang) -> Html {
+pub(crate) fn intersection_summary(spec: &ProtocolInfo, lang: Lang) -> Html {
     if spec.intersections.is_empty() {
         return Html::default();
     }

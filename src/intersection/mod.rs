@@ -1,9 +1,9 @@
 //! The interactive quorum intersection view, in which the user tries to pull two quorums apart. It
 //! replaces the stage while open.
 
-pub mod card;
-pub mod line;
-pub mod picture;
+mod card;
+mod line;
+mod picture;
 pub mod rules;
 
 use quorate_core::i18n::render;
@@ -16,7 +16,7 @@ use quorate_session::intersection::{IntersectionIntent, QuorumPicker, TutorialSt
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-pub use self::line::intersection_summary;
+pub(crate) use self::line::intersection_summary;
 use self::picture::IntersectionPicture;
 use crate::context::{Button, use_app_context};
 use crate::stage::measure::use_size;
@@ -24,7 +24,7 @@ use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::inline_markup;
 
 #[derive(Properties, PartialEq)]
-pub struct IntersectionViewProps {
+pub(crate) struct IntersectionViewProps {
     pub groups: QuorumPicker,
     /// The quorum rules of the current run.
     pub run_rules: Vec<QuorumIntersection>,
@@ -35,7 +35,7 @@ pub struct IntersectionViewProps {
 }
 
 #[component]
-pub fn IntersectionView(props: &IntersectionViewProps) -> Html {
+pub(crate) fn IntersectionView(props: &IntersectionViewProps) -> Html {
     let page = use_app_context();
     let groups = &props.groups;
     let text = groups.card_text();

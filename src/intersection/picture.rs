@@ -17,7 +17,7 @@ use crate::context::AppContext;
 use crate::widgets::peer_name;
 
 #[derive(Properties, PartialEq)]
-pub struct IntersectionPictureProps {
+pub(crate) struct IntersectionPictureProps {
     pub pair: GroupPair,
     pub viewport: CanvasSize,
     pub names: Vec<String>,
@@ -33,7 +33,7 @@ pub struct IntersectionPictureProps {
     pub page: AppContext,
 }
 
-pub enum Msg {
+pub(crate) enum Msg {
     Frame(f64),
     /// Carries the pointer's x position in client coordinates.
     PointerDown(f64),
@@ -44,7 +44,7 @@ pub enum Msg {
     KeyPress(NodeId),
 }
 
-pub struct IntersectionPicture {
+pub(crate) struct IntersectionPicture {
     motion: IntersectionAnimation,
     root: NodeRef,
     frame: Option<AnimationFrame>,

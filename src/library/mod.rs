@@ -1,7 +1,7 @@
 //! The searchable library of lessons, real systems, protocols, known failures and the source
 //! articles' claims.
 
-pub mod systems;
+mod systems;
 
 use std::rc::Rc;
 
@@ -23,7 +23,7 @@ use crate::dialogs::help::Dialog;
 use crate::widgets::icons::{Icon, outline_icon};
 
 #[derive(Properties, PartialEq)]
-pub struct LibraryProps {
+pub(crate) struct LibraryProps {
     pub open: bool,
     pub progress: CompletedSet,
     /// Index of the current lesson.
@@ -42,7 +42,7 @@ enum LibraryTab {
 }
 
 #[component]
-pub fn Library(props: &LibraryProps) -> Html {
+pub(crate) fn Library(props: &LibraryProps) -> Html {
     let page = use_app_context();
     let query = use_state(String::new);
     let tab_state = use_state(|| LibraryTab::Systems);

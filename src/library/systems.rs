@@ -13,7 +13,11 @@ use crate::shell::mini_gauge;
 /// Further systems are collapsed, except in search results.
 const MAX_EXPANDED_SYSTEMS: usize = 12;
 
-pub fn system_cards(systems: &'static [RealSystem], query: &str, page: &AppContext) -> Vec<Html> {
+pub(crate) fn system_cards(
+    systems: &'static [RealSystem],
+    query: &str,
+    page: &AppContext,
+) -> Vec<Html> {
     let matches = systems
         .iter()
         .filter(|system| matches_query(query, &system.search_text()));
@@ -95,7 +99,7 @@ fn experiment_summary(system: &RealSystem, page: &AppContext) -> Option<Html> {
     })
 }
 
-pub fn claim_items(query: &str, page: &AppContext) -> Vec<Html> {
+pub(crate) fn claim_items(query: &str, page: &AppContext) -> Vec<Html> {
     let lang = page.lang;
     let claim = |claim: &Claim| {
         let article = say!("library.article", n = u32::from(claim.article));

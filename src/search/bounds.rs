@@ -21,7 +21,7 @@ const KILOSTATE_RANGE: (u32, u32) = (1, 20_000);
 /// Minimum and maximum memory limit.
 const MEGABYTE_RANGE: (u32, u32) = (32, 3_000);
 
-pub fn bounds_form(page: &AppContext, state: &SearchState) -> Html {
+pub(crate) fn bounds_form(page: &AppContext, state: &SearchState) -> Html {
     let lang = page.lang;
     let Some(subject) = &state.target else {
         return html! { <div hidden=true /> };

@@ -12,7 +12,7 @@ use yew::prelude::*;
 use crate::context::Button;
 use crate::widgets::inline_markup;
 
-pub fn counterexample_cards(state: &SearchState, lang: Lang) -> Html {
+pub(crate) fn counterexample_cards(state: &SearchState, lang: Lang) -> Html {
     html! {
         <div class="search-results">
             if let Some(subject) = &state.target {
@@ -67,7 +67,7 @@ fn card(subject: &SearchTarget, index: usize, counterexample: &Counterexample, l
 }
 
 /// Reports what a finished search did and did not cover.
-pub fn coverage(state: &SearchState, lang: Lang) -> Html {
+pub(crate) fn coverage(state: &SearchState, lang: Lang) -> Html {
     let result = state.coverage.as_ref().zip(state.target.as_ref());
     let Some((coverage, subject)) = result.filter(|_| state.status == SearchStatus::Finished)
     else {
@@ -145,7 +145,7 @@ fn not_covered(
 }
 
 /// Explains a worker failure and shows its error message.
-pub fn failure(error: &WorkerFailure, lang: Lang) -> Html {
+pub(crate) fn failure(error: &WorkerFailure, lang: Lang) -> Html {
     let reason = if error.had_started {
         key!("search.failed.why")
     } else {

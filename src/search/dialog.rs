@@ -16,7 +16,7 @@ use crate::context::{Button, use_app_context};
 use crate::dialogs::help::Dialog;
 
 #[derive(Properties, PartialEq)]
-pub struct SearchDialogProps {
+pub(crate) struct SearchDialogProps {
     /// The session copies this on write, so a change never alters the previous props.
     pub state: Rc<SearchState>,
     pub open: bool,
@@ -25,7 +25,7 @@ pub struct SearchDialogProps {
 }
 
 #[component]
-pub fn SearchDialog(props: &SearchDialogProps) -> Html {
+pub(crate) fn SearchDialog(props: &SearchDialogProps) -> Html {
     let (state, open, is_current_run) = (&*props.state, props.open, props.is_current_run);
     let page = &use_app_context();
     let lang = page.lang;

@@ -3,7 +3,7 @@
 //!
 //! `worker_handle` is the page's end of the connection, and `worker` the worker's.
 
-pub mod bounds;
-pub mod cards;
-pub mod dialog;
-pub mod worker_handle;
+mod bounds;
+mod cards;
+pub(crate) mod dialog;
+pub(crate) mod worker_handle;

@@ -9,14 +9,14 @@ use web_sys::{MessageEvent, Url, Worker, WorkerOptions, WorkerType};
 use yew::Callback;
 
 /// A running worker. Dropping the handle terminates it.
-pub struct WorkerHandle {
+pub(crate) struct WorkerHandle {
     worker: Worker,
     _listeners: [EventListener; 3],
 }
 
 impl WorkerHandle {
     /// Starts a worker. Errors are delivered as [`FromWorker::Failed`].
-    pub fn spawn(on_message: Callback<FromWorker>) -> Result<WorkerHandle, JsValue> {
+    pub(crate) fn spawn(on_message: Callback<FromWorker>) -> Result<WorkerHandle, JsValue> {
         let options = WorkerOptions::new();
         options.set_type(WorkerType::Module);
         // The worker's name carries the URLs of the page's own JavaScript and WebAssembly modules.
@@ -49,7 +49,7 @@ impl WorkerHandle {
         })
     }
 
-    pub fn send(&self, message: &ToWorker) {
+    pub(crate) fn send(&self, message: &ToWorker) {
         let bytes = Uint8Array::from(&*to_bytes(message));
         // A failed send shows up only as a missing reply.
         self.worker.post_message(&bytes).unwrap_or_default();

@@ -22,7 +22,7 @@ use crate::widgets::number_field::NumberField;
 use crate::widgets::{filled_icon, filled_icons, inline_markup};
 
 #[derive(PartialEq, Properties)]
-pub struct SettingsProps {
+pub(crate) struct SettingsProps {
     pub scenario: Rc<Scenario>,
     pub spec: Rc<ProtocolInfo>,
     /// Why the last change was rejected.
@@ -52,7 +52,7 @@ impl SettingsForm {
 }
 
 #[component]
-pub fn Settings(props: &SettingsProps) -> Html {
+pub(crate) fn Settings(props: &SettingsProps) -> Html {
     let page = use_app_context();
     let lang = page.lang;
     let form = SettingsForm {

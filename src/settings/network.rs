@@ -48,7 +48,7 @@ const DISTRIBUTION_NAMES: [TextKey; 4] = [
     key!("network.log_normal"),
 ];
 
-pub fn network(form: &SettingsForm) -> Html {
+pub(crate) fn network(form: &SettingsForm) -> Html {
     let lang = form.page.lang;
     let network = form.scenario.network;
     let on_distribution = form.change(|scenario, event: Event| {

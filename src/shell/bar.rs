@@ -15,7 +15,7 @@ use crate::dialogs::share::single_file_url;
 use crate::widgets::icons::{Icon, outline_icon};
 
 #[derive(Properties, PartialEq)]
-pub struct TopBarProps {
+pub(crate) struct TopBarProps {
     pub view: View,
     pub theme: Theme,
     pub properties: Rc<Vec<PropertyState>>,
@@ -30,7 +30,7 @@ pub struct TopBarProps {
 }
 
 #[component]
-pub fn TopBar(props: &TopBarProps) -> Html {
+pub(crate) fn TopBar(props: &TopBarProps) -> Html {
     let page = use_app_context();
     let view_button = |view: View, key: TextKey| {
         html! {

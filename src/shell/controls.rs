@@ -11,7 +11,7 @@ use crate::context::{AppContext, Button, use_app_context};
 use crate::widgets::icons::{Icon, outline_icon};
 
 #[derive(Properties, PartialEq)]
-pub struct PlaybackControlsProps {
+pub(crate) struct PlaybackControlsProps {
     pub playing: bool,
     /// A question is waiting for its answer, so the run cannot advance.
     pub asking: bool,
@@ -21,7 +21,7 @@ pub struct PlaybackControlsProps {
 }
 
 #[component]
-pub fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
+pub(crate) fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
     let page = &use_app_context();
     let (playing, blocked) = (props.playing, props.asking);
     let (key, icon) = if playing {
@@ -81,6 +81,6 @@ fn speed_picker(chosen: Speed, automatic: bool, page: &AppContext) -> Html {
 }
 
 /// Formats the clock, rounded to whole milliseconds so that its width stays steady.
-pub fn clock_text(at: Micros, lang: Lang) -> String {
+pub(crate) fn clock_text(at: Micros, lang: Lang) -> String {
     format_duration(Micros((at.0 + 500) / 1_000 * 1_000), lang)
 }

@@ -11,7 +11,7 @@ use crate::context::{AppContext, Button};
 use crate::shell::notice;
 use crate::widgets::icons::{Icon, outline_icon};
 
-pub fn welcome(session: &Session, prompt: &IntroPrompt, page: &AppContext) -> Html {
+pub(crate) fn welcome(session: &Session, prompt: &IntroPrompt, page: &AppContext) -> Html {
     let mood = match prompt.tone {
         PromptTone::Neutral => "",
         PromptTone::Success => "good",

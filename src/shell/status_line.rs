@@ -84,7 +84,7 @@ pub fn StatusLineView(props: &StatusLineProps) -> Html {
 }
 
 /// Renders a toast with its optional action, such as undo.
-pub fn notice(notice: Option<&Toast>, page: &AppContext) -> Html {
+pub(crate) fn notice(notice: Option<&Toast>, page: &AppContext) -> Html {
     let content = notice.map(|notice| {
         let action = notice.action.clone().map(|(label, intent)| {
             html! { <Button id="notice-action" class="small" {intent}>{ page.t(label) }</Button> }
@@ -113,7 +113,7 @@ pub fn notice(notice: Option<&Toast>, page: &AppContext) -> Html {
 
 /// Returns the status for screen readers. The second line is omitted while votes arrive, because it
 /// changes with each one.
-pub fn status_announcement(scene: &ClusterSummary, lang: Lang) -> String {
+pub(crate) fn status_announcement(scene: &ClusterSummary, lang: Lang) -> String {
     let status = &scene.status;
     let detail = status.detail.as_ref();
     let detail = detail.filter(|_| status.kind != StatusKind::Working);

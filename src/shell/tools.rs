@@ -18,7 +18,7 @@ use crate::context::{Button, use_app_context};
 use crate::widgets::icons::{Icon, outline_icon};
 
 #[derive(Properties, PartialEq)]
-pub struct ToolbarProps {
+pub(crate) struct ToolbarProps {
     pub pointer: PointerMode,
     /// The selected node is down, so the kill tool restarts it.
     pub selected_node_down: bool,
@@ -27,7 +27,7 @@ pub struct ToolbarProps {
 }
 
 #[component]
-pub fn Toolbar(props: &ToolbarProps) -> Html {
+pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
     let page = use_app_context();
     let tool = |id: &'static str,
                 icon: Icon,
@@ -68,7 +68,7 @@ pub fn Toolbar(props: &ToolbarProps) -> Html {
     }
 }
 
-pub fn layout_switcher(current: LayoutName, has_logs: bool, lang: Lang) -> Html {
+pub(crate) fn layout_switcher(current: LayoutName, has_logs: bool, lang: Lang) -> Html {
     let offered = LayoutName::ALL
         .into_iter()
         .filter(|layout| *layout != LayoutName::Logs || has_logs);
@@ -89,7 +89,7 @@ pub fn layout_switcher(current: LayoutName, has_logs: bool, lang: Lang) -> Html 
 }
 
 #[derive(Properties, PartialEq)]
-pub struct FaultSummaryProps {
+pub(crate) struct FaultSummaryProps {
     pub stage: Rc<ClusterView>,
     pub pointer: PointerMode,
     pub selected_nodes: NodeSet,
@@ -97,7 +97,7 @@ pub struct FaultSummaryProps {
 
 /// Lists the current faults with a button that heals them, or prompts for a tool's target.
 #[component]
-pub fn FaultSummary(props: &FaultSummaryProps) -> Html {
+pub(crate) fn FaultSummary(props: &FaultSummaryProps) -> Html {
     let (stage, lang) = (&props.stage, use_app_context().lang);
     if props.pointer.is_partitioning() {
         let selected = props.selected_nodes;

@@ -14,7 +14,7 @@ use yew::prelude::*;
 use crate::context::{Button, use_app_context};
 
 #[derive(PartialEq, Properties)]
-pub struct ActionBarProps {
+pub(crate) struct ActionBarProps {
     pub node: NodeId,
     pub status: NodeStatus,
     /// Position in CSS pixels.
@@ -29,7 +29,7 @@ const RESUME: &str = "M5 3 12.5 8 5 13Z";
 const ISOLATE: &str = "M8 5.2A2.8 2.8 0 1 0 8 10.8A2.8 2.8 0 1 0 8 5.2M1.6 1.6 4.4 4.4M14.4 1.6 11.6 4.4M1.6 14.4 4.4 11.6M14.4 14.4 11.6 11.6";
 
 #[component]
-pub fn ActionBar(props: &ActionBarProps) -> Html {
+pub(crate) fn ActionBar(props: &ActionBarProps) -> Html {
     let lang = use_app_context().lang;
     let bar = use_node_ref();
     // The Content Security Policy forbids `style` attributes but allows the CSSOM.

@@ -9,7 +9,7 @@ use quorate_render::stage::{ShapeGroup, tally_text};
 use quorate_run::view_model::{ClientDetail, ClusterView, NodeDetail};
 
 /// Describes everything that a node's position, shape and badges convey visually.
-pub fn node_aria_label(
+pub(crate) fn node_aria_label(
     node: &NodeDetail,
     stage: &ClusterView,
     in_selection: bool,
@@ -20,7 +20,7 @@ pub fn node_aria_label(
 
 /// Like [`node_aria_label`], but with the visible text first, so that voice control users can say what
 /// they see.
-pub fn drawn_node_aria_label(
+pub(crate) fn drawn_node_aria_label(
     groups: &[ShapeGroup],
     node: &NodeDetail,
     stage: &ClusterView,
@@ -76,7 +76,7 @@ fn parts(node: &NodeDetail, stage: &ClusterView, in_selection: bool, lang: Lang)
     parts
 }
 
-pub fn client_aria_label(client: &ClientDetail, lang: Lang) -> String {
+pub(crate) fn client_aria_label(client: &ClientDetail, lang: Lang) -> String {
     let mut parts = vec![render(&say!("stage.client", client = client.id), lang)];
     match client.pending {
         Some((command, node, _)) => {

@@ -10,7 +10,7 @@ use yew::prelude::*;
 use super::svg::draw_group;
 
 #[derive(PartialEq, Properties)]
-pub struct PeerButtonProps {
+pub(crate) struct PeerButtonProps {
     pub peer: Endpoint,
     pub groups: Vec<ShapeGroup>,
     /// The outline of the selection and focus ring.
@@ -27,7 +27,7 @@ pub struct PeerButtonProps {
 }
 
 #[component]
-pub fn PeerButton(props: &PeerButtonProps) -> Html {
+pub(crate) fn PeerButton(props: &PeerButtonProps) -> Html {
     let peer = props.peer;
     let (kind, id) = match peer {
         Endpoint::Node(node) => ("node", format!("node-{}", node.label())),
@@ -56,7 +56,7 @@ pub fn PeerButton(props: &PeerButtonProps) -> Html {
 }
 
 /// Returns the selection ring's outline, which leaves space for the vote markers around a node.
-pub fn selection_ring(layout: &StageLayout, peer: Endpoint) -> Option<Outline> {
+pub(crate) fn selection_ring(layout: &StageLayout, peer: Endpoint) -> Option<Outline> {
     Some(match peer {
         Endpoint::Node(node) => {
             let disc = layout.node(node)?;
@@ -71,7 +71,7 @@ pub fn selection_ring(layout: &StageLayout, peer: Endpoint) -> Option<Outline> {
 }
 
 /// Returns the `data-peer` attribute that identifies a peer's element.
-pub fn peer_key(peer: Endpoint) -> String {
+pub(crate) fn peer_key(peer: Endpoint) -> String {
     match peer {
         Endpoint::Node(node) => format!("n{}", node.0),
         Endpoint::Client(client) => format!("c{}", client.0),

@@ -6,7 +6,7 @@ use yew::prelude::*;
 use crate::context::{AppContext, use_app_context};
 
 #[derive(PartialEq, Properties)]
-pub struct SideScopeProps {
+pub(crate) struct SideScopeProps {
     /// `None` when there is no comparison.
     pub side: Option<Side>,
     pub children: Html,
@@ -14,7 +14,7 @@ pub struct SideScopeProps {
 
 /// Directs its children's selection and settings intents to one side of a comparison.
 #[component]
-pub fn SideScope(props: &SideScopeProps) -> Html {
+pub(crate) fn SideScope(props: &SideScopeProps) -> Html {
     let page = use_app_context();
     // Memoized, because a new context would re-render all children.
     let page = use_memo((page, props.side), |(page, side)| match *side {

@@ -10,7 +10,7 @@ use quorate_render::interaction::hit::{HitTarget, HitTolerance};
 use quorate_render::layout::StageLayout;
 
 #[derive(Default)]
-pub enum Gesture {
+pub(crate) enum Gesture {
     #[default]
     Idle,
     Pressed {
@@ -27,14 +27,14 @@ pub enum Gesture {
 
 /// The gesture in progress.
 #[derive(Default)]
-pub struct Drag {
+pub(crate) struct Drag {
     pub gesture: Gesture,
     /// Listens for Escape, which cancels the drag.
     pub escape: Option<EventListener>,
 }
 
 #[derive(Debug)]
-pub enum GestureResult {
+pub(crate) enum GestureResult {
     Nothing,
     Click(Option<HitTarget>),
     Cut(CutEffect),
@@ -45,13 +45,13 @@ pub enum GestureResult {
 const DRAG_THRESHOLD: f64 = 7.0;
 
 impl Drag {
-    pub fn press(&mut self, at: Point, target: Option<HitTarget>, lasso: bool) {
+    pub(crate) fn press(&mut self, at: Point, target: Option<HitTarget>, lasso: bool) {
         self.cancel();
         self.gesture = Gesture::Pressed { at, target, lasso };
     }
 
     /// Follows the pointer. Returns `true` if this movement starts a cut or lasso.
-    pub fn move_to(&mut self, p: Point) -> bool {
+    pub(crate) fn move_to(&mut self, p: Point) -> bool {
         match &mut self.gesture {
             Gesture::Idle => false,
             Gesture::Pressed { at, target, lasso } => {
@@ -81,7 +81,7 @@ impl Drag {
         }
     }
 
-    pub fn release(
+    pub(crate) fn release(
         &mut self,
         layout: &StageLayout,
         links: &[(Endpoint, Endpoint)],
@@ -105,17 +105,17 @@ impl Drag {
         }
     }
 
-    pub fn cancel(&mut self) {
+    pub(crate) fn cancel(&mut self) {
         self.escape = None;
         self.gesture = Gesture::Idle;
     }
 
-    pub fn is_drawing(&self) -> bool {
+    pub(crate) fn is_drawing(&self) -> bool {
         matches!(self.gesture, Gesture::Cutting { .. } | Gesture::Lasso(_))
     }
 
     /// Returns SVG path data for the line drawn so far.
-    pub fn line_path(&self) -> String {
+    pub(crate) fn line_path(&self) -> String {
         match &self.gesture {
             Gesture::Lasso(points) => Outline::Polygon(points.clone()).svg_path(),
             Gesture::Cutting { from, to } => Outline::line(*from, *to).svg_path(),
@@ -124,7 +124,11 @@ impl Drag {
     }
 
     /// Returns SVG path data that highlights the links or nodes that releasing would affect.
-    pub fn affected_path(&self, layout: &StageLayout, links: &[(Endpoint, Endpoint)]) -> String {
+    pub(crate) fn affected_path(
+        &self,
+        layout: &StageLayout,
+        links: &[(Endpoint, Endpoint)],
+    ) -> String {
         match &self.gesture {
             Gesture::Cutting { from, to } => {
                 let crossed = cut::crossed_links(layout, links, [*from, *to]);
@@ -144,7 +148,7 @@ impl Drag {
 }
 
 /// Returns the hit tolerance for a `PointerEvent.pointerType`.
-pub fn hit_tolerance(pointer_type: &str) -> HitTolerance {
+pub(crate) fn hit_tolerance(pointer_type: &str) -> HitTolerance {
     if pointer_type == "touch" {
         HitTolerance::TOUCH
     } else {

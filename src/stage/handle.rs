@@ -16,7 +16,7 @@ use crate::browser::canvas::Palette;
 /// A shared handle to the painter of a [`super::StageView`]. The root component creates one per
 /// stage.
 #[derive(Clone, Default)]
-pub struct StageHandle(Rc<Inner>);
+pub(crate) struct StageHandle(Rc<Inner>);
 
 #[derive(Default)]
 struct Inner {
@@ -32,27 +32,23 @@ impl PartialEq for StageHandle {
 }
 
 impl StageHandle {
-    pub fn new() -> StageHandle {
-        StageHandle::default()
-    }
-
     /// Sets the callback that requests a repaint when something other than the run changes, such as
     /// the size.
-    pub fn on_repaint(&self, callback: Callback<()>) {
+    pub(crate) fn on_repaint(&self, callback: Callback<()>) {
         *self.0.on_repaint.borrow_mut() = Some(callback);
     }
 
     /// Paints the messages in flight at the run's cursor. Called on every frame.
-    pub fn paint(&self, run: &Run) {
+    pub(crate) fn paint(&self, run: &Run) {
         self.0.painter.borrow_mut().paint(run);
     }
 
-    pub fn theme_changed(&self) {
+    pub(crate) fn theme_changed(&self) {
         self.update_painter(|painter| painter.palette = Palette::read("--stage"));
     }
 
     /// Sets the callback that receives the element under the pointer.
-    pub fn on_hover(&self, callback: Callback<Option<HitTarget>>) {
+    pub(crate) fn on_hover(&self, callback: Callback<Option<HitTarget>>) {
         *self.0.on_hover.borrow_mut() = Some(callback);
     }
 
@@ -63,14 +59,14 @@ impl StageHandle {
     }
 
     /// Marks the nodes that differ from the compared run.
-    pub fn mark_differing(&self, nodes: NodeSet) {
+    pub(crate) fn mark_differing(&self, nodes: NodeSet) {
         if self.0.painter.borrow().differing != nodes {
             self.update_painter(|painter| painter.differing = nodes);
         }
     }
 
     /// Highlights the element that is hovered in the diagram.
-    pub fn highlight(&self, target: Option<HitTarget>) {
+    pub(crate) fn highlight(&self, target: Option<HitTarget>) {
         if self.0.painter.borrow().diagram_hover != target {
             self.update_painter(|painter| painter.diagram_hover = target);
         }

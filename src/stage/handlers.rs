@@ -21,7 +21,7 @@ use super::gesture::{Drag, GestureResult, hit_tolerance};
 use super::handle::StageHandle;
 
 #[derive(Clone)]
-pub struct StageHandlers {
+pub(crate) struct StageHandlers {
     pub wrapper: NodeRef,
     pub line: NodeRef,
     pub affected: NodeRef,
@@ -51,7 +51,7 @@ impl StageHandlers {
         })
     }
 
-    pub fn press(&self, event: &PointerEvent) {
+    pub(crate) fn press(&self, event: &PointerEvent) {
         if !event.is_primary() || event.button() != 0 || is_on_toolbar(event) {
             return;
         }
@@ -63,7 +63,7 @@ impl StageHandlers {
         self.drag.borrow_mut().press(p, target, lasso);
     }
 
-    pub fn move_to(&self, event: &PointerEvent) {
+    pub(crate) fn move_to(&self, event: &PointerEvent) {
         let Some(p) = self.pointer_position(event) else {
             return;
         };
@@ -96,7 +96,7 @@ impl StageHandlers {
         self.drag.borrow_mut().escape = Some(escape);
     }
 
-    pub fn release(&self, event: &PointerEvent) {
+    pub(crate) fn release(&self, event: &PointerEvent) {
         if !event.is_primary() {
             return;
         }
@@ -130,13 +130,13 @@ impl StageHandlers {
         }
     }
 
-    pub fn cancel(&self, _: &PointerEvent) {
+    pub(crate) fn cancel(&self, _: &PointerEvent) {
         self.drag.borrow_mut().cancel();
         self.update_preview();
     }
 
     /// Handles the synthetic clicks of screen readers, which come without pointer events.
-    pub fn synthetic_click(&self, event: &MouseEvent) {
+    pub(crate) fn synthetic_click(&self, event: &MouseEvent) {
         if event.detail() != 0 {
             return;
         }
@@ -175,7 +175,7 @@ impl StageHandlers {
         self.on_intent.emit(Intent::Select(Selection::Nodes(nodes)));
     }
 
-    pub fn key_down(&self, event: &KeyboardEvent) {
+    pub(crate) fn key_down(&self, event: &KeyboardEvent) {
         let direction = match event.key().as_str() {
             "ArrowLeft" => Some(Direction::Left),
             "ArrowRight" => Some(Direction::Right),

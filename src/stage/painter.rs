@@ -17,7 +17,7 @@ use quorate_run::view_model::{MessageId, QuorumFormation};
 use crate::browser::canvas::{Palette, Surface};
 
 #[derive(Default)]
-pub struct StagePainter {
+pub(crate) struct StagePainter {
     pub surface: Option<Surface>,
     /// The canvas below the nodes.
     pub background: Option<Surface>,
@@ -42,18 +42,18 @@ pub struct StagePainter {
 
 impl StagePainter {
     /// Forces the next frame to be painted even if no message is in flight.
-    pub fn invalidate(&mut self) {
+    pub(crate) fn invalidate(&mut self) {
         self.is_blank = false;
         self.background_is_current = false;
     }
 
     /// Returns where each message was last painted, for hit testing.
-    pub fn message_positions(&self) -> &[(MessageId, Point)] {
+    pub(crate) fn message_positions(&self) -> &[(MessageId, Point)] {
         &self.flight.positions
     }
 
     /// Paints the run at its cursor.
-    pub fn paint(&mut self, run: &Run) {
+    pub(crate) fn paint(&mut self, run: &Run) {
         let (Some(layout), Some(surface)) = (&self.layout, &mut self.surface) else {
             return;
         };

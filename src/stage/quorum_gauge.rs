@@ -10,14 +10,14 @@ use super::svg::{draw, format_coord};
 use crate::context::use_app_context;
 
 #[derive(Properties, PartialEq)]
-pub struct QuorumGaugeProps {
+pub(crate) struct QuorumGaugeProps {
     pub tally: Option<Tally>,
     /// The width in CSS pixels. The style sheet may override it.
     pub size: u32,
 }
 
 #[component]
-pub fn QuorumGaugeView(props: &QuorumGaugeProps) -> Html {
+pub(crate) fn QuorumGaugeView(props: &QuorumGaugeProps) -> Html {
     let (size, lang) = (props.size, use_app_context().lang);
     let Some(tally) = &props.tally else {
         return empty(size, lang);

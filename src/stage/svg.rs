@@ -7,17 +7,17 @@ use quorate_render::stage::{GroupKind, ShapeGroup};
 use yew::prelude::*;
 
 #[derive(PartialEq, Properties)]
-pub struct ShapeGroupsProps {
+pub(crate) struct ShapeGroupsProps {
     pub groups: Rc<Vec<ShapeGroup>>,
 }
 
 /// Renders groups of shapes. As a component, it re-renders only when they change.
 #[component]
-pub fn ShapeGroups(props: &ShapeGroupsProps) -> Html {
+pub(crate) fn ShapeGroups(props: &ShapeGroupsProps) -> Html {
     html! { <g>{ for props.groups.iter().map(draw_group) }</g> }
 }
 
-pub fn draw_group(group: &ShapeGroup) -> Html {
+pub(crate) fn draw_group(group: &ShapeGroup) -> Html {
     // Hidden from screen readers, which get the same information as text elsewhere.
     let is_decorative = matches!(
         group.kind,
@@ -30,7 +30,7 @@ pub fn draw_group(group: &ShapeGroup) -> Html {
     }
 }
 
-pub fn draw(shape: &Shape) -> Html {
+pub(crate) fn draw(shape: &Shape) -> Html {
     let opacity_attribute = |opacity: f64| (opacity < 1.0).then(|| format!("{opacity:.2}"));
     match shape {
         Shape::Path(outline, paint) => {
@@ -59,6 +59,6 @@ pub fn draw(shape: &Shape) -> Html {
 }
 
 /// Formats a coordinate with one decimal, which is finer than is visible.
-pub fn format_coord(value: f64) -> String {
+pub(crate) fn format_coord(value: f64) -> String {
     format!("{value:.1}")
 }

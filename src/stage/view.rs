@@ -36,7 +36,7 @@ const DEFAULT_INTRO_SIZE: (f64, f64) = (1366.0, 650.0);
 const DEFAULT_SIZE: (f64, f64) = (1020.0, 541.0);
 
 #[derive(Clone, PartialEq, Properties)]
-pub struct StageViewProps {
+pub(crate) struct StageViewProps {
     pub handle: StageHandle,
     pub stage: Rc<ClusterView>,
     pub selection: Selection,
@@ -56,7 +56,7 @@ pub struct StageViewProps {
 }
 
 #[component]
-pub fn StageView(props: &StageViewProps) -> Html {
+pub(crate) fn StageView(props: &StageViewProps) -> Html {
     let page = use_app_context();
     let lang = page.lang;
     let (wrapper, canvas, background) = (use_node_ref(), use_node_ref(), use_node_ref());

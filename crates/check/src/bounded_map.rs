@@ -3,11 +3,11 @@
 //! It is a sorted vector because it is small and is cloned with every snapshot.
 
 /// The maximum number of entries. Older slots have long been compacted.
-pub const MAX_ENTRIES: usize = 128;
+pub(crate) const MAX_ENTRIES: usize = 128;
 
 /// A map from `u32` keys that evicts its lowest key when it exceeds [`MAX_ENTRIES`] entries.
 #[derive(Clone, PartialEq, Debug)]
-pub struct BoundedMap<T>(Vec<(u32, T)>);
+pub(crate) struct BoundedMap<T>(Vec<(u32, T)>);
 
 impl<T> Default for BoundedMap<T> {
     fn default() -> BoundedMap<T> {
@@ -20,26 +20,26 @@ impl<T> BoundedMap<T> {
         self.0.binary_search_by(|(existing, _)| existing.cmp(&key))
     }
 
-    pub fn get(&self, key: u32) -> Option<&T> {
+    pub(crate) fn get(&self, key: u32) -> Option<&T> {
         let index = self.find(key).ok()?;
         Some(&self.0[index].1)
     }
 
-    pub fn iter(&self) -> impl Iterator<Item = &T> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &T> {
         self.0.iter().map(|(_, value)| value)
     }
 
-    pub fn last(&self) -> Option<&T> {
+    pub(crate) fn last(&self) -> Option<&T> {
         self.0.last().map(|(_, value)| value)
     }
 
-    pub fn get_mut(&mut self, key: u32) -> Option<&mut T> {
+    pub(crate) fn get_mut(&mut self, key: u32) -> Option<&mut T> {
         let index = self.find(key).ok()?;
         Some(&mut self.0[index].1)
     }
 
     /// Inserts `value` unless the key is present, and evicts the lowest key if the map overflows.
-    pub fn insert(&mut self, key: u32, value: T) {
+    pub(crate) fn insert(&mut self, key: u32, value: T) {
         if let Err(index) = self.find(key) {
             self.0.insert(index, (key, value));
         }
@@ -48,24 +48,24 @@ impl<T> BoundedMap<T> {
         }
     }
 
-    pub fn remove(&mut self, key: u32) {
+    pub(crate) fn remove(&mut self, key: u32) {
         if let Ok(index) = self.find(key) {
             self.0.remove(index);
         }
     }
 
     /// Returns whether the map is full and the key is lower than all of its keys.
-    pub fn is_too_old(&self, key: u32) -> bool {
+    pub(crate) fn is_too_old(&self, key: u32) -> bool {
         self.0.len() >= MAX_ENTRIES && key < self.0[0].0
     }
 
     /// Removes all entries whose key is at least `from`.
-    pub fn remove_from(&mut self, from: u32) {
+    pub(crate) fn remove_from(&mut self, from: u32) {
         self.0.retain(|(existing, _)| *existing < from);
     }
 
     /// Returns the keys that are at least `from`, in ascending order.
-    pub fn keys_from(&self, from: u32) -> Vec<u32> {
+    pub(crate) fn keys_from(&self, from: u32) -> Vec<u32> {
         let keys = self.0.iter().map(|(key, _)| *key);
         keys.filter(|key| *key >= from).collect()
     }

@@ -26,7 +26,7 @@
 //! assert!(checker.violations().is_empty());
 //! ```
 
-pub mod bounded_map;
+mod bounded_map;
 pub mod cluster;
 pub mod consistency;
 pub mod model_checker;

@@ -98,12 +98,6 @@ impl Micros {
         Micros(millis * 1_000)
     }
 
-    /// Converts to milliseconds. For display only: the simulation uses integer time to stay
-    /// deterministic.
-    pub fn as_millis_f64(self) -> f64 {
-        self.0 as f64 / 1_000.0
-    }
-
     pub fn saturating_add(self, other: Micros) -> Micros {
         Micros(self.0.saturating_add(other.0))
     }

@@ -84,7 +84,7 @@ impl Command {
     }
 
     /// Returns the voters after a membership change, if its tag encodes them.
-    pub fn new_voters(self) -> Option<NodeSet> {
+    pub(crate) fn new_voters(self) -> Option<NodeSet> {
         match self {
             Command::Reconfigure { config_tag } if config_tag & Self::VOTER_MASK_FLAG != 0 => Some(
                 (0..31)

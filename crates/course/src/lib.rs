@@ -14,7 +14,7 @@
 mod content;
 pub mod exercise;
 pub mod experiments;
-pub mod file_kind;
+mod file_kind;
 pub mod formulas;
 pub mod lecture;
 pub mod lesson;

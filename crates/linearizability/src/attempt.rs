@@ -7,10 +7,10 @@ use crate::search::{LinearizationSearch, SearchGoal, SearchOutcome};
 use crate::{witness, zones};
 
 /// Memory limit of one search.
-pub const MAX_SEARCH_BYTES: usize = 512 << 20;
+pub(crate) const MAX_SEARCH_BYTES: usize = 512 << 20;
 
 /// The result of an [`Attempt`].
-pub enum AttemptResult {
+pub(crate) enum AttemptResult {
     /// A valid order of all required operations and some of the optional ones, as history indices.
     Linearizable(Vec<usize>),
     NotLinearizable,
@@ -19,7 +19,7 @@ pub enum AttemptResult {
 }
 
 /// A resumable query for a linearization of one key's operations.
-pub enum Attempt {
+pub(crate) enum Attempt {
     /// Decided without a search. `None` once the result has been taken.
     Decided(Option<AttemptResult>),
     Searching(Box<LinearizationSearch>),
@@ -27,7 +27,7 @@ pub enum Attempt {
 
 impl Attempt {
     /// Starts a query from the model's initial value.
-    pub fn new(history: &History, spans: &[OpSpan]) -> Attempt {
+    pub(crate) fn new(history: &History, spans: &[OpSpan]) -> Attempt {
         let start = InitialState {
             state: INITIAL_VALUE,
             applied: Vec::new(),
@@ -36,7 +36,7 @@ impl Attempt {
     }
 
     /// Starts a query that succeeds if the operations can be linearized from any of `initial_states`.
-    pub fn with_initial_states(
+    pub(crate) fn with_initial_states(
         history: &History,
         spans: &[OpSpan],
         initial_states: &[InitialState],
@@ -64,7 +64,7 @@ impl Attempt {
 
     /// Runs for roughly `steps` steps and subtracts the steps used. Returns `None` if unfinished.
     /// Must not be called again after it has returned a result.
-    pub fn run(&mut self, steps: &mut u64) -> Option<AttemptResult> {
+    pub(crate) fn run(&mut self, steps: &mut u64) -> Option<AttemptResult> {
         match self {
             Attempt::Decided(result) => Some(result.take().expect("the result is taken only once")),
             Attempt::Searching(search) => Some(match search.run(steps)? {
@@ -81,7 +81,7 @@ impl Attempt {
 
 /// Converts the operations of one key to spans, replacing timestamps with ranks. A call ranks
 /// before a return with the same timestamp, so the two operations count as concurrent.
-pub fn spans(history: &History, indices: &[usize]) -> Vec<OpSpan> {
+pub(crate) fn spans(history: &History, indices: &[usize]) -> Vec<OpSpan> {
     let mut events: Vec<(i64, bool, usize)> = Vec::with_capacity(2 * indices.len());
     for (position, &index) in indices.iter().enumerate() {
         let operation = &history.operations[index];
@@ -116,7 +116,7 @@ pub fn spans(history: &History, indices: &[usize]) -> Vec<OpSpan> {
 
 /// Returns the history as of rank `until`: later calls are dropped, and operations that return
 /// later become optional.
-pub fn prefix(spans: &[OpSpan], until: Rank) -> Vec<OpSpan> {
+pub(crate) fn prefix(spans: &[OpSpan], until: Rank) -> Vec<OpSpan> {
     let called = spans.iter().filter(|span| span.call <= until);
     let truncated = called.map(|span| OpSpan {
         returned: span.returned.filter(|&returned| returned <= until),

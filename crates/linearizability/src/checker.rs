@@ -107,10 +107,6 @@ impl Checker {
         self.history
     }
 
-    pub fn history(&self) -> &History {
-        &self.history
-    }
-
     /// Returns the number of keys that were found linearizable or given up on.
     pub fn keys_checked(&self) -> usize {
         self.orders.len()

@@ -30,7 +30,7 @@ pub enum Conflict {
 
 /// Returns the simplest explanation for the failure of operation `failed_op`, given the indices of
 /// all operations on its key.
-pub fn find_conflict(history: &History, key_ops: &[usize], failed_op: usize) -> Conflict {
+pub(crate) fn find_conflict(history: &History, key_ops: &[usize], failed_op: usize) -> Conflict {
     let op_at = |index: &usize| &history.operations[*index];
     let operation = &history.operations[failed_op];
     let has_appends = key_ops

@@ -39,7 +39,7 @@ pub struct ValueInterner {
 }
 
 impl ValueInterner {
-    pub fn new(model: Model) -> ValueInterner {
+    pub(crate) fn new(model: Model) -> ValueInterner {
         let mut values = ValueInterner {
             texts: Vec::new(),
             ids: BTreeMap::new(),

@@ -32,8 +32,8 @@ use serde_json::Value as Json;
 use crate::history::{Action, History, Model, Operation, Value};
 
 pub const MAX_FILE_BYTES: usize = 256 << 20;
-pub const MAX_LINE_BYTES: usize = 1 << 20;
-pub const MAX_OPERATIONS: usize = 1_000_000;
+pub(crate) const MAX_LINE_BYTES: usize = 1 << 20;
+pub(crate) const MAX_OPERATIONS: usize = 1_000_000;
 
 /// An invalid history file.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]

@@ -6,7 +6,7 @@ use crate::states::{StateId, StateInterner, SuffixId};
 
 /// An operation's precondition and effect.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum OpKind {
+pub(crate) enum OpKind {
     /// No precondition and no effect.
     NoOp,
     /// Requires this state.
@@ -25,7 +25,7 @@ pub enum OpKind {
 impl OpKind {
     /// Returns whether the operation has no precondition but may have an effect, so that it can be
     /// linearized unobserved directly before any write.
-    pub fn can_be_hidden(self) -> bool {
+    pub(crate) fn can_be_hidden(self) -> bool {
         matches!(
             self,
             OpKind::Set(_) | OpKind::TrySwap(..) | OpKind::Append(_)
@@ -33,7 +33,7 @@ impl OpKind {
     }
 
     /// Returns the single state that the operation requires, if there is one.
-    pub fn required_state(self) -> Option<StateId> {
+    pub(crate) fn required_state(self) -> Option<StateId> {
         match self {
             OpKind::Expect(state) | OpKind::Swap(state, _) => Some(state),
             _ => None,
@@ -41,7 +41,7 @@ impl OpKind {
     }
 
     /// Returns the state that the operation can produce. `None` for appends, whose result varies.
-    pub fn produced_state(self) -> Option<StateId> {
+    pub(crate) fn produced_state(self) -> Option<StateId> {
         match self {
             OpKind::Set(state) | OpKind::Swap(_, state) | OpKind::TrySwap(_, state) => Some(state),
             _ => None,
@@ -51,7 +51,7 @@ impl OpKind {
 
 /// An operation prepared for the search.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct SearchOp {
+pub(crate) struct SearchOp {
     /// The operation's index in the history.
     pub index: usize,
     pub kind: OpKind,
@@ -65,13 +65,17 @@ pub struct SearchOp {
 
 impl SearchOp {
     /// Returns whether the operation may be omitted from the linearization.
-    pub fn is_optional(&self) -> bool {
+    pub(crate) fn is_optional(&self) -> bool {
         self.returned == NEVER
     }
 }
 
 /// Classifies an operation. Returns `None` for an optional no-op, which can be dropped.
-pub fn kind(span: &OpSpan, states: &mut StateInterner, values: &ValueInterner) -> Option<OpKind> {
+pub(crate) fn kind(
+    span: &OpSpan,
+    states: &mut StateInterner,
+    values: &ValueInterner,
+) -> Option<OpKind> {
     let required = span.returned.is_some();
     let mut state_of = |value| states.intern_value(value, values);
     let kind = match span.action {

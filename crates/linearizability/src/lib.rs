@@ -60,23 +60,23 @@
 //! complete, and `sequential` checks sequential consistency, which ignores real-time order
 //! between clients.
 
-pub mod attempt;
-pub mod checker;
-pub mod conflict;
+mod attempt;
+mod checker;
+mod conflict;
 pub mod history;
 pub mod incremental;
 pub mod jsonl;
-pub mod kind;
-pub mod lookahead;
-pub mod prefix_ranges;
-pub mod problem;
-pub mod search;
-pub mod search_state;
+mod kind;
+mod lookahead;
+mod prefix_ranges;
+mod problem;
+mod search;
+mod search_state;
 pub mod sequential;
-pub mod states;
-pub mod visited;
-pub mod witness;
-pub mod zones;
+mod states;
+mod visited;
+mod witness;
+mod zones;
 
 pub use checker::{CheckResult, Checker, Violation};
 pub use conflict::Conflict;

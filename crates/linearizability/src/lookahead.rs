@@ -10,7 +10,7 @@ use crate::states::StateId;
 /// has returned.
 ///
 /// The test is conservative: it may accept a dead end, but never rejects a feasible branch.
-pub fn is_feasible(
+pub(crate) fn is_feasible(
     problem: &SearchProblem,
     search_state: &SearchState,
     lost_state: StateId,

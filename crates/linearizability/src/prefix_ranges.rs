@@ -8,7 +8,7 @@ use crate::problem::Rank;
 
 /// A prefix, represented by the half-open range of indexed strings that start with it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct PrefixRange {
+pub(crate) struct PrefixRange {
     from: u32,
     to: u32,
     /// The length of the prefix in bytes.
@@ -17,14 +17,14 @@ pub struct PrefixRange {
 
 impl PrefixRange {
     /// Returns whether `prefix` is a prefix of `self`.
-    pub fn starts_with(self, prefix: PrefixRange) -> bool {
+    pub(crate) fn starts_with(self, prefix: PrefixRange) -> bool {
         prefix.length <= self.length && prefix.from <= self.from && self.to <= prefix.to
     }
 }
 
 /// The sorted observed strings, each with the rank of the last return that observes it.
 #[derive(Clone, Debug, Default)]
-pub struct PrefixIndex {
+pub(crate) struct PrefixIndex {
     texts: Vec<String>,
     /// A segment tree for range-maximum queries over the ranks. The second half holds the leaves,
     /// and node `i` is the maximum of nodes `2 * i` and `2 * i + 1`.
@@ -32,7 +32,7 @@ pub struct PrefixIndex {
 }
 
 impl PrefixIndex {
-    pub fn new(mut observed: Vec<(String, Rank)>) -> PrefixIndex {
+    pub(crate) fn new(mut observed: Vec<(String, Rank)>) -> PrefixIndex {
         observed.sort();
         let count = observed.len();
         let mut max_rank_tree = vec![0; count];
@@ -48,7 +48,7 @@ impl PrefixIndex {
     }
 
     /// Returns the empty prefix, or `None` if the index has no strings.
-    pub fn empty_prefix(&self) -> Option<PrefixRange> {
+    pub(crate) fn empty_prefix(&self) -> Option<PrefixRange> {
         let range = PrefixRange {
             from: 0,
             to: self.texts.len() as u32,
@@ -58,7 +58,7 @@ impl PrefixIndex {
     }
 
     /// Appends `suffix` to a prefix. Returns `None` if no indexed string starts with the result.
-    pub fn append(&self, prefix: PrefixRange, suffix: &str) -> Option<PrefixRange> {
+    pub(crate) fn append(&self, prefix: PrefixRange, suffix: &str) -> Option<PrefixRange> {
         let texts = &self.texts[prefix.from as usize..prefix.to as usize];
         let (skip, suffix) = (prefix.length as usize, suffix.as_bytes());
         let first = texts.partition_point(|text| &text.as_bytes()[skip..] < suffix);
@@ -73,7 +73,7 @@ impl PrefixIndex {
     }
 
     /// Returns the rank of the last return that observes a string with this prefix.
-    pub fn last_observed(&self, prefix: PrefixRange) -> Rank {
+    pub(crate) fn last_observed(&self, prefix: PrefixRange) -> Rank {
         assert!(prefix.from < prefix.to, "a prefix range is never empty");
         let count = self.texts.len();
         let (mut from, mut to) = (prefix.from as usize + count, prefix.to as usize + count);

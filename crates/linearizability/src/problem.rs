@@ -9,14 +9,14 @@ use crate::states::{ObservedValues, StateId, StateInterner};
 use crate::visited::NONE;
 
 /// A position in the total order of calls and returns. At equal timestamps, calls come first.
-pub type Rank = u32;
+pub(crate) type Rank = u32;
 
 /// A rank later than every event.
-pub const NEVER: Rank = Rank::MAX;
+pub(crate) const NEVER: Rank = Rank::MAX;
 
 /// An operation whose timestamps have been replaced with ranks.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct OpSpan {
+pub(crate) struct OpSpan {
     /// The operation's index in the history.
     pub index: usize,
     pub action: Action,
@@ -27,7 +27,7 @@ pub struct OpSpan {
 
 /// A state that the search may start from.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct InitialState {
+pub(crate) struct InitialState {
     pub state: Value,
     /// The optional operations that have already taken effect, by [`OpSpan::index`].
     pub applied: Vec<usize>,
@@ -35,7 +35,7 @@ pub struct InitialState {
 
 /// Whether further operations may follow the given ones.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Continuation {
+pub(crate) enum Continuation {
     /// The history is complete, so all unobserved values are equivalent.
     Complete,
     /// More operations may follow, so every value and optional operation has to be kept.
@@ -44,7 +44,7 @@ pub enum Continuation {
 
 /// One level of the search, corresponding to the return of one required operation.
 #[derive(Clone, Copy, Debug)]
-pub struct Layer {
+pub(crate) struct Layer {
     /// The operation that returns, as an index into [`SearchProblem::ops`].
     pub target: u32,
     pub rank: Rank,
@@ -55,7 +55,7 @@ pub struct Layer {
 }
 
 /// The input of a search. Operations are identified by their `u32` index into `ops`.
-pub struct SearchProblem {
+pub(crate) struct SearchProblem {
     /// Sorted by call.
     pub ops: Vec<SearchOp>,
     pub states: StateInterner,
@@ -84,7 +84,7 @@ const MAX_OPEN_ENTRIES: usize = 1 << 25;
 
 impl SearchProblem {
     /// Returns `None` if too many operations are concurrent.
-    pub fn new(
+    pub(crate) fn new(
         spans: &[OpSpan],
         initial_states: &[InitialState],
         values: &ValueInterner,
@@ -148,16 +148,16 @@ impl SearchProblem {
     }
 
     /// Returns an upper bound on the number of operations open at once, including optional ones.
-    pub fn max_concurrency(&self) -> usize {
+    pub(crate) fn max_concurrency(&self) -> usize {
         self.width + self.optional_ops.len()
     }
 
-    pub fn op(&self, op: u32) -> &SearchOp {
+    pub(crate) fn op(&self, op: u32) -> &SearchOp {
         &self.ops[op as usize]
     }
 
     /// Returns the required operations that are open at `layer`, in call order.
-    pub fn open(&self, layer: usize) -> &[u32] {
+    pub(crate) fn open(&self, layer: usize) -> &[u32] {
         let (from, to) = self.layers[layer].open_range;
         &self.open[from as usize..to as usize]
     }
@@ -232,13 +232,13 @@ impl SearchProblem {
     }
 
     /// Returns the operations that require `state` and return at or after `from`, in return order.
-    pub fn observers(&self, state: StateId, from: Rank) -> &[u32] {
+    pub(crate) fn observers(&self, state: StateId, from: Rank) -> &[u32] {
         let observers = self.observers.get(&state).map_or(&[][..], Vec::as_slice);
         self.returning_from(observers, from)
     }
 
     /// Like [`Self::observers`], for all states.
-    pub fn all_observers(&self, from: Rank) -> &[u32] {
+    pub(crate) fn all_observers(&self, from: Rank) -> &[u32] {
         self.returning_from(&self.all_observers, from)
     }
 
@@ -248,7 +248,7 @@ impl SearchProblem {
     }
 
     /// Returns whether an operation called in `from..to` can produce `state`.
-    pub fn can_produce_between(&self, state: StateId, from: Rank, to: Rank) -> bool {
+    pub(crate) fn can_produce_between(&self, state: StateId, from: Rank, to: Rank) -> bool {
         let between = |calls: &Vec<Rank>| {
             let first = calls.partition_point(|&call| call < from);
             calls.get(first).is_some_and(|&call| call < to)

@@ -9,7 +9,7 @@ use crate::states::{StateId, UNOBSERVED};
 use crate::visited::{NONE, SearchNodeId, VisitedStates};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum SearchOutcome {
+pub(crate) enum SearchOutcome {
     /// A linearization was found.
     Found,
     /// The search space is exhausted. With [`SearchGoal::FirstLinearization`], this means that no linearization
@@ -20,7 +20,7 @@ pub enum SearchOutcome {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum SearchGoal {
+pub(crate) enum SearchGoal {
     /// Stop at the first linearization.
     FirstLinearization,
     /// Find every state that a linearization can end in.
@@ -28,7 +28,7 @@ pub enum SearchGoal {
 }
 
 /// A resumable search over one [`SearchProblem`].
-pub struct LinearizationSearch {
+pub(crate) struct LinearizationSearch {
     pub problem: SearchProblem,
     goal: SearchGoal,
     visited: VisitedStates,
@@ -40,7 +40,11 @@ pub struct LinearizationSearch {
 }
 
 impl LinearizationSearch {
-    pub fn new(problem: SearchProblem, goal: SearchGoal, max_bytes: usize) -> LinearizationSearch {
+    pub(crate) fn new(
+        problem: SearchProblem,
+        goal: SearchGoal,
+        max_bytes: usize,
+    ) -> LinearizationSearch {
         let (width, optional) = (problem.width, problem.optional_ops.len());
         let mut search = LinearizationSearch {
             visited: VisitedStates::new(SearchState::encoded_len(width, optional)),
@@ -63,7 +67,7 @@ impl LinearizationSearch {
     }
 
     /// Runs for roughly `steps` steps and subtracts the steps used. Returns `None` if unfinished.
-    pub fn run(&mut self, steps: &mut u64) -> Option<SearchOutcome> {
+    pub(crate) fn run(&mut self, steps: &mut u64) -> Option<SearchOutcome> {
         loop {
             if self.goal == SearchGoal::FirstLinearization && !self.final_states.is_empty() {
                 return Some(SearchOutcome::Found);
@@ -87,14 +91,9 @@ impl LinearizationSearch {
         }
     }
 
-    /// Returns the number of search states visited so far.
-    pub fn visited_count(&self) -> usize {
-        self.visited.count()
-    }
-
     /// Returns the final state of each complete linearization, with the history indices of the
     /// optional operations that took effect.
-    pub fn final_states(&self) -> Vec<(StateId, Vec<usize>)> {
+    pub(crate) fn final_states(&self) -> Vec<(StateId, Vec<usize>)> {
         let decode = |&node: &SearchNodeId| {
             SearchState::decode(self.visited.words(node), self.problem.width)
         };
@@ -113,7 +112,7 @@ impl LinearizationSearch {
 
     /// Returns the initial state of the first linearization found, and its explicitly linearized
     /// operations as `(layer, operation)` pairs. `witness` fills in the others.
-    pub fn path(&self) -> (StateId, Vec<(usize, u32)>) {
+    pub(crate) fn path(&self) -> (StateId, Vec<(usize, u32)>) {
         let mut path = Vec::new();
         let mut node = *self
             .final_states

@@ -9,7 +9,7 @@ type Bits = SmallVec<[u64; 2]>;
 
 /// The status of an open operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum OpStatus {
+pub(crate) enum OpStatus {
     /// Not linearized yet; it must be before it returns.
     Pending,
     /// May either count as already linearized with no visible effect, or be linearized later.
@@ -20,7 +20,7 @@ pub enum OpStatus {
 
 /// The next return to process, the key's state, and the status of every open operation.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub struct SearchState {
+pub(crate) struct SearchState {
     pub layer: usize,
     pub state: StateId,
     /// The returning operation is flexible, and this branch linearizes it explicitly instead of
@@ -42,7 +42,7 @@ const LAST_UNOBSERVED_BIT: u64 = 1 << 62;
 impl SearchState {
     /// Creates the initial search state, with room for `width` required and `optional` optional
     /// operations.
-    pub fn new(state: StateId, width: usize, optional: usize) -> SearchState {
+    pub(crate) fn new(state: StateId, width: usize, optional: usize) -> SearchState {
         SearchState {
             layer: 0,
             state,
@@ -55,11 +55,11 @@ impl SearchState {
     }
 
     /// Returns the number of words in the encoding.
-    pub fn encoded_len(width: usize, optional: usize) -> usize {
+    pub(crate) fn encoded_len(width: usize, optional: usize) -> usize {
         1 + 2 * width.div_ceil(64) + optional.div_ceil(64)
     }
 
-    pub fn encode(&self, words: &mut Vec<u64>) {
+    pub(crate) fn encode(&self, words: &mut Vec<u64>) {
         let header = (self.layer as u64) << 32 | u64::from(self.state.0);
         assert!(
             header < LAST_UNOBSERVED_BIT,
@@ -83,7 +83,7 @@ impl SearchState {
     }
 
     /// The inverse of [`SearchState::encode`].
-    pub fn decode(words: &[u64], width: usize) -> SearchState {
+    pub(crate) fn decode(words: &[u64], width: usize) -> SearchState {
         let (header, rest) = words.split_first().expect("the encoding has a header word");
         let (linearized, rest) = rest.split_at(width.div_ceil(64));
         let (flexible, applied_optional) = rest.split_at(width.div_ceil(64));
@@ -98,7 +98,7 @@ impl SearchState {
         }
     }
 
-    pub fn status_of(&self, op: &SearchOp) -> OpStatus {
+    pub(crate) fn status_of(&self, op: &SearchOp) -> OpStatus {
         if op.is_optional() {
             return if get_bit(&self.applied_optional, op.slot) {
                 OpStatus::Linearized
@@ -116,11 +116,11 @@ impl SearchState {
         }
     }
 
-    pub fn is_linearized(&self, op: &SearchOp) -> bool {
+    pub(crate) fn is_linearized(&self, op: &SearchOp) -> bool {
         self.status_of(op) == OpStatus::Linearized
     }
 
-    pub fn set_status(&mut self, op: &SearchOp, status: OpStatus) {
+    pub(crate) fn set_status(&mut self, op: &SearchOp, status: OpStatus) {
         if op.is_optional() {
             set_bit(
                 &mut self.applied_optional,
@@ -143,7 +143,7 @@ impl SearchState {
 }
 
 /// Extracts the layer from an encoded search state.
-pub fn layer_of(words: &[u64]) -> usize {
+pub(crate) fn layer_of(words: &[u64]) -> usize {
     ((words[0] & !(FORCE_VISIBLE_BIT | LAST_UNOBSERVED_BIT)) >> 32) as usize
 }
 

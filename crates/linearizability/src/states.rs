@@ -12,14 +12,14 @@ use crate::problem::{NEVER, Rank};
 
 /// An index into [`StateInterner`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
-pub struct StateId(pub u32);
+pub(crate) struct StateId(pub u32);
 
 /// The state that represents every value that will not be observed.
-pub const UNOBSERVED: StateId = StateId(0);
+pub(crate) const UNOBSERVED: StateId = StateId(0);
 
 /// The values that the search has to distinguish.
 #[derive(Clone, PartialEq, Eq, Debug)]
-pub enum ObservedValues {
+pub(crate) enum ObservedValues {
     /// Every value, because more operations may follow.
     All,
     /// Only these values, each until the rank of the last return that observes it.
@@ -28,7 +28,7 @@ pub enum ObservedValues {
 
 /// The interned argument of an append.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct SuffixId(pub u32);
+pub(crate) struct SuffixId(pub u32);
 
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum StateRepr {
@@ -42,7 +42,7 @@ enum StateRepr {
 
 /// The interner for states and append suffixes.
 #[derive(Clone, Debug)]
-pub struct StateInterner {
+pub(crate) struct StateInterner {
     string_valued: bool,
     observed: ObservedValues,
     prefixes: PrefixIndex,
@@ -58,7 +58,7 @@ pub struct StateInterner {
 }
 
 impl StateInterner {
-    pub fn new(
+    pub(crate) fn new(
         values: &ValueInterner,
         observed: ObservedValues,
         string_valued: bool,
@@ -87,12 +87,12 @@ impl StateInterner {
         states
     }
 
-    pub fn string_valued(&self) -> bool {
+    pub(crate) fn string_valued(&self) -> bool {
         self.string_valued
     }
 
     /// Returns the state in which the key holds `value`.
-    pub fn intern_value(&mut self, value: Value, values: &ValueInterner) -> StateId {
+    pub(crate) fn intern_value(&mut self, value: Value, values: &ValueInterner) -> StateId {
         match (&self.observed, self.string_valued) {
             (ObservedValues::All, false) => self.intern(StateRepr::Value(value), NEVER),
             (ObservedValues::All, true) => {
@@ -133,7 +133,7 @@ impl StateInterner {
     }
 
     /// Returns `state`, or [`UNOBSERVED`] if its last observer returns before `rank`.
-    pub fn canonical_at(&self, state: StateId, rank: Rank) -> StateId {
+    pub(crate) fn canonical_at(&self, state: StateId, rank: Rank) -> StateId {
         if self.last_observed(state) < rank {
             UNOBSERVED
         } else {
@@ -142,11 +142,11 @@ impl StateInterner {
     }
 
     /// Returns the rank of the last return that can observe `state`.
-    pub fn last_observed(&self, state: StateId) -> Rank {
+    pub(crate) fn last_observed(&self, state: StateId) -> Rank {
         self.last_observed[state.0 as usize]
     }
 
-    pub fn intern_suffix(&mut self, suffix: Value, values: &ValueInterner) -> SuffixId {
+    pub(crate) fn intern_suffix(&mut self, suffix: Value, values: &ValueInterner) -> SuffixId {
         let (suffixes, next) = (&mut self.suffixes, SuffixId(self.suffix_ids.len() as u32));
         *self.suffix_ids.entry(suffix).or_insert_with(|| {
             suffixes.push(values.text(suffix).to_owned());
@@ -155,7 +155,7 @@ impl StateInterner {
     }
 
     /// Returns the state that results from appending `suffix`.
-    pub fn append(&mut self, state: StateId, suffix: SuffixId) -> StateId {
+    pub(crate) fn append(&mut self, state: StateId, suffix: SuffixId) -> StateId {
         if let Some(&existing) = self.append_cache.get(&(state, suffix.0)) {
             return existing;
         }
@@ -176,7 +176,7 @@ impl StateInterner {
     }
 
     /// Returns whether `prefix` is a prefix of `state`.
-    pub fn starts_with(&self, state: StateId, prefix: StateId) -> bool {
+    pub(crate) fn starts_with(&self, state: StateId, prefix: StateId) -> bool {
         match (
             &self.reprs[state.0 as usize],
             &self.reprs[prefix.0 as usize],
@@ -188,7 +188,7 @@ impl StateInterner {
     }
 
     /// Converts a state back to a value. Requires [`ObservedValues::All`].
-    pub fn to_value(&self, state: StateId, values: &mut ValueInterner) -> Value {
+    pub(crate) fn to_value(&self, state: StateId, values: &mut ValueInterner) -> Value {
         match &self.reprs[state.0 as usize] {
             StateRepr::Value(value) => *value,
             StateRepr::Text(text) => values.intern(text),
@@ -199,7 +199,7 @@ impl StateInterner {
     }
 
     /// Estimates the memory used by the tables that grow during a search.
-    pub fn memory_usage(&self) -> usize {
+    pub(crate) fn memory_usage(&self) -> usize {
         (self.reprs.len() + self.append_cache.len()) * 96 + self.text_bytes
     }
 }

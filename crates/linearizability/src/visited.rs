@@ -1,15 +1,15 @@
 //! The set of visited search states, each stored once as a fixed number of words.
 
 /// An index into [`VisitedStates`].
-pub type SearchNodeId = u32;
+pub(crate) type SearchNodeId = u32;
 
 /// Sentinel for an absent node or operation.
-pub const NONE: u32 = u32::MAX;
+pub(crate) const NONE: u32 = u32::MAX;
 
 /// An arena of encoded search states with a hash table over it. The table is never iterated and
 /// lookups compare whole states, so results do not depend on the hash function.
 #[derive(Clone, Debug)]
-pub struct VisitedStates {
+pub(crate) struct VisitedStates {
     /// Words per state.
     stride: usize,
     words: Vec<u64>,
@@ -21,7 +21,7 @@ pub struct VisitedStates {
 }
 
 impl VisitedStates {
-    pub fn new(stride: usize) -> VisitedStates {
+    pub(crate) fn new(stride: usize) -> VisitedStates {
         assert!(stride > 0, "a state has at least one word");
         VisitedStates {
             stride,
@@ -31,28 +31,28 @@ impl VisitedStates {
         }
     }
 
-    pub fn count(&self) -> usize {
+    pub(crate) fn count(&self) -> usize {
         self.predecessor.len()
     }
 
     /// Estimates the memory used, in bytes.
-    pub fn memory_usage(&self) -> usize {
+    pub(crate) fn memory_usage(&self) -> usize {
         8 * self.words.len() + 8 * self.predecessor.len() + 4 * self.table.len()
     }
 
-    pub fn words(&self, node: SearchNodeId) -> &[u64] {
+    pub(crate) fn words(&self, node: SearchNodeId) -> &[u64] {
         let offset = node as usize * self.stride;
         &self.words[offset..offset + self.stride]
     }
 
     /// Returns the parent and the operation through which `node` was first reached. Either may be
     /// [`NONE`].
-    pub fn predecessor(&self, node: SearchNodeId) -> (SearchNodeId, u32) {
+    pub(crate) fn predecessor(&self, node: SearchNodeId) -> (SearchNodeId, u32) {
         self.predecessor[node as usize]
     }
 
     /// Inserts a state. Returns `None` if it was already present.
-    pub fn insert(
+    pub(crate) fn insert(
         &mut self,
         words: &[u64],
         parent: SearchNodeId,

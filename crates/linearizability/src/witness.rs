@@ -9,7 +9,11 @@ use crate::states::{StateId, StateInterner, UNOBSERVED};
 ///
 /// Each required operation that is not on the path is inserted at the first position where it has
 /// no visible effect: in a state that it leaves unchanged, or directly before a write.
-pub fn order(problem: &mut SearchProblem, path: &[(usize, u32)], start: StateId) -> Vec<usize> {
+pub(crate) fn order(
+    problem: &mut SearchProblem,
+    path: &[(usize, u32)],
+    start: StateId,
+) -> Vec<usize> {
     let mut on_path = vec![false; problem.ops.len()];
     for &(_, op) in path {
         on_path[op as usize] = true;

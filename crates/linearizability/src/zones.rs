@@ -26,7 +26,7 @@ struct Cluster {
 }
 
 /// Returns a linearization, `Err` if there is none, or `None` if this algorithm does not apply.
-pub fn check(problem: &SearchProblem) -> Option<Result<Vec<usize>, ()>> {
+pub(crate) fn check(problem: &SearchProblem) -> Option<Result<Vec<usize>, ()>> {
     let [(start, applied)] = problem.initial_states.as_slice() else {
         return None;
     };

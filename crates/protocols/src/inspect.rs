@@ -115,7 +115,7 @@ pub struct NodeReport<Q> {
 
 impl<Q> NodeReport<Q> {
     /// Converts the subject of each vote count.
-    pub fn map<R>(self, convert: impl Fn(Q) -> R) -> NodeReport<R> {
+    pub(crate) fn map<R>(self, convert: impl Fn(Q) -> R) -> NodeReport<R> {
         let counts = self.counts.into_iter();
         NodeReport {
             counts: counts.map(|count| count.map(&convert)).collect(),
@@ -194,7 +194,7 @@ pub fn number_field(name: LocalizedMsg, n: impl Into<i64>) -> InspectorField {
 }
 
 /// Creates an inspector row that shows a node.
-pub fn node_field(name: LocalizedMsg, node: NodeId) -> InspectorField {
+pub(crate) fn node_field(name: LocalizedMsg, node: NodeId) -> InspectorField {
     let value = quorate_core::say!("plain.node", who = node);
     InspectorField { name, value }
 }
@@ -269,16 +269,16 @@ macro_rules! phase {
 }
 
 // The properties that protocols can list. `PropertyId` documents each of them.
-pub const ONE_LEADER: PropertyInfo = promise!(one_leader, OneLeader);
-pub const AGREEMENT: PropertyInfo = promise!(agreement, Agreement);
-pub const SURVIVAL: PropertyInfo = promise!(survival, Survival);
-pub const SPENT_ONCE: PropertyInfo = promise!(spent_once, SpentOnce);
-pub const FENCED: PropertyInfo = promise!(fenced, Fenced);
-pub const ONCE: PropertyInfo = promise!(once, Once);
-pub const ASSERTED: PropertyInfo = promise!(asserted, Asserted);
-pub const FINAL: PropertyInfo = promise!(final, Final);
-pub const LINEARIZABLE: PropertyInfo = promise!(linearizable, Linearizable);
-pub const SEQUENTIAL: PropertyInfo = promise!(sequential, Sequential);
-pub const CONVERGES: PropertyInfo = promise!(converges, Converges);
-pub const ANSWERED: PropertyInfo = promise!(answered, Answered);
-pub const COMMITS: PropertyInfo = promise!(commits, Commits);
+pub(crate) const ONE_LEADER: PropertyInfo = promise!(one_leader, OneLeader);
+pub(crate) const AGREEMENT: PropertyInfo = promise!(agreement, Agreement);
+pub(crate) const SURVIVAL: PropertyInfo = promise!(survival, Survival);
+pub(crate) const SPENT_ONCE: PropertyInfo = promise!(spent_once, SpentOnce);
+pub(crate) const FENCED: PropertyInfo = promise!(fenced, Fenced);
+pub(crate) const ONCE: PropertyInfo = promise!(once, Once);
+pub(crate) const ASSERTED: PropertyInfo = promise!(asserted, Asserted);
+pub(crate) const FINAL: PropertyInfo = promise!(final, Final);
+pub(crate) const LINEARIZABLE: PropertyInfo = promise!(linearizable, Linearizable);
+pub(crate) const SEQUENTIAL: PropertyInfo = promise!(sequential, Sequential);
+pub(crate) const CONVERGES: PropertyInfo = promise!(converges, Converges);
+pub(crate) const ANSWERED: PropertyInfo = promise!(answered, Answered);
+pub(crate) const COMMITS: PropertyInfo = promise!(commits, Commits);

@@ -189,7 +189,7 @@ pub struct State<'a, P: Protocol> {
 
 /// The context of one step. Each protocol implements its handlers as methods of its own
 /// instantiation of this type.
-pub struct StepContext<'a, P: Protocol> {
+pub(crate) struct StepContext<'a, P: Protocol> {
     pub config: &'a P,
     pub me: NodeId,
     pub clock: Micros,
@@ -199,7 +199,12 @@ pub struct StepContext<'a, P: Protocol> {
 }
 
 impl<'a, P: Protocol> StepContext<'a, P> {
-    pub fn new(config: &'a P, me: NodeId, state: State<'a, P>, out: &'a mut Outbox<P>) -> Self {
+    pub(crate) fn new(
+        config: &'a P,
+        me: NodeId,
+        state: State<'a, P>,
+        out: &'a mut Outbox<P>,
+    ) -> Self {
         let State {
             durable,
             volatile,
@@ -332,15 +337,15 @@ impl<P: Protocol> Outbox<P> {
         }
     }
 
-    pub fn set_timer(&mut self, timer: P::Timer, duration: TimerDuration) {
+    pub(crate) fn set_timer(&mut self, timer: P::Timer, duration: TimerDuration) {
         self.outputs.push(Output::SetTimer { timer, duration });
     }
 
-    pub fn cancel_timer(&mut self, timer: P::Timer) {
+    pub(crate) fn cancel_timer(&mut self, timer: P::Timer) {
         self.outputs.push(Output::CancelTimer(timer));
     }
 
-    pub fn persist(&mut self) {
+    pub(crate) fn persist(&mut self) {
         self.outputs.push(Output::Persisted);
     }
 
@@ -348,7 +353,7 @@ impl<P: Protocol> Outbox<P> {
         self.outputs.push(Output::Respond { id, response });
     }
 
-    pub fn emit(&mut self, event: ProtocolEvent) {
+    pub(crate) fn emit(&mut self, event: ProtocolEvent) {
         self.outputs.push(Output::Event(event));
     }
 }

@@ -80,7 +80,7 @@ macro_rules! words {
 }
 
 /// The switch for client sessions (request deduplication), shared by most log-based protocols.
-pub const SESSIONS: ParamKey = crate::param!(settings, sessions);
+pub(crate) const SESSIONS: ParamKey = crate::param!(settings, sessions);
 
 /// Reads the parameters of a scenario and records their specs.
 pub struct ParamReader<'a> {
@@ -119,7 +119,7 @@ impl<'a> ParamReader<'a> {
     }
 
     /// Reads a number within `range`. The default is clamped to the range.
-    pub fn number(
+    pub(crate) fn number(
         &mut self,
         param_key: ParamKey,
         range: RangeInclusive<u32>,
@@ -137,7 +137,7 @@ impl<'a> ParamReader<'a> {
     }
 
     /// Reads a number of nodes.
-    pub fn node_count(
+    pub(crate) fn node_count(
         &mut self,
         param_key: ParamKey,
         range: RangeInclusive<u8>,
@@ -149,7 +149,7 @@ impl<'a> ParamReader<'a> {
     }
 
     /// Reads a duration, given as a number of milliseconds or as a string such as `"2s"`.
-    pub fn duration(
+    pub(crate) fn duration(
         &mut self,
         param_key: ParamKey,
         range: RangeInclusive<u32>,
@@ -179,7 +179,7 @@ impl<'a> ParamReader<'a> {
     }
 
     /// Reads one of several named options. The first option is the default.
-    pub fn choice<T: Copy, const N: usize>(
+    pub(crate) fn choice<T: Copy, const N: usize>(
         &mut self,
         param_key: ParamKey,
         options: [(&'static str, TextKey, T); N],
@@ -202,7 +202,11 @@ impl<'a> ParamReader<'a> {
     }
 
     /// Reads a boolean.
-    pub fn switch(&mut self, param_key: ParamKey, default: bool) -> Result<bool, ParamError> {
+    pub(crate) fn switch(
+        &mut self,
+        param_key: ParamKey,
+        default: bool,
+    ) -> Result<bool, ParamError> {
         let on = match self.values.get(param_key.id) {
             None => default,
             Some(value) if *value == ParamValue::switch(true) => true,
@@ -214,7 +218,11 @@ impl<'a> ParamReader<'a> {
     }
 
     /// Reads the source code of a program.
-    pub fn program(&mut self, param_key: ParamKey, default: &str) -> Result<String, ParamError> {
+    pub(crate) fn program(
+        &mut self,
+        param_key: ParamKey,
+        default: &str,
+    ) -> Result<String, ParamError> {
         let text = match self.values.get(param_key.id) {
             None => default.to_owned(),
             Some(ParamValue::Text(text)) => text.clone(),
@@ -229,7 +237,7 @@ impl<'a> ParamReader<'a> {
     }
 
     /// Hides the most recently read parameter, because other parameters leave it without effect.
-    pub fn hide_last(&mut self) {
+    pub(crate) fn hide_last(&mut self) {
         self.params
             .last_mut()
             .expect("a parameter has been read")
@@ -241,7 +249,7 @@ impl<'a> ParamReader<'a> {
     /// `violates` lists the properties that disabling the rule can violate. If `applies` is false,
     /// the rule has no effect with the current parameters and the UI does not offer it, but a
     /// scenario may still name it.
-    pub fn rule_disabled(
+    pub(crate) fn rule_disabled(
         &mut self,
         param_key: ParamKey,
         violates: &'static [PropertyId],
@@ -260,7 +268,7 @@ impl<'a> ParamReader<'a> {
     }
 
     /// Fails if the scenario names a parameter or rule that was never read.
-    pub fn finish(&self) -> Result<(), ParamError> {
+    pub(crate) fn finish(&self) -> Result<(), ParamError> {
         let known = |id: &&String| self.params.iter().any(|param| param.id == **id);
         if let Some(id) = self.values.keys().find(|id| !known(id)) {
             let known: Vec<&str> = self.params.iter().map(|param| param.id).collect();

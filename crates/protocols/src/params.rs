@@ -32,7 +32,7 @@ pub enum ParamKind {
 /// The value of a switch that is on.
 pub const YES: &str = "yes";
 /// The value of a switch that is off.
-pub const NO: &str = "no";
+pub(crate) const NO: &str = "no";
 
 /// The description and current value of a parameter.
 #[derive(Clone, PartialEq, Debug)]
@@ -141,9 +141,9 @@ impl ParamValue {
 }
 
 /// The [`ParamError::id`] of an error in the scenario's `protocol` field.
-pub const PROTOCOL: &str = "protocol";
+pub(crate) const PROTOCOL: &str = "protocol";
 /// The [`ParamError::id`] of an error in the scenario's list of disabled rules.
-pub const DISABLED_RULES: &str = "broken_rules";
+pub(crate) const DISABLED_RULES: &str = "broken_rules";
 
 /// The error returned when a parameter is invalid.
 #[derive(Clone, PartialEq, Debug)]
@@ -164,7 +164,7 @@ impl ParamError {
         say!("error.param", field = field.as_str(), why = self.reason)
     }
 
-    pub fn new(id: &str, reason: LocalizedMsg) -> ParamError {
+    pub(crate) fn new(id: &str, reason: LocalizedMsg) -> ParamError {
         ParamError {
             id: id.to_owned(),
             reason,
@@ -184,13 +184,13 @@ impl ParamError {
     }
 
     /// Creates the error for a value that is not among the `known` options.
-    pub fn not_one_of<'a>(id: &str, known: impl IntoIterator<Item = &'a str>) -> ParamError {
+    pub(crate) fn not_one_of<'a>(id: &str, known: impl IntoIterator<Item = &'a str>) -> ParamError {
         let known: Vec<&str> = known.into_iter().collect();
         ParamError::new(id, say!("file.one_of", known = known.join(", ").as_str()))
     }
 
     /// Creates the error for a number outside `min..=max`.
-    pub fn out_of_range(id: &str, min: u32, max: u32) -> ParamError {
+    pub(crate) fn out_of_range(id: &str, min: u32, max: u32) -> ParamError {
         ParamError::new(id, say!("field.range", min = min, max = max))
     }
 }

@@ -25,7 +25,7 @@ pub struct CompileError {
 pub type CompileResult<T> = Result<T, CompileError>;
 
 /// Returns a [`CompileError`] as an `Err`.
-pub fn compile_error<T>(offset: SourceOffset, message: LocalizedMsg) -> CompileResult<T> {
+pub(crate) fn compile_error<T>(offset: SourceOffset, message: LocalizedMsg) -> CompileResult<T> {
     Err(CompileError { offset, message })
 }
 
@@ -46,7 +46,7 @@ pub enum BinaryOp {
 
 impl BinaryOp {
     /// Returns the operator as written in Python.
-    pub fn symbol(self) -> &'static str {
+    pub(crate) fn symbol(self) -> &'static str {
         match self {
             BinaryOp::Add => "+",
             BinaryOp::Subtract => "-",
@@ -77,13 +77,13 @@ pub enum CompareOp {
 }
 
 #[derive(Clone, Debug)]
-pub struct Expr {
+pub(crate) struct Expr {
     pub offset: SourceOffset,
     pub kind: ExprKind,
 }
 
 #[derive(Clone, Debug)]
-pub enum ExprKind {
+pub(crate) enum ExprKind {
     /// A number, a string, `None`, `True` or `False`.
     Literal(Val),
     /// An f-string: its parts, each with a format specifier that may be empty.
@@ -118,14 +118,14 @@ pub enum ExprKind {
 }
 
 #[derive(Clone, Debug)]
-pub struct Call {
+pub(crate) struct Call {
     pub function: Expr,
     pub args: Vec<Expr>,
     pub keyword_args: Vec<(String, Expr)>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ComprehensionKind {
+pub(crate) enum ComprehensionKind {
     List,
     Set,
     Dict,
@@ -134,7 +134,7 @@ pub enum ComprehensionKind {
 }
 
 #[derive(Clone, Debug)]
-pub struct Comprehension {
+pub(crate) struct Comprehension {
     pub kind: ComprehensionKind,
     /// The element expression, or the key in a dict comprehension.
     pub element: Expr,
@@ -145,20 +145,20 @@ pub struct Comprehension {
 
 /// One `for … in … if …` clause of a comprehension.
 #[derive(Clone, Debug)]
-pub struct ForClause {
+pub(crate) struct ForClause {
     pub target: Expr,
     pub iterable: Expr,
     pub conditions: Vec<Expr>,
 }
 
 #[derive(Clone, Debug)]
-pub struct Stmt {
+pub(crate) struct Stmt {
     pub offset: SourceOffset,
     pub kind: StmtKind,
 }
 
 #[derive(Clone, Debug)]
-pub enum StmtKind {
+pub(crate) enum StmtKind {
     Expr(Expr),
     /// `a = b = value`.
     Assign(Vec<Expr>, Expr),
@@ -181,7 +181,7 @@ pub enum StmtKind {
 }
 
 #[derive(Clone, Debug)]
-pub struct ForLoop {
+pub(crate) struct ForLoop {
     pub target: Expr,
     pub iterable: Expr,
     pub body: Vec<Stmt>,
@@ -190,7 +190,7 @@ pub struct ForLoop {
 }
 
 #[derive(Clone, Debug)]
-pub struct FunctionDef {
+pub(crate) struct FunctionDef {
     pub name: String,
     pub offset: SourceOffset,
     /// Parameter names with their default values.

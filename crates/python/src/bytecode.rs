@@ -8,9 +8,9 @@ use crate::quorum_inference::LoopInfo;
 use crate::value::Val;
 
 /// Read-only attributes that `self` always has. They are interned first, as [`DISK`] and [`ID`].
-pub const BUILTIN_ATTRIBUTES: [&str; 2] = ["disk", "id"];
-pub const DISK: Symbol = Symbol(0);
-pub const ID: Symbol = Symbol(1);
+pub(crate) const BUILTIN_ATTRIBUTES: [&str; 2] = ["disk", "id"];
+pub(crate) const DISK: Symbol = Symbol(0);
+pub(crate) const ID: Symbol = Symbol(1);
 
 /// A bytecode instruction. Instructions pop their operands from the stack and push their result.
 /// Jump targets are instruction indices.
@@ -119,7 +119,7 @@ pub struct CodeObject {
 
 impl CodeObject {
     /// Runs live-variable analysis, a backward dataflow pass iterated to a fixed point.
-    pub fn compute_liveness(&mut self) {
+    pub(crate) fn compute_liveness(&mut self) {
         self.live_slots = vec![0; self.ops.len() + 1];
         let mut changed = true;
         while changed {
@@ -191,7 +191,7 @@ impl Program {
         self.method(self.symbol(name)?)
     }
 
-    pub fn code(&self, code: u16) -> &CodeObject {
+    pub(crate) fn code(&self, code: u16) -> &CodeObject {
         &self.functions[usize::from(code)]
     }
 

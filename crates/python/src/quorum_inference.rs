@@ -114,7 +114,7 @@ impl InferredQuorum {
     /// Returns how many of the `outstanding` replies are still needed, assuming that they all
     /// count. `read_variable` reads a local variable. For a threshold, returns `None` if it is unreachable
     /// or already met.
-    pub fn missing(
+    pub(crate) fn missing(
         &self,
         outstanding: u32,
         node_count: u8,
@@ -148,7 +148,7 @@ impl InferredQuorum {
 }
 
 /// Name resolution at the position of a loop.
-pub trait NameScope {
+pub(crate) trait NameScope {
     /// Returns the slot of a local variable.
     fn slot(&self, name: &str) -> Option<u16>;
     /// Returns whether the program defines `name`, shadowing any built-in of that name.
@@ -156,7 +156,7 @@ pub trait NameScope {
 }
 
 /// Infers the exit condition of a loop, if it follows a recognized pattern.
-pub fn infer_quorum(for_loop: &ForLoop, scope: &impl NameScope) -> Option<InferredQuorum> {
+pub(crate) fn infer_quorum(for_loop: &ForLoop, scope: &impl NameScope) -> Option<InferredQuorum> {
     if always_exits(&for_loop.body) {
         return Some(InferredQuorum::First);
     }
@@ -171,7 +171,7 @@ pub fn infer_quorum(for_loop: &ForLoop, scope: &impl NameScope) -> Option<Inferr
 }
 
 /// Infers which replies count, from an `if` that tests the reply before anything is counted.
-pub fn infer_reply_filter(reply: &Expr, body: &[Stmt]) -> ReplyFilter {
+pub(crate) fn infer_reply_filter(reply: &Expr, body: &[Stmt]) -> ReplyFilter {
     let mut reply_names = Vec::new();
     for_each_leaf(reply, &mut |name| collect_names(name, &mut reply_names));
     for stmt in body {

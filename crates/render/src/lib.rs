@@ -22,7 +22,7 @@ pub mod geometry;
 pub mod interaction;
 pub mod intersection;
 pub mod layout;
-pub mod partition;
+mod partition;
 pub mod picture;
 pub mod plot;
 pub mod qr;

@@ -37,7 +37,7 @@ pub enum ColorToken {
 }
 
 /// Opacity of the tint behind one side of a partition, low enough to keep text on it legible.
-pub const TINT_OPACITY: f64 = 0.07;
+pub(crate) const TINT_OPACITY: f64 = 0.07;
 
 /// The color scheme of an exported picture.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -114,7 +114,7 @@ impl ColorToken {
             .map_or("none", |(_, variable, _)| variable)
     }
 
-    pub fn from_semantic(tone: SemanticColor) -> ColorToken {
+    pub(crate) fn from_semantic(tone: SemanticColor) -> ColorToken {
         match tone {
             SemanticColor::Neutral => ColorToken::Muted,
             SemanticColor::Accent => ColorToken::Accent,
@@ -127,7 +127,7 @@ impl ColorToken {
     }
 
     /// Returns the color of a term. Terms cycle through four colors.
-    pub fn for_term(term: u32) -> ColorToken {
+    pub(crate) fn for_term(term: u32) -> ColorToken {
         let colors = [
             ColorToken::Term1,
             ColorToken::Term2,
@@ -138,7 +138,7 @@ impl ColorToken {
     }
 
     /// Returns the color of a Byzantine node's `index`th twin. Twins cycle through three colors.
-    pub fn for_twin(index: usize) -> ColorToken {
+    pub(crate) fn for_twin(index: usize) -> ColorToken {
         [ColorToken::Term3, ColorToken::Term2, ColorToken::Term4][index % 3]
     }
 }
@@ -174,7 +174,7 @@ pub struct TextStyle {
 }
 
 impl TextStyle {
-    pub fn new(size: f64, anchor: Anchor, color: ColorToken) -> TextStyle {
+    pub(crate) fn new(size: f64, anchor: Anchor, color: ColorToken) -> TextStyle {
         TextStyle {
             size,
             anchor,
@@ -189,15 +189,15 @@ impl TextStyle {
         }
     }
 
-    pub fn bold(self) -> TextStyle {
+    pub(crate) fn bold(self) -> TextStyle {
         TextStyle { bold: true, ..self }
     }
 
-    pub fn halo(self, halo: f64) -> TextStyle {
+    pub(crate) fn halo(self, halo: f64) -> TextStyle {
         TextStyle { halo, ..self }
     }
 
-    pub fn with_opacity(self, opacity: f64) -> TextStyle {
+    pub(crate) fn with_opacity(self, opacity: f64) -> TextStyle {
         TextStyle { opacity, ..self }
     }
 }
@@ -247,7 +247,7 @@ impl Paint {
         Paint { dashes, ..self }
     }
 
-    pub const fn round_caps(self) -> Paint {
+    pub(crate) const fn round_caps(self) -> Paint {
         Paint {
             round_caps: true,
             ..self
@@ -316,7 +316,7 @@ pub struct Picture {
 }
 
 impl Picture {
-    pub fn new(width: f64, height: f64, title: &str) -> Picture {
+    pub(crate) fn new(width: f64, height: f64, title: &str) -> Picture {
         Picture {
             width,
             height,
@@ -330,7 +330,14 @@ impl Picture {
     }
 
     /// Draws a line. Consecutive lines with the same paint are merged into one shape.
-    pub fn line(&mut self, from: Point, to: Point, color: ColorToken, width: f64, dashed: bool) {
+    pub(crate) fn line(
+        &mut self,
+        from: Point,
+        to: Point,
+        color: ColorToken,
+        width: f64,
+        dashed: bool,
+    ) {
         let paint = Paint::line(color, width).dashed(if dashed { DASH_PATTERN } else { &[] });
         if let Some(Shape::Path(Outline::Lines(lines), last_paint)) = self.shapes.last_mut()
             && *last_paint == paint
@@ -341,7 +348,7 @@ impl Picture {
         self.draw(Outline::Lines(vec![(from, to)]), paint);
     }
 
-    pub fn circle(
+    pub(crate) fn circle(
         &mut self,
         center: Point,
         r: f64,
@@ -355,14 +362,20 @@ impl Picture {
         );
     }
 
-    pub fn rect(&mut self, rect: Rect, corner_radius: f64, fill: ColorToken, stroke: ColorToken) {
+    pub(crate) fn rect(
+        &mut self,
+        rect: Rect,
+        corner_radius: f64,
+        fill: ColorToken,
+        stroke: ColorToken,
+    ) {
         self.draw(
             Outline::Rect(rect, corner_radius),
             Paint::fill(fill).with_stroke(stroke, RECT_STROKE_WIDTH),
         );
     }
 
-    pub fn polygon(&mut self, corners: &[Point], fill: ColorToken, stroke: ColorToken) {
+    pub(crate) fn polygon(&mut self, corners: &[Point], fill: ColorToken, stroke: ColorToken) {
         let outline = Outline::Polygon(corners.to_vec());
         self.draw(
             outline,
@@ -371,7 +384,7 @@ impl Picture {
     }
 
     /// Draws the head of an arrow that points from `from` to `tip`.
-    pub fn arrowhead(&mut self, from: Point, tip: Point, size: f64, fill: ColorToken) {
+    pub(crate) fn arrowhead(&mut self, from: Point, tip: Point, size: f64, fill: ColorToken) {
         let direction = (tip - from).normalize();
         let base = tip - direction * size;
         let half_width = direction.perp() * (size * 0.45);
@@ -383,7 +396,7 @@ impl Picture {
     }
 
     /// Draws a regular polygon, rotated by a fraction of a full turn.
-    pub fn regular_polygon(
+    pub(crate) fn regular_polygon(
         &mut self,
         center: Point,
         r: f64,
@@ -402,7 +415,7 @@ impl Picture {
         self.polygon(&corners, fill, ColorToken::Background);
     }
 
-    pub fn star(&mut self, center: Point, r: f64, fill: ColorToken) {
+    pub(crate) fn star(&mut self, center: Point, r: f64, fill: ColorToken) {
         let corner = |i: u32| {
             let radius = if i.is_multiple_of(2) { r } else { r * 0.45 };
             Point::polar(center, TAU * (f64::from(i) / 10.0 - 0.25), radius)
@@ -411,13 +424,13 @@ impl Picture {
         self.polygon(&corners, fill, ColorToken::Background);
     }
 
-    pub fn cross(&mut self, center: Point, r: f64, color: ColorToken) {
+    pub(crate) fn cross(&mut self, center: Point, r: f64, color: ColorToken) {
         let corner = |x: f64, y: f64| center + point(x, y);
         self.line(corner(-r, -r), corner(r, r), color, 1.6, false);
         self.line(corner(-r, r), corner(r, -r), color, 1.6, false);
     }
 
-    pub fn text(&mut self, position: Point, text: &str, style: TextStyle) {
+    pub(crate) fn text(&mut self, position: Point, text: &str, style: TextStyle) {
         self.shapes.push(Shape::Text {
             position,
             text: text.to_owned(),
@@ -426,7 +439,7 @@ impl Picture {
     }
 
     /// Draws word-wrapped text and returns the position of the line that would follow it.
-    pub fn wrapped_text(
+    pub(crate) fn wrapped_text(
         &mut self,
         top: Point,
         text: &str,

@@ -4,7 +4,7 @@ use quorate_protocols::view_model::StatusKind;
 pub use quorate_run::view_model::status_line::merge_status;
 
 /// Returns a symbol for the status, so that it is not conveyed by color alone.
-pub fn status_symbol(kind: StatusKind) -> &'static str {
+pub(crate) fn status_symbol(kind: StatusKind) -> &'static str {
     match kind {
         StatusKind::Idle => "○",
         StatusKind::Working => "◔",

@@ -76,7 +76,7 @@ impl Viewport {
     }
 
     /// Returns whether the viewport is too narrow to put clients beside the nodes.
-    pub fn is_portrait(self) -> bool {
+    pub(crate) fn is_portrait(self) -> bool {
         self.width < self.height * 1.15
     }
 

@@ -28,7 +28,11 @@ pub struct Cursor {
 
 impl Cursor {
     /// Starts the cluster at time zero, writing its startup events to `record`.
-    pub fn new(protocol: Rc<AnyProtocol>, scenario: &Scenario, record: &mut Trace) -> Cursor {
+    pub(crate) fn new(
+        protocol: Rc<AnyProtocol>,
+        scenario: &Scenario,
+        record: &mut Trace,
+    ) -> Cursor {
         let mut facts = Vec::new();
         let mut recorder = Recorder {
             trace: Some(record),
@@ -46,7 +50,7 @@ impl Cursor {
         }
     }
 
-    pub fn position(&self) -> RunPosition {
+    pub(crate) fn position(&self) -> RunPosition {
         RunPosition {
             step: self.world.steps(),
             at: self.at,
@@ -54,7 +58,7 @@ impl Cursor {
     }
 
     /// Returns the time of the next simulator event or plan entry, whichever is earlier.
-    pub fn next_at(&self, plan: &[TimedAction]) -> Option<Micros> {
+    pub(crate) fn next_at(&self, plan: &[TimedAction]) -> Option<Micros> {
         let scheduled = plan
             .get(self.plan_index)
             .map(|next| next.at.max(self.world.now()));
@@ -65,7 +69,7 @@ impl Cursor {
     }
 
     /// Returns `true` if a simulator event is still due at the current time.
-    pub fn has_due_events(&self) -> bool {
+    pub(crate) fn has_due_events(&self) -> bool {
         self.world
             .next_event_time()
             .is_some_and(|due| due <= self.at)
@@ -73,7 +77,7 @@ impl Cursor {
 
     /// Executes all simulator events due at the current time without recording or monitoring them.
     /// `facts` is a scratch buffer.
-    pub fn run_due_events(&mut self, facts: &mut Vec<MonitorEvent>) {
+    pub(crate) fn run_due_events(&mut self, facts: &mut Vec<MonitorEvent>) {
         while self.has_due_events() {
             let trace = None;
             self.world.step(&mut Recorder { trace, facts });
@@ -85,7 +89,7 @@ impl Cursor {
     ///
     /// Plan entries run after simulator events with the same timestamp. Replayed events are not
     /// recorded again. `facts` is a scratch buffer.
-    pub fn step(
+    pub(crate) fn step(
         &mut self,
         plan: &[TimedAction],
         record: &mut Trace,

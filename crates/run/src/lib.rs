@@ -14,18 +14,18 @@
 //! - `narration` picks the points at which a presentation should pause.
 //! - `expect` checks a run against the assertions in its scenario file.
 
-pub mod api;
-pub mod branch;
-pub mod cursor;
+mod api;
+mod branch;
+mod cursor;
 pub mod expect;
-pub mod lint_no_ops;
-pub mod narration;
+mod lint_no_ops;
+mod narration;
 pub mod open;
 pub mod probe;
 pub mod record;
 pub mod search;
 pub mod sweep;
-pub mod tree;
+mod tree;
 pub mod view_model;
 pub mod worker_protocol;
 

@@ -299,7 +299,7 @@ impl Run {
     }
 
     /// Switches to the branch with this index, keeping the time where possible.
-    pub fn switch_to(&mut self, branch: usize) {
+    pub(crate) fn switch_to(&mut self, branch: usize) {
         if branch < self.branches.len() && branch != self.current {
             let at = self.cursor.at;
             self.activate_branch(branch);

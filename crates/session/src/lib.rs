@@ -9,7 +9,7 @@
 
 pub mod active_run;
 pub mod course;
-pub mod effect;
+mod effect;
 pub mod files;
 pub mod input;
 pub mod intersection;

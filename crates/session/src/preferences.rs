@@ -13,7 +13,7 @@ pub(crate) struct Preferences {
 }
 
 impl Preferences {
-    pub fn new(lang: Lang, theme: Theme, reduced_motion: bool) -> Preferences {
+    pub(crate) fn new(lang: Lang, theme: Theme, reduced_motion: bool) -> Preferences {
         Preferences {
             lang,
             saved_lang: lang,
@@ -22,45 +22,45 @@ impl Preferences {
         }
     }
 
-    pub fn lang(&self) -> Lang {
+    pub(crate) fn lang(&self) -> Lang {
         self.lang
     }
 
     /// Returns the current language if it is not the one the user chose.
-    pub fn lang_override(&self) -> Option<Lang> {
+    pub(crate) fn lang_override(&self) -> Option<Lang> {
         (self.lang != self.saved_lang).then_some(self.lang)
     }
 
-    pub fn theme(&self) -> Theme {
+    pub(crate) fn theme(&self) -> Theme {
         self.theme
     }
 
-    pub fn reduced_motion(&self) -> bool {
+    pub(crate) fn reduced_motion(&self) -> bool {
         self.reduced_motion
     }
 
-    pub fn set_lang(&mut self, lang: Lang, storage: &dyn Storage) {
+    pub(crate) fn set_lang(&mut self, lang: Lang, storage: &dyn Storage) {
         storage.set(storage::LANGUAGE_KEY, lang.tag());
         self.saved_lang = lang;
         self.lang = lang;
     }
 
     /// Switches the language for this visit only.
-    pub fn override_lang(&mut self, lang: Lang) {
+    pub(crate) fn override_lang(&mut self, lang: Lang) {
         self.lang = lang;
     }
 
-    pub fn set_theme(&mut self, theme: Theme, storage: &dyn Storage) {
+    pub(crate) fn set_theme(&mut self, theme: Theme, storage: &dyn Storage) {
         storage.set(storage::THEME_KEY, theme.id());
         self.theme = theme;
     }
 
-    pub fn set_reduced_motion(&mut self, reduced: bool) {
+    pub(crate) fn set_reduced_motion(&mut self, reduced: bool) {
         self.reduced_motion = reduced;
     }
 
     /// The key bindings that apply in every mode.
-    pub fn key_binding(&self, key: &str) -> Option<Intent> {
+    pub(crate) fn key_binding(&self, key: &str) -> Option<Intent> {
         match key {
             "l" => Some(Intent::Language(self.lang.other())),
             "t" => Some(Intent::Theme(self.theme.next())),

@@ -15,7 +15,7 @@ use crate::Storage;
 use crate::course::coding::Exercise;
 
 /// The name of the parameter that holds the source code.
-pub const PROGRAM_PARAM: &str = "program";
+pub(crate) const PROGRAM_PARAM: &str = "program";
 
 /// Storage key of the last program written outside an exercise.
 const STORAGE_KEY: &str = "quorate-program";

@@ -9,7 +9,7 @@ pub trait Storage {
 
 pub const LANGUAGE_KEY: &str = "quorate-lang";
 /// Key of the user's position in the course.
-pub const COURSE_POSITION_KEY: &str = "quorate-place";
+pub(crate) const COURSE_POSITION_KEY: &str = "quorate-place";
 /// Key of the public URL to use in links when other devices cannot reach the page's own URL.
-pub const PUBLIC_URL_KEY: &str = "quorate-address";
+pub(crate) const PUBLIC_URL_KEY: &str = "quorate-address";
 pub const THEME_KEY: &str = "quorate-theme";

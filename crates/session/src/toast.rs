@@ -36,7 +36,12 @@ pub struct Toasts {
 }
 
 impl Toasts {
-    pub fn add(&mut self, kind: ToastKind, text: LocalizedMsg, action: Option<(TextKey, Intent)>) {
+    pub(crate) fn add(
+        &mut self,
+        kind: ToastKind,
+        text: LocalizedMsg,
+        action: Option<(TextKey, Intent)>,
+    ) {
         // Replace a toast with the same text, so that key repeat does not create duplicates.
         self.active.retain(|toast| toast.text != text);
         if self.active.len() == MAX_TOASTS {
@@ -63,35 +68,35 @@ impl Toasts {
     }
 
     /// Adds an error that stays until the user closes it or opens another run.
-    pub fn add_persistent(&mut self, text: LocalizedMsg) {
+    pub(crate) fn add_persistent(&mut self, text: LocalizedMsg) {
         self.add(ToastKind::Error, text, None);
         if let Some(toast) = self.active.last_mut() {
             toast.remaining_ms = f64::INFINITY;
         }
     }
 
-    pub fn clear(&mut self) {
+    pub(crate) fn clear(&mut self) {
         self.active.clear();
     }
 
     /// Dismisses all toasts that would expire on their own.
-    pub fn dismiss_transient(&mut self) {
+    pub(crate) fn dismiss_transient(&mut self) {
         self.active.retain(|toast| toast.remaining_ms.is_infinite());
     }
 
-    pub fn close(&mut self, id: u32) {
+    pub(crate) fn close(&mut self, id: u32) {
         self.active.retain(|toast| toast.id != id);
     }
 
     /// Dismisses toasts with an undo button. After an undo, that button would undo an unrelated
     /// action.
-    pub fn dismiss_undo_offers(&mut self) {
+    pub(crate) fn dismiss_undo_offers(&mut self) {
         let offers_undo = |toast: &Toast| matches!(toast.action, Some((_, Intent::Undo)));
         self.active.retain(|toast| !offers_undo(toast));
     }
 
     /// Advances the timers. Returns `true` if a toast expired.
-    pub fn tick(&mut self, elapsed_ms: f64) -> bool {
+    pub(crate) fn tick(&mut self, elapsed_ms: f64) -> bool {
         let len_before = self.active.len();
         for toast in &mut self.active {
             toast.remaining_ms -= elapsed_ms;
@@ -106,7 +111,7 @@ impl Toasts {
     }
 
     /// Returns `true` if any toast has a running timer.
-    pub fn has_transient(&self) -> bool {
+    pub(crate) fn has_transient(&self) -> bool {
         self.active
             .iter()
             .any(|toast| toast.remaining_ms.is_finite())

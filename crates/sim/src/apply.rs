@@ -13,9 +13,9 @@ use crate::queue::PendingEvent;
 use crate::world::World;
 
 /// The largest clock skew in permille, which doubles timer durations.
-pub const MAX_SKEW: i16 = 1_000;
+pub(crate) const MAX_SKEW: i16 = 1_000;
 /// The smallest clock skew in permille, which halves timer durations.
-pub const MIN_SKEW: i16 = -500;
+pub(crate) const MIN_SKEW: i16 = -500;
 
 impl<P: Protocol> World<P> {
     /// Checks that the action is applicable in the current state.

@@ -13,7 +13,7 @@ use crate::queue::PendingEvent;
 use crate::world::{SimNode, World};
 
 /// The maximum number of twins of a node, including the node itself.
-pub const MAX_TWINS: usize = 8;
+pub(crate) const MAX_TWINS: usize = 8;
 
 /// An additional copy of a Byzantine node.
 #[derive(Clone, Debug)]

@@ -52,7 +52,7 @@ pub const MAX_DELAY: Micros = Micros::from_millis(60_000);
 impl Delay {
     /// Samples a delay. It is at least one microsecond, so a message never arrives at its send
     /// time.
-    pub fn sample(self, rng: &mut KeyedRng) -> Micros {
+    pub(crate) fn sample(self, rng: &mut KeyedRng) -> Micros {
         let micros = match self {
             Delay::Fixed(micros) => micros.0,
             Delay::Uniform { min, max } => rng.between(min.0, max.0.max(min.0)),

@@ -7,7 +7,7 @@ use std::hash::{Hash, Hasher};
 
 /// A 64-bit running hash. Recorded runs depend on its exact output.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Digest(u64);
+pub(crate) struct Digest(u64);
 
 impl Default for Digest {
     fn default() -> Self {
@@ -16,11 +16,11 @@ impl Default for Digest {
 }
 
 impl Digest {
-    pub fn add(&mut self, value: &impl Hash) {
+    pub(crate) fn add(&mut self, value: &impl Hash) {
         value.hash(self);
     }
 
-    pub fn value(&self) -> u64 {
+    pub(crate) fn value(&self) -> u64 {
         let mut z = self.0;
         z = (z ^ (z >> 32)).wrapping_mul(0xd6e8_feb8_6659_fd93);
         z ^ (z >> 32)

@@ -37,16 +37,16 @@
 //! ```
 
 pub mod action;
-pub mod apply;
+mod apply;
 pub mod byzantine;
 pub mod client;
 pub mod delay;
-pub mod deliver;
-pub mod digest;
+mod deliver;
+mod digest;
 pub mod network;
 pub mod observer;
-pub mod probe_hooks;
-pub mod queue;
+mod probe_hooks;
+mod queue;
 pub mod rng;
 pub mod scenario;
 pub mod world;

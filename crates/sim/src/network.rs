@@ -30,7 +30,7 @@ pub struct Network {
 
 /// The sampled outcome of sending one message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Transmission {
+pub(crate) struct Transmission {
     /// The message's sequence number on its link.
     pub number: u32,
     pub due: Micros,
@@ -40,7 +40,7 @@ pub struct Transmission {
 }
 
 impl Network {
-    pub fn new(settings: NetworkSettings, seed: u64, nodes: u8, clients: u8) -> Network {
+    pub(crate) fn new(settings: NetworkSettings, seed: u64, nodes: u8, clients: u8) -> Network {
         let peers = nodes + clients;
         assert!(peers < 128, "peers must fit in a 128-bit mask");
         let links = usize::from(peers) * usize::from(peers);
@@ -61,7 +61,7 @@ impl Network {
     }
 
     /// Adds a client whose links have the default settings.
-    pub fn add_client(&mut self) {
+    pub(crate) fn add_client(&mut self) {
         let peers = usize::from(self.peers);
         self.sent = grow_matrix(&self.sent, peers);
         self.last_arrival = grow_matrix(&self.last_arrival, peers);
@@ -93,7 +93,7 @@ impl Network {
 
     /// Numbers a message and samples its delay, loss and duplication. Messages on a cut link are
     /// numbered too, so that a cut does not change the delays of later messages.
-    pub fn transmit(&mut self, from: Endpoint, to: Endpoint, now: Micros) -> Transmission {
+    pub(crate) fn transmit(&mut self, from: Endpoint, to: Endpoint, now: Micros) -> Transmission {
         let link = self.link_index(from, to);
         let number = self.sent[link];
         self.sent[link] += 1;
@@ -139,7 +139,7 @@ impl Network {
         }
     }
 
-    pub fn is_cut(&self, from: Endpoint, to: Endpoint) -> bool {
+    pub(crate) fn is_cut(&self, from: Endpoint, to: Endpoint) -> bool {
         self.cut[usize::from(self.peer_index(from))] >> self.peer_index(to) & 1 == 1
     }
 
@@ -153,7 +153,7 @@ impl Network {
         }
     }
 
-    pub fn link_override(&self, from: Endpoint, to: Endpoint) -> LinkOverride {
+    pub(crate) fn link_override(&self, from: Endpoint, to: Endpoint) -> LinkOverride {
         let (from, to) = (self.peer_index(from), self.peer_index(to));
         match self
             .overrides
@@ -164,7 +164,12 @@ impl Network {
         }
     }
 
-    pub fn set_link_override(&mut self, from: Endpoint, to: Endpoint, link_override: LinkOverride) {
+    pub(crate) fn set_link_override(
+        &mut self,
+        from: Endpoint,
+        to: Endpoint,
+        link_override: LinkOverride,
+    ) {
         let (from, to) = (self.peer_index(from), self.peer_index(to));
         let found = self
             .overrides
@@ -209,7 +214,7 @@ impl Network {
     }
 
     /// Returns whether the link is neither cut nor losing every message.
-    pub fn can_deliver(&self, from: Endpoint, to: Endpoint) -> bool {
+    pub(crate) fn can_deliver(&self, from: Endpoint, to: Endpoint) -> bool {
         let loss = self.link_override(from, to).loss_permille;
         let loss = loss.unwrap_or(self.settings.loss_permille);
         !self.is_cut(from, to) && loss < TOTAL_LOSS_PERMILLE
@@ -217,7 +222,7 @@ impl Network {
 
     /// Returns `true` if no link has a fault and the loss rate is below 100%. Faster than testing
     /// each link.
-    pub fn can_deliver_everywhere(&self) -> bool {
+    pub(crate) fn can_deliver_everywhere(&self) -> bool {
         self.is_healthy() && self.settings.loss_permille < TOTAL_LOSS_PERMILLE
     }
 

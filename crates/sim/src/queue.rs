@@ -8,7 +8,7 @@ use quorate_core::ids::{ClientId, Micros, NodeId};
 /// A scheduled event. Cancellation is lazy: an entry that no longer matches the state it refers to
 /// is skipped.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum PendingEvent {
+pub(crate) enum PendingEvent {
     /// The message at this index of the in-flight table arrives.
     Arrival {
         index: u32,
@@ -28,7 +28,7 @@ pub enum PendingEvent {
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct QueuedEvent {
+pub(crate) struct QueuedEvent {
     pub at: Micros,
     /// The insertion sequence number. It breaks ties and lets a timer identify its entry.
     pub seq: u64,
@@ -48,14 +48,14 @@ impl PartialOrd for QueuedEvent {
 }
 
 #[derive(Clone, Debug, Default)]
-pub struct EventQueue {
+pub(crate) struct EventQueue {
     heap: BinaryHeap<Reverse<QueuedEvent>>,
     last_seq: u64,
 }
 
 impl EventQueue {
     /// Schedules an event and returns its unique sequence number.
-    pub fn push(&mut self, at: Micros, event: PendingEvent) -> u64 {
+    pub(crate) fn push(&mut self, at: Micros, event: PendingEvent) -> u64 {
         self.last_seq += 1;
         self.heap.push(Reverse(QueuedEvent {
             at,
@@ -65,20 +65,12 @@ impl EventQueue {
         self.last_seq
     }
 
-    pub fn peek(&self) -> Option<&QueuedEvent> {
+    pub(crate) fn peek(&self) -> Option<&QueuedEvent> {
         self.heap.peek().map(|Reverse(entry)| entry)
     }
 
-    pub fn pop(&mut self) -> Option<QueuedEvent> {
+    pub(crate) fn pop(&mut self) -> Option<QueuedEvent> {
         self.heap.pop().map(|Reverse(entry)| entry)
-    }
-
-    pub fn len(&self) -> usize {
-        self.heap.len()
-    }
-
-    pub fn is_empty(&self) -> bool {
-        self.heap.is_empty()
     }
 }
 

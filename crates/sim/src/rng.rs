@@ -50,18 +50,18 @@ impl KeyedRng {
 
     /// Samples uniformly from (0, 1]. The value is derived from an integer, so it is the same on
     /// all platforms.
-    pub fn unit_interval(&mut self) -> f64 {
+    pub(crate) fn unit_interval(&mut self) -> f64 {
         (self.between(1, 1 << 53)) as f64 / (1u64 << 53) as f64
     }
 
     /// Samples an exponential distribution.
-    pub fn exponential(&mut self, mean: u64) -> u64 {
+    pub(crate) fn exponential(&mut self, mean: u64) -> u64 {
         (-libm::log(self.unit_interval()) * mean as f64) as u64
     }
 
     /// Samples the standard normal distribution with the Box-Muller transform, using `libm` for
     /// portability.
-    pub fn normal(&mut self) -> f64 {
+    pub(crate) fn normal(&mut self) -> f64 {
         let radius = libm::sqrt(-2.0 * libm::log(self.unit_interval()));
         radius * libm::cos(std::f64::consts::TAU * self.unit_interval())
     }

@@ -98,7 +98,7 @@ impl Budgets {
 
     /// Returns these amounts with one more of the given kind spent, or `None` if that exceeds the
     /// limit.
-    pub fn spend(&self, kind: BudgetKind, limits: &Budgets) -> Option<Budgets> {
+    pub(crate) fn spend(&self, kind: BudgetKind, limits: &Budgets) -> Option<Budgets> {
         let spent = self.get(kind).checked_add(1)?;
         (spent <= limits.get(kind)).then(|| self.with(kind, spent))
     }
@@ -125,14 +125,14 @@ pub(super) struct FaultState {
 }
 
 impl FaultState {
-    pub fn is_cut(&self, from: Endpoint, to: Endpoint) -> bool {
+    pub(crate) fn is_cut(&self, from: Endpoint, to: Endpoint) -> bool {
         let (Endpoint::Node(from), Endpoint::Node(to)) = (from, to) else {
             return false;
         };
         self.cuts.binary_search(&(from, to)).is_ok()
     }
 
-    pub fn with_cut(mut self, from: NodeId, to: NodeId) -> FaultState {
+    pub(crate) fn with_cut(mut self, from: NodeId, to: NodeId) -> FaultState {
         if let Err(index) = self.cuts.binary_search(&(from, to)) {
             self.cuts.insert(index, (from, to));
         }

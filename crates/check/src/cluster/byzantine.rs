@@ -21,7 +21,7 @@ pub(super) struct TwinRouting<'a> {
 }
 
 impl TwinRouting<'_> {
-    pub fn talks_to(self, to: Endpoint) -> bool {
+    pub(crate) fn talks_to(self, to: Endpoint) -> bool {
         byzantine::twin_for(self.twins.iter().copied(), to) == self.twin_index
     }
 }
@@ -52,7 +52,11 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
     ///
     /// The search chooses which of them are delivered and when, so this covers every Byzantine
     /// behavior that uses only these messages.
-    pub fn with_byzantine_node(mut self, node: NodeId, messages: &[P::Message]) -> Cluster<P, C> {
+    pub(crate) fn with_byzantine_node(
+        mut self,
+        node: NodeId,
+        messages: &[P::Message],
+    ) -> Cluster<P, C> {
         let mut start = self.default_initial_state();
         let envelopes = &self.cache.envelopes;
         start

@@ -62,17 +62,17 @@ pub struct ClientOutput {
 
 impl ClientOutput {
     /// Sends a request for the first time and records its invocation.
-    pub fn send(&mut self, node: NodeId, id: RequestId, command: Command) {
+    pub(crate) fn send(&mut self, node: NodeId, id: RequestId, command: Command) {
         self.events.push(HistoryEvent::Invoked { id, command });
         self.resend(node, id, command);
     }
 
-    pub fn resend(&mut self, node: NodeId, id: RequestId, command: Command) {
+    pub(crate) fn resend(&mut self, node: NodeId, id: RequestId, command: Command) {
         self.requests.push((node, id, command));
     }
 
     /// Records the outcome of a request.
-    pub fn complete(&mut self, id: RequestId, response: Response) {
+    pub(crate) fn complete(&mut self, id: RequestId, response: Response) {
         self.events.push(HistoryEvent::Completed { id, response });
     }
 }

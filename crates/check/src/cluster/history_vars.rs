@@ -77,7 +77,7 @@ impl HistoryEvent {
 
 /// The part of an execution's history that properties refer to.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct HistoryVars {
+pub(crate) struct HistoryVars {
     /// The first value decided for each slot, sorted by slot.
     pub decided: Vec<(Slot, LogCommand)>,
     /// Two different values were decided for one slot.
@@ -107,7 +107,7 @@ struct ClientOp {
 }
 
 impl HistoryVars {
-    pub fn new(clients: u8, tracks_active_leader: bool) -> HistoryVars {
+    pub(crate) fn new(clients: u8, tracks_active_leader: bool) -> HistoryVars {
         HistoryVars {
             tracks_active_leader,
             client_ops: vec![Vec::new(); clients.into()],
@@ -115,7 +115,7 @@ impl HistoryVars {
         }
     }
 
-    pub fn apply(&mut self, event: HistoryEvent) {
+    pub(crate) fn apply(&mut self, event: HistoryEvent) {
         match event {
             HistoryEvent::Decided { slot, value } => {
                 match self.decided.binary_search_by_key(&slot, |entry| entry.0) {
@@ -161,7 +161,7 @@ impl HistoryVars {
         }
     }
 
-    pub fn is_linearizable(&self) -> bool {
+    pub(crate) fn is_linearizable(&self) -> bool {
         let (_, verdict) = quorate_linearizability::check(self.history(), u64::MAX);
         matches!(verdict, CheckResult::Linearizable { .. })
     }

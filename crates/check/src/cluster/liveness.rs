@@ -41,7 +41,7 @@ const LIVELOCK_REPEATS: usize = 2;
 
 /// The outcome of a fair execution.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
-pub struct FairOutcome {
+pub(crate) struct FairOutcome {
     /// Every request was answered.
     pub answered: bool,
     /// All running replicas store the same values at the end.
@@ -54,7 +54,7 @@ pub struct FairOutcome {
 
 impl FairOutcome {
     /// Returns whether leadership was stable: fewer than three elections in the second half.
-    pub fn has_stable_leader(&self) -> bool {
+    pub(crate) fn has_stable_leader(&self) -> bool {
         let late = |at: &&Micros| at.0 > HORIZON.0 / 2;
         self.elections.iter().filter(late).count() < 3
     }

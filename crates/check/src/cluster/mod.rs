@@ -14,18 +14,18 @@
 //! node. Executions that never deliver such a message cover its loss.
 
 pub mod budgets;
-pub mod byzantine;
+mod byzantine;
 pub mod clients;
-pub mod expand;
+mod expand;
 pub mod history_vars;
-pub mod initial_state;
-pub mod liveness;
-pub mod local;
+mod initial_state;
+mod liveness;
+mod local;
 pub mod retime;
 pub mod scenario;
 pub mod schedule;
 pub mod scripted_clients;
-pub mod transition_cache;
+mod transition_cache;
 
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, NodeId, NodeSet};
 use quorate_core::op::AdminCommand;
@@ -210,7 +210,10 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
     }
 
     /// Sets the admin commands that the model may issue, each at most once. At most 32 are allowed.
-    pub fn with_admin_commands(mut self, commands: Vec<(NodeId, AdminCommand)>) -> Cluster<P, C> {
+    pub(crate) fn with_admin_commands(
+        mut self,
+        commands: Vec<(NodeId, AdminCommand)>,
+    ) -> Cluster<P, C> {
         assert!(
             commands.len() <= 32,
             "admin commands are tracked in a 32-bit mask"

@@ -9,7 +9,7 @@ use std::hash::{Hash, Hasher};
 use super::fingerprint::{Fingerprint, Fingerprinter};
 
 /// Returns the fingerprint of a value with all `u32` fields ignored.
-pub fn fingerprint(value: &impl Hash) -> Fingerprint {
+pub(crate) fn fingerprint(value: &impl Hash) -> Fingerprint {
     let mut writer = ShapeWriter(Vec::new());
     value.hash(&mut writer);
     Fingerprinter::new(0).fingerprint(&writer.0)

@@ -14,36 +14,36 @@ use foldhash::quality::FixedState;
 pub struct Fingerprint(pub u128);
 
 impl Fingerprint {
-    pub fn wrapping_add(self, other: Fingerprint) -> Fingerprint {
+    pub(crate) fn wrapping_add(self, other: Fingerprint) -> Fingerprint {
         Fingerprint(self.0.wrapping_add(other.0))
     }
 
-    pub fn wrapping_sub(self, other: Fingerprint) -> Fingerprint {
+    pub(crate) fn wrapping_sub(self, other: Fingerprint) -> Fingerprint {
         Fingerprint(self.0.wrapping_sub(other.0))
     }
 
     /// Returns the sum of `count` copies of this fingerprint.
-    pub fn wrapping_mul(self, count: u32) -> Fingerprint {
+    pub(crate) fn wrapping_mul(self, count: u32) -> Fingerprint {
         Fingerprint(self.0.wrapping_mul(count.into()))
     }
 }
 
 /// A seeded, deterministic 128-bit hash function.
 #[derive(Clone, Debug)]
-pub struct Fingerprinter {
+pub(crate) struct Fingerprinter {
     low: FixedState,
     high: FixedState,
 }
 
 impl Fingerprinter {
-    pub fn new(seed: u64) -> Fingerprinter {
+    pub(crate) fn new(seed: u64) -> Fingerprinter {
         Fingerprinter {
             low: FixedState::with_seed(seed),
             high: FixedState::with_seed(avalanche(seed ^ 0x6a09_e667_f3bc_c908)),
         }
     }
 
-    pub fn fingerprint(&self, part: &impl Hash) -> Fingerprint {
+    pub(crate) fn fingerprint(&self, part: &impl Hash) -> Fingerprint {
         let low = avalanche(self.low.hash_one(part));
         // Mix the low half into the high half so that neither depends on a single weak hash.
         let high = avalanche(self.high.hash_one(part) ^ low.rotate_left(29));

@@ -11,7 +11,7 @@ const CHUNK_SIZE: usize = 1 << 16;
 /// A FIFO queue of length-prefixed states. States are indexed in insertion order, so indices need
 /// not be stored.
 #[derive(Debug, Default)]
-pub struct Queue {
+pub(crate) struct Queue {
     chunks: VecDeque<Vec<u8>>,
     /// The read offset in the first chunk.
     read_offset: usize,
@@ -20,7 +20,7 @@ pub struct Queue {
 }
 
 impl Queue {
-    pub fn push(&mut self, state: &[u8]) {
+    pub(crate) fn push(&mut self, state: &[u8]) {
         let length = u16::try_from(state.len()).expect("an encoded state is shorter than 64 KiB");
         let needed = state.len() + 2;
         let has_room = self
@@ -39,7 +39,7 @@ impl Queue {
     }
 
     /// Moves the oldest state into `state`. Returns `false` if the queue is empty.
-    pub fn pop(&mut self, state: &mut Vec<u8>) -> bool {
+    pub(crate) fn pop(&mut self, state: &mut Vec<u8>) -> bool {
         if self.pending == 0 {
             return false;
         }
@@ -61,32 +61,32 @@ impl Queue {
         true
     }
 
-    pub fn pending(&self) -> usize {
+    pub(crate) fn pending(&self) -> usize {
         self.pending
     }
 
     /// Returns the peak memory use.
-    pub fn peak_bytes(&self) -> usize {
+    pub(crate) fn peak_bytes(&self) -> usize {
         self.peak_chunks * CHUNK_SIZE
     }
 }
 
 /// A LIFO stack of states.
 #[derive(Debug, Default)]
-pub struct Stack {
+pub(crate) struct Stack {
     bytes: Vec<u8>,
     /// The index, depth and byte offset of each state.
     states: Vec<(StateIndex, u32, usize)>,
 }
 
 impl Stack {
-    pub fn push(&mut self, index: StateIndex, depth: u32, state: &[u8]) {
+    pub(crate) fn push(&mut self, index: StateIndex, depth: u32, state: &[u8]) {
         self.states.push((index, depth, self.bytes.len()));
         self.bytes.extend_from_slice(state);
     }
 
     /// Moves the newest state into `state` and returns its index and depth.
-    pub fn pop(&mut self, state: &mut Vec<u8>) -> Option<(StateIndex, u32)> {
+    pub(crate) fn pop(&mut self, state: &mut Vec<u8>) -> Option<(StateIndex, u32)> {
         let (index, depth, start) = self.states.pop()?;
         state.clear();
         state.extend_from_slice(&self.bytes[start..]);
@@ -94,18 +94,18 @@ impl Stack {
         Some((index, depth))
     }
 
-    pub fn pending(&self) -> usize {
+    pub(crate) fn pending(&self) -> usize {
         self.states.len()
     }
 
     /// Returns the peak memory use.
-    pub fn peak_bytes(&self) -> usize {
+    pub(crate) fn peak_bytes(&self) -> usize {
         self.bytes.capacity() + self.states.capacity() * size_of::<(StateIndex, u32, usize)>()
     }
 }
 
 /// Appends an unsigned LEB128 varint.
-pub fn write_varint(mut number: u32, out: &mut Vec<u8>) {
+pub(crate) fn write_varint(mut number: u32, out: &mut Vec<u8>) {
     while number >= 0x80 {
         out.push(number as u8 | 0x80);
         number >>= 7;
@@ -114,7 +114,7 @@ pub fn write_varint(mut number: u32, out: &mut Vec<u8>) {
 }
 
 /// Consumes an unsigned LEB128 varint from the front of the slice.
-pub fn read_varint(input: &mut &[u8]) -> u32 {
+pub(crate) fn read_varint(input: &mut &[u8]) -> u32 {
     let (mut number, mut shift) = (0, 0);
     loop {
         let (&byte, rest) = input.split_first().expect("the varint is complete");

@@ -11,7 +11,7 @@ const EMPTY: u32 = u32::MAX;
 /// Assigns consecutive ids to distinct values, starting at 0, and stores each value with its
 /// fingerprint.
 #[derive(Clone, Debug)]
-pub struct Interner<T> {
+pub(crate) struct Interner<T> {
     values: Vec<T>,
     fingerprints: Vec<Fingerprint>,
     /// An open-addressing table of ids. Its size is a power of two, and it is at most half full.
@@ -30,7 +30,7 @@ impl<T> Default for Interner<T> {
 
 impl<T: Eq + Hash> Interner<T> {
     /// Returns the id of the value, assigning a new one on first use.
-    pub fn intern(&mut self, value: T, fingerprinter: &Fingerprinter) -> u32 {
+    pub(crate) fn intern(&mut self, value: T, fingerprinter: &Fingerprinter) -> u32 {
         let fingerprint = fingerprinter.fingerprint(&value);
         let mut slot_index = self.home_slot(fingerprint);
         while self.slots[slot_index] != EMPTY {
@@ -54,11 +54,11 @@ impl<T: Eq + Hash> Interner<T> {
         id
     }
 
-    pub fn resolve(&self, id: u32) -> &T {
+    pub(crate) fn resolve(&self, id: u32) -> &T {
         &self.values[id as usize]
     }
 
-    pub fn fingerprint(&self, id: u32) -> Fingerprint {
+    pub(crate) fn fingerprint(&self, id: u32) -> Fingerprint {
         self.fingerprints[id as usize]
     }
 
@@ -80,7 +80,7 @@ impl<T: Eq + Hash> Interner<T> {
 
 /// A map from a pair of ids to an id.
 #[derive(Clone, Debug)]
-pub struct PairMap {
+pub(crate) struct PairMap {
     /// An open-addressing table of `(a, b, value)`. Its size is a power of two, and it is at most
     /// half full.
     slots: Vec<(u32, u32, u32)>,
@@ -97,7 +97,7 @@ impl Default for PairMap {
 }
 
 impl PairMap {
-    pub fn get(&self, a: u32, b: u32) -> Option<u32> {
+    pub(crate) fn get(&self, a: u32, b: u32) -> Option<u32> {
         let mut slot_index = self.home_slot(a, b);
         loop {
             let (x, y, id) = self.slots[slot_index];
@@ -112,7 +112,7 @@ impl PairMap {
     }
 
     /// Inserts a value for a pair that is not in the map.
-    pub fn insert(&mut self, a: u32, b: u32, id: u32) {
+    pub(crate) fn insert(&mut self, a: u32, b: u32, id: u32) {
         debug_assert!(self.get(a, b).is_none(), "the pair is already in the map");
         assert!(id != EMPTY, "the value is reserved for empty slots");
         if (self.count + 1) * 2 > self.slots.len() {

@@ -24,13 +24,13 @@
 //! A counterexample is a property and a trace to a state that violates it. The absence of one only
 //! holds within the budgets and limits of the search, which must be reported with the result.
 
-pub mod abstraction;
+pub(crate) mod abstraction;
 pub mod fingerprint;
-pub mod frontier;
-pub mod interner;
+pub(crate) mod frontier;
+pub(crate) mod interner;
 pub mod search;
-pub mod shrink;
-pub mod space;
+mod shrink;
+mod space;
 pub mod symmetry;
 pub mod visited;
 
@@ -45,11 +45,11 @@ pub struct PropertyBits(pub u32);
 
 impl PropertyBits {
     /// Sets the bit of the given property if `holds` is true.
-    pub fn with(self, index: usize, holds: bool) -> PropertyBits {
+    pub(crate) fn with(self, index: usize, holds: bool) -> PropertyBits {
         PropertyBits(self.0 | u32::from(holds) << index)
     }
 
-    pub fn holds(self, index: usize) -> bool {
+    pub(crate) fn holds(self, index: usize) -> bool {
         self.0 >> index & 1 == 1
     }
 }

@@ -118,7 +118,7 @@ impl Frontier {
 
 impl StateSpace {
     /// Creates a space that contains only the initial states.
-    pub fn new(
+    pub(crate) fn new(
         strategy: SearchStrategy,
         limits: Limits,
         initial_states: Vec<(Fingerprint, Vec<u8>)>,
@@ -147,12 +147,12 @@ impl StateSpace {
         space
     }
 
-    pub fn is_randomized(&self) -> bool {
+    pub(crate) fn is_randomized(&self) -> bool {
         matches!(self.frontier, Frontier::RandomWalks(_) | Frontier::Beam(_))
     }
 
     /// Returns the size of the frontier, or the number of remaining random walks.
-    pub fn frontier_len(&self) -> usize {
+    pub(crate) fn frontier_len(&self) -> usize {
         match &self.frontier {
             Frontier::BreadthFirst { queue, .. } => queue.pending(),
             Frontier::DepthFirst(stack) => stack.pending(),
@@ -162,7 +162,7 @@ impl StateSpace {
     }
 
     /// Returns the peak memory use of the visited set and the frontier.
-    pub fn peak_bytes(&self) -> usize {
+    pub(crate) fn peak_bytes(&self) -> usize {
         let frontier_bytes = match &self.frontier {
             Frontier::BreadthFirst { queue, .. } => queue.peak_bytes(),
             Frontier::DepthFirst(stack) => stack.peak_bytes(),
@@ -176,7 +176,7 @@ impl StateSpace {
     }
 
     /// Moves the next state to expand into the buffer and returns its index and depth.
-    pub fn next(
+    pub(crate) fn next(
         &mut self,
         buffer: &mut Vec<u8>,
         stratum: impl Fn(&[u8]) -> u32,

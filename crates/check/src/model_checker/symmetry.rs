@@ -20,7 +20,7 @@ use super::{Model, PropertyBits, SuccessorSink};
 use quorate_protocols::PropertyId;
 
 /// A model whose components can be permuted without changing its behavior.
-pub trait Symmetric: Model {
+pub(crate) trait Symmetric: Model {
     /// Encodes the canonical representative of the state's orbit and returns its fingerprint.
     fn representative(&mut self, state: &[u8], out: &mut Vec<u8>) -> Fingerprint;
 }

@@ -10,11 +10,11 @@ const CHUNK_LEN: usize = 1 << 14;
 pub type StateIndex = u32;
 
 /// The parent of an initial state.
-pub const NO_PARENT: StateIndex = StateIndex::MAX;
+pub(crate) const NO_PARENT: StateIndex = StateIndex::MAX;
 
 /// A hash set of state fingerprints with parent links for trace reconstruction.
 #[derive(Debug)]
-pub struct VisitedSet {
+pub(crate) struct VisitedSet {
     states: Vec<Vec<VisitedState>>,
     /// An open-addressing table whose size is a power of two, at most three quarters full. A slot's
     /// upper half is a tag from the fingerprint, which avoids most entry lookups. Its lower half is
@@ -41,16 +41,16 @@ impl Default for VisitedSet {
 }
 
 impl VisitedSet {
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         self.count
     }
 
-    pub fn is_empty(&self) -> bool {
-        self.count == 0
-    }
-
     /// Inserts a state and returns its index, or `None` if it was already visited.
-    pub fn insert(&mut self, fingerprint: Fingerprint, parent: StateIndex) -> Option<StateIndex> {
+    pub(crate) fn insert(
+        &mut self,
+        fingerprint: Fingerprint,
+        parent: StateIndex,
+    ) -> Option<StateIndex> {
         let mask = self.slots.len() - 1;
         let (mut position, tag) = slot_and_tag(fingerprint, mask);
         while self.slots[position] != 0 {
@@ -81,11 +81,11 @@ impl VisitedSet {
         Some(index)
     }
 
-    pub fn fingerprint(&self, index: StateIndex) -> Fingerprint {
+    pub(crate) fn fingerprint(&self, index: StateIndex) -> Fingerprint {
         from_words(self.entry(index).fingerprint)
     }
 
-    pub fn find(&self, fingerprint: Fingerprint) -> Option<StateIndex> {
+    pub(crate) fn find(&self, fingerprint: Fingerprint) -> Option<StateIndex> {
         let mask = self.slots.len() - 1;
         let (mut position, tag) = slot_and_tag(fingerprint, mask);
         while self.slots[position] != 0 {
@@ -99,7 +99,7 @@ impl VisitedSet {
     }
 
     /// Returns the states on the path from an initial state to this one, inclusive.
-    pub fn path_to(&self, index: StateIndex) -> Vec<StateIndex> {
+    pub(crate) fn path_to(&self, index: StateIndex) -> Vec<StateIndex> {
         let mut path = vec![index];
         let mut parent = self.entry(index).parent;
         while parent != NO_PARENT {
@@ -112,13 +112,13 @@ impl VisitedSet {
     }
 
     /// Returns a fingerprint of the whole set, independent of insertion order.
-    pub fn digest(&self) -> Fingerprint {
+    pub(crate) fn digest(&self) -> Fingerprint {
         let fingerprints = (0..self.count as StateIndex).map(|index| self.fingerprint(index));
         fingerprints.fold(Fingerprint::default(), Fingerprint::wrapping_add)
     }
 
     /// Returns the allocated memory.
-    pub fn allocated_bytes(&self) -> usize {
+    pub(crate) fn allocated_bytes(&self) -> usize {
         self.slots.len() * size_of::<u64>()
             + self.states.len() * CHUNK_LEN * size_of::<VisitedState>()
     }

@@ -117,7 +117,7 @@ pub fn model<P: Protocol>(servers: P, clients: u8, budgets: Budgets) -> Cluster<
 }
 
 /// Returns the value of a put, or `None` for a get.
-pub fn put_value(command: Command) -> Option<u32> {
+pub(crate) fn put_value(command: Command) -> Option<u32> {
     match command {
         Command::Write { value, .. } => Some(value),
         _ => None,

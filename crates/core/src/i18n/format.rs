@@ -12,7 +12,7 @@
 
 /// A segment of a message template.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Segment<'a> {
+pub(crate) enum Segment<'a> {
     Literal(&'a str),
     Placeholder(&'a str),
     Plural {
@@ -23,7 +23,7 @@ pub enum Segment<'a> {
 }
 
 /// Splits a message template into literal text and placeholders.
-pub fn parse_template(text: &str) -> Result<Vec<Segment<'_>>, &'static str> {
+pub(crate) fn parse_template(text: &str) -> Result<Vec<Segment<'_>>, &'static str> {
     let mut segments = Vec::new();
     let mut rest = text;
     while let Some(open) = rest.find('{') {
@@ -73,62 +73,4 @@ pub fn placeholders(text: &str) -> Result<Vec<&str>, &'static str> {
     names.sort_unstable();
     names.dedup();
     Ok(names)
-}
-
-/// Parses a locale file into `(key, template)` pairs, sorted by key.
-pub fn parse_locale(file: &str) -> Result<Vec<(String, String)>, String> {
-    let mut entries: Vec<(String, String)> = Vec::new();
-    for (index, line) in file.lines().enumerate() {
-        let at = |problem: &str| format!("line {}: {problem}", index + 1);
-        if line.trim().is_empty() || line.starts_with('#') {
-            continue;
-        }
-        if let Some(continuation) = line.strip_prefix("  ") {
-            let (_, text) = entries
-                .last_mut()
-                .ok_or_else(|| at("continuation line without a preceding message"))?;
-            append_line(text, continuation);
-            continue;
-        }
-        let (key, text) = line
-            .split_once(" = ")
-            .ok_or_else(|| at("expected `key = text`"))?;
-        let key = key.trim();
-        if !is_valid_key(key) {
-            return Err(at("expected a key of the form `part.name`"));
-        }
-        entries.push((key.to_owned(), text.trim().to_owned()));
-    }
-    entries.sort();
-    for pair in entries.windows(2) {
-        if pair[0].0 == pair[1].0 {
-            return Err(format!("duplicate key {}", pair[0].0));
-        }
-    }
-    for (key, text) in &entries {
-        placeholders(text).map_err(|error| format!("{key}: {error} in {text:?}"))?;
-    }
-    Ok(entries)
-}
-
-/// Appends a continuation line to a template.
-fn append_line(text: &mut String, continuation: &str) {
-    // Chinese has no spaces between words, so its lines are joined without one.
-    if text.ends_with(|c: char| c.is_ascii()) {
-        text.push(' ');
-    }
-    text.push_str(continuation.trim());
-}
-
-/// Returns whether `name` is a valid message key: two or more dot-separated segments of lowercase
-/// letters, digits and `_`, starting with a letter.
-pub fn is_valid_key(name: &str) -> bool {
-    name.contains('.')
-        && name.starts_with(|c: char| c.is_ascii_lowercase())
-        && name.split('.').all(|part| {
-            !part.is_empty()
-                && part
-                    .bytes()
-                    .all(|b| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'_')
-        })
 }

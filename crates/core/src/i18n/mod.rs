@@ -214,7 +214,7 @@ pub fn format_duration(duration: Micros, lang: Lang) -> String {
 }
 
 /// Formats a node set as "1, 2 and 4". Sets of more than six nodes use ranges: "1–16 and 20".
-pub fn format_node_list(nodes: NodeSet, lang: Lang) -> String {
+pub(crate) fn format_node_list(nodes: NodeSet, lang: Lang) -> String {
     let labels: Vec<u32> = nodes.iter().map(|node| node.label()).collect();
     let items = if labels.len() > 6 {
         collapse_ranges(&labels)

@@ -72,7 +72,7 @@ pub struct TrialResult {
 
 /// The maximum cluster size. An availability trial simulates one run for each number of failed
 /// nodes.
-pub const MAX_TRIAL_NODES: u32 = 9;
+pub(crate) const MAX_TRIAL_NODES: u32 = 9;
 
 impl ParameterExercise {
     /// Runs every trial with `values`, which has one entry per setting.

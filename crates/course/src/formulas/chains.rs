@@ -24,7 +24,7 @@ pub fn double_spend(share: f64, depth: u32, lead: u32) -> f64 {
 
 /// Returns the double-spend probability as approximated in the Bitcoin white paper (Nakamoto,
 /// 2008), which assumes that the honest blocks take exactly their expected time.
-pub fn double_spend_poisson(share: f64, depth: u32) -> f64 {
+pub(crate) fn double_spend_poisson(share: f64, depth: u32) -> f64 {
     let honest_share = 1.0 - share;
     if share >= honest_share {
         return 1.0;

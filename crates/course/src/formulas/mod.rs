@@ -8,7 +8,7 @@ use quorate_core::i18n::TextKey;
 use quorate_core::key;
 
 pub mod chains;
-pub mod quorums;
+pub(crate) mod quorums;
 
 /// A formula with its description, source and parameters.
 pub struct Formula {

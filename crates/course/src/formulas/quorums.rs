@@ -3,7 +3,7 @@
 //! Throughout, each node is up with probability `up`, independently of the others.
 
 /// Returns the binomial coefficient: the number of ways to choose `k` items out of `n`.
-pub fn binomial(n: u32, k: u32) -> f64 {
+pub(crate) fn binomial(n: u32, k: u32) -> f64 {
     match n.checked_sub(k) {
         None => 0.0,
         Some(rest) => (1..=k)
@@ -13,13 +13,13 @@ pub fn binomial(n: u32, k: u32) -> f64 {
 }
 
 /// Returns the probability that exactly `count` nodes are up.
-pub fn probability_exactly_up(nodes: u32, count: u32, up: f64) -> f64 {
+pub(crate) fn probability_exactly_up(nodes: u32, count: u32, up: f64) -> f64 {
     let down = f64::from(nodes - count);
     binomial(nodes, count) * libm::pow(up, count.into()) * libm::pow(1.0 - up, down)
 }
 
 /// Returns the probability that at least `quorum` nodes are up.
-pub fn availability(nodes: u32, quorum: u32, up: f64) -> f64 {
+pub(crate) fn availability(nodes: u32, quorum: u32, up: f64) -> f64 {
     (quorum..=nodes)
         .map(|count| probability_exactly_up(nodes, count, up))
         .sum()
@@ -27,7 +27,7 @@ pub fn availability(nodes: u32, quorum: u32, up: f64) -> f64 {
 
 /// Returns the availability under weighted voting, where one node has `heavy_weight` votes, every other
 /// node has one, and a quorum is a majority of the votes.
-pub fn weighted_availability(nodes: u32, heavy_weight: u32, up: f64) -> f64 {
+pub(crate) fn weighted_availability(nodes: u32, heavy_weight: u32, up: f64) -> f64 {
     let others = nodes - 1;
     let quorum = (others + heavy_weight) / 2 + 1;
     let others_reach = |quorum: u32| availability(others, quorum, up);
@@ -40,7 +40,7 @@ pub fn weighted_availability(nodes: u32, heavy_weight: u32, up: f64) -> f64 {
 ///
 /// The result is the probability that every column has a live node, minus the cases in which no
 /// column is fully up.
-pub fn grid_availability(rows: u32, columns: u32, up: f64) -> f64 {
+pub(crate) fn grid_availability(rows: u32, columns: u32, up: f64) -> f64 {
     let any_up = 1.0 - libm::pow(1.0 - up, rows.into());
     let all_up = libm::pow(up, rows.into());
     libm::pow(any_up, columns.into()) - libm::pow(any_up - all_up, columns.into())
@@ -51,7 +51,7 @@ pub fn grid_availability(rows: u32, columns: u32, up: f64) -> f64 {
 ///
 /// A round trip completes by time `t` with probability 1 − (1 + t)·e⁻ᵗ. The expectation is the
 /// integral of the probability that too few have completed, computed with the midpoint rule.
-pub fn expected_round_trip_wait(round_trips: u32, quorum: u32) -> f64 {
+pub(crate) fn expected_round_trip_wait(round_trips: u32, quorum: u32) -> f64 {
     const STEP: f64 = 0.005;
     if quorum == 0 {
         return 0.0;
@@ -68,7 +68,7 @@ pub fn expected_round_trip_wait(round_trips: u32, quorum: u32) -> f64 {
 /// mean 1.
 ///
 /// With `k` replies outstanding, the next takes `1 / k` on average.
-pub fn expected_wait(nodes: u32, quorum: u32) -> f64 {
+pub(crate) fn expected_wait(nodes: u32, quorum: u32) -> f64 {
     (0..quorum)
         .map(|received| 1.0 / f64::from(nodes - received))
         .sum()
@@ -76,7 +76,7 @@ pub fn expected_wait(nodes: u32, quorum: u32) -> f64 {
 
 /// Returns the probability that a read sees one of the last `versions` writes, with random read and
 /// write quorums and no read repair or anti-entropy (probabilistically bounded staleness).
-pub fn probability_within_versions(nodes: u32, read: u32, write: u32, versions: u32) -> f64 {
+pub(crate) fn probability_within_versions(nodes: u32, read: u32, write: u32, versions: u32) -> f64 {
     let misses_one = binomial(nodes - write, read) / binomial(nodes, read);
     1.0 - libm::pow(misses_one, versions.into())
 }
@@ -88,7 +88,7 @@ pub fn probability_within_versions(nodes: u32, read: u32, write: u32, versions: 
 /// withholds its vote. The first candidate loses if this leaves fewer than a majority. The
 /// probability is a binomial tail with one trial per live node and success probability `1 /
 /// spread`.
-pub fn split_vote(nodes: u32, down: u32, spread: f64) -> f64 {
+pub(crate) fn split_vote(nodes: u32, down: u32, spread: f64) -> f64 {
     let (up, majority) = (nodes - down, nodes / 2 + 1);
     match up.checked_sub(majority) {
         None => 1.0,
@@ -100,12 +100,12 @@ pub fn split_vote(nodes: u32, down: u32, spread: f64) -> f64 {
 
 /// Returns the messages per decision with a leader: the client's request and response, plus a
 /// proposal, a vote and a commit notice for each follower.
-pub fn messages_with_leader(nodes: u32) -> u32 {
+pub(crate) fn messages_with_leader(nodes: u32) -> u32 {
     2 + 3 * (nodes - 1)
 }
 
 /// Returns the messages per decision without a leader: the client's request and response, plus one
 /// message from every node to every other. The forwarded request doubles as the first node's vote.
-pub fn messages_among_peers(nodes: u32) -> u32 {
+pub(crate) fn messages_among_peers(nodes: u32) -> u32 {
     2 + nodes * (nodes - 1)
 }

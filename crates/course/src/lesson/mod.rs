@@ -5,7 +5,7 @@
 //! lesson cannot silently diverge from the protocol it teaches. The file format is described in
 //! `docs/lesson-format.md`.
 
-pub mod lint_no_ops;
+mod lint_no_ops;
 pub mod validate;
 pub mod verify;
 

@@ -21,7 +21,7 @@
 //! but these can lose messages, so each node periodically reports its delivered slots to one peer
 //! in round-robin order, and the peer retransmits what is missing.
 
-pub mod inspect;
+mod inspect;
 
 use std::collections::BTreeMap;
 
@@ -117,7 +117,7 @@ const MAX_INSTANCES: usize = 64;
 
 impl Bracha {
     /// Returns the number of matching messages needed to proceed, normally n − f.
-    pub fn quorum(&self) -> u8 {
+    pub(crate) fn quorum(&self) -> u8 {
         match self.disabled.small_quorum {
             _ if self.byzantine => 1,
             true => self.f + 1,

@@ -33,7 +33,7 @@ impl QuorumIntersection {
     }
 
     /// Requires election quorums to intersect replication quorums.
-    pub fn for_leader(
+    pub(crate) fn for_leader(
         election_quorum: u8,
         replication_quorum: u8,
         nodes: u8,

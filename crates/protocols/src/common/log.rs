@@ -13,7 +13,7 @@ use crate::inspect::LogView;
 use crate::{Outbox, Protocol, ProtocolEvent, Slot, SlotContent};
 
 /// The compaction threshold, in committed entries, for protocols that do not make it configurable.
-pub const DEFAULT_COMPACTION_THRESHOLD: Slot = 128;
+pub(crate) const DEFAULT_COMPACTION_THRESHOLD: Slot = 128;
 
 /// A log entry.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -50,7 +50,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
     }
 
     /// Creates an empty log. `sessions` enables request deduplication in its state machine.
-    pub fn new(sessions: bool, extra: X) -> Log<X> {
+    pub(crate) fn new(sessions: bool, extra: X) -> Log<X> {
         let mut log = Log::default();
         (log.snapshot.state_machine, log.snapshot.extra) =
             (KvStateMachine::with_sessions(sessions), extra);
@@ -62,20 +62,20 @@ impl<X: Clone + PartialEq + Default> Log<X> {
         self.snapshot.end + self.entries.len() as Slot
     }
 
-    pub fn last_term(&self) -> u32 {
+    pub(crate) fn last_term(&self) -> u32 {
         self.entries
             .back()
             .map_or(self.snapshot.last_term, |last| last.term)
     }
 
-    pub fn get(&self, slot: Slot) -> Option<&Entry<X>> {
+    pub(crate) fn get(&self, slot: Slot) -> Option<&Entry<X>> {
         self.entries
             .get(slot.checked_sub(self.snapshot.end)? as usize)
     }
 
     /// Returns the term of the entry before `slot`, or `None` if it is compacted or absent. The
     /// term of the snapshot's last entry is still known.
-    pub fn term_before(&self, slot: Slot) -> Option<u32> {
+    pub(crate) fn term_before(&self, slot: Slot) -> Option<u32> {
         if slot == self.snapshot.end {
             return Some(self.snapshot.last_term);
         }
@@ -83,7 +83,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
     }
 
     /// Returns the first uncompacted slot with the same term as the entry before `slot`.
-    pub fn term_start(&self, slot: Slot) -> Slot {
+    pub(crate) fn term_start(&self, slot: Slot) -> Slot {
         let term = self.term_before(slot);
         let mut first = slot.max(self.snapshot.end);
         while first > self.snapshot.end && self.term_before(first) == term {
@@ -99,7 +99,11 @@ impl<X: Clone + PartialEq + Default> Log<X> {
     }
 
     /// Returns the log for display.
-    pub fn to_view(&self, commit_index: Slot, term_label: fn(u32) -> LocalizedMsg) -> LogView {
+    pub(crate) fn to_view(
+        &self,
+        commit_index: Slot,
+        term_label: fn(u32) -> LocalizedMsg,
+    ) -> LogView {
         let entries = self.entries.iter();
         LogView {
             first_slot: self.snapshot.end,
@@ -113,7 +117,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
 
     /// Returns the slot that contains request `id`. Without sessions, requests are not deduplicated
     /// and the result is always `None`.
-    pub fn slot_of(&self, id: RequestId) -> Option<Slot> {
+    pub(crate) fn slot_of(&self, id: RequestId) -> Option<Slot> {
         if !self.snapshot.state_machine.has_sessions() {
             return None;
         }
@@ -122,7 +126,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
         Some(self.snapshot.end + offset as Slot)
     }
 
-    pub fn slot_content(&self, slot: Slot) -> SlotContent {
+    pub(crate) fn slot_content(&self, slot: Slot) -> SlotContent {
         match self.get(slot) {
             _ if slot < self.snapshot.end => SlotContent::Compacted,
             Some(entry) => SlotContent::Value(entry.decree),
@@ -130,13 +134,13 @@ impl<X: Clone + PartialEq + Default> Log<X> {
         }
     }
 
-    pub fn push(&mut self, entry: Entry<X>) {
+    pub(crate) fn push(&mut self, entry: Entry<X>) {
         debug_assert!(entry.term >= self.last_term(), "log terms never decrease");
         self.entries.push_back(entry);
     }
 
     /// Removes the entries at or after `from`, and reports their client requests as discarded.
-    pub fn truncate<P: Protocol>(&mut self, from: Slot, out: &mut Outbox<P>) {
+    pub(crate) fn truncate<P: Protocol>(&mut self, from: Slot, out: &mut Outbox<P>) {
         assert!(
             from >= self.snapshot.end,
             "cannot truncate compacted entries"
@@ -148,7 +152,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
     }
 
     /// Moves all entries below `below` into the snapshot.
-    pub fn compact(&mut self, below: Slot) {
+    pub(crate) fn compact(&mut self, below: Slot) {
         assert!(
             below <= self.end(),
             "cannot compact past the end of the log"
@@ -169,7 +173,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
 
     /// Once the log holds at least `threshold` committed entries, compacts all but `threshold / 2`
     /// of them.
-    pub fn maybe_compact<P: Protocol>(
+    pub(crate) fn maybe_compact<P: Protocol>(
         &mut self,
         commit_index: Slot,
         threshold: Slot,
@@ -185,7 +189,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
     }
 
     /// Replaces the whole log, and reports client requests missing from the new log as discarded.
-    pub fn replace<P: Protocol>(&mut self, new_log: Log<X>, out: &mut Outbox<P>) {
+    pub(crate) fn replace<P: Protocol>(&mut self, new_log: Log<X>, out: &mut Outbox<P>) {
         let snapshot_end = new_log.snapshot.end;
         out.emit(ProtocolEvent::Compacted {
             below: snapshot_end,
@@ -213,7 +217,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
     }
 
     /// Installs a newer snapshot. Later entries are kept only if the log matches its last entry.
-    pub fn install_snapshot(&mut self, snapshot: &Snapshot<X>) {
+    pub(crate) fn install_snapshot(&mut self, snapshot: &Snapshot<X>) {
         assert!(
             snapshot.end > self.snapshot.end,
             "the snapshot must be newer than the current one"
@@ -245,7 +249,7 @@ fn report_discarded<'a, P: Protocol, X: 'a>(
 }
 
 /// Returns the label of a message that replicates `entries`, or `None` if there are none.
-pub fn append_label<X>(
+pub(crate) fn append_label<X>(
     entries: &[Entry<X>],
     entry_label: impl Fn(&Entry<X>) -> LocalizedMsg,
 ) -> Option<LocalizedMsg> {
@@ -257,7 +261,7 @@ pub fn append_label<X>(
 }
 
 /// Returns the nodes known to store `slot`. `match_indices` yields the end of each node's matching prefix.
-pub fn replicas_of(
+pub(crate) fn replicas_of(
     leader: NodeId,
     slot: Slot,
     match_indices: impl Iterator<Item = Slot>,

@@ -26,7 +26,7 @@ pub enum Threshold {
 
 impl Threshold {
     /// Returns the required number of votes among `n` nodes, clamped to `1..=n`.
-    pub fn quorum_size(self, n: u8) -> u8 {
+    pub(crate) fn quorum_size(self, n: u8) -> u8 {
         let required = match self {
             Threshold::Majority => majority(n),
             Threshold::CeilHalfPlusOne => n.div_ceil(2) + 1,
@@ -75,7 +75,7 @@ impl Quorum {
     }
 
     /// Returns whether `NodeId(0)` has more than one vote.
-    pub fn is_weighted(&self) -> bool {
+    pub(crate) fn is_weighted(&self) -> bool {
         matches!(self, Quorum::Votes { weight: 2.., .. })
     }
 
@@ -91,7 +91,7 @@ impl Quorum {
     }
 
     /// Builds a minimal quorum by adding nodes in the given order, then removing redundant ones.
-    pub fn minimal_from(&self, order: impl Iterator<Item = NodeId>) -> NodeSet {
+    pub(crate) fn minimal_from(&self, order: impl Iterator<Item = NodeId>) -> NodeSet {
         let (mut group, mut added) = (NodeSet::EMPTY, Vec::new());
         for node in order {
             if self.is_met(group) {
@@ -110,7 +110,7 @@ impl Quorum {
 }
 
 /// Returns whether any two subsets of `n` nodes with sizes `a` and `b` must intersect.
-pub const fn must_intersect(n: u8, a: u8, b: u8) -> bool {
+pub(crate) const fn must_intersect(n: u8, a: u8, b: u8) -> bool {
     a as u16 + b as u16 > n as u16
 }
 

@@ -14,7 +14,7 @@ use crate::inspect::LogView;
 use crate::{Slot, SlotContent};
 
 /// The default number of applied slots that stay uncompacted, so that lagging nodes can catch up.
-pub const RETAINED_SLOTS: Slot = 64;
+pub(crate) const RETAINED_SLOTS: Slot = 64;
 
 /// The size of the window of slots, starting at the first unapplied one, that may be accepted.
 const MAX_SLOTS_AHEAD: Slot = 192;
@@ -57,7 +57,7 @@ impl<B> Default for SlotLog<B> {
 
 impl<B: Copy + Ord> SlotLog<B> {
     /// Returns the first uncompacted slot.
-    pub fn first_slot(&self) -> Slot {
+    pub(crate) fn first_slot(&self) -> Slot {
         self.snapshot.end
     }
 
@@ -67,12 +67,12 @@ impl<B: Copy + Ord> SlotLog<B> {
     }
 
     /// Returns the first unapplied slot. All earlier slots are decided and applied.
-    pub fn applied_end(&self) -> Slot {
+    pub(crate) fn applied_end(&self) -> Slot {
         self.applied_state.end
     }
 
     /// Returns the state machine after all applied slots.
-    pub fn state_machine(&self) -> &KvStateMachine {
+    pub(crate) fn state_machine(&self) -> &KvStateMachine {
         &self.applied_state.state_machine
     }
 
@@ -81,11 +81,11 @@ impl<B: Copy + Ord> SlotLog<B> {
         self.entries.get(index)?.as_ref()
     }
 
-    pub fn is_decided(&self, slot: Slot) -> bool {
+    pub(crate) fn is_decided(&self, slot: Slot) -> bool {
         slot < self.applied_end() || self.get(slot).is_some_and(|entry| entry.decided)
     }
 
-    pub fn slot_content(&self, slot: Slot) -> SlotContent {
+    pub(crate) fn slot_content(&self, slot: Slot) -> SlotContent {
         match self.get(slot) {
             _ if slot < self.first_slot() => SlotContent::Compacted,
             Some(entry) => SlotContent::Value(entry.decree),
@@ -97,12 +97,12 @@ impl<B: Copy + Ord> SlotLog<B> {
     ///
     /// The window starts at the first unapplied slot rather than at the snapshot, so a node that
     /// has learned another node's decided slots can accept everything that node has accepted.
-    pub fn is_open(&self, slot: Slot) -> bool {
+    pub(crate) fn is_open(&self, slot: Slot) -> bool {
         slot < self.applied_end() + MAX_SLOTS_AHEAD && !self.is_decided(slot)
     }
 
     /// Stores an accepted value. Panics if the slot is not open.
-    pub fn insert(&mut self, slot: Slot, entry: Entry<B>) {
+    pub(crate) fn insert(&mut self, slot: Slot, entry: Entry<B>) {
         assert!(
             self.is_open(slot),
             "the slot must be undecided and within the window"
@@ -123,7 +123,7 @@ impl<B: Copy + Ord> SlotLog<B> {
     }
 
     /// Marks the value accepted in `slot` as decided.
-    pub fn decide(&mut self, slot: Slot) {
+    pub(crate) fn decide(&mut self, slot: Slot) {
         let index = (slot - self.first_slot()) as usize;
         let entry = self.entries[index].as_mut();
         entry.expect("a decided slot has an accepted value").decided = true;
@@ -131,14 +131,14 @@ impl<B: Copy + Ord> SlotLog<B> {
 
     /// Drops accepted values that are not known to be decided. This is unsafe, and models a node
     /// that does not persist its votes.
-    pub fn forget_undecided(&mut self) {
+    pub(crate) fn forget_undecided(&mut self) {
         for entry in &mut self.entries {
             *entry = entry.filter(|entry| entry.decided);
         }
     }
 
     /// Returns the entries at or after `slot`, in order.
-    pub fn entries_from(&self, slot: Slot) -> impl Iterator<Item = (Slot, Entry<B>)> {
+    pub(crate) fn entries_from(&self, slot: Slot) -> impl Iterator<Item = (Slot, Entry<B>)> {
         let base = self.first_slot();
         let skip = slot.saturating_sub(base) as usize;
         let numbered = self.entries.iter().enumerate().skip(skip);
@@ -146,7 +146,7 @@ impl<B: Copy + Ord> SlotLog<B> {
     }
 
     /// Returns the log for display. Gaps appear as no-ops with term 0.
-    pub fn to_view(
+    pub(crate) fn to_view(
         &self,
         term_of: impl Fn(B) -> u32,
         term_label: fn(u32) -> LocalizedMsg,
@@ -165,7 +165,7 @@ impl<B: Copy + Ord> SlotLog<B> {
 
     /// Applies decided slots up to the first gap, then compacts all but the last `retain` applied
     /// slots. Calls `on_applied` with each command and the response for its client, if any.
-    pub fn apply_decided(
+    pub(crate) fn apply_decided(
         &mut self,
         retain: Slot,
         mut on_applied: impl FnMut(LogCommand, Option<Response>),
@@ -188,7 +188,7 @@ impl<B: Copy + Ord> SlotLog<B> {
     }
 
     /// Installs another node's snapshot. Returns `false` if its slots are already applied.
-    pub fn install_snapshot(&mut self, snapshot: &Snapshot) -> bool {
+    pub(crate) fn install_snapshot(&mut self, snapshot: &Snapshot) -> bool {
         if snapshot.end <= self.applied_end() {
             return false;
         }
@@ -202,7 +202,7 @@ impl<B: Copy + Ord> SlotLog<B> {
 
     /// Returns the snapshot if a node that needs slots starting at `from` cannot catch up from the
     /// entries alone.
-    pub fn snapshot_for(&self, from: Slot) -> Option<Box<Snapshot>> {
+    pub(crate) fn snapshot_for(&self, from: Slot) -> Option<Box<Snapshot>> {
         (from < self.first_slot()).then(|| Box::new(self.snapshot.clone()))
     }
 }

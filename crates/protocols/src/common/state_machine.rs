@@ -22,14 +22,14 @@ pub struct KvStateMachine {
 }
 
 impl KvStateMachine {
-    pub fn with_sessions(sessions: bool) -> KvStateMachine {
+    pub(crate) fn with_sessions(sessions: bool) -> KvStateMachine {
         KvStateMachine {
             sessions_disabled: !sessions,
             ..KvStateMachine::default()
         }
     }
 
-    pub fn has_sessions(&self) -> bool {
+    pub(crate) fn has_sessions(&self) -> bool {
         !self.sessions_disabled
     }
 
@@ -37,7 +37,7 @@ impl KvStateMachine {
     ///
     /// A duplicate changes nothing and yields the cached response. Returns `None` if no client is
     /// waiting: for a no-op, or for a request superseded by a later one from the same client.
-    pub fn apply(&mut self, decree: LogCommand) -> Option<Response> {
+    pub(crate) fn apply(&mut self, decree: LogCommand) -> Option<Response> {
         let id = decree.request?;
         if self.sessions_disabled {
             return Some(self.execute(decree.command));
@@ -51,7 +51,7 @@ impl KvStateMachine {
     }
 
     /// Records `response` in the client's session without executing anything.
-    pub fn record_response(&mut self, id: RequestId, response: Response) {
+    pub(crate) fn record_response(&mut self, id: RequestId, response: Response) {
         let session = (id.client, id.number, response);
         match self.find_session(id.client) {
             Ok(index) => {
@@ -65,24 +65,24 @@ impl KvStateMachine {
         }
     }
 
-    pub fn value(&self, key: Key) -> Option<u32> {
+    pub(crate) fn value(&self, key: Key) -> Option<u32> {
         self.values[key_index(key)]
     }
 
     /// Returns the cached response if `id` is its client's latest applied request.
-    pub fn cached_response(&self, id: RequestId) -> Option<Response> {
+    pub(crate) fn cached_response(&self, id: RequestId) -> Option<Response> {
         let (_, number, response) = self.sessions[self.find_session(id.client).ok()?];
         (number == id.number).then_some(response)
     }
 
     /// Returns whether a later request from the same client has been applied.
-    pub fn is_superseded(&self, id: RequestId) -> bool {
+    pub(crate) fn is_superseded(&self, id: RequestId) -> bool {
         self.find_session(id.client)
             .is_ok_and(|index| self.sessions[index].1 > id.number)
     }
 
     /// Executes a command without deduplication.
-    pub fn execute(&mut self, command: Command) -> Response {
+    pub(crate) fn execute(&mut self, command: Command) -> Response {
         match command {
             Command::Noop | Command::Reconfigure { .. } => Response::Done { value: None },
             Command::Read { key } => Response::Done {

@@ -10,7 +10,7 @@
 //! There are no quorums here. The lock service and the store are the last two nodes and never fail;
 //! in a real system each would be a replicated group. Only writes are supported.
 
-pub mod inspect;
+mod inspect;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
@@ -95,11 +95,11 @@ const PREPARE_TIME: TimerDuration = TimerDuration::Exactly(Micros::from_millis(3
 const RETRY_INTERVAL: TimerDuration = TimerDuration::Exactly(Micros::from_millis(400));
 
 impl FencedLock {
-    pub fn service(&self) -> NodeId {
+    pub(crate) fn service(&self) -> NodeId {
         NodeId(self.workers)
     }
 
-    pub fn store(&self) -> NodeId {
+    pub(crate) fn store(&self) -> NodeId {
         NodeId(self.workers + 1)
     }
 }

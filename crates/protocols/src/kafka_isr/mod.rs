@@ -20,9 +20,9 @@
 //! Simplifications: there is a single partition, and the controller is not replicated. It is the
 //! last node and never fails.
 
-pub mod controller;
-pub mod inspect;
-pub mod replication;
+mod controller;
+mod inspect;
+mod replication;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
@@ -195,7 +195,7 @@ const MAX_UNCOMMITTED: Slot = 192;
 
 impl KafkaIsr {
     /// Returns the last node, which stands in for ZooKeeper or the KRaft quorum.
-    pub fn controller(&self) -> NodeId {
+    pub(crate) fn controller(&self) -> NodeId {
         NodeId(self.nodes)
     }
 }

@@ -31,7 +31,7 @@ pub struct PrivateFork {
 }
 
 /// A double-spend attacker gives up when it falls this many blocks behind.
-pub const MAX_DEFICIT: u32 = 12;
+pub(crate) const MAX_DEFICIT: u32 = 12;
 
 impl StepContext<'_, Nakamoto> {
     /// Starts a private fork that will conflict with `payment`, if this node is an idle

@@ -22,7 +22,7 @@ pub struct Payment {
 }
 
 impl Payment {
-    pub fn command(self) -> Command {
+    pub(crate) fn command(self) -> Command {
         let (key, value) = (self.key, self.value);
         Command::Write { key, value }
     }
@@ -64,7 +64,7 @@ pub struct Block {
 
 impl Block {
     /// Returns the genesis block.
-    pub fn genesis() -> Rc<Block> {
+    pub(crate) fn genesis() -> Rc<Block> {
         Rc::new(Block {
             id: 0,
             parent: None,
@@ -77,7 +77,7 @@ impl Block {
     }
 
     /// Creates a child of `parent`.
-    pub fn child_of(
+    pub(crate) fn child_of(
         parent: &Rc<Block>,
         miner: NodeId,
         payment: Option<Payment>,
@@ -104,12 +104,12 @@ impl Block {
     }
 
     /// Returns the unspent payment of a key.
-    pub fn coin(&self, key: Key) -> Option<Payment> {
+    pub(crate) fn coin(&self, key: Key) -> Option<Payment> {
         self.coins[usize::from(key.0 % Key::COUNT)]
     }
 
     /// Iterates from this block back to the genesis block, inclusive.
-    pub fn ancestors(&self) -> impl Iterator<Item = &Block> {
+    pub(crate) fn ancestors(&self) -> impl Iterator<Item = &Block> {
         std::iter::successors(Some(self), |block| block.parent.as_deref())
     }
 
@@ -120,13 +120,13 @@ impl Block {
     }
 
     /// Returns the block at `height` in this chain. Never returns the genesis block.
-    pub fn block_at(&self, height: Slot) -> Option<&Block> {
+    pub(crate) fn block_at(&self, height: Slot) -> Option<&Block> {
         let block = self.ancestors_above(height.checked_sub(1)?).last();
         block.filter(|block| block.height == height)
     }
 
     /// Returns the height of the block that contains a request.
-    pub fn height_of(&self, id: RequestId) -> Option<Slot> {
+    pub(crate) fn height_of(&self, id: RequestId) -> Option<Slot> {
         let mut blocks = self.ancestors_above(0);
         let found = blocks.find(|block| block.payment.is_some_and(|payment| payment.id == id))?;
         Some(found.height)
@@ -134,19 +134,19 @@ impl Block {
 
     /// Returns whether a payment is valid in the next block: it is not in the chain yet, and its
     /// coin is unspent.
-    pub fn accepts(&self, payment: &Payment) -> bool {
+    pub(crate) fn accepts(&self, payment: &Payment) -> bool {
         let coin = self.coin(payment.key).map(|coin| coin.id);
         coin == payment.spends && self.height_of(payment.id).is_none()
     }
 
     /// Returns this block's payment if it was not valid on the parent chain.
-    pub fn double_spend(&self) -> Option<Payment> {
+    pub(crate) fn double_spend(&self) -> Option<Payment> {
         let parent = self.parent.as_ref()?;
         self.payment.filter(|payment| !parent.accepts(payment))
     }
 
     /// Returns the latest checkpoint at or below this block.
-    pub fn checkpoint(self: &Rc<Block>) -> &Rc<Block> {
+    pub(crate) fn checkpoint(self: &Rc<Block>) -> &Rc<Block> {
         match &self.parent {
             Some(parent) if !self.height.is_multiple_of(EPOCH_LENGTH) => parent.checkpoint(),
             _ => self,
@@ -154,7 +154,7 @@ impl Block {
     }
 
     /// Returns the height of the last common ancestor of two chains.
-    pub fn common_height(&self, other: &Block) -> Slot {
+    pub(crate) fn common_height(&self, other: &Block) -> Slot {
         let lower = self.height.min(other.height);
         let ours = self
             .ancestors_above(0)
@@ -167,7 +167,7 @@ impl Block {
     }
 
     /// Returns the validators whose votes in the two chains violate a slashing condition.
-    pub fn slashable_validators(&self, other: &Block) -> NodeSet {
+    pub(crate) fn slashable_validators(&self, other: &Block) -> NodeSet {
         let fork_height = self.common_height(other);
         let (ours, theirs) = (
             self.links_above(fork_height),
@@ -199,11 +199,11 @@ impl Block {
         links.collect()
     }
 
-    pub fn id(&self) -> BlockId {
+    pub(crate) fn id(&self) -> BlockId {
         BlockId(self.id)
     }
 
-    pub fn view(&self) -> BlockView {
+    pub(crate) fn view(&self) -> BlockView {
         let payment = self.payment;
         BlockView {
             id: self.id(),
@@ -218,7 +218,7 @@ impl Block {
 
     /// Returns the block's payment as a log command for the UI and the property checkers. An empty
     /// block is a no-op.
-    pub fn log_command(&self) -> LogCommand {
+    pub(crate) fn log_command(&self) -> LogCommand {
         self.payment.map_or(LogCommand::NOOP, |payment| LogCommand {
             request: Some(payment.id),
             command: payment.command(),

@@ -26,7 +26,7 @@ use super::{Block, Message, Nakamoto, Payment, Volatile};
 use crate::{Slot, StepContext};
 
 /// The number of blocks from one checkpoint to the next.
-pub const EPOCH_LENGTH: Slot = 2;
+pub(crate) const EPOCH_LENGTH: Slot = 2;
 
 /// The inactivity leak starts after more than this many epochs without finality.
 const LEAK_DELAY_EPOCHS: Slot = 4;
@@ -68,12 +68,12 @@ impl FinalityState {
     }
 
     /// Returns the percentage of its initial stake that a validator still has.
-    pub fn remaining_stake_percent(&self, node: NodeId) -> u32 {
+    pub(crate) fn remaining_stake_percent(&self, node: NodeId) -> u32 {
         self.stake(node) * 100 / INITIAL_STAKE
     }
 
     /// Returns the validators that have lost stake to the leak.
-    pub fn penalized(&self) -> NodeSet {
+    pub(crate) fn penalized(&self) -> NodeSet {
         let losers = self
             .inactive
             .iter()
@@ -85,7 +85,7 @@ impl FinalityState {
 impl Nakamoto {
     /// Returns the number of nodes needed to confirm a payment while all validators have their full
     /// stake.
-    pub fn quorum(&self) -> u8 {
+    pub(crate) fn quorum(&self) -> u8 {
         if self.finality {
             self.votes_needed(&FinalityState::default())
         } else {
@@ -95,7 +95,7 @@ impl Nakamoto {
 
     /// Returns the number of nodes needed to confirm a payment eventually. With the leak, one is
     /// enough.
-    pub fn eventual_quorum(&self) -> u8 {
+    pub(crate) fn eventual_quorum(&self) -> u8 {
         if self.inactivity_leak {
             1
         } else {
@@ -116,7 +116,7 @@ impl Nakamoto {
     }
 
     /// Returns the smallest number of validators that can justify a checkpoint in this chain.
-    pub fn votes_needed(&self, state: &FinalityState) -> u8 {
+    pub(crate) fn votes_needed(&self, state: &FinalityState) -> u8 {
         let mut nodes: Vec<NodeId> = NodeSet::all(self.nodes).iter().collect();
         nodes.sort_by_key(|node| Reverse(state.stake(*node)));
         let mut votes = NodeSet::EMPTY;
@@ -186,7 +186,7 @@ impl Nakamoto {
 
 impl Volatile {
     /// Returns the validators that voted for a checkpoint, excluding slashed ones.
-    pub fn votes_for(&self, target: &Rc<Block>) -> NodeSet {
+    pub(crate) fn votes_for(&self, target: &Rc<Block>) -> NodeSet {
         let votes = self.votes.iter().filter(|(_, vote)| *vote == target);
         let votes: NodeSet = votes.map(|(node, _)| *node).collect();
         votes.difference(self.slashed)

@@ -14,10 +14,10 @@
 //! Simplifications: mining is an exponential timer, the difficulty is constant, a block holds at
 //! most one payment, and a message carries a whole chain.
 
-pub mod attack;
+mod attack;
 pub mod block;
 pub mod finality;
-pub mod inspect;
+mod inspect;
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -106,7 +106,7 @@ pub enum Timer {
 const MAX_MEMPOOL: usize = 64;
 
 impl Nakamoto {
-    pub fn attacker(&self) -> Option<NodeId> {
+    pub(crate) fn attacker(&self) -> Option<NodeId> {
         (self.attack != Attack::None).then(|| NodeId(self.nodes - 1))
     }
 

@@ -29,7 +29,7 @@
 //! Every node is proposer, acceptor and learner. There are no membership changes, leases or
 //! batches.
 
-pub mod inspect;
+mod inspect;
 pub mod multi;
 pub mod quorums;
 pub mod single;
@@ -49,7 +49,7 @@ pub struct Ballot {
 
 impl Ballot {
     /// A ballot lower than any that a proposer uses.
-    pub const NONE: Ballot = Ballot {
+    pub(crate) const NONE: Ballot = Ballot {
         round: 0,
         node: NodeId(0),
     };

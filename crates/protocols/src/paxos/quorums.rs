@@ -78,7 +78,7 @@ impl Quorums {
     }
 
     /// Returns the intersection requirement between Q1 and Q2.
-    pub fn intersection(&self) -> QuorumIntersection {
+    pub(crate) fn intersection(&self) -> QuorumIntersection {
         QuorumIntersection {
             first: (key!("paxos.meeting.promise"), self.phase1()),
             second: (key!("paxos.meeting.accept"), self.phase2()),

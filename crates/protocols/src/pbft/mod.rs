@@ -20,8 +20,8 @@
 //! its signers. Replicas report their progress periodically and receive missing slots with their
 //! certificates, but checkpoints are accepted without one.
 
-pub mod inspect;
-pub mod view_change;
+mod inspect;
+mod view_change;
 
 use std::collections::BTreeMap;
 
@@ -174,12 +174,12 @@ const MAX_RETRANSMITTED_SLOTS: usize = 16;
 
 impl Pbft {
     /// Returns n − f, the most messages that a replica can wait for.
-    pub fn quorum(&self) -> u8 {
+    pub(crate) fn quorum(&self) -> u8 {
         self.size() - self.f
     }
 
     /// Returns the primary of a view. Views are numbered from 1.
-    pub fn primary(&self, view: u32) -> NodeId {
+    pub(crate) fn primary(&self, view: u32) -> NodeId {
         NodeId(((view - 1) % u32::from(self.size())) as u8)
     }
 

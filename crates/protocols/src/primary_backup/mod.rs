@@ -20,9 +20,9 @@
 //! Elections guarantee only that there is one primary per term. Whether the new primary has every
 //! acknowledged write depends on `required_acks`; see `preserves_acknowledged_writes`.
 
-pub mod failover;
-pub mod inspect;
-pub mod replication;
+mod failover;
+mod inspect;
+mod replication;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
@@ -208,11 +208,11 @@ const MAX_UNCOMMITTED: Slot = 192;
 
 impl PrimaryBackup {
     /// Returns whether a node stores data, as opposed to being a sentinel.
-    pub fn is_data_node(&self, node: NodeId) -> bool {
+    pub(crate) fn is_data_node(&self, node: NodeId) -> bool {
         node.0 < self.nodes
     }
 
-    pub fn voters(&self) -> NodeSet {
+    pub(crate) fn voters(&self) -> NodeSet {
         let data_nodes = NodeSet::all(self.nodes);
         match self.voters {
             Electorate::DataNodes => data_nodes,
@@ -237,7 +237,7 @@ impl PrimaryBackup {
     }
 
     /// Returns whether every node that can be elected has all acknowledged writes.
-    pub fn preserves_acknowledged_writes(&self) -> bool {
+    pub(crate) fn preserves_acknowledged_writes(&self) -> bool {
         let copies = self.required_acks + 1;
         let quorums_intersect = match self.voters {
             Electorate::DataNodes => self.ack_timeout.is_none() && copies >= majority(self.nodes),

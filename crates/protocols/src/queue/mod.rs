@@ -10,7 +10,7 @@
 //! real system each would be a replicated group. Only one job is outstanding at a time, which
 //! preserves their order.
 
-pub mod inspect;
+mod inspect;
 
 use std::collections::{BTreeMap, VecDeque};
 
@@ -97,11 +97,11 @@ const RETRY_INTERVAL: TimerDuration = TimerDuration::Exactly(Micros::from_millis
 const MAX_PENDING: usize = 64;
 
 impl WorkQueue {
-    pub fn broker(&self) -> NodeId {
+    pub(crate) fn broker(&self) -> NodeId {
         NodeId(self.consumers)
     }
 
-    pub fn store(&self) -> NodeId {
+    pub(crate) fn store(&self) -> NodeId {
         NodeId(self.consumers + 1)
     }
 }

@@ -31,7 +31,7 @@ impl Deref for Log {
 }
 
 impl Log {
-    pub fn new(sessions: bool, members: Membership) -> Log {
+    pub(crate) fn new(sessions: bool, members: Membership) -> Log {
         Log {
             log: log::Log::new(sessions, Some(Box::new(members))),
             members: (members, 0),
@@ -44,7 +44,7 @@ impl Log {
     }
 
     /// Returns the commit index at which the latest configuration is committed.
-    pub fn members_end(&self) -> Slot {
+    pub(crate) fn members_end(&self) -> Slot {
         self.members.1
     }
 
@@ -52,7 +52,7 @@ impl Log {
     ///
     /// This includes a voter whose removal is not known to be committed, because it may be the only
     /// node that can complete the change (dissertation §4.2.2).
-    pub fn can_campaign(&self, node: NodeId, commit_index: Slot) -> bool {
+    pub(crate) fn can_campaign(&self, node: NodeId, commit_index: Slot) -> bool {
         if self.members.0.is_voter(node) || self.members.1 <= commit_index {
             return self.members.0.is_voter(node);
         }
@@ -79,7 +79,7 @@ impl Log {
     }
 
     /// Removes the entries at or after `from`, reverting to an earlier configuration if necessary.
-    pub fn truncate(&mut self, from: Slot, out: &mut Outbox<Raft>) {
+    pub(crate) fn truncate(&mut self, from: Slot, out: &mut Outbox<Raft>) {
         self.log.truncate(from, out);
         if self.members.1 > from {
             self.recompute_members();
@@ -87,7 +87,12 @@ impl Log {
     }
 
     /// Compacts the log once it holds at least `threshold` committed entries.
-    pub fn maybe_compact(&mut self, commit_index: Slot, threshold: Slot, out: &mut Outbox<Raft>) {
+    pub(crate) fn maybe_compact(
+        &mut self,
+        commit_index: Slot,
+        threshold: Slot,
+        out: &mut Outbox<Raft>,
+    ) {
         self.log.maybe_compact(commit_index, threshold, out);
         debug_assert!(
             self.members.1 <= self.end(),
@@ -96,7 +101,7 @@ impl Log {
     }
 
     /// Installs a newer snapshot. Later entries are kept only if the log matches its last entry.
-    pub fn install_snapshot(&mut self, snapshot: &Snapshot) {
+    pub(crate) fn install_snapshot(&mut self, snapshot: &Snapshot) {
         self.log.install_snapshot(snapshot);
         self.recompute_members();
     }

@@ -17,7 +17,7 @@ pub struct Membership {
 }
 
 impl Membership {
-    pub fn initial(config: &Config) -> Membership {
+    pub(crate) fn initial(config: &Config) -> Membership {
         let all = NodeSet::all(config.nodes);
         Membership {
             voters: NodeSet::all(config.voters),
@@ -30,16 +30,16 @@ impl Membership {
         !self.new_voters.is_empty()
     }
 
-    pub fn is_voter(&self, node: NodeId) -> bool {
+    pub(crate) fn is_voter(&self, node: NodeId) -> bool {
         self.all_voters().contains(node)
     }
 
-    pub fn all_voters(&self) -> NodeSet {
+    pub(crate) fn all_voters(&self) -> NodeSet {
         self.voters.union(self.new_voters)
     }
 
     /// Returns all nodes that receive the log.
-    pub fn all_members(&self) -> NodeSet {
+    pub(crate) fn all_members(&self) -> NodeSet {
         self.all_voters().union(self.learners)
     }
 
@@ -68,7 +68,7 @@ impl Membership {
     }
 
     /// Returns the log command that represents this configuration.
-    pub fn to_command(&self) -> LogCommand {
+    pub(crate) fn to_command(&self) -> LogCommand {
         LogCommand {
             request: None,
             command: Command::Reconfigure {

@@ -39,14 +39,14 @@
 //! paper's "last index" values (commit, match, previous and last log index) have the same numeric
 //! value as in the paper, which makes them exclusive bounds on slots.
 
-pub mod commit;
-pub mod config;
+mod commit;
+mod config;
 pub mod election;
-pub mod inspect;
+mod inspect;
 pub mod log;
 pub mod membership;
 pub mod reads;
-pub mod replication;
+mod replication;
 pub mod state;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};

@@ -221,7 +221,7 @@ impl Register {
 
     /// Returns the nodes that count towards a key's quorums: its replicas or, with sloppy quorums,
     /// all nodes.
-    pub fn eligible_nodes(&self, key: Key) -> NodeSet {
+    pub(crate) fn eligible_nodes(&self, key: Key) -> NodeSet {
         if self.sloppy {
             NodeSet::all(self.nodes)
         } else {
@@ -230,13 +230,13 @@ impl Register {
     }
 
     /// Returns the number of acknowledgments that a write waits for.
-    pub fn acks_needed(&self) -> u8 {
+    pub(crate) fn acks_needed(&self) -> u8 {
         let shortfall = u8::from(self.disabled.short_write);
         self.write_quorum.saturating_sub(shortfall).max(1)
     }
 
     /// Returns the number of replies that a read waits for.
-    pub fn replies_needed(&self) -> u8 {
+    pub(crate) fn replies_needed(&self) -> u8 {
         if self.disabled.trust_first_reply {
             1
         } else {

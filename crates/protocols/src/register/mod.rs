@@ -23,12 +23,12 @@
 //! Simplifications: there are no membership changes, deletes or version vectors, so some concurrent
 //! writes go undetected.
 
-pub mod config;
-pub mod coordinator;
-pub mod inspect;
-pub mod operation;
-pub mod replica;
-pub mod replica_selection;
+mod config;
+mod coordinator;
+mod inspect;
+mod operation;
+mod replica;
+mod replica_selection;
 pub mod version;
 
 use std::collections::BTreeMap;

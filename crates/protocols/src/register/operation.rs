@@ -57,7 +57,7 @@ impl Operation {
     }
 
     /// Returns the number of replies that the current phase needs.
-    pub fn quorum(&self, config: &Register) -> u8 {
+    pub(crate) fn quorum(&self, config: &Register) -> u8 {
         match (self.phase, self.value) {
             (OpPhase::Store(_), _) => config.acks_needed(),
             (_, None) => config.replies_needed(),
@@ -66,29 +66,29 @@ impl Operation {
     }
 
     /// Returns the contacted nodes that have not replied.
-    pub fn unanswered(&self) -> NodeSet {
+    pub(crate) fn unanswered(&self) -> NodeSet {
         self.contacted.difference(self.replied)
     }
 
     /// Records a reply in the query phase, ignoring duplicates.
-    pub fn record_reply(&mut self, from: NodeId, item: Option<VersionedValue>) {
+    pub(crate) fn record_reply(&mut self, from: NodeId, item: Option<VersionedValue>) {
         if self.replied.insert(from) {
             let index = self.replies.partition_point(|(node, _)| *node < from);
             self.replies.insert(index, (from, item));
         }
     }
 
-    pub fn newest(&self) -> Option<VersionedValue> {
+    pub(crate) fn newest(&self) -> Option<VersionedValue> {
         self.replies.iter().filter_map(|(_, item)| *item).max()
     }
 
     /// Returns the nodes that reported exactly this version.
-    pub fn holders(&self, item: VersionedValue) -> NodeSet {
+    pub(crate) fn holders(&self, item: VersionedValue) -> NodeSet {
         self.nodes_where(|version| version == Some(item.version))
     }
 
     /// Returns the nodes that reported an older version than the newest one seen.
-    pub fn stale_nodes(&self) -> NodeSet {
+    pub(crate) fn stale_nodes(&self) -> NodeSet {
         let newest = self.newest().map(|item| item.version);
         self.nodes_where(|version| version < newest)
     }

@@ -44,7 +44,7 @@ impl SiblingSet {
 
     /// Merges a value: ignores an older timestamp, replaces on a newer one, and adds a sibling on a
     /// tie.
-    pub fn merge(&mut self, item: VersionedValue) {
+    pub(crate) fn merge(&mut self, item: VersionedValue) {
         let stored = self.version().map(|version| version.timestamp);
         match stored.cmp(&Some(item.version.timestamp)) {
             Ordering::Greater => {}
@@ -63,7 +63,7 @@ impl SiblingSet {
     }
 
     /// Replaces all stored values without comparing versions.
-    pub fn overwrite(&mut self, item: VersionedValue) {
+    pub(crate) fn overwrite(&mut self, item: VersionedValue) {
         self.0 = vec![item];
     }
 }

@@ -31,7 +31,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
 }
 
 /// Like [`build`], but returns the concrete type.
-pub fn read_config(reader: &mut ParamReader<'_>) -> Result<ScriptedProtocol, ParamError> {
+pub(crate) fn read_config(reader: &mut ParamReader<'_>) -> Result<ScriptedProtocol, ParamError> {
     let nodes = reader.node_count(param!(own, nodes), 1..=MAX_NODES, 3)?;
     let retry_writes = reader.switch(param!(own, repeat), false)?;
     let write_once = reader.switch(param!(own, once), false)?;

@@ -9,8 +9,8 @@
 //!
 //! Quorum rules and failure assumptions are up to the program. Membership is fixed.
 
-pub mod inspect;
-pub mod source;
+mod inspect;
+mod source;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
@@ -26,7 +26,7 @@ use crate::{
     Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext,
     TimerDuration,
 };
-pub use inspect::{build, read_config};
+pub use inspect::build;
 pub use source::SharedProgram;
 
 /// A user's program and the cluster that runs it.

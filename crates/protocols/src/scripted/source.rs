@@ -23,14 +23,14 @@ struct ProgramData {
 const HASHED_ID_FLAG: u32 = 1 << 24;
 
 impl SharedProgram {
-    pub fn new(program: Program) -> SharedProgram {
+    pub(crate) fn new(program: Program) -> SharedProgram {
         let interned = RefCell::default();
         SharedProgram(Rc::new(ProgramData { program, interned }))
     }
 
     /// Returns a deterministic id for a decided value or its subject: the value itself for a small
     /// integer, otherwise its FNV-1a hash.
-    pub fn intern(&self, text: &str) -> u32 {
+    pub(crate) fn intern(&self, text: &str) -> u32 {
         let small_integer = text.parse::<u32>().ok().filter(|id| *id < HASHED_ID_FLAG);
         small_integer.unwrap_or_else(|| {
             let hash = text.bytes().fold(0x811c_9dc5_u32, |hash, byte| {
@@ -44,7 +44,7 @@ impl SharedProgram {
     }
 
     /// Returns the string that an id from [`SharedProgram::intern`] represents.
-    pub fn interned_text(&self, id: u32) -> String {
+    pub(crate) fn interned_text(&self, id: u32) -> String {
         let interned = self.0.interned.borrow();
         interned.get(&id).cloned().unwrap_or_else(|| id.to_string())
     }

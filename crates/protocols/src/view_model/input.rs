@@ -53,14 +53,14 @@ pub enum Payload<'a, P: Protocol> {
 
 impl<'a, P: Protocol> ClusterSnapshot<'a, P> {
     /// Returns the messages in flight to `to`.
-    pub fn in_flight_to(&self, to: Endpoint) -> &[InFlight<'a, P>] {
+    pub(crate) fn in_flight_to(&self, to: Endpoint) -> &[InFlight<'a, P>] {
         let start = self.in_flight.partition_point(|message| message.to < to);
         let end = self.in_flight.partition_point(|message| message.to <= to);
         &self.in_flight[start..end]
     }
 
     /// Returns whether a final response is in flight to any client.
-    pub fn has_response_in_flight(&self) -> bool {
+    pub(crate) fn has_response_in_flight(&self) -> bool {
         let is_final_response = |payload: &Payload<'_, P>| {
             matches!(
                 payload,
@@ -75,7 +75,7 @@ impl<'a, P: Protocol> ClusterSnapshot<'a, P> {
     }
 
     /// Returns whether a request from `client`, or a redirect to it, is in flight.
-    pub fn has_request_in_flight(&self, client: ClientId) -> bool {
+    pub(crate) fn has_request_in_flight(&self, client: ClientId) -> bool {
         let client = Endpoint::Client(client);
         self.in_flight.iter().any(|message| match message.payload {
             Payload::Request => message.from == client,
@@ -85,14 +85,14 @@ impl<'a, P: Protocol> ClusterSnapshot<'a, P> {
     }
 
     /// Returns whether a client is waiting for the response to `id`.
-    pub fn is_pending(&self, id: RequestId) -> bool {
+    pub(crate) fn is_pending(&self, id: RequestId) -> bool {
         self.pending_requests
             .iter()
             .any(|(pending, _)| *pending == id)
     }
 
     /// Returns the nodes that are up.
-    pub fn up(&self) -> NodeSet {
+    pub(crate) fn up(&self) -> NodeSet {
         (0..self.nodes.len() as u8)
             .map(NodeId)
             .filter(|n| self.nodes[n.index()].status == NodeStatus::Up)
@@ -100,7 +100,7 @@ impl<'a, P: Protocol> ClusterSnapshot<'a, P> {
     }
 
     /// Returns the nodes that are up and connected to `node` in both directions.
-    pub fn connected_to(&self, node: NodeId) -> NodeSet {
+    pub(crate) fn connected_to(&self, node: NodeId) -> NodeSet {
         self.up()
             .iter()
             .filter(|&other| self.are_connected(node, other))
@@ -108,17 +108,17 @@ impl<'a, P: Protocol> ClusterSnapshot<'a, P> {
     }
 
     /// Returns the nodes that are up and whose set of connected nodes satisfies `is_quorum`.
-    pub fn quorum_connected_nodes(&self, is_quorum: impl Fn(NodeSet) -> bool) -> NodeSet {
+    pub(crate) fn quorum_connected_nodes(&self, is_quorum: impl Fn(NodeSet) -> bool) -> NodeSet {
         let has_quorum = |node: &NodeId| is_quorum(self.connected_to(*node));
         self.up().iter().filter(has_quorum).collect()
     }
 
     /// Returns whether the link between `a` and `b` works in both directions.
-    pub fn are_connected(&self, a: NodeId, b: NodeId) -> bool {
+    pub(crate) fn are_connected(&self, a: NodeId, b: NodeId) -> bool {
         self.can_reach(a, b) && self.can_reach(b, a)
     }
 
-    pub fn can_reach(&self, from: NodeId, to: NodeId) -> bool {
+    pub(crate) fn can_reach(&self, from: NodeId, to: NodeId) -> bool {
         self.reachable[from.index()].contains(to)
     }
 }

@@ -149,12 +149,12 @@ pub struct Phase {
 
 impl Phase {
     /// The client's request is in flight.
-    pub const REQUEST: Phase = Phase {
+    pub(crate) const REQUEST: Phase = Phase {
         name: key!("phase.request"),
         hint: key!("phase.request.hint"),
     };
     /// The response to the client is in flight.
-    pub const ANSWER: Phase = Phase {
+    pub(crate) const ANSWER: Phase = Phase {
         name: key!("phase.answer"),
         hint: key!("phase.answer.hint"),
     };
@@ -188,7 +188,7 @@ pub struct PropertyInfo {
 
 impl PropertyInfo {
     /// Returns the same property, guaranteed only if `guaranteed` is true.
-    pub fn guaranteed_if(self, guaranteed: bool) -> PropertyInfo {
+    pub(crate) fn guaranteed_if(self, guaranteed: bool) -> PropertyInfo {
         PropertyInfo { guaranteed, ..self }
     }
 

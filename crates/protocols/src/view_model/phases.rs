@@ -16,7 +16,7 @@ pub struct PhaseChartState {
 
 impl PhaseChartState {
     /// No phase is active or completed.
-    pub const NONE: PhaseChartState = PhaseChartState {
+    pub(crate) const NONE: PhaseChartState = PhaseChartState {
         active: 0,
         completed: 0,
     };
@@ -27,7 +27,7 @@ impl PhaseChartState {
     };
 
     /// Returns the state in which `phase` is active and all earlier phases are completed.
-    pub const fn at(phase: usize) -> PhaseChartState {
+    pub(crate) const fn at(phase: usize) -> PhaseChartState {
         PhaseChartState {
             active: 1 << phase,
             completed: (1 << phase) - 1,
@@ -36,14 +36,14 @@ impl PhaseChartState {
 
     /// Also marks `phase` as active. Only phases before the first active one stay completed.
     #[must_use]
-    pub const fn with_active(mut self, phase: usize) -> PhaseChartState {
+    pub(crate) const fn with_active(mut self, phase: usize) -> PhaseChartState {
         self.active |= 1 << phase;
         self.completed &= (1 << phase) - 1;
         self
     }
 
     /// Returns the state in which all of `phases` are active.
-    pub fn from_active(mut phases: impl Iterator<Item = usize>) -> PhaseChartState {
+    pub(crate) fn from_active(mut phases: impl Iterator<Item = usize>) -> PhaseChartState {
         let first = phases.next().map(PhaseChartState::at);
         first.map_or(PhaseChartState::NONE, |first| {
             phases.fold(first, PhaseChartState::with_active)
@@ -53,14 +53,14 @@ impl PhaseChartState {
     /// Marks all inactive phases as completed. Used when a request is decided but announcements are
     /// still in flight.
     #[must_use]
-    pub const fn complete_inactive(mut self) -> PhaseChartState {
+    pub(crate) const fn complete_inactive(mut self) -> PhaseChartState {
         self.completed = !self.active;
         self
     }
 
     /// Derives the state from in-flight messages, for use when no node is collecting votes. Late
     /// votes are ignored. If no message has a phase, a pending request activates the request phase.
-    pub fn from_messages<P: Inspect>(
+    pub(crate) fn from_messages<P: Inspect>(
         protocol: &P,
         phases: &[Phase],
         cluster: &ClusterSnapshot<'_, P>,

@@ -26,7 +26,7 @@ const MAX_BLOCK_SEATS: u8 = 30;
 
 /// Returns the filled seats and all seats for `confirmations`, including a free seat for the
 /// next block.
-pub fn block_seats(confirmations: u32, required: u8) -> (NodeSet, NodeSet) {
+pub(crate) fn block_seats(confirmations: u32, required: u8) -> (NodeSet, NodeSet) {
     let confirmations = confirmations.min(MAX_BLOCK_SEATS.into()) as u8;
     (
         NodeSet::all(confirmations),

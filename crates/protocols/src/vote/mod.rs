@@ -29,7 +29,7 @@
 
 pub mod ballotless;
 pub mod coordinator;
-pub mod inspect;
+mod inspect;
 
 use quorate_core::ids::Micros;
 
@@ -74,7 +74,7 @@ const MAX_ELECTION_PERCENT: u64 = 800;
 
 impl Config {
     /// Returns the number of votes that commit a value.
-    pub fn quorum_size(&self) -> u8 {
+    pub(crate) fn quorum_size(&self) -> u8 {
         self.threshold.quorum_size(self.nodes)
     }
 

@@ -23,9 +23,9 @@
 //! Simplifications: synchronization always transfers the full history, and there are no ZooKeeper
 //! sessions, watches or membership changes.
 
-pub mod activation;
-pub mod broadcast;
-pub mod inspect;
+mod activation;
+mod broadcast;
+mod inspect;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId, Response};
@@ -173,7 +173,7 @@ const LIVENESS_TIMEOUT: TimerDuration = TimerDuration::Exactly(Micros::from_mill
 const MAX_UNCOMMITTED: Slot = 192;
 
 impl Zab {
-    pub fn voters(&self) -> NodeSet {
+    pub(crate) fn voters(&self) -> NodeSet {
         NodeSet::all(self.nodes - self.observers)
     }
 

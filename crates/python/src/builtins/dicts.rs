@@ -7,7 +7,7 @@ use super::{Builtin, CallArgs, builtin};
 use crate::value::{Obj, Val};
 use crate::vm::{RuntimeResult, Vm};
 
-pub const METHODS: &[Builtin] = &[
+pub(crate) const METHODS: &[Builtin] = &[
     builtin("get", 1, 2, &[], get),
     builtin("keys", 0, 0, &[], keys),
     builtin("values", 0, 0, &[], values),
@@ -20,7 +20,7 @@ pub const METHODS: &[Builtin] = &[
     builtin("copy", 0, 0, &[], copy),
 ];
 
-pub fn dict(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn dict(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let dict = vm.allocate(Obj::Dict(Vec::new()));
     if let Some(source) = args.positional.first() {
         insert_all(vm, &dict, source)?;
@@ -29,7 +29,7 @@ pub fn dict(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 /// Inserts every entry of `source`, which is a dict or an iterable of pairs.
-pub fn insert_all(vm: &mut Vm<'_>, dict: &Val, source: &Val) -> RuntimeResult<()> {
+pub(crate) fn insert_all(vm: &mut Vm<'_>, dict: &Val, source: &Val) -> RuntimeResult<()> {
     if let Val::Ref(address) = source
         && let Obj::Dict(pairs) = &vm.heap[*address as usize]
     {

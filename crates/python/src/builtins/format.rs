@@ -9,7 +9,7 @@ use crate::vm::{RuntimeResult, Vm};
 const MAX_WIDTH: usize = 200;
 
 /// Formats `val` according to a specifier. The compiler uses the specifier `r` for `!r`.
-pub fn format_value(vm: &mut Vm<'_>, val: &Val, spec: &Val) -> RuntimeResult<Val> {
+pub(crate) fn format_value(vm: &mut Vm<'_>, val: &Val, spec: &Val) -> RuntimeResult<Val> {
     let Val::Str(spec) = spec else {
         unreachable!("a format specifier is a string constant");
     };

@@ -8,7 +8,7 @@ use crate::ast::BinaryOp;
 use crate::value::{Val, is_truthy, length, str_value};
 use crate::vm::{RuntimeResult, Vm};
 
-pub fn print(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn print(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let separator = match args.keyword("sep") {
         Some(separator) => vm.stringify(separator, false)?,
         None => " ".to_owned(),
@@ -19,7 +19,7 @@ pub fn print(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     Ok(Val::None)
 }
 
-pub fn len(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn len(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let value = args.first();
     match length(&vm.heap, value) {
         Some(length) => Ok(Val::Int(length)),
@@ -27,7 +27,7 @@ pub fn len(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     }
 }
 
-pub fn range(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn range(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let numbers = args.positional.iter().map(|item| vm.expect_int(item));
     let numbers: Vec<i64> = numbers.collect::<RuntimeResult<_>>()?;
     match numbers[..] {
@@ -38,7 +38,7 @@ pub fn range(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     }
 }
 
-pub fn sum(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn sum(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let mut sum = args.positional.get(1).cloned().unwrap_or(Val::Int(0));
     for val in vm.items(args.first())? {
         sum = operators::binary_op(vm, BinaryOp::Add, &sum, &val)?;
@@ -46,55 +46,55 @@ pub fn sum(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     Ok(sum)
 }
 
-pub fn any(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn any(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let values = vm.items(args.first())?;
     Ok(Val::Bool(
         values.iter().any(|item| is_truthy(&vm.heap, item)),
     ))
 }
 
-pub fn all(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn all(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let values = vm.items(args.first())?;
     Ok(Val::Bool(
         values.iter().all(|item| is_truthy(&vm.heap, item)),
     ))
 }
 
-pub fn bool(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn bool(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let value = args.positional.first();
     Ok(Val::Bool(
         value.is_some_and(|item| is_truthy(&vm.heap, item)),
     ))
 }
 
-pub fn str(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn str(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     match args.positional.first() {
         Some(value) => vm.new_str(&vm.stringify(value, false)?),
         None => Ok(str_value("")),
     }
 }
 
-pub fn repr(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn repr(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     vm.new_str(&vm.stringify(args.first(), true)?)
 }
 
 /// Returns the items of the first argument, or an empty list if there are no arguments.
-pub fn first_arg_items(vm: &Vm<'_>, args: &CallArgs) -> RuntimeResult<Vec<Val>> {
+pub(crate) fn first_arg_items(vm: &Vm<'_>, args: &CallArgs) -> RuntimeResult<Vec<Val>> {
     args.positional
         .first()
         .map_or(Ok(Vec::new()), |value| vm.items(value))
 }
 
-pub fn list(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn list(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let values = first_arg_items(vm, args)?;
     vm.new_list(values)
 }
 
-pub fn tuple(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn tuple(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     vm.new_tuple(first_arg_items(vm, args)?)
 }
 
-pub fn enumerate(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn enumerate(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let start = args.positional.get(1).or(args.keyword("start"));
     let start = start.map_or(Ok(0), |start| vm.expect_int(start))?;
     let mut pairs = Vec::new();
@@ -105,7 +105,7 @@ pub fn enumerate(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     vm.new_list(pairs)
 }
 
-pub fn zip(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn zip(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let lists = args.positional.iter().map(|item| vm.items(item));
     let lists: Vec<Vec<Val>> = lists.collect::<RuntimeResult<_>>()?;
     let length = lists.iter().map(Vec::len).min().unwrap_or(0);
@@ -115,20 +115,20 @@ pub fn zip(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     vm.new_list(rows)
 }
 
-pub fn reversed(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn reversed(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let mut values = vm.items(args.first())?;
     values.reverse();
     vm.new_list(values)
 }
 
-pub fn map(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn map(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let values = vm.items(args.second())?.into_iter();
     let results = values.map(|item| vm.call_sync(args.first(), vec![item]));
     let results = results.collect::<RuntimeResult<_>>()?;
     vm.new_list(results)
 }
 
-pub fn filter(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn filter(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let mut kept = Vec::new();
     for item in vm.items(args.second())? {
         let keep = match args.first() {

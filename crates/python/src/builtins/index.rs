@@ -7,7 +7,7 @@ use crate::value::{Obj, Val, str_value};
 use crate::vm::{RuntimeResult, Vm};
 
 /// Converts a Python index, which counts from the end if negative, to a bounds-checked position.
-pub fn resolve_index(vm: &Vm<'_>, subscript: &Val, length: usize) -> RuntimeResult<usize> {
+pub(crate) fn resolve_index(vm: &Vm<'_>, subscript: &Val, length: usize) -> RuntimeResult<usize> {
     let number = vm.expect_int(subscript)?;
     let position = if number < 0 {
         number + length as i64
@@ -25,14 +25,14 @@ pub fn resolve_index(vm: &Vm<'_>, subscript: &Val, length: usize) -> RuntimeResu
 }
 
 /// Returns the position of `key` among a dict's entries.
-pub fn find(vm: &Vm<'_>, pairs: &[(Val, Val)], key: &Val) -> Option<usize> {
+pub(crate) fn find(vm: &Vm<'_>, pairs: &[(Val, Val)], key: &Val) -> Option<usize> {
     pairs
         .iter()
         .position(|(existing, _)| vm.values_equal(existing, key))
 }
 
 /// Returns the entries of a dict, or an empty slice for any other value.
-pub fn pairs<'a>(vm: &'a Vm<'_>, container: &Val) -> &'a [(Val, Val)] {
+pub(crate) fn pairs<'a>(vm: &'a Vm<'_>, container: &Val) -> &'a [(Val, Val)] {
     match container {
         Val::Ref(address) => match &vm.heap[*address as usize] {
             Obj::Dict(pairs) => pairs,
@@ -43,12 +43,12 @@ pub fn pairs<'a>(vm: &'a Vm<'_>, container: &Val) -> &'a [(Val, Val)] {
 }
 
 /// Returns the equivalent of Python's `KeyError`.
-pub fn key_error<T>(vm: &Vm<'_>, key: &Val) -> RuntimeResult<T> {
+pub(crate) fn key_error<T>(vm: &Vm<'_>, key: &Val) -> RuntimeResult<T> {
     let key = vm.stringify(key, true)?;
     Err(say!("python.missing_key", key = key))
 }
 
-pub fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResult<Val> {
+pub(crate) fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResult<Val> {
     match container {
         Val::Tuple(items) => Ok(items[resolve_index(vm, subscript, items.len())?].clone()),
         Val::Str(items) => {
@@ -81,7 +81,7 @@ pub fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResult<V
     }
 }
 
-pub fn set(vm: &mut Vm<'_>, container: &Val, subscript: Val, val: Val) -> RuntimeResult<()> {
+pub(crate) fn set(vm: &mut Vm<'_>, container: &Val, subscript: Val, val: Val) -> RuntimeResult<()> {
     let Val::Ref(address) = container else {
         return Err(say!("python.immutable", what = vm.type_name(container)));
     };
@@ -111,7 +111,7 @@ pub fn set(vm: &mut Vm<'_>, container: &Val, subscript: Val, val: Val) -> Runtim
     Ok(())
 }
 
-pub fn delete(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResult<()> {
+pub(crate) fn delete(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResult<()> {
     let Val::Ref(address) = container else {
         return Err(say!("python.immutable", what = vm.type_name(container)));
     };
@@ -132,7 +132,7 @@ pub fn delete(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResul
 }
 
 /// Evaluates `container[start:stop:step]`. Each of the three `parts` may be `None`.
-pub fn slice(vm: &mut Vm<'_>, container: &Val, parts: &[Val]) -> RuntimeResult<Val> {
+pub(crate) fn slice(vm: &mut Vm<'_>, container: &Val, parts: &[Val]) -> RuntimeResult<Val> {
     let items = vm.items(container)?;
     let length = items.len() as i64;
     let part = |index: usize| match &parts[index] {

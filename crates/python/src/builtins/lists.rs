@@ -8,7 +8,7 @@ use super::{Builtin, CallArgs, builtin};
 use crate::value::{Obj, Val};
 use crate::vm::{RuntimeResult, Vm};
 
-pub const METHODS: &[Builtin] = &[
+pub(crate) const METHODS: &[Builtin] = &[
     builtin("append", 1, 1, &[], append),
     builtin("extend", 1, 1, &[], extend),
     builtin("insert", 2, 2, &[], insert),
@@ -23,14 +23,14 @@ pub const METHODS: &[Builtin] = &[
 ];
 
 /// Methods of tuples, ranges and RPC replies.
-pub const IMMUTABLE_METHODS: &[Builtin] = &[
+pub(crate) const IMMUTABLE_METHODS: &[Builtin] = &[
     builtin("index", 1, 1, &[], index),
     builtin("count", 1, 1, &[], count),
     builtin("copy", 0, 0, &[], copy),
 ];
 
 /// Returns the items of a list or set for modification.
-pub fn items_mut<'a>(vm: &'a mut Vm<'_>, receiver: &Val) -> &'a mut Vec<Val> {
+pub(crate) fn items_mut<'a>(vm: &'a mut Vm<'_>, receiver: &Val) -> &'a mut Vec<Val> {
     let Val::Ref(address) = receiver else {
         unreachable!("the receiver is a list or set");
     };
@@ -47,7 +47,7 @@ fn append(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     Ok(Val::None)
 }
 
-pub fn extend(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn extend(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let new_items = vm.items(args.second())?;
     let length = items_mut(vm, args.first()).len();
     vm.check_size(length + new_items.len())?;
@@ -83,7 +83,7 @@ fn remove(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 /// Returns the position of the method's argument in the receiver, or an error if it is absent.
-pub fn position_of(vm: &Vm<'_>, args: &CallArgs) -> RuntimeResult<usize> {
+pub(crate) fn position_of(vm: &Vm<'_>, args: &CallArgs) -> RuntimeResult<usize> {
     let items = vm.items(args.first())?;
     let position = items
         .iter()
@@ -122,7 +122,7 @@ fn reverse(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     Ok(Val::None)
 }
 
-pub fn clear(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn clear(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     items_mut(vm, args.first()).clear();
     Ok(Val::None)
 }

@@ -2,17 +2,17 @@
 //!
 //! A built-in method is a function that takes its receiver as the first argument.
 
-pub mod dicts;
-pub mod format;
-pub mod general;
-pub mod index;
-pub mod lists;
-pub mod nodes;
-pub mod number;
-pub mod operators;
-pub mod sets;
-pub mod sorting;
-pub mod strings;
+mod dicts;
+pub(crate) mod format;
+mod general;
+pub(crate) mod index;
+mod lists;
+pub(crate) mod nodes;
+mod number;
+pub(crate) mod operators;
+pub(crate) mod sets;
+mod sorting;
+mod strings;
 
 use quorate_core::say;
 
@@ -21,7 +21,7 @@ use crate::value::{Obj, Val};
 use crate::vm::{RuntimeResult, Vm};
 
 /// The signature and implementation of a built-in function or method.
-pub struct Builtin {
+pub(crate) struct Builtin {
     name: &'static str,
     /// Bounds on the number of positional arguments, excluding the receiver.
     min_args: usize,
@@ -34,7 +34,7 @@ pub struct Builtin {
 type BuiltinFn = fn(&mut Vm<'_>, &CallArgs) -> RuntimeResult<Val>;
 
 /// The arguments of a call to a built-in, already checked against its signature.
-pub struct CallArgs {
+pub(crate) struct CallArgs {
     positional: Vec<Val>,
     keyword: Vec<(&'static str, Val)>,
 }
@@ -111,7 +111,7 @@ static FUNCTIONS: [Builtin; 31] = [
 pub struct BuiltinId(u8);
 
 impl BuiltinId {
-    pub fn from_name(name_str: &str) -> Option<BuiltinId> {
+    pub(crate) fn from_name(name_str: &str) -> Option<BuiltinId> {
         let index = FUNCTIONS
             .iter()
             .position(|builtin| builtin.name == name_str)?;
@@ -121,7 +121,7 @@ impl BuiltinId {
 
 /// Returns the names of all built-in functions, including `sleep`, which compiles to an
 /// instruction.
-pub fn function_names<'a>() -> impl Iterator<Item = &'a str> {
+pub(crate) fn function_names<'a>() -> impl Iterator<Item = &'a str> {
     FUNCTIONS
         .iter()
         .map(|builtin| builtin.name)
@@ -129,7 +129,7 @@ pub fn function_names<'a>() -> impl Iterator<Item = &'a str> {
 }
 
 /// Returns the names of all built-in methods.
-pub fn method_names<'a>() -> impl Iterator<Item = &'a str> {
+pub(crate) fn method_names<'a>() -> impl Iterator<Item = &'a str> {
     let tables = [
         lists::METHODS,
         lists::IMMUTABLE_METHODS,
@@ -141,7 +141,7 @@ pub fn method_names<'a>() -> impl Iterator<Item = &'a str> {
 }
 
 /// Calls a built-in function. `names` are the keywords of the trailing arguments.
-pub fn call(
+pub(crate) fn call(
     vm: &mut Vm<'_>,
     function: BuiltinId,
     args: Vec<Val>,
@@ -151,7 +151,7 @@ pub fn call(
 }
 
 /// Calls a built-in method. Methods of nodes are dispatched by the VM instead.
-pub fn call_method(
+pub(crate) fn call_method(
     vm: &mut Vm<'_>,
     receiver: Val,
     name: Symbol,
@@ -177,7 +177,7 @@ pub fn call_method(
 }
 
 /// Returns whether the value has a built-in method with this name.
-pub fn has_method(vm: &Vm<'_>, receiver: &Val, name: Symbol) -> bool {
+pub(crate) fn has_method(vm: &Vm<'_>, receiver: &Val, name: Symbol) -> bool {
     let name_str = vm.program.resolve(name);
     methods_of(vm, receiver)
         .iter()

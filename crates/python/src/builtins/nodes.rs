@@ -16,7 +16,7 @@ const DELAY_RANGE_MS: RangeInclusive<i64> = 10..=3_600_000;
 
 /// Implements `ask(targets, within=timeout)`. It only selects the targets; calling a method on the
 /// result sends the RPC.
-pub fn ask(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn ask(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let targets = match args.first() {
         Val::Node(node) => vec![Val::Node(*node)],
         collection => vm.items(collection)?,
@@ -38,7 +38,7 @@ pub fn ask(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 /// Converts a delay or a `random(…)` range to its minimum and maximum in milliseconds.
-pub fn delay_range(vm: &Vm<'_>, delay: &Val) -> RuntimeResult<(i64, i64)> {
+pub(crate) fn delay_range(vm: &Vm<'_>, delay: &Val) -> RuntimeResult<(i64, i64)> {
     let (min, max) = match delay {
         Val::RandomRange(min, max) => (*min, *max),
         Val::Float(delay) => (delay.get().round() as i64, delay.get().round() as i64),
@@ -52,7 +52,7 @@ pub fn delay_range(vm: &Vm<'_>, delay: &Val) -> RuntimeResult<(i64, i64)> {
     }
 }
 
-pub fn random(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn random(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let (min, max) = (vm.expect_int(args.first())?, vm.expect_int(args.second())?);
     if min <= max {
         Ok(Val::RandomRange(min, max))
@@ -62,7 +62,7 @@ pub fn random(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 /// Implements `decide(subject, value)`, and `decide(value)` for programs with a single decision.
-pub fn decide(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn decide(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let (subject, value) = match &args.positional[..] {
         [subject, value] => (vm.stringify(subject, false)?, value),
         _ => (String::new(), args.first()),
@@ -96,7 +96,7 @@ fn canonical_dict_repr(vm: &Vm<'_>, pairs: &[(Val, Val)]) -> RuntimeResult<Strin
     Ok(format!("{{{}}}", pairs.join(", ")))
 }
 
-pub fn lead(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn lead(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let term = vm.expect_int(args.first())?;
     let term = u32::try_from(term).map_err(|_| say!("python.term"))?;
     vm.emit_observable(VmOutput::Lead(term));

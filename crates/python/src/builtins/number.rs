@@ -8,12 +8,12 @@ use crate::ast::BinaryOp;
 use crate::value::{FiniteFloat, Val, as_float};
 use crate::vm::{RuntimeResult, Vm};
 
-pub fn overflow_error() -> LocalizedMsg {
+pub(crate) fn overflow_error() -> LocalizedMsg {
     say!("python.number")
 }
 
 /// Wraps a float, or returns an overflow error if it is infinite or NaN.
-pub fn float_value(number: f64) -> RuntimeResult<Val> {
+pub(crate) fn float_value(number: f64) -> RuntimeResult<Val> {
     FiniteFloat::new(number)
         .map(Val::Float)
         .ok_or_else(overflow_error)
@@ -28,7 +28,7 @@ fn truncate(number: f64) -> RuntimeResult<Val> {
     }
 }
 
-pub fn abs(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn abs(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     match args.first() {
         Val::Float(value) => float_value(value.get().abs()),
         value => vm
@@ -40,7 +40,7 @@ pub fn abs(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 /// Implements `int`. A node converts to its 1-based number, as shown in the UI.
-pub fn int(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn int(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     match args.positional.first() {
         None => Ok(Val::Int(0)),
         Some(Val::Float(value)) => truncate(value.get()),
@@ -53,7 +53,7 @@ pub fn int(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     }
 }
 
-pub fn float(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn float(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     match args.positional.first() {
         None => float_value(0.0),
         Some(Val::Str(text)) => match text.trim().parse() {
@@ -67,7 +67,7 @@ pub fn float(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     }
 }
 
-pub fn round(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn round(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let Val::Float(value) = args.first() else {
         let integer = vm.expect_int(args.first())?;
         let digits = args
@@ -97,13 +97,13 @@ fn round_integer(integer: i64, zeros: i64) -> i64 {
         .saturating_mul(unit)
 }
 
-pub fn divmod(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn divmod(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let parts = [BinaryOp::FloorDivide, BinaryOp::Remainder]
         .map(|operator| operators::binary_op(vm, operator, args.first(), args.second()));
     let [quotient, remainder] = parts;
     vm.new_tuple(vec![quotient?, remainder?])
 }
 
-pub fn pow(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn pow(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     operators::binary_op(vm, BinaryOp::Power, args.first(), args.second())
 }

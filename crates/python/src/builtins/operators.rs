@@ -10,7 +10,7 @@ use crate::ast::{BinaryOp, CompareOp};
 use crate::value::{Obj, Val, as_float, as_int};
 use crate::vm::{RuntimeResult, Vm};
 
-pub fn negate(vm: &Vm<'_>, operand: &Val) -> RuntimeResult<Val> {
+pub(crate) fn negate(vm: &Vm<'_>, operand: &Val) -> RuntimeResult<Val> {
     match operand {
         Val::Float(number) => float_value(-number.get()),
         _ => vm
@@ -21,7 +21,12 @@ pub fn negate(vm: &Vm<'_>, operand: &Val) -> RuntimeResult<Val> {
     }
 }
 
-pub fn binary_op(vm: &mut Vm<'_>, operator: BinaryOp, a: &Val, b: &Val) -> RuntimeResult<Val> {
+pub(crate) fn binary_op(
+    vm: &mut Vm<'_>,
+    operator: BinaryOp,
+    a: &Val,
+    b: &Val,
+) -> RuntimeResult<Val> {
     if let (Some(x), Some(y)) = (as_int(a), as_int(b)) {
         let are_bools = matches!((a, b), (Val::Bool(_), Val::Bool(_)));
         return match operator {
@@ -196,7 +201,12 @@ fn set_op(vm: &mut Vm<'_>, operator: BinaryOp, a: &Val, b: &Val) -> RuntimeResul
 
 /// Implements `a += b` and similar. A list, set or dict is mutated in place, so aliases see the
 /// change.
-pub fn in_place_op(vm: &mut Vm<'_>, operator: BinaryOp, a: Val, b: &Val) -> RuntimeResult<Val> {
+pub(crate) fn in_place_op(
+    vm: &mut Vm<'_>,
+    operator: BinaryOp,
+    a: Val,
+    b: &Val,
+) -> RuntimeResult<Val> {
     let Val::Ref(address) = a else {
         return binary_op(vm, operator, &a, b);
     };
@@ -216,7 +226,7 @@ pub fn in_place_op(vm: &mut Vm<'_>, operator: BinaryOp, a: Val, b: &Val) -> Runt
     Ok(a)
 }
 
-pub fn compare(vm: &Vm<'_>, comparison: CompareOp, a: &Val, b: &Val) -> RuntimeResult<bool> {
+pub(crate) fn compare(vm: &Vm<'_>, comparison: CompareOp, a: &Val, b: &Val) -> RuntimeResult<bool> {
     Ok(match comparison {
         CompareOp::Equal => vm.values_equal(a, b),
         CompareOp::NotEqual => !vm.values_equal(a, b),

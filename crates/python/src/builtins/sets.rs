@@ -11,7 +11,7 @@ use crate::ast::{BinaryOp, CompareOp};
 use crate::value::{Obj, Val, display_string};
 use crate::vm::{RuntimeResult, Vm};
 
-pub const METHODS: &[Builtin] = &[
+pub(crate) const METHODS: &[Builtin] = &[
     builtin("add", 1, 1, &[], add),
     builtin("discard", 1, 1, &[], discard),
     builtin("remove", 1, 1, &[], remove),
@@ -25,12 +25,12 @@ pub const METHODS: &[Builtin] = &[
     builtin("issuperset", 1, 1, &[], issuperset),
 ];
 
-pub fn set(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn set(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let items = general::first_arg_items(vm, args)?;
     new(vm, items)
 }
 
-pub fn new(vm: &mut Vm<'_>, items: Vec<Val>) -> RuntimeResult<Val> {
+pub(crate) fn new(vm: &mut Vm<'_>, items: Vec<Val>) -> RuntimeResult<Val> {
     let mut set = Vec::new();
     for val in items {
         insert(vm, &mut set, val)?;
@@ -39,7 +39,7 @@ pub fn new(vm: &mut Vm<'_>, items: Vec<Val>) -> RuntimeResult<Val> {
 }
 
 /// Returns an error unless `val` is immutable and can therefore be a dict key or set element.
-pub fn check_hashable(vm: &Vm<'_>, val: &Val) -> RuntimeResult<()> {
+pub(crate) fn check_hashable(vm: &Vm<'_>, val: &Val) -> RuntimeResult<()> {
     match val {
         Val::Ref(_) => Err(say!("python.unhashable", what = vm.type_name(val))),
         Val::Tuple(items) => items.iter().try_for_each(|item| check_hashable(vm, item)),
@@ -65,7 +65,7 @@ fn insert(vm: &Vm<'_>, set: &mut Vec<Val>, val: Val) -> RuntimeResult<()> {
 }
 
 /// Adds a value to a set, or appends it to a list.
-pub fn append(vm: &mut Vm<'_>, collection: &Val, val: Val) -> RuntimeResult<()> {
+pub(crate) fn append(vm: &mut Vm<'_>, collection: &Val, val: Val) -> RuntimeResult<()> {
     let mut items = std::mem::take(items_mut(vm, collection));
     let is_set = matches!(collection, Val::Ref(address) if matches!(vm.heap[*address as usize], Obj::Set(_)));
     let result = if is_set {

@@ -20,11 +20,11 @@ fn with_keys(vm: &mut Vm<'_>, items: Vec<Val>, key: Option<&Val>) -> RuntimeResu
     pairs.collect()
 }
 
-pub fn max(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn max(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     extremum(vm, args, "max", Ordering::Greater)
 }
 
-pub fn min(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn min(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     extremum(vm, args, "min", Ordering::Less)
 }
 
@@ -52,14 +52,14 @@ fn extremum(
     Ok(best.1)
 }
 
-pub fn sorted(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+pub(crate) fn sorted(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let items = vm.items(args.first())?;
     let items = sort(vm, items, args)?;
     vm.new_list(items)
 }
 
 /// Performs a stable sort that honors the `key` and `reverse` keyword arguments.
-pub fn sort(vm: &mut Vm<'_>, items: Vec<Val>, args: &CallArgs) -> RuntimeResult<Vec<Val>> {
+pub(crate) fn sort(vm: &mut Vm<'_>, items: Vec<Val>, args: &CallArgs) -> RuntimeResult<Vec<Val>> {
     let reverse = args.keyword("reverse");
     let reverse = reverse.is_some_and(|reverse| is_truthy(&vm.heap, reverse));
     let mut items = with_keys(vm, items, args.keyword("key"))?;

@@ -6,7 +6,7 @@ use super::{Builtin, CallArgs, builtin};
 use crate::value::{MAX_COLLECTION_LEN, Val, str_value};
 use crate::vm::{RuntimeResult, Vm};
 
-pub const METHODS: &[Builtin] = &[
+pub(crate) const METHODS: &[Builtin] = &[
     builtin("upper", 0, 0, &[], upper),
     builtin("lower", 0, 0, &[], lower),
     builtin("title", 0, 0, &[], title),

@@ -1,14 +1,14 @@
 //! Compiles the AST to bytecode. All names are resolved at compile time, so typos are reported
 //! before the program runs.
 
-pub mod body;
-pub mod call;
-pub mod comprehension;
-pub mod expression;
-pub mod loops;
-pub mod names;
-pub mod statement;
-pub mod suggest;
+mod body;
+mod call;
+mod comprehension;
+mod expression;
+mod loops;
+pub(crate) mod names;
+mod statement;
+pub(crate) mod suggest;
 
 use quorate_core::say;
 
@@ -23,7 +23,7 @@ use body::CodeBuilder;
 use names::{for_each_leaf, for_each_target};
 
 /// The maximum length of a program, in characters.
-pub const MAX_SOURCE_CHARS: usize = 20_000;
+pub(crate) const MAX_SOURCE_CHARS: usize = 20_000;
 
 /// Compiles source code to a [`Program`], or returns the first error.
 pub fn compile(source: &str) -> CompileResult<Program> {

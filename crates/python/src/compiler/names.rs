@@ -4,7 +4,7 @@ use crate::ast::{Expr, ExprKind, Stmt, StmtKind};
 
 /// Appends the identifiers in `expr` to `used`, including those bound by its lambdas and
 /// comprehensions.
-pub fn collect_names<'a>(expr: &'a Expr, used: &mut Vec<&'a str>) {
+pub(crate) fn collect_names<'a>(expr: &'a Expr, used: &mut Vec<&'a str>) {
     match &expr.kind {
         ExprKind::Literal(_) => {}
         ExprKind::Identifier(name) => used.push(name),
@@ -79,7 +79,7 @@ pub fn collect_names<'a>(expr: &'a Expr, used: &mut Vec<&'a str>) {
 
 /// Visits the target of every assignment and `for` loop in `block`, looking inside nested blocks
 /// and tuple patterns.
-pub fn for_each_target<'a>(block: &'a [Stmt], visit: &mut impl FnMut(&'a Expr)) {
+pub(crate) fn for_each_target<'a>(block: &'a [Stmt], visit: &mut impl FnMut(&'a Expr)) {
     for stmt in block {
         match &stmt.kind {
             StmtKind::Assign(targets, _) => {
@@ -107,7 +107,7 @@ pub fn for_each_target<'a>(block: &'a [Stmt], visit: &mut impl FnMut(&'a Expr)) 
 }
 
 /// Visits each leaf of a pattern such as `a, (b, c)`.
-pub fn for_each_leaf<'a>(target: &'a Expr, visit: &mut impl FnMut(&'a Expr)) {
+pub(crate) fn for_each_leaf<'a>(target: &'a Expr, visit: &mut impl FnMut(&'a Expr)) {
     match &target.kind {
         ExprKind::Tuple(items) | ExprKind::List(items) => {
             items.iter().for_each(|item| for_each_leaf(item, visit));

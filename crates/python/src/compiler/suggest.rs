@@ -7,7 +7,7 @@ use quorate_core::say;
 const MAX_NAME_CHARS: usize = 30;
 
 /// Adds a suggestion to an error message if one of `candidates` is close to `word`.
-pub fn with_suggestion<'a>(
+pub(crate) fn with_suggestion<'a>(
     message: LocalizedMsg,
     word: &str,
     candidates: impl Iterator<Item = &'a str>,

@@ -3,17 +3,17 @@
 //! Chinese input methods produce full-width punctuation such as `：（），“”`. Outside string literals,
 //! the lexer treats these characters as their ASCII equivalents.
 
-pub mod number;
-pub mod quoted;
+mod number;
+mod quoted;
 
 use quorate_core::say;
 
 use crate::ast::{CompileResult, SourceOffset, compile_error};
 use crate::value::Val;
-pub use quoted::push_escaped;
+pub(crate) use quoted::push_escaped;
 
 #[derive(Clone, PartialEq, Debug)]
-pub enum Token {
+pub(crate) enum Token {
     /// An identifier or keyword.
     Identifier(String),
     Number(Val),
@@ -45,7 +45,7 @@ const FOREIGN_OPERATORS: [(&str, &str); 5] = [
 ];
 
 /// Returns the tokens of `source` with their offsets. The last token is always [`Token::Eof`].
-pub fn lex(source: &str) -> CompileResult<Vec<(Token, SourceOffset)>> {
+pub(crate) fn lex(source: &str) -> CompileResult<Vec<(Token, SourceOffset)>> {
     let mut lexer = Lexer {
         source,
         position: 0,

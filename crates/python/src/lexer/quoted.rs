@@ -50,7 +50,7 @@ impl Lexer<'_> {
 
 /// Appends the meaning of a backslash followed by `ch`. Unknown escapes are kept verbatim, as
 /// are all escapes unless `unescape` is set.
-pub fn push_escaped(text: &mut String, ch: char, unescape: bool) {
+pub(crate) fn push_escaped(text: &mut String, ch: char, unescape: bool) {
     match ch {
         _ if !unescape => text.extend(['\\', ch]),
         'n' => text.push('\n'),

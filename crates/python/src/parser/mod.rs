@@ -1,9 +1,9 @@
 //! A recursive-descent parser from tokens to the AST.
 
-pub mod atom;
-pub mod expression;
-pub mod format;
-pub mod statement;
+mod atom;
+mod expression;
+mod format;
+mod statement;
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
@@ -25,7 +25,7 @@ const KEYWORDS: [&str; 35] = [
     "with", "yield",
 ];
 
-pub fn parse(source: &str) -> CompileResult<Vec<Stmt>> {
+pub(crate) fn parse(source: &str) -> CompileResult<Vec<Stmt>> {
     let mut parser = Parser::new(lex(source)?, 0);
     let mut program = Vec::new();
     while parser.peek() != &Token::Eof {

@@ -3,7 +3,7 @@
 //! Immutable values are stored inline or behind an `Rc`. Mutable objects live in a heap and are
 //! referred to by address; `vm::gc` keeps these addresses canonical.
 
-pub mod repr;
+mod repr;
 
 use std::rc::Rc;
 
@@ -12,22 +12,23 @@ use quorate_core::say;
 
 use crate::ast::Symbol;
 use crate::builtins::BuiltinId;
-pub use repr::{BoundedString, display_string, write_display};
+pub(crate) use repr::BoundedString;
+pub use repr::{display_string, write_display};
 
 /// The maximum number of items in a list, dict or set, and of bytes in a string.
-pub const MAX_COLLECTION_LEN: usize = 10_000;
+pub(crate) const MAX_COLLECTION_LEN: usize = 10_000;
 
 /// A finite float other than negative zero, so that equal values have equal bits.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct FiniteFloat(u64);
 
 impl FiniteFloat {
-    pub fn new(value: f64) -> Option<FiniteFloat> {
+    pub(crate) fn new(value: f64) -> Option<FiniteFloat> {
         let value = if value == 0.0 { 0.0 } else { value };
         value.is_finite().then(|| FiniteFloat(value.to_bits()))
     }
 
-    pub fn get(self) -> f64 {
+    pub(crate) fn get(self) -> f64 {
         f64::from_bits(self.0)
     }
 }
@@ -111,7 +112,7 @@ pub struct Packet {
 
 impl Obj {
     /// Returns the elements of a list, set or reply list, or `None` for a dict.
-    pub fn items(&self) -> Option<&[Val]> {
+    pub(crate) fn items(&self) -> Option<&[Val]> {
         match self {
             Obj::List(items) | Obj::Set(items) => Some(items),
             Obj::Replies(replies) => Some(&replies.received),
@@ -119,19 +120,15 @@ impl Obj {
         }
     }
 
-    pub fn len(&self) -> usize {
+    pub(crate) fn len(&self) -> usize {
         match self {
             Obj::Dict(pairs) => pairs.len(),
             _ => self.items().map_or(0, <[Val]>::len),
         }
     }
 
-    pub fn is_empty(&self) -> bool {
-        self.len() == 0
-    }
-
     /// Calls `visit` on every value that the object directly contains, including dict keys.
-    pub fn for_each_mut(&mut self, mut visit: impl FnMut(&mut Val)) {
+    pub(crate) fn for_each_mut(&mut self, mut visit: impl FnMut(&mut Val)) {
         match self {
             Obj::Free => {}
             Obj::List(items) | Obj::Set(items) => items.iter_mut().for_each(visit),
@@ -151,7 +148,7 @@ pub fn str_value(string: &str) -> Val {
 }
 
 /// Returns the value of an integer or a boolean.
-pub fn as_int(val: &Val) -> Option<i64> {
+pub(crate) fn as_int(val: &Val) -> Option<i64> {
     match val {
         Val::Bool(flag) => Some(i64::from(*flag)),
         Val::Int(value) => Some(*value),
@@ -160,7 +157,7 @@ pub fn as_int(val: &Val) -> Option<i64> {
 }
 
 /// Returns the value of a float, an integer or a boolean.
-pub fn as_float(val: &Val) -> Option<f64> {
+pub(crate) fn as_float(val: &Val) -> Option<f64> {
     match val {
         Val::Float(value) => Some(value.get()),
         _ => as_int(val).map(|value| value as f64),
@@ -179,7 +176,7 @@ pub fn is_truthy(heap: &[Obj], val: &Val) -> bool {
 }
 
 /// Returns `len(val)`, or `None` if the value is not a collection or string.
-pub fn length(heap: &[Obj], val: &Val) -> Option<i64> {
+pub(crate) fn length(heap: &[Obj], val: &Val) -> Option<i64> {
     let length = match val {
         Val::Str(string) => string.chars().count(),
         Val::Tuple(parts) => parts.len(),
@@ -192,7 +189,7 @@ pub fn length(heap: &[Obj], val: &Val) -> Option<i64> {
 
 /// Returns element `index` of a range. The product may overflow, but wrapping still gives the right
 /// result for any element within the range.
-pub fn range_item(start: i64, step: i64, index: i64) -> i64 {
+pub(crate) fn range_item(start: i64, step: i64, index: i64) -> i64 {
     start.wrapping_add(index.wrapping_mul(step))
 }
 
@@ -204,7 +201,7 @@ fn range_len(start: i64, stop: i64, step: i64) -> i64 {
 }
 
 /// Returns the localized name of the value's type, for error messages.
-pub fn type_name(heap: &[Obj], val: &Val) -> LocalizedMsg {
+pub(crate) fn type_name(heap: &[Obj], val: &Val) -> LocalizedMsg {
     match val {
         Val::Unbound | Val::None => say!("python.kind.none"),
         Val::Bool(_) => say!("python.kind.bool"),
@@ -234,7 +231,7 @@ pub fn type_name(heap: &[Obj], val: &Val) -> LocalizedMsg {
 ///
 /// Immutable values are compared, hashed and dropped recursively, so their depth has to be limited
 /// too: nesting deeper than 20 levels returns the cap.
-pub fn nested_size(val: &Val, limit: usize) -> usize {
+pub(crate) fn nested_size(val: &Val, limit: usize) -> usize {
     fn charge(val: &Val, depth: u8, remaining: &mut usize) {
         let parts = match val {
             Val::Str(string) => {

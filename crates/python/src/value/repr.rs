@@ -28,7 +28,7 @@ pub fn write_display(heap: &[Obj], val: &Val, quoted: bool, text: &mut String) {
 }
 
 /// A formatter that stops writing once its output exceeds a length limit.
-pub struct BoundedString<'a> {
+pub(crate) struct BoundedString<'a> {
     heap: &'a [Obj],
     max_len: usize,
     depth: u8,
@@ -36,7 +36,7 @@ pub struct BoundedString<'a> {
 }
 
 impl<'a> BoundedString<'a> {
-    pub fn new(heap: &'a [Obj], max_len: usize) -> BoundedString<'a> {
+    pub(crate) fn new(heap: &'a [Obj], max_len: usize) -> BoundedString<'a> {
         BoundedString {
             heap,
             max_len,
@@ -46,12 +46,12 @@ impl<'a> BoundedString<'a> {
     }
 
     /// Returns whether the output has exceeded the limit.
-    pub fn is_full(&self) -> bool {
+    pub(crate) fn is_full(&self) -> bool {
         self.text.len() > self.max_len
     }
 
     /// Appends `repr(val)` if `quoted` is set, and `str(val)` otherwise.
-    pub fn push(&mut self, val: &Val, quoted: bool) {
+    pub(crate) fn push(&mut self, val: &Val, quoted: bool) {
         if self.depth == MAX_DEPTH {
             return self.text.push('…');
         }

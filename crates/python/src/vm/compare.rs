@@ -15,7 +15,7 @@ const MAX_DEPTH: u8 = 60;
 
 impl Vm<'_> {
     /// Evaluates `a == b`.
-    pub fn values_equal(&self, a: &Val, b: &Val) -> bool {
+    pub(crate) fn values_equal(&self, a: &Val, b: &Val) -> bool {
         self.equal_to_depth(a, b, MAX_DEPTH)
     }
 
@@ -55,12 +55,12 @@ impl Vm<'_> {
         }
     }
 
-    pub fn contains(&self, items: &[Val], val: &Val) -> bool {
+    pub(crate) fn contains(&self, items: &[Val], val: &Val) -> bool {
         items.iter().any(|item| self.values_equal(item, val))
     }
 
     /// Orders two values, or returns an error if their types cannot be compared.
-    pub fn compare_values(&self, a: &Val, b: &Val) -> RuntimeResult<Ordering> {
+    pub(crate) fn compare_values(&self, a: &Val, b: &Val) -> RuntimeResult<Ordering> {
         self.compare_to_depth(a, b, MAX_DEPTH)
     }
 

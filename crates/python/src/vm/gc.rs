@@ -63,7 +63,7 @@ pub(super) struct HeapCopier<F> {
 }
 
 impl<F: FnMut(u32) -> Obj> HeapCopier<F> {
-    pub fn new(count: usize, fetch: F) -> HeapCopier<F> {
+    pub(crate) fn new(count: usize, fetch: F) -> HeapCopier<F> {
         HeapCopier {
             fetch,
             forwarding: vec![None; count],
@@ -83,12 +83,12 @@ impl<F: FnMut(u32) -> Obj> HeapCopier<F> {
     }
 
     /// Copies the objects that `val` refers to and updates its references.
-    pub fn relocate(&mut self, val: &mut Val) {
+    pub(crate) fn relocate(&mut self, val: &mut Val) {
         map_refs(val, &mut |old| self.forward(old));
     }
 
     /// Copies everything reachable from the new objects at index `first` and above.
-    pub fn scan_from(&mut self, first: usize) {
+    pub(crate) fn scan_from(&mut self, first: usize) {
         let mut next = first;
         while next < self.new.len() {
             let mut obj = std::mem::take(&mut self.new[next]);

@@ -7,17 +7,17 @@
 //! A coroutine is a stack of call frames stored as plain data. One that needs an outstanding reply
 //! stops before the blocking instruction and retries it whenever a reply arrives.
 
-pub mod arguments;
-pub mod compare;
-pub mod gc;
-pub mod loops;
-pub mod memory;
-pub mod packet;
-pub mod rpc;
-pub mod run;
-pub mod state;
-pub mod step;
-pub mod tasks;
+mod arguments;
+mod compare;
+mod gc;
+mod loops;
+mod memory;
+mod packet;
+mod rpc;
+mod run;
+mod state;
+mod step;
+mod tasks;
 
 use std::cell::Cell;
 
@@ -33,7 +33,7 @@ pub use state::{
 };
 
 /// The result of an operation that can raise a runtime error, given as a localized message.
-pub type RuntimeResult<T> = Result<T, LocalizedMsg>;
+pub(crate) type RuntimeResult<T> = Result<T, LocalizedMsg>;
 
 /// The bytecode interpreter for one node, which exists while that node handles one input.
 pub struct Vm<'a> {

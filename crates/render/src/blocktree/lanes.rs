@@ -9,7 +9,7 @@ use quorate_protocols::view_model::blocktree::{BlockId, BlockView, ChainTip};
 use quorate_run::view_model::blocktree::VisibleBlock;
 
 /// Offset of the outermost lane.
-pub const MAX_LANE: f64 = 1.6;
+pub(crate) const MAX_LANE: f64 = 1.6;
 /// Lane of a private chain.
 const PRIVATE_LANE: f64 = 1.15;
 /// Lane of the trunk while a private chain exists.
@@ -44,7 +44,7 @@ pub struct MinerGroup {
 }
 
 #[derive(Clone, PartialEq, Debug, Default)]
-pub struct LaneAssignment {
+pub(crate) struct LaneAssignment {
     pub blocks: BTreeMap<BlockId, Lane>,
     /// Sorted by lane.
     pub groups: Vec<MinerGroup>,
@@ -64,7 +64,7 @@ struct TreeNode<'a> {
 impl LaneAssignment {
     /// Computes the lanes. In `blocks`, every parent must precede its children. `node_tips` has one
     /// entry per node.
-    pub fn new(
+    pub(crate) fn new(
         blocks: &[&VisibleBlock],
         node_tips: &[ChainTip],
         components: &[NodeSet],

@@ -70,7 +70,7 @@ pub struct BlockTreeLayout {
 }
 
 impl BlockTreeLayout {
-    pub fn block(&self, id: BlockId) -> Option<&BlockPlacement> {
+    pub(crate) fn block(&self, id: BlockId) -> Option<&BlockPlacement> {
         self.blocks.iter().find(|block| block.id == id)
     }
 }
@@ -101,7 +101,7 @@ struct Keyframe {
 
 /// Lays out the tree. With `settled`, transitions are skipped and everything is at its target
 /// position.
-pub fn block_tree_layout(
+pub(crate) fn block_tree_layout(
     viewport: Viewport,
     tree: &Blocktree,
     clients: usize,

@@ -21,12 +21,12 @@ const MAX_ARROWHEADS: usize = 400;
 const MAX_EVENT_DOTS: usize = 1_500;
 const MAX_LABELS: usize = 120;
 /// The lifeline spacing needed to fit labels between the lines.
-pub const MIN_PITCH_FOR_LABELS: f64 = 24.0;
+pub(crate) const MIN_PITCH_FOR_LABELS: f64 = 24.0;
 const FONT_SIZE: f64 = 12.0;
 /// A sender's background messages share one count while they are at most this many units apart.
 const MAX_COLLAPSE_GAP: f64 = 30.0;
 
-pub struct DiagramPainter<'a> {
+pub(crate) struct DiagramPainter<'a> {
     pub picture: &'a mut Picture,
     pub placer: LabelPlacer,
     pub lifelines: Lifelines,
@@ -57,7 +57,7 @@ impl DiagramPainter<'_> {
     }
 
     /// Draws the lifelines, their names and the time axis.
-    pub fn draw_grid(&mut self) {
+    pub(crate) fn draw_grid(&mut self) {
         let (lifelines, lang) = (self.lifelines, self.options.lang);
         let named = lifelines.labeled_peers();
         // Skip unnamed lines when they are so dense that they would merge into a gray block.
@@ -127,7 +127,7 @@ impl DiagramPainter<'_> {
     }
 
     /// Draws the intervals during which a fault was active.
-    pub fn draw_fault_bands(&mut self, bands: &[FaultInterval]) {
+    pub(crate) fn draw_fault_bands(&mut self, bands: &[FaultInterval]) {
         for band in bands {
             let Some((from, to)) = self.x_range(band.from, band.to) else {
                 continue;
@@ -151,7 +151,7 @@ impl DiagramPainter<'_> {
     }
 
     /// Colors a node's lifeline by term while it is the leader.
-    pub fn draw_leaderships(&mut self, leaderships: &[LeaderTerm]) {
+    pub(crate) fn draw_leaderships(&mut self, leaderships: &[LeaderTerm]) {
         for leadership in leaderships {
             if let Some((from, to)) = self.x_range(leadership.from, leadership.to) {
                 let y = self.lifelines.y(Endpoint::Node(leadership.leader));
@@ -168,7 +168,7 @@ impl DiagramPainter<'_> {
     }
 
     /// Draws collapsed background messages as counts on their senders' lifelines.
-    pub fn draw_collapsed_runs(&mut self, messages: &[MessageEdge]) {
+    pub(crate) fn draw_collapsed_runs(&mut self, messages: &[MessageEdge]) {
         let background = messages.iter().filter(|message| message.arrow.background);
         let sent = background.map(|message| {
             let x = self.lifelines.x(self.spec.window, message.arrow.sent_at);
@@ -192,7 +192,7 @@ impl DiagramPainter<'_> {
         }
     }
 
-    pub fn draw_arrows(&mut self, arrows: &[MessageArrow]) {
+    pub(crate) fn draw_arrows(&mut self, arrows: &[MessageArrow]) {
         let is_crowded = arrows.len() > MAX_ARROWHEADS;
         // Sorting by weight and color puts thin lines at the back and lets equal lines merge into
         // one shape.
@@ -235,7 +235,7 @@ impl DiagramPainter<'_> {
         }
     }
 
-    pub fn draw_events(&mut self, events: &[(Point, DiagramEvent)]) {
+    pub(crate) fn draw_events(&mut self, events: &[(Point, DiagramEvent)]) {
         let is_crowded = events.len() > MAX_EVENT_DOTS || self.lifelines.marker_radius() <= 3.0;
         for (position, event) in events {
             let position = *position;
@@ -285,7 +285,7 @@ impl DiagramPainter<'_> {
     }
 
     /// Draws a marker. Each kind has a distinct shape.
-    pub fn draw_marker(&mut self, position: Point, marker: &TimelineMarker) {
+    pub(crate) fn draw_marker(&mut self, position: Point, marker: &TimelineMarker) {
         let r = match marker.peer {
             Some(_) if self.spec.size != DiagramSize::SingleLine => self.lifelines.marker_radius(),
             _ => 5.0,
@@ -382,7 +382,7 @@ impl DiagramPainter<'_> {
     }
 
     /// Labels the arrows where there is space.
-    pub fn draw_labels(&mut self, arrows: &[MessageArrow], labels: &[LocalizedMsg]) {
+    pub(crate) fn draw_labels(&mut self, arrows: &[MessageArrow], labels: &[LocalizedMsg]) {
         let candidates = arrows.iter().filter(|arrow| {
             !arrow.message.arrow.background
                 && self.options.message_relation(&arrow.message) != Some(CausalRelation::Concurrent)
@@ -423,7 +423,7 @@ impl DiagramPainter<'_> {
     }
 
     /// Draws the single-line timeline with its labeled fault bands.
-    pub fn draw_single_line(&mut self, bands: &[FaultInterval]) {
+    pub(crate) fn draw_single_line(&mut self, bands: &[FaultInterval]) {
         let center_y = self.lifelines.on_single_line(0.0).y;
         for band in bands {
             let Some((from, to)) = self.x_range(band.from, band.to) else {

@@ -2,7 +2,7 @@
 //!
 //! The timeline below the stage, the full-size diagram and the SVG export all use this module.
 
-pub mod drawing;
+mod drawing;
 pub mod spacetime;
 pub mod timescale;
 

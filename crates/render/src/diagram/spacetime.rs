@@ -32,8 +32,8 @@ pub struct Lifelines {
 }
 
 /// Top of the strip above the lifelines that shows cluster-wide faults.
-pub const BAND_TOP: f64 = 15.0;
-pub const BAND_HEIGHT: f64 = 7.0;
+pub(crate) const BAND_TOP: f64 = 15.0;
+pub(crate) const BAND_HEIGHT: f64 = 7.0;
 const HEADER_HEIGHT: f64 = 32.0;
 /// Space below the lifelines for the time axis.
 pub const FOOTER_HEIGHT: f64 = 23.0;
@@ -43,7 +43,7 @@ const MAX_LARGE_PITCH: f64 = 96.0;
 const MIN_NAME_PITCH: f64 = 11.5;
 
 impl Lifelines {
-    pub fn new(
+    pub(crate) fn new(
         size: DiagramSize,
         (width, height): (f64, f64),
         nodes: usize,
@@ -84,7 +84,7 @@ impl Lifelines {
         clients.chain((0..self.nodes as u8).map(|i| Endpoint::Node(NodeId(i))))
     }
 
-    pub fn y(&self, peer: Endpoint) -> f64 {
+    pub(crate) fn y(&self, peer: Endpoint) -> f64 {
         let row = match peer {
             Endpoint::Client(client) => client.index(),
             Endpoint::Node(node) => self.clients + node.index(),
@@ -93,17 +93,17 @@ impl Lifelines {
     }
 
     /// Returns the point at `x` on the single line of a [`DiagramSize::SingleLine`] diagram.
-    pub fn on_single_line(&self, x: f64) -> Point {
+    pub(crate) fn on_single_line(&self, x: f64) -> Point {
         point(x, self.top)
     }
 
-    pub fn pitch(&self) -> f64 {
+    pub(crate) fn pitch(&self) -> f64 {
         self.pitch
     }
 
     /// Returns the participants whose names fit, from top to bottom. In large clusters these are
     /// node 1 and round numbers such as 5, 10 and 15.
-    pub fn labeled_peers(&self) -> Vec<Endpoint> {
+    pub(crate) fn labeled_peers(&self) -> Vec<Endpoint> {
         let stride = [1, 5, 10, 20, 50]
             .into_iter()
             .find(|stride| self.pitch * f64::from(*stride) >= MIN_NAME_PITCH)
@@ -124,11 +124,11 @@ impl Lifelines {
     }
 
     /// Returns whether adjacent lifelines are far enough apart to be distinguished.
-    pub fn are_distinguishable(&self) -> bool {
+    pub(crate) fn are_distinguishable(&self) -> bool {
         self.pitch >= 4.0
     }
 
-    pub fn marker_radius(&self) -> f64 {
+    pub(crate) fn marker_radius(&self) -> f64 {
         (self.pitch * 0.42).clamp(2.2, 5.5)
     }
 
@@ -145,7 +145,7 @@ impl Lifelines {
     ///
     /// A lost message follows the same line but stops midway between two lifelines, so that it does
     /// not appear to reach a node that it only passes.
-    pub fn arrow_endpoints(&self, window: TimeWindow, arrow: &Arrow) -> (Point, Point) {
+    pub(crate) fn arrow_endpoints(&self, window: TimeWindow, arrow: &Arrow) -> (Point, Point) {
         let (from, to) = (self.y(arrow.from), self.y(arrow.to));
         let start = point(self.x(window, arrow.sent_at), from);
         let end = point(self.x(window, arrow.end), to);

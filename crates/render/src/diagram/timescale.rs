@@ -53,7 +53,7 @@ impl TimeWindow {
 
     /// Converts a time to a fraction of the window, which is outside `0..=1` for times that are not
     /// visible.
-    pub fn fraction_of(self, time: Micros) -> f64 {
+    pub(crate) fn fraction_of(self, time: Micros) -> f64 {
         (time.0 as f64 - self.from.0 as f64) / self.span() as f64
     }
 
@@ -95,7 +95,7 @@ impl TimeWindow {
     }
 
     /// Returns up to `max_ticks` evenly spaced round times within the window.
-    pub fn ticks(self, max_ticks: usize) -> Vec<Micros> {
+    pub(crate) fn ticks(self, max_ticks: usize) -> Vec<Micros> {
         let step = nice_step(self.span(), max_ticks.max(1) as u64);
         let first = self.from.0.div_ceil(step) * step;
         (0..)

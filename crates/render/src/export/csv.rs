@@ -7,7 +7,7 @@ use quorate_run::Run;
 const NO_LIMIT: usize = usize::MAX;
 
 /// Returns one row per operation. Times are in microseconds, and unknown values are empty cells.
-pub fn history_csv(run: &Run, lang: Lang) -> String {
+pub(crate) fn history_csv(run: &Run, lang: Lang) -> String {
     let mut out = String::from("client,number,command,call_us,return_us,outcome,value\r\n");
     for operation in run.history(NO_LIMIT) {
         let returned = operation.answered.map(|(at, _)| at.0.to_string());

@@ -20,7 +20,7 @@ const MAX_HEIGHT: f64 = 960.0;
 /// The time axis is padded on both sides by its length divided by this value.
 const TIME_PADDING_DIVISOR: u64 = 40;
 
-pub fn picture(run: &Run, options: RenderOptions) -> Picture {
+pub(crate) fn picture(run: &Run, options: RenderOptions) -> Picture {
     let RenderOptions { span, lang, .. } = options;
     let stage = run.cluster_view();
     let (nodes, clients) = (stage.nodes.len(), stage.clients.len());

@@ -71,7 +71,7 @@ struct PropertyRecord {
 
 /// Serializes the events and messages within `span`, along with the scenario link, the client
 /// history and the status of each property.
-pub fn run_json(run: &Run, span: TimeSpan, lang: Lang) -> String {
+pub(crate) fn run_json(run: &Run, span: TimeSpan, lang: Lang) -> String {
     let events = (run.first_step()..)
         .map_while(|step| run.event(step))
         .skip_while(|event| event.at < span.from)

@@ -25,7 +25,7 @@ enum Statement {
 
 /// Returns a sequence diagram of `span`. With `collapse_background`, background messages such as heartbeats are
 /// summarized in notes.
-pub fn sequence_diagram(
+pub(crate) fn sequence_diagram(
     run: &Run,
     span: TimeSpan,
     collapse_background: bool,
@@ -145,7 +145,7 @@ fn statements(run: &Run, span: TimeSpan, collapse_background: bool, lang: Lang) 
 
 /// Returns a flowchart of the protocol's phases, with completed phases checked and active ones
 /// highlighted.
-pub fn phase_flowchart(run: &Run, lang: Lang) -> String {
+pub(crate) fn phase_flowchart(run: &Run, lang: Lang) -> String {
     let spec = run.spec();
     let progress = run.cluster_view().summary.progress;
     let mut out = String::from("flowchart LR\n");

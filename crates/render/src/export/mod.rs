@@ -3,10 +3,10 @@
 //! Exports are built from the same view models as the page, so the two always agree.
 
 pub mod animation;
-pub mod csv;
-pub mod diagram;
-pub mod json;
-pub mod mermaid;
+mod csv;
+mod diagram;
+mod json;
+mod mermaid;
 pub mod options;
 pub mod stage;
 pub mod svg;

@@ -49,7 +49,7 @@ impl Point {
         )
     }
 
-    pub fn length(self) -> f64 {
+    pub(crate) fn length(self) -> f64 {
         self.dot(self).sqrt()
     }
 
@@ -57,7 +57,7 @@ impl Point {
         (self - other).length()
     }
 
-    pub fn cross(self, other: Point) -> f64 {
+    pub(crate) fn cross(self, other: Point) -> f64 {
         self.x * other.y - self.y * other.x
     }
 
@@ -66,7 +66,7 @@ impl Point {
     }
 
     /// Returns the unit vector in this direction. The zero vector yields one that points down.
-    pub fn normalize(self) -> Point {
+    pub(crate) fn normalize(self) -> Point {
         let length = self.length();
         if length < 1e-9 {
             point(0.0, 1.0)
@@ -76,7 +76,7 @@ impl Point {
     }
 
     /// Returns the vector rotated by 90° counterclockwise on screen.
-    pub fn perp(self) -> Point {
+    pub(crate) fn perp(self) -> Point {
         point(self.y, -self.x)
     }
 
@@ -109,7 +109,7 @@ impl Rect {
     }
 
     /// Returns the rectangle with opposite corners `a` and `b`.
-    pub fn from_corners(a: Point, b: Point) -> Rect {
+    pub(crate) fn from_corners(a: Point, b: Point) -> Rect {
         let (w, h) = ((a.x - b.x).abs(), (a.y - b.y).abs());
         Rect::from_center(a.lerp(b, 0.5), w, h)
     }
@@ -118,11 +118,11 @@ impl Rect {
         point(self.x + self.w / 2.0, self.y + self.h / 2.0)
     }
 
-    pub fn right(self) -> f64 {
+    pub(crate) fn right(self) -> f64 {
         self.x + self.w
     }
 
-    pub fn bottom(self) -> f64 {
+    pub(crate) fn bottom(self) -> f64 {
         self.y + self.h
     }
 
@@ -134,10 +134,6 @@ impl Rect {
             w: self.w + 2.0 * amount,
             h: self.h + 2.0 * amount,
         }
-    }
-
-    pub fn contains(self, p: Point) -> bool {
-        p.x >= self.x && p.x <= self.right() && p.y >= self.y && p.y <= self.bottom()
     }
 
     pub fn contains_rect(self, other: Rect) -> bool {
@@ -162,7 +158,7 @@ impl Rect {
     }
 
     /// Returns the distance from the center to the edge in the given direction.
-    pub fn distance_to_edge(self, direction: Point) -> f64 {
+    pub(crate) fn distance_to_edge(self, direction: Point) -> f64 {
         let direction = direction.normalize();
         let to_side = self.w / 2.0 / direction.x.abs().max(1e-9);
         let to_top = self.h / 2.0 / direction.y.abs().max(1e-9);
@@ -179,20 +175,20 @@ pub struct QuadBezier {
 }
 
 impl QuadBezier {
-    pub fn point_at(self, t: f64) -> Point {
+    pub(crate) fn point_at(self, t: f64) -> Point {
         let rest = 1.0 - t;
         self.start * (rest * rest) + self.control * (2.0 * rest * t) + self.end * (t * t)
     }
 
     /// Returns the unit tangent at parameter `t`.
-    pub fn tangent_at(self, t: f64) -> Point {
+    pub(crate) fn tangent_at(self, t: f64) -> Point {
         let rest = 1.0 - t;
         let direction = (self.control - self.start) * rest;
         (direction + (self.end - self.control) * t).normalize()
     }
 
     /// Returns SVG path data for the curve.
-    pub fn svg_path(self) -> String {
+    pub(crate) fn svg_path(self) -> String {
         let (a, c, b) = (self.start, self.control, self.end);
         format!(
             "M{:.1} {:.1}Q{:.1} {:.1} {:.1} {:.1}",
@@ -201,7 +197,7 @@ impl QuadBezier {
     }
 
     /// Approximates the curve by line segments, for distance and intersection tests.
-    pub fn segments(self) -> impl Iterator<Item = (Point, Point)> {
+    pub(crate) fn segments(self) -> impl Iterator<Item = (Point, Point)> {
         const SEGMENTS: u32 = 12;
         (0..SEGMENTS).map(move |i| {
             let t = |k: u32| f64::from(k) / f64::from(SEGMENTS);
@@ -209,7 +205,7 @@ impl QuadBezier {
         })
     }
 
-    pub fn distance(self, p: Point) -> f64 {
+    pub(crate) fn distance(self, p: Point) -> f64 {
         self.segments()
             .map(|(a, b)| distance_to_segment(p, a, b))
             .fold(f64::INFINITY, f64::min)
@@ -217,7 +213,7 @@ impl QuadBezier {
 }
 
 /// Returns the distance from `p` to the segment `a`–`b`.
-pub fn distance_to_segment(p: Point, a: Point, b: Point) -> f64 {
+pub(crate) fn distance_to_segment(p: Point, a: Point, b: Point) -> f64 {
     let direction = b - a;
     let length_squared = direction.dot(direction);
     if length_squared < 1e-12 {
@@ -228,7 +224,7 @@ pub fn distance_to_segment(p: Point, a: Point, b: Point) -> f64 {
 }
 
 /// Returns whether the segments `a`–`b` and `c`–`d` intersect. Touching at an endpoint counts.
-pub fn segments_intersect(a: Point, b: Point, c: Point, d: Point) -> bool {
+pub(crate) fn segments_intersect(a: Point, b: Point, c: Point, d: Point) -> bool {
     let side = |p: Point, q: Point, r: Point| (q - p).cross(r - p);
     let (s1, s2) = (side(a, b, c), side(a, b, d));
     let (s3, s4) = (side(c, d, a), side(c, d, b));
@@ -241,7 +237,7 @@ pub fn segments_intersect(a: Point, b: Point, c: Point, d: Point) -> bool {
 }
 
 /// Tests whether `p` is inside `polygon` by ray casting (the even-odd rule).
-pub fn polygon_contains(polygon: &[Point], p: Point) -> bool {
+pub(crate) fn polygon_contains(polygon: &[Point], p: Point) -> bool {
     let mut inside = false;
     for (i, &a) in polygon.iter().enumerate() {
         let b = polygon[(i + 1) % polygon.len()];
@@ -253,7 +249,7 @@ pub fn polygon_contains(polygon: &[Point], p: Point) -> bool {
 }
 
 /// Returns SVG path data for a set of line segments.
-pub fn lines_path(lines: impl IntoIterator<Item = (Point, Point)>) -> String {
+pub(crate) fn lines_path(lines: impl IntoIterator<Item = (Point, Point)>) -> String {
     let mut path = String::new();
     for (a, b) in lines {
         path.push_str(&format!("M{:.1} {:.1}L{:.1} {:.1}", a.x, a.y, b.x, b.y));
@@ -262,7 +258,7 @@ pub fn lines_path(lines: impl IntoIterator<Item = (Point, Point)>) -> String {
 }
 
 /// Returns SVG path data for a circular arc, clockwise from angle `from` to angle `to`.
-pub fn arc_path(center: Point, radius: f64, from: f64, to: f64) -> String {
+pub(crate) fn arc_path(center: Point, radius: f64, from: f64, to: f64) -> String {
     let a = Point::polar(center, from, radius);
     let b = Point::polar(center, to, radius);
     let large = u8::from(to - from > std::f64::consts::PI);

@@ -45,7 +45,7 @@ pub enum MarkerShape {
 
 impl MarkerShape {
     /// Returns the size at which every edge lies `amount` farther out.
-    pub fn inflated_size(self, size: f64, amount: f64) -> f64 {
+    pub(crate) fn inflated_size(self, size: f64, amount: f64) -> f64 {
         // The size of a diamond or triangle is measured to its corners, which move faster than its
         // edges.
         size + amount

@@ -6,8 +6,8 @@ use crate::geometry::{Point, Rect, point};
 use crate::layout::StageLayout;
 
 /// Toolbar width in pixels. The toolbar does not scale with the stage.
-pub const WIDTH: f64 = 124.0;
-pub const HEIGHT: f64 = 42.0;
+pub(crate) const WIDTH: f64 = 124.0;
+pub(crate) const HEIGHT: f64 = 42.0;
 
 /// Distance from the node's edge to the toolbar, in units. Leaves space for the selection ring.
 const GAP: f64 = 16.0;

@@ -6,8 +6,8 @@
 //! Lengths in this module are in pixels, and times are in wall-clock milliseconds. Unless stated
 //! otherwise, a time is measured from the start of the separation.
 
-pub mod ease;
-pub mod positions;
+mod ease;
+mod positions;
 pub mod shapes;
 
 use quorate_core::ids::{NodeId, NodeSet};
@@ -20,7 +20,7 @@ use shapes::RIPPLE_MS;
 /// The pause before the groups start to separate.
 pub const INITIAL_PAUSE_MS: f64 = 800.0;
 /// The duration of the separation.
-pub const SEPARATION_MS: f64 = 800.0;
+pub(crate) const SEPARATION_MS: f64 = 800.0;
 /// The time at which the shared nodes start moving to the middle.
 pub const SHARED_MOVE_START_MS: f64 = 550.0;
 /// The time at which the partition line appears between disjoint groups.

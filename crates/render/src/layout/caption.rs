@@ -10,10 +10,10 @@ use super::{CaptionSlot, Side, StageLayout};
 use crate::geometry::{Point, Rect, point};
 use crate::text_metrics::{ellipsize, text_width};
 
-pub const CAPTION_FONT_SIZE: f64 = 13.0;
+pub(crate) const CAPTION_FONT_SIZE: f64 = 13.0;
 
 #[derive(Clone, PartialEq, Debug)]
-pub struct CaptionLine {
+pub(crate) struct CaptionLine {
     pub text: String,
     /// Whether the line names the node's role or status, as opposed to its protocol state.
     pub is_role: bool,
@@ -24,7 +24,7 @@ pub struct CaptionLine {
 
 impl CaptionLine {
     /// Returns the estimated bounding box.
-    pub fn bounds(&self) -> Rect {
+    pub(crate) fn bounds(&self) -> Rect {
         let w = text_width(&self.text, CAPTION_FONT_SIZE);
         let x = match self.side {
             Side::Above | Side::Below => self.baseline.x - w / 2.0,
@@ -42,7 +42,11 @@ impl CaptionLine {
 
 /// Returns each node's caption lines, omitting those that would overlap a node, a client or another
 /// caption.
-pub fn captions(stage: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<Vec<CaptionLine>> {
+pub(crate) fn captions(
+    stage: &ClusterView,
+    layout: &StageLayout,
+    lang: Lang,
+) -> Vec<Vec<CaptionLine>> {
     let mut placer = LabelPlacer::default();
     for disc in &layout.nodes {
         placer.reserve(Rect::from_center(disc.center, disc.r * 1.5, disc.r * 1.5));

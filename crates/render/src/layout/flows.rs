@@ -10,14 +10,14 @@ use crate::geometry::{Point, point};
 const SPREAD: f64 = 0.42;
 
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct VoteLine {
+pub(crate) struct VoteLine {
     pub from: Point,
     pub to: Point,
     pub voted_yes: bool,
 }
 
 /// Returns one line per node, in node order. Empty for other layouts.
-pub fn vote_lines(layout: &StageLayout, tally: Option<&Tally>) -> Vec<VoteLine> {
+pub(crate) fn vote_lines(layout: &StageLayout, tally: Option<&Tally>) -> Vec<VoteLine> {
     let (Some(chart), Arrangement::Chart { coordinator }) = (layout.chart, layout.arrangement)
     else {
         return Vec::new();

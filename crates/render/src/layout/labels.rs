@@ -3,30 +3,30 @@
 use crate::geometry::{Point, Rect};
 
 /// With more messages in flight than this, none are labeled.
-pub const MAX_LABELED_MESSAGES: usize = 60;
+pub(crate) const MAX_LABELED_MESSAGES: usize = 60;
 
 /// Tracks the areas that are already occupied. Can be reused between frames.
 #[derive(Default)]
-pub struct LabelPlacer {
+pub(crate) struct LabelPlacer {
     occupied: Vec<Rect>,
 }
 
 impl LabelPlacer {
-    pub fn clear(&mut self) {
+    pub(crate) fn clear(&mut self) {
         self.occupied.clear();
     }
 
     /// Marks an area that labels must not cover.
-    pub fn reserve(&mut self, rect: Rect) {
+    pub(crate) fn reserve(&mut self, rect: Rect) {
         self.occupied.push(rect);
     }
 
-    pub fn is_free(&self, rect: Rect) -> bool {
+    pub(crate) fn is_free(&self, rect: Rect) -> bool {
         !self.occupied.iter().any(|occupied| occupied.overlaps(rect))
     }
 
     /// Reserves `rect` if it is free, and returns whether it was.
-    pub fn try_reserve(&mut self, rect: Rect) -> bool {
+    pub(crate) fn try_reserve(&mut self, rect: Rect) -> bool {
         let free = self.is_free(rect);
         if free {
             self.occupied.push(rect);
@@ -36,7 +36,7 @@ impl LabelPlacer {
 
     /// Reserves the first free position around `anchor` for a label of the given size. Candidates
     /// are tried in a fixed order, so that labels do not jump between frames.
-    pub fn place_near(
+    pub(crate) fn place_near(
         &mut self,
         anchor: Point,
         width: f64,

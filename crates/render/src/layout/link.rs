@@ -10,7 +10,7 @@ const CURVE_SEGMENTS: u8 = 8;
 
 impl StageLayout {
     /// Returns the endpoints of the straight link between the edges of two peers.
-    pub fn link_endpoints(&self, a: Endpoint, b: Endpoint) -> Option<(Point, Point)> {
+    pub(crate) fn link_endpoints(&self, a: Endpoint, b: Endpoint) -> Option<(Point, Point)> {
         let (from, to) = (self.position(a)?, self.position(b)?);
         let direction = to - from;
         Some((
@@ -21,7 +21,7 @@ impl StageLayout {
 
     /// Returns the curve of a link in the log layout, or of one that would pass through a node in
     /// the chart layout. Returns `None` for straight links.
-    pub fn link_curve(&self, a: Endpoint, b: Endpoint) -> Option<QuadBezier> {
+    pub(crate) fn link_curve(&self, a: Endpoint, b: Endpoint) -> Option<QuadBezier> {
         let (a, b) = (a.min(b), a.max(b));
         if let (Some(_), Endpoint::Node(_), Endpoint::Node(_)) = (self.log_grid, a, b) {
             return self.message_path(a, b);
@@ -37,7 +37,7 @@ impl StageLayout {
     }
 
     /// Returns the midpoint of a link as drawn, and its unit tangent there.
-    pub fn link_midpoint(&self, a: Endpoint, b: Endpoint) -> Option<(Point, Point)> {
+    pub(crate) fn link_midpoint(&self, a: Endpoint, b: Endpoint) -> Option<(Point, Point)> {
         if let Some(curve) = self.link_curve(a, b) {
             return Some((curve.point_at(0.5), curve.tangent_at(0.5)));
         }
@@ -46,7 +46,7 @@ impl StageLayout {
     }
 
     /// Approximates a link by line segments, for distance and intersection tests.
-    pub fn link_segments(&self, a: Endpoint, b: Endpoint) -> Vec<(Point, Point)> {
+    pub(crate) fn link_segments(&self, a: Endpoint, b: Endpoint) -> Vec<(Point, Point)> {
         let Some(curve) = self.link_curve(a, b) else {
             return self.link_endpoints(a, b).into_iter().collect();
         };

@@ -49,7 +49,7 @@ pub struct LogGrid {
 
 impl LogGrid {
     /// Returns the cell in a node's row. Column 0 is the first visible slot.
-    pub fn cell(&self, column: usize, row: Disc) -> Rect {
+    pub(crate) fn cell(&self, column: usize, row: Disc) -> Rect {
         Rect {
             x: self.left + column as f64 * (SLOT_WIDTH + SLOT_GAP),
             y: row.center.y - self.cell_height / 2.0,
@@ -59,7 +59,7 @@ impl LogGrid {
     }
 
     /// Returns the position of a column's slot number.
-    pub fn header_position(&self, column: usize) -> Point {
+    pub(crate) fn header_position(&self, column: usize) -> Point {
         let left = self.left + column as f64 * (SLOT_WIDTH + SLOT_GAP);
         point(left + SLOT_WIDTH / 2.0, self.top - 6.0)
     }
@@ -202,7 +202,7 @@ pub struct LogTable {
 
 /// An entry in the legend below the rows.
 #[derive(Clone, PartialEq, Debug)]
-pub struct LegendEntry {
+pub(crate) struct LegendEntry {
     pub state: SlotState,
     /// The term or ballot, or `None` for an entry that explains a slot state.
     pub attempt: Option<u32>,
@@ -212,7 +212,7 @@ pub struct LegendEntry {
 
 impl LogTable {
     /// Returns the background area of the committed columns, if any are visible.
-    pub fn committed_area(&self, grid: LogGrid) -> Option<Rect> {
+    pub(crate) fn committed_area(&self, grid: LogGrid) -> Option<Rect> {
         let count = self.commit.checked_sub(self.first)? as usize;
         let count = count.min(grid.columns) as f64;
         (count > 0.0).then_some(Rect {
@@ -224,7 +224,7 @@ impl LogTable {
     }
 
     /// Returns the legend entries that fit to the left of x coordinate `end`.
-    pub fn legend(&self, grid: LogGrid, end: f64, lang: Lang) -> Vec<LegendEntry> {
+    pub(crate) fn legend(&self, grid: LogGrid, end: f64, lang: Lang) -> Vec<LegendEntry> {
         let legend_entry = |state, attempt, text| LegendEntry {
             state,
             attempt,
@@ -261,7 +261,7 @@ impl LogTable {
 
 impl LogCell {
     /// Returns the cell's text, or `None` if the row is too short for text.
-    pub fn label(&self, grid: LogGrid, lang: Lang) -> Option<String> {
+    pub(crate) fn label(&self, grid: LogGrid, lang: Lang) -> Option<String> {
         let text = || ellipsize(&format_command(self.command, lang), 13.0, SLOT_WIDTH - 8.0);
         (grid.cell_height >= 16.0).then(text)
     }

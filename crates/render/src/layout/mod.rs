@@ -2,13 +2,13 @@
 //! them.
 
 pub mod caption;
-pub mod chart;
-pub mod compact;
-pub mod flows;
-pub mod labels;
-pub mod link;
+mod chart;
+mod compact;
+pub(crate) mod flows;
+pub(crate) mod labels;
+mod link;
 pub mod logs;
-pub mod ring;
+mod ring;
 
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_run::view_model::ClusterView;
@@ -78,7 +78,7 @@ pub struct CaptionSlot {
 
 impl CaptionSlot {
     /// Returns the bounds of a caption of typical length, such as "voted x = 7".
-    pub fn typical_bounds(&self) -> Rect {
+    pub(crate) fn typical_bounds(&self) -> Rect {
         let (w, line_height) = (
             self.max_width.min(TYPICAL_CAPTION_WIDTH),
             CAPTION_LINE_HEIGHT,
@@ -120,7 +120,7 @@ pub struct StageLayout {
 }
 
 /// In larger clusters, node state is shown only by color and badge.
-pub const MAX_CAPTIONED_NODES: usize = 16;
+pub(crate) const MAX_CAPTIONED_NODES: usize = 16;
 
 const TYPICAL_CAPTION_WIDTH: f64 = 68.0;
 const CAPTION_LINE_HEIGHT: f64 = 15.0;
@@ -243,7 +243,7 @@ impl StageLayout {
 
     /// Returns the path of a message. It curves to the left of its direction of travel, so that the
     /// two directions of a link never overlap.
-    pub fn message_path(&self, from: Endpoint, to: Endpoint) -> Option<QuadBezier> {
+    pub(crate) fn message_path(&self, from: Endpoint, to: Endpoint) -> Option<QuadBezier> {
         let (a, b) = (self.position(from)?, self.position(to)?);
         if from == to {
             return Some(self.self_loop(a));
@@ -309,7 +309,7 @@ impl StageLayout {
 
     /// Returns the links that are drawn even when healthy: those of the coordinator or leader in
     /// the chart and log layouts, and otherwise all pairs.
-    pub fn links(&self) -> Vec<(NodeId, NodeId)> {
+    pub(crate) fn links(&self) -> Vec<(NodeId, NodeId)> {
         let n = self.nodes.len() as u8;
         match self.arrangement {
             Arrangement::Ring | Arrangement::Intro | Arrangement::Chart { coordinator: None } => (0

@@ -10,7 +10,7 @@ use crate::geometry::{Point, QuadBezier, distance_to_segment, polygon_contains};
 use crate::layout::{Disc, StageLayout};
 
 #[derive(Clone, PartialEq, Debug)]
-pub enum RegionOutline {
+pub(crate) enum RegionOutline {
     /// All points within `padding` of a convex polygon, which may degenerate to a segment or a point.
     Hull { corners: Vec<Point>, padding: f64 },
     /// A circle around each member, joined by corridors of the given width.
@@ -23,7 +23,7 @@ pub enum RegionOutline {
 
 /// The outline of a network component and the position of its label.
 #[derive(Clone, PartialEq, Debug)]
-pub struct ComponentRegion {
+pub(crate) struct ComponentRegion {
     pub outline: RegionOutline,
     pub label: Point,
 }
@@ -33,7 +33,7 @@ const MAX_MARGIN: f64 = 27.0;
 const MIN_MARGIN: f64 = 2.0;
 
 /// Returns the region around `members`, or `None` if there are none.
-pub fn component_region(layout: &StageLayout, members: NodeSet) -> Option<ComponentRegion> {
+pub(crate) fn component_region(layout: &StageLayout, members: NodeSet) -> Option<ComponentRegion> {
     let member_discs: Vec<Disc> = members
         .iter()
         .filter_map(|node| layout.node(node))
@@ -75,13 +75,13 @@ pub fn component_region(layout: &StageLayout, members: NodeSet) -> Option<Compon
 
 impl RegionOutline {
     /// Returns the convex hull of `points`, padded by `padding`.
-    pub fn padded_hull(points: Vec<Point>, padding: f64) -> RegionOutline {
+    pub(crate) fn padded_hull(points: Vec<Point>, padding: f64) -> RegionOutline {
         let corners = convex_hull(points);
         RegionOutline::Hull { corners, padding }
     }
 
     /// Returns the distance from the region to `p`, which is 0 inside.
-    pub fn distance(&self, p: Point) -> f64 {
+    pub(crate) fn distance(&self, p: Point) -> f64 {
         match self {
             RegionOutline::Hull { corners, padding } => {
                 if polygon_contains(corners, p) {
@@ -111,7 +111,7 @@ impl RegionOutline {
 
     /// Returns SVG path data for a hull with rounded corners, or `None` if the outline is bridged
     /// or empty.
-    pub fn hull_path(&self) -> Option<String> {
+    pub(crate) fn hull_path(&self) -> Option<String> {
         let RegionOutline::Hull { corners, padding } = self else {
             return None;
         };

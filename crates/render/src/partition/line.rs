@@ -28,7 +28,7 @@ const SEARCH_ANGLES: usize = 72;
 const CURVE_SEGMENTS: u32 = 24;
 
 /// Returns the line as a closed polygon, or `None` if the two sides are interleaved.
-pub fn partition_line(
+pub(crate) fn partition_line(
     layout: &StageLayout,
     side_a: NodeSet,
     side_b: NodeSet,

@@ -1,5 +1,5 @@
 //! Geometry of network partitions.
 
-pub mod hull;
-pub mod label;
-pub mod line;
+pub(crate) mod hull;
+pub(crate) mod label;
+pub(crate) mod line;

@@ -11,7 +11,7 @@ use crate::geometry::outline::CircularArc;
 use crate::layout::Disc;
 
 #[derive(Clone, PartialEq, Debug)]
-pub struct VoteArcs {
+pub(crate) struct VoteArcs {
     pub arcs: Vec<(VoteState, CircularArc)>,
     pub notch: (Point, Point),
     pub width: f64,
@@ -22,7 +22,7 @@ const MAX_SEPARATE_ARCS: usize = 24;
 const TOP_ANGLE: f64 = -TAU / 4.0;
 
 impl VoteArcs {
-    pub fn around(disc: Disc, tally: &Tally) -> VoteArcs {
+    pub(crate) fn around(disc: Disc, tally: &Tally) -> VoteArcs {
         let votes = ordered_votes(tally);
         let count = votes.len().max(1) as f64;
         let width = (disc.r * 0.15).clamp(2.5, 5.0);

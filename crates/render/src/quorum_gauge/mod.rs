@@ -4,8 +4,8 @@
 //! reached when the yes votes reach the line, and becomes impossible when yes and pending votes
 //! together fall short of it.
 
-pub mod arcs;
-pub mod shapes;
+pub(crate) mod arcs;
+mod shapes;
 
 use std::f64::consts::PI;
 
@@ -73,7 +73,7 @@ const MULTI_ROW_INNER_RADIUS: f64 = 29.0;
 
 /// Returns the votes in seat order: yes, pending, unavailable, no. A weighted node appears once per
 /// vote.
-pub fn ordered_votes(tally: &Tally) -> Vec<(NodeId, VoteState)> {
+pub(crate) fn ordered_votes(tally: &Tally) -> Vec<(NodeId, VoteState)> {
     let yes = tally.yes.intersection(tally.members);
     let no = tally.no.intersection(tally.members).difference(yes);
     let unanswered = tally.members.difference(yes).difference(no);
@@ -151,7 +151,7 @@ impl QuorumGauge {
         }
     }
 
-    pub fn translate(mut self, offset: Point) -> QuorumGauge {
+    pub(crate) fn translate(mut self, offset: Point) -> QuorumGauge {
         self.center = self.center + offset;
         for seat in &mut self.seats {
             seat.center = seat.center + offset;

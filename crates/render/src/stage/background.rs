@@ -17,7 +17,11 @@ use crate::text_metrics::text_width;
 
 /// Draws the vote lines, the commit box, and the placeholders for a missing coordinator or for the
 /// coordinator's own vote.
-pub fn draw_chart(layout: &StageLayout, summary: &ClusterSummary, lang: Lang) -> Vec<ShapeGroup> {
+pub(crate) fn draw_chart(
+    layout: &StageLayout,
+    summary: &ClusterSummary,
+    lang: Lang,
+) -> Vec<ShapeGroup> {
     let (Some(chart), Arrangement::Chart { coordinator }) = (layout.chart, layout.arrangement)
     else {
         return Vec::new();
@@ -104,7 +108,7 @@ pub fn tally_text(tally: &Tally, lang: Lang) -> String {
 }
 
 /// Draws each node's log as a row of cells, colored by term.
-pub fn draw_logs(layout: &StageLayout, stage: &ClusterView, lang: Lang) -> Vec<ShapeGroup> {
+pub(crate) fn draw_logs(layout: &StageLayout, stage: &ClusterView, lang: Lang) -> Vec<ShapeGroup> {
     let Some(grid) = layout.log_grid else {
         return Vec::new();
     };

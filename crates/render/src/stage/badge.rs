@@ -25,7 +25,7 @@ pub enum Badge {
 impl Badge {
     /// Returns the node's most important badge. `collector_is_leader` is whether the node that collects votes
     /// acts as a leader.
-    pub fn for_node(node: &NodeDetail, collector_is_leader: bool) -> Option<Badge> {
+    pub(crate) fn for_node(node: &NodeDetail, collector_is_leader: bool) -> Option<Badge> {
         match (node.status, node.view.tone) {
             (NodeStatus::Down, _) => Some(Badge::Down),
             (NodeStatus::Paused, _) => Some(Badge::Paused),

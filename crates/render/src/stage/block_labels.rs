@@ -28,7 +28,7 @@ struct LabelRequest {
 }
 
 impl BlockTreePainter<'_> {
-    pub fn draw_labels(&self) -> Vec<ShapeGroup> {
+    pub(crate) fn draw_labels(&self) -> Vec<ShapeGroup> {
         let mut tags = ShapeGroup::new(GroupOwner::Stage, GroupKind::Caption);
         let mut requests = Vec::new();
         let mut underlines = ShapeGroup::new(GroupOwner::Stage, GroupKind::BlockEdges);

@@ -24,7 +24,7 @@ const FONT_SIZE: f64 = 13.0;
 const GROUP_PADDING: f64 = 8.0;
 
 /// Returns a branch's color. Competing branches get neutral colors, so that none looks decided.
-pub fn branch_color(branch: ChainBranch) -> ColorToken {
+pub(crate) fn branch_color(branch: ChainBranch) -> ColorToken {
     match branch {
         ChainBranch::Trunk => ColorToken::Term1,
         ChainBranch::Competing(index) => {
@@ -36,7 +36,7 @@ pub fn branch_color(branch: ChainBranch) -> ColorToken {
 
 /// Returns a node's border color: that of its branch, or gray while it lags behind the branch's
 /// tip. Returns `None` if the stage shows no block tree.
-pub fn node_border_color(
+pub(crate) fn node_border_color(
     layout: &StageLayout,
     stage: &ClusterView,
     node: NodeId,
@@ -55,7 +55,7 @@ pub fn node_border_color(
 }
 
 /// Draws the layer behind the nodes.
-pub fn draw(layout: &StageLayout, tree: Option<&Blocktree>, lang: Lang) -> Vec<ShapeGroup> {
+pub(crate) fn draw(layout: &StageLayout, tree: Option<&Blocktree>, lang: Lang) -> Vec<ShapeGroup> {
     let (Some(tree_layout), Some(tree)) = (&layout.block_tree, tree) else {
         return Vec::new();
     };
@@ -112,18 +112,18 @@ impl<'a> BlockTreePainter<'a> {
         }
     }
 
-    pub fn blocks(&self) -> impl Iterator<Item = (&'a BlockPlacement, &'a BlockView)> {
+    pub(crate) fn blocks(&self) -> impl Iterator<Item = (&'a BlockPlacement, &'a BlockView)> {
         let (tree_layout, tree) = (self.tree_layout, self.tree);
         let blocks = tree_layout.blocks.iter();
         blocks.filter_map(move |placement| Some((placement, tree.block(placement.id)?)))
     }
 
-    pub fn is_private(&self, placement: &BlockPlacement) -> bool {
+    pub(crate) fn is_private(&self, placement: &BlockPlacement) -> bool {
         placement.branch != ChainBranch::Abandoned && !self.public_blocks.contains(&placement.id)
     }
 
     /// Returns the tips of all public chains that contain `block`.
-    pub fn tips_containing(&self, block: &BlockView) -> Vec<&'a BlockView> {
+    pub(crate) fn tips_containing(&self, block: &BlockView) -> Vec<&'a BlockView> {
         let tips = self.public_tips.iter();
         let tips = tips.filter(|tip| {
             let mut chain = self.tree.ancestors(**tip);

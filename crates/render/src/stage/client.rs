@@ -11,7 +11,7 @@ use crate::layout::StageLayout;
 use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
 use crate::text_metrics::{ellipsize, text_width};
 
-pub fn draw(client: &ClientDetail, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
+pub(crate) fn draw(client: &ClientDetail, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
     let Some(&bounds) = layout.clients.get(client.id.index()) else {
         return Vec::new();
     };

@@ -27,7 +27,7 @@ const RING_ASPECT: f64 = 1.12;
 /// How far the committed value moves towards the majority side of a partition, in ring radii.
 const MAJORITY_SHIFT: f64 = 0.22;
 
-pub fn intro_layout(viewport: Viewport, nodes: usize) -> StageLayout {
+pub(crate) fn intro_layout(viewport: Viewport, nodes: usize) -> StageLayout {
     let Viewport { width, height, .. } = viewport;
     let (top, usable_height) = (
         height * TOP_MARGIN,
@@ -58,7 +58,7 @@ pub fn intro_layout(viewport: Viewport, nodes: usize) -> StageLayout {
     }
 }
 
-pub fn draw(stage: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
+pub(crate) fn draw(stage: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
     let formations = stage.quorum_formations.iter();
     let decided = formations.filter(|formation| formation.state == QuorumState::Decided);
     let decided = decided.fold(NodeSet::EMPTY, |nodes, formation| {

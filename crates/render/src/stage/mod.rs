@@ -3,16 +3,16 @@
 //! The result is a list of shape groups in back-to-front order, each tagged with its owner and
 //! kind. The page, SVG exports and GIF exports all render this list.
 
-pub mod background;
-pub mod badge;
-pub mod block_labels;
-pub mod blocktree;
-pub mod client;
+mod background;
+mod badge;
+mod block_labels;
+mod blocktree;
+mod client;
 pub mod intro;
-pub mod links;
-pub mod messages;
-pub mod node;
-pub mod partitions;
+mod links;
+mod messages;
+mod node;
+mod partitions;
 pub mod quorum_highlight;
 
 use quorate_core::i18n::Lang;

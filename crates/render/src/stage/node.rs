@@ -14,7 +14,7 @@ use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
 use crate::quorum_gauge::VoteState;
 use crate::quorum_gauge::arcs::VoteArcs;
 
-pub fn draw_all(stage: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
+pub(crate) fn draw_all(stage: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
     let formations = stage.quorum_formations.iter();
     let decided = formations.filter(|formation| formation.state == QuorumState::Decided);
     let decided = decided.fold(NodeSet::EMPTY, |nodes, formation| {

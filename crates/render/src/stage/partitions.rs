@@ -60,7 +60,7 @@ fn outlined_components(
 }
 
 /// Draws the component regions, which go behind the links.
-pub fn draw_regions(layout: &StageLayout, network: &NetworkView) -> Vec<ShapeGroup> {
+pub(crate) fn draw_regions(layout: &StageLayout, network: &NetworkView) -> Vec<ShapeGroup> {
     // The introductory scene shows only quorum highlights.
     if layout.arrangement == Arrangement::Intro {
         return Vec::new();
@@ -116,7 +116,11 @@ fn draw_region(
 }
 
 /// Draws the partition lines and component labels, which go in front of the links.
-pub fn draw_overlay(layout: &StageLayout, network: &NetworkView, lang: Lang) -> Vec<ShapeGroup> {
+pub(crate) fn draw_overlay(
+    layout: &StageLayout,
+    network: &NetworkView,
+    lang: Lang,
+) -> Vec<ShapeGroup> {
     let lines = match &layout.block_tree {
         Some(tree) => lines_between_groups(layout, tree, network),
         None => two_way_partition_line(layout, network)

@@ -1,11 +1,11 @@
 //! Branches of a run. Each has a plan, the trace it produced, and snapshots for seeking.
 
-pub mod delete;
-pub mod evict;
-pub mod graft;
+mod delete;
+mod evict;
+mod graft;
 mod list;
-pub mod retention;
-pub mod serialize;
+pub(crate) mod retention;
+pub(crate) mod serialize;
 
 use std::ops::Range;
 use std::rc::Rc;
@@ -54,7 +54,7 @@ pub(crate) struct Branch {
 
 impl Branch {
     /// Creates a branch at time zero with the scenario's plan.
-    pub fn new(protocol: &Rc<AnyProtocol>, scenario: &Scenario) -> Branch {
+    pub(crate) fn new(protocol: &Rc<AnyProtocol>, scenario: &Scenario) -> Branch {
         let mut trace = Trace::default();
         let properties = protocol.info().properties;
         if properties
@@ -79,7 +79,7 @@ impl Branch {
     }
 
     /// Creates a child branch that shares this branch's history up to `cursor`.
-    pub fn fork(&self, fork_point: ForkPoint, cursor: &Cursor) -> Branch {
+    pub(crate) fn fork(&self, fork_point: ForkPoint, cursor: &Cursor) -> Branch {
         let (steps, shared) = (fork_point.position.step, fork_point.shared_len);
         // The child drops later user actions but keeps those scheduled by the scenario.
         let inherited =
@@ -110,7 +110,7 @@ impl Branch {
     }
 
     /// Takes a snapshot if one is due, and returns whether it did.
-    pub fn snapshot_if_due(&mut self, cursor: &Cursor) -> bool {
+    pub(crate) fn snapshot_if_due(&mut self, cursor: &Cursor) -> bool {
         let last = self.snapshots.last().map_or(0, |last| last.world.steps());
         if cursor.world.steps() < last + self.snapshot_interval {
             return false;
@@ -129,7 +129,7 @@ impl Branch {
     }
 
     /// Drops snapshots that precede the oldest retained event.
-    pub fn prune_snapshots(&mut self) {
+    pub(crate) fn prune_snapshots(&mut self) {
         let first_step = self.trace.first_step();
         if self.snapshots[0].world.steps() < first_step {
             self.snapshots
@@ -141,18 +141,18 @@ impl Branch {
     }
 
     /// Returns `true` if plan entry `index` is in the same undo group as the previous entry.
-    pub fn is_grouped_with_previous(&self, index: usize) -> bool {
+    pub(crate) fn is_grouped_with_previous(&self, index: usize) -> bool {
         let mut undo_groups = self.undo_groups.iter();
         undo_groups.any(|group| group.contains(&index) && group.start < index)
     }
 
     /// Returns the earliest position that can still be reached.
-    pub fn earliest_position(&self) -> RunPosition {
+    pub(crate) fn earliest_position(&self) -> RunPosition {
         self.snapshots[0].position()
     }
 
     /// Returns the recorded actions in order, each with its step and time.
-    pub fn actions(&self) -> impl Iterator<Item = (u64, Micros, Action)> {
+    pub(crate) fn actions(&self) -> impl Iterator<Item = (u64, Micros, Action)> {
         self.trace
             .markers
             .iter()

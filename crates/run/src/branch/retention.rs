@@ -6,7 +6,7 @@
 use crate::tree::Run;
 
 /// Limit on retained events across all branches: three full traces, or many short ones.
-pub const MAX_TOTAL_EVENTS: usize = 360_000;
+pub(crate) const MAX_TOTAL_EVENTS: usize = 360_000;
 
 /// Branches with at most this many events are not trimmed.
 const MIN_RETAINED_EVENTS: usize = 2_000;

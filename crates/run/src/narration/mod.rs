@@ -1,6 +1,6 @@
 //! Automatic narration: chooses where a presentation of a run pauses and what to say there.
 
-pub mod highlights;
+mod highlights;
 
 use std::mem::discriminant;
 

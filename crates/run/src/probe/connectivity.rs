@@ -8,7 +8,7 @@ use quorate_sim::world::World;
 
 /// A snapshot of node status and direct links.
 #[derive(Clone, Debug)]
-pub struct Connectivity {
+pub(crate) struct Connectivity {
     pub up: NodeSet,
     /// For each node, the nodes it can send to, including itself and nodes that are down.
     outgoing: Vec<NodeSet>,
@@ -17,7 +17,7 @@ pub struct Connectivity {
 }
 
 impl Connectivity {
-    pub fn of(world: &World<AnyProtocol>) -> Connectivity {
+    pub(crate) fn of(world: &World<AnyProtocol>) -> Connectivity {
         let all_nodes = NodeSet::all(world.protocol.size());
         let is_up = |node: &NodeId| world.nodes[node.index()].status == NodeStatus::Up;
         let outgoing = world.network.reachable_sets();
@@ -33,17 +33,17 @@ impl Connectivity {
     }
 
     /// Returns the running nodes with a two-way link to `node`, including itself.
-    pub fn neighborhood(&self, node: NodeId) -> NodeSet {
+    pub(crate) fn neighborhood(&self, node: NodeId) -> NodeSet {
         self.bidirectional[node.index()].intersection(self.up)
     }
 
     /// Returns the running nodes that `node` can send to, including itself.
-    pub fn receivers(&self, node: NodeId) -> NodeSet {
+    pub(crate) fn receivers(&self, node: NodeId) -> NodeSet {
         self.outgoing[node.index()].intersection(self.up)
     }
 
     /// Groups the running nodes into classes with identical neighborhoods.
-    pub fn equivalence_classes(&self) -> Vec<NodeSet> {
+    pub(crate) fn equivalence_classes(&self) -> Vec<NodeSet> {
         let mut classes: Vec<(NodeSet, NodeSet)> = Vec::new();
         for node in self.up.iter() {
             let group = self.neighborhood(node);
@@ -60,13 +60,13 @@ impl Connectivity {
 
     /// Returns `true` if the running nodes form fully connected components with no links between
     /// them.
-    pub fn is_cleanly_partitioned(&self) -> bool {
+    pub(crate) fn is_cleanly_partitioned(&self) -> bool {
         let mut groups = self.equivalence_classes().into_iter();
         groups.all(|nodes| nodes.iter().all(|node| self.receivers(node) == nodes))
     }
 
     /// Returns a copy with all links of `node` healed.
-    pub fn with_healed(&self, node: NodeId) -> Connectivity {
+    pub(crate) fn with_healed(&self, node: NodeId) -> Connectivity {
         let all_nodes = NodeSet::all(self.bidirectional.len() as u8);
         let mut healed = self.clone();
         for links in [&mut healed.outgoing, &mut healed.bidirectional] {
@@ -77,7 +77,11 @@ impl Connectivity {
     }
 
     /// Returns the nodes whose neighborhood would satisfy `is_quorum` with exactly `up` running.
-    pub fn nodes_with_quorum(&self, up: NodeSet, is_quorum: impl Fn(NodeSet) -> bool) -> NodeSet {
+    pub(crate) fn nodes_with_quorum(
+        &self,
+        up: NodeSet,
+        is_quorum: impl Fn(NodeSet) -> bool,
+    ) -> NodeSet {
         // Consecutive nodes usually share a neighborhood, so cache the last result.
         let mut last = (NodeSet::EMPTY, false);
         let has_quorum = |node: &NodeId| {

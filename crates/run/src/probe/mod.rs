@@ -7,10 +7,10 @@
 //! A probe samples a few continuations, so its result is evidence, not proof. See `search`
 //! for model checking.
 
-pub mod candidates;
-pub mod connectivity;
-pub mod diagnosis;
-pub mod rollout;
+mod candidates;
+mod connectivity;
+mod diagnosis;
+mod rollout;
 
 use quorate_check::monitor::Monitor;
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
@@ -64,7 +64,7 @@ const REFRESH_DELAYS: [Micros; 3] = [
 
 impl ProbeCacheKey {
     /// Returns the number of refreshes due after `stable_for` without a fault or repair.
-    pub fn refreshes_due(stable_for: Micros) -> usize {
+    pub(crate) fn refreshes_due(stable_for: Micros) -> usize {
         REFRESH_DELAYS
             .iter()
             .filter(|after| stable_for >= **after)
@@ -80,7 +80,7 @@ impl ProbeCacheKey {
 
 /// The predicted outcome of a pending request if no further action is taken.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Prognosis {
+pub(crate) enum Prognosis {
     /// The request will be answered, or nothing explains why it would not.
     Answered,
     /// No node can reach a quorum.
@@ -117,7 +117,11 @@ pub struct Probe {
 }
 
 impl Probe {
-    pub fn new(world: World<AnyProtocol>, monitor: Monitor, oldest: Option<RequestId>) -> Probe {
+    pub(crate) fn new(
+        world: World<AnyProtocol>,
+        monitor: Monitor,
+        oldest: Option<RequestId>,
+    ) -> Probe {
         Probe {
             world,
             monitor,
@@ -238,7 +242,7 @@ impl Probe {
     }
 
     /// Predicts the outcome of the oldest pending request, without time slicing.
-    pub fn prognosis(mut self) -> Prognosis {
+    pub(crate) fn prognosis(mut self) -> Prognosis {
         self.budget = u64::MAX;
         self.predict().unwrap_or(Prognosis::Answered)
     }

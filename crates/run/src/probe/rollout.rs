@@ -25,7 +25,7 @@ const MAX_EVENTS: u64 = 300_000;
 
 /// A what-if question: is a request answered after these actions?
 #[derive(Clone, PartialEq, Debug)]
-pub struct Trial {
+pub(crate) struct Trial {
     pub actions: Vec<Action>,
     /// The client whose pending request is observed, or `None` to add a synthetic client with new
     /// requests.
@@ -35,7 +35,7 @@ pub struct Trial {
 }
 
 impl Trial {
-    pub fn new(actions: Vec<Action>, targets: NodeSet) -> Trial {
+    pub(crate) fn new(actions: Vec<Action>, targets: NodeSet) -> Trial {
         let client = None;
         Trial {
             actions,
@@ -47,7 +47,7 @@ impl Trial {
 
 /// A trial in progress.
 #[derive(Debug)]
-pub struct Rollout {
+pub(crate) struct Rollout {
     world: World<AnyProtocol>,
     /// The client being observed.
     client: ClientId,
@@ -84,7 +84,7 @@ impl Observer<AnyProtocol> for ResponseObserver {
 
 impl Rollout {
     /// Clones the world and applies the trial's actions. No further faults are injected.
-    pub fn new(trial: &Trial, initial: &World<AnyProtocol>, monitor: &Monitor) -> Rollout {
+    pub(crate) fn new(trial: &Trial, initial: &World<AnyProtocol>, monitor: &Monitor) -> Rollout {
         let mut world = initial.clone();
         world.prepare_clients_for_probe();
         for action in &trial.actions {
@@ -139,7 +139,7 @@ impl Rollout {
 
     /// Simulates while `budget` is positive, decrementing it. Returns whether the request was
     /// answered, or `None` if that is not yet known.
-    pub fn run(&mut self, budget: &mut u64, monitor: &Monitor) -> Option<bool> {
+    pub(crate) fn run(&mut self, budget: &mut u64, monitor: &Monitor) -> Option<bool> {
         let mut observer = ResponseObserver {
             client: self.client,
             response: None,

@@ -13,7 +13,7 @@ use super::MAX_AUXILIARY_ENTRIES;
 
 /// A block and the circumstances in which it was mined.
 #[derive(Clone, Copy, Debug)]
-pub struct MinedBlock {
+pub(crate) struct MinedBlock {
     /// The number of events executed when the block appeared.
     pub steps: u64,
     pub at: Micros,
@@ -24,7 +24,7 @@ pub struct MinedBlock {
 
 /// A node switched to a different chain tip.
 #[derive(Clone, Copy, Debug)]
-pub struct TipChange {
+pub(crate) struct TipChange {
     pub steps: u64,
     pub at: Micros,
     pub node: NodeId,
@@ -34,7 +34,7 @@ pub struct TipChange {
 
 /// All mined blocks and tip changes of a branch, in order.
 #[derive(Clone, Debug, Default)]
-pub struct BlockHistory {
+pub(crate) struct BlockHistory {
     pub mined: VecDeque<MinedBlock>,
     pub tip_changes: VecDeque<TipChange>,
     /// The current tip of each node.
@@ -56,7 +56,7 @@ fn component_of(world: &World<AnyProtocol>, node: NodeId) -> NodeId {
 impl BlockHistory {
     /// Records the blocks and tip changes since the last call. Does nothing for protocols without a
     /// chain.
-    pub fn update(&mut self, world: &World<AnyProtocol>) {
+    pub(crate) fn update(&mut self, world: &World<AnyProtocol>) {
         let (steps, at) = (world.steps(), world.now());
         for (index, slot) in world.nodes.iter().enumerate() {
             let id = NodeId(index as u8);
@@ -98,7 +98,7 @@ impl BlockHistory {
     }
 
     /// Rewinds the history to the earlier state `world`.
-    pub fn rewind_to(&mut self, world: &World<AnyProtocol>) {
+    pub(crate) fn rewind_to(&mut self, world: &World<AnyProtocol>) {
         self.mined.retain(|mined| mined.steps <= world.steps());
         self.tip_changes
             .retain(|change| change.steps <= world.steps());
@@ -106,7 +106,7 @@ impl BlockHistory {
         self.update(world);
     }
 
-    pub fn bytes(&self) -> usize {
+    pub(crate) fn bytes(&self) -> usize {
         self.mined.capacity() * size_of::<MinedBlock>()
             + self.tip_changes.capacity() * size_of::<TipChange>()
     }

@@ -4,8 +4,8 @@
 //! The trace is bounded. When it is full, the oldest events are discarded and
 //! [`Trace::first_step`] increases.
 
-pub mod blocks;
-pub mod recorder;
+mod blocks;
+mod recorder;
 
 use std::cell::Cell;
 use std::collections::VecDeque;
@@ -21,11 +21,11 @@ use quorate_sim::action::{Action, MessageKey};
 use quorate_sim::observer::{DeliveryStatus, SimEvent};
 use quorate_sim::world::World;
 
-pub use blocks::BlockHistory;
-pub use recorder::Recorder;
+pub(crate) use blocks::BlockHistory;
+pub(crate) use recorder::Recorder;
 
 /// Limit on the events retained per branch. A tenth is discarded when it is reached.
-pub const MAX_EVENTS: usize = 120_000;
+pub(crate) const MAX_EVENTS: usize = 120_000;
 
 /// Limit on the length of each auxiliary list: operations, markers, votes and blocks.
 const MAX_AUXILIARY_ENTRIES: usize = 40_000;
@@ -35,18 +35,16 @@ const MESSAGES_PER_CHUNK: u32 = 256;
 
 /// A recorded simulator event.
 #[derive(Clone, Debug)]
-pub struct RecordedEvent {
+pub(crate) struct RecordedEvent {
     pub at: Micros,
     pub kind: SimEvent<AnyProtocol>,
-    /// The step number of the event that caused this one.
-    pub cause: u64,
     /// The number of the first message sent during or after this event.
     pub first_message: u32,
 }
 
 /// A recorded message.
 #[derive(Clone, Debug)]
-pub struct RecordedMessage {
+pub(crate) struct RecordedMessage {
     pub key: MessageKey,
     pub body: MessageBody<AnyProtocol>,
     pub sent_at: Micros,
@@ -69,7 +67,7 @@ pub struct RecordedMessage {
 impl RecordedMessage {
     /// Returns when the message is delivered or lost, or the maximum time while it is queued at a
     /// paused node.
-    pub fn end(&self) -> Micros {
+    pub(crate) fn end(&self) -> Micros {
         match self.status {
             DeliveryStatus::InFlight => self.due,
             DeliveryStatus::Deferred => Micros(u64::MAX),
@@ -79,7 +77,7 @@ impl RecordedMessage {
 
     /// Returns the fraction of its path that the message has covered at `at`, allowing for
     /// rescheduling.
-    pub fn progress(&self, at: Micros) -> f32 {
+    pub(crate) fn progress(&self, at: Micros) -> f32 {
         let fraction = |from: Micros, to: Micros, at: Micros| {
             if to <= from {
                 1.0
@@ -116,26 +114,26 @@ pub struct Operation {
 impl Operation {
     /// Returns `true` if the operation was invoked within the first `steps` events. Timestamps
     /// cannot decide this, since events may share one.
-    pub fn is_invoked_by(&self, steps: u64) -> bool {
+    pub(crate) fn is_invoked_by(&self, steps: u64) -> bool {
         self.invoke_step < steps
     }
 
     /// Returns the response if it arrived within the first `steps` events.
-    pub fn answered_by(&self, steps: u64) -> Option<(Micros, Response)> {
+    pub(crate) fn answered_by(&self, steps: u64) -> Option<(Micros, Response)> {
         self.answered.filter(|_| self.response_step < steps)
     }
 }
 
 /// A notable event, indexed separately for the timeline and narration.
 #[derive(Clone, Copy, Debug)]
-pub struct TraceMarker {
+pub(crate) struct TraceMarker {
     pub step: u64,
     pub at: Micros,
     pub event: MarkerEvent,
 }
 
 #[derive(Clone, Copy, Debug)]
-pub enum MarkerEvent {
+pub(crate) enum MarkerEvent {
     Protocol(NodeId, ProtocolEvent),
     Action(Action),
     Invoked(RequestId, Command),
@@ -144,7 +142,7 @@ pub enum MarkerEvent {
 
 /// An affirmative vote counted by a node.
 #[derive(Clone, Copy, Debug)]
-pub struct Vote {
+pub(crate) struct Vote {
     pub step: u64,
     pub at: Micros,
     /// The node that counts the votes.
@@ -162,14 +160,14 @@ pub struct Vote {
 
 impl Vote {
     /// Returns `true` if a quorum exists once this vote is counted.
-    pub fn reaches_quorum(&self) -> bool {
+    pub(crate) fn reaches_quorum(&self) -> bool {
         self.have >= self.need
     }
 }
 
 /// The trace of one branch.
 #[derive(Clone, Debug)]
-pub struct Trace {
+pub(crate) struct Trace {
     events: VecDeque<RecordedEvent>,
     first_step: u64,
     messages: VecDeque<RecordedMessage>,
@@ -208,26 +206,26 @@ impl Default for Trace {
 
 impl Trace {
     /// Returns the total number of events, including discarded ones.
-    pub fn steps(&self) -> u64 {
+    pub(crate) fn steps(&self) -> u64 {
         self.first_step + self.events.len() as u64
     }
 
-    pub fn retained_events(&self) -> usize {
+    pub(crate) fn retained_events(&self) -> usize {
         self.events.len()
     }
 
     /// Returns the step number of the oldest retained event.
-    pub fn first_step(&self) -> u64 {
+    pub(crate) fn first_step(&self) -> u64 {
         self.first_step
     }
 
     /// Returns the event with this zero-based step number, if it is retained.
-    pub fn event(&self, step: u64) -> Option<&RecordedEvent> {
+    pub(crate) fn event(&self, step: u64) -> Option<&RecordedEvent> {
         self.events.get(step.checked_sub(self.first_step)? as usize)
     }
 
     /// Returns the events in `from..=to` with their step numbers.
-    pub fn events_between(
+    pub(crate) fn events_between(
         &self,
         from: Micros,
         to: Micros,
@@ -238,14 +236,14 @@ impl Trace {
         numbered.map(|(step, index)| (step, &self.events[index]))
     }
 
-    pub fn message(&self, number: u32) -> Option<&RecordedMessage> {
+    pub(crate) fn message(&self, number: u32) -> Option<&RecordedMessage> {
         self.messages
             .get(number.checked_sub(self.first_message)? as usize)
     }
 
     /// Returns the messages in flight at any time in `since..=at`, with their numbers, in send
     /// order.
-    pub fn messages_between(
+    pub(crate) fn messages_between(
         &self,
         since: Micros,
         at: Micros,
@@ -273,7 +271,7 @@ impl Trace {
     }
 
     /// Returns up to `limit` messages sent by `at`, newest first.
-    pub fn latest_messages(
+    pub(crate) fn latest_messages(
         &self,
         at: Micros,
         limit: usize,
@@ -286,7 +284,7 @@ impl Trace {
     }
 
     /// Returns a copy of the trace rewound to the earlier state `world`.
-    pub fn rewound_to(&self, world: &World<AnyProtocol>, at: Micros) -> Trace {
+    pub(crate) fn rewound_to(&self, world: &World<AnyProtocol>, at: Micros) -> Trace {
         let (steps, messages) = (world.steps(), world.messages_sent());
         let mut trace = self.clone();
         trace
@@ -357,7 +355,7 @@ impl Trace {
     }
 
     /// Returns the approximate memory use in bytes.
-    pub fn bytes(&self) -> usize {
+    pub(crate) fn bytes(&self) -> usize {
         self.events.capacity() * size_of::<RecordedEvent>()
             + self.messages.capacity() * size_of::<RecordedMessage>()
             + self.operations.capacity() * size_of::<Operation>()
@@ -428,7 +426,7 @@ impl Trace {
 
     /// Discards up to `max_count` of the oldest events, and the messages they sent. At least one event
     /// is kept.
-    pub fn discard_oldest(&mut self, max_count: usize) {
+    pub(crate) fn discard_oldest(&mut self, max_count: usize) {
         let count = max_count.min(self.events.len().saturating_sub(1));
         self.events.drain(..count);
         self.first_step += count as u64;

@@ -18,14 +18,14 @@ use super::{
 };
 
 /// Appends new events to the trace and collects input for the property monitor.
-pub struct Recorder<'a> {
+pub(crate) struct Recorder<'a> {
     /// `None` while replaying events that are already recorded.
     pub trace: Option<&'a mut Trace>,
     pub facts: &'a mut Vec<MonitorEvent>,
 }
 
 impl Observer<AnyProtocol> for Recorder<'_> {
-    fn on_event(&mut self, at: Micros, event: SimEvent<AnyProtocol>, cause: u64) {
+    fn on_event(&mut self, at: Micros, event: SimEvent<AnyProtocol>, _cause: u64) {
         if let SimEvent::Action(action) = event
             && !matches!(action, Action::Request { .. })
         {
@@ -42,7 +42,6 @@ impl Observer<AnyProtocol> for Recorder<'_> {
         trace.events.push_back(RecordedEvent {
             at,
             kind: event,
-            cause,
             first_message,
         });
         if let SimEvent::Action(action) = event {

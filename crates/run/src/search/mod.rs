@@ -8,12 +8,12 @@
 //!
 //! In the browser the search runs in a web worker; see `worker_protocol`.
 
-pub mod counterexample;
-pub mod coverage;
-pub mod driver;
-pub mod job;
+pub(crate) mod counterexample;
+pub(crate) mod coverage;
+pub(crate) mod driver;
+pub(crate) mod job;
 pub mod passes;
-pub mod workloads;
+mod workloads;
 
 pub use counterexample::{Counterexample, Schedule, Symptom, TraceStep};
 pub use coverage::{Coverage, PassReport, StopReason};

@@ -46,7 +46,7 @@ pub struct RecentTipChange {
 }
 
 impl Blocktree {
-    pub fn is_animating(&self) -> bool {
+    pub(crate) fn is_animating(&self) -> bool {
         !self.tip_changes.is_empty()
             || self
                 .blocks

@@ -31,7 +31,7 @@ const MAX_LABELS: usize = 2_048;
 
 impl Run {
     /// Returns a node's local value for `key`.
-    pub fn local_value(&self, node: NodeId, key: Key) -> Option<u32> {
+    pub(crate) fn local_value(&self, node: NodeId, key: Key) -> Option<u32> {
         let slot = self.cursor.world.nodes.get(node.index())?;
         self.protocol
             .local_value(&slot.durable, &slot.volatile, key)
@@ -291,7 +291,7 @@ impl Run {
 }
 
 /// Borrows the state of a world in the form that protocols use to describe it.
-pub fn cluster(
+pub(crate) fn cluster(
     world: &World<AnyProtocol>,
     last_decision: Option<LastDecision>,
 ) -> ClusterSnapshot<'_, AnyProtocol> {

@@ -139,7 +139,7 @@ impl Run {
     }
 
     /// Returns the protocol events reported before the cursor, oldest first.
-    pub fn protocol_events(&self) -> Vec<(NodeId, ProtocolEvent)> {
+    pub(crate) fn protocol_events(&self) -> Vec<(NodeId, ProtocolEvent)> {
         let steps = self.cursor.world.steps();
         let markers = self.branch().trace.markers.iter();
         let until_now = markers.take_while(|marker| marker.step < steps);

@@ -4,14 +4,14 @@
 //! messages. The submodules implement the [`Run`](crate::Run) methods that build them.
 
 pub mod blocktree;
-pub mod cluster;
+mod cluster;
 pub mod history;
-pub mod property_status;
-pub mod quorum_formation;
-pub mod received_values;
+pub(crate) mod property_status;
+mod quorum_formation;
+mod received_values;
 pub mod spacetime;
 pub mod status_line;
-pub mod timeline;
+pub(crate) mod timeline;
 
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;

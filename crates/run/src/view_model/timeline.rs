@@ -13,7 +13,7 @@ use super::{FaultInterval, LeaderTerm, MarkerKind, RunPosition, TimelineMarker};
 use crate::record::{MarkerEvent, TraceMarker};
 
 /// Returns the display name of an endpoint.
-pub fn peer(peer: Endpoint) -> LocalizedMsg {
+pub(crate) fn peer(peer: Endpoint) -> LocalizedMsg {
     match peer {
         Endpoint::Node(node) => say!("peer.node", who = node),
         Endpoint::Client(client) => say!("peer.client", who = client),
@@ -21,7 +21,7 @@ pub fn peer(peer: Endpoint) -> LocalizedMsg {
 }
 
 /// Describes an admin command.
-pub fn describe_command(command: AdminCommand) -> LocalizedMsg {
+pub(crate) fn describe_command(command: AdminCommand) -> LocalizedMsg {
     match command {
         AdminCommand::TransferLeadership(to) => say!("admin.transfer_leadership", who = to),
         AdminCommand::AddLearner(node) => say!("admin.add_learner", who = node),
@@ -85,7 +85,10 @@ pub fn describe_action(action: &Action) -> LocalizedMsg {
 }
 
 /// Converts a trace marker for display, or returns `None` if the timeline does not show it.
-pub fn timeline_marker(marker: &TraceMarker, protocol: &AnyProtocol) -> Option<TimelineMarker> {
+pub(crate) fn timeline_marker(
+    marker: &TraceMarker,
+    protocol: &AnyProtocol,
+) -> Option<TimelineMarker> {
     let position = RunPosition {
         step: marker.step + 1,
         at: marker.at,
@@ -193,7 +196,7 @@ pub fn timeline_marker(marker: &TraceMarker, protocol: &AnyProtocol) -> Option<T
 }
 
 /// Returns the intervals of leadership. If several nodes claim to lead, the latest claim counts.
-pub fn leader_terms<'a>(markers: impl Iterator<Item = &'a TraceMarker>) -> Vec<LeaderTerm> {
+pub(crate) fn leader_terms<'a>(markers: impl Iterator<Item = &'a TraceMarker>) -> Vec<LeaderTerm> {
     let mut reigns: Vec<LeaderTerm> = Vec::new();
     for marker in markers {
         let next = match marker.event {
@@ -221,7 +224,7 @@ pub fn leader_terms<'a>(markers: impl Iterator<Item = &'a TraceMarker>) -> Vec<L
 }
 
 /// Returns the fault intervals that the actions up to `now` cause in a cluster of `nodes` nodes.
-pub fn fault_intervals(
+pub(crate) fn fault_intervals(
     actions: impl Iterator<Item = (u64, Micros, Action)>,
     nodes: u8,
     now: Micros,

@@ -14,7 +14,7 @@ pub(crate) struct RunHistory {
 
 impl RunHistory {
     /// Starts a history in which undo returns to `previous`.
-    pub fn after(mut previous: ActiveRun) -> RunHistory {
+    pub(crate) fn after(mut previous: ActiveRun) -> RunHistory {
         previous.suspend();
         RunHistory {
             previous: Some(previous),
@@ -23,36 +23,36 @@ impl RunHistory {
     }
 
     /// Makes the run that was just replaced the target of redo instead of undo.
-    pub fn reverse(&mut self) {
+    pub(crate) fn reverse(&mut self) {
         self.next = self.previous.take();
     }
 
-    pub fn take_previous(&mut self) -> Option<ActiveRun> {
+    pub(crate) fn take_previous(&mut self) -> Option<ActiveRun> {
         self.previous.take()
     }
 
-    pub fn take_next(&mut self) -> Option<ActiveRun> {
+    pub(crate) fn take_next(&mut self) -> Option<ActiveRun> {
         self.next.take()
     }
 
-    pub fn has_previous(&self) -> bool {
+    pub(crate) fn has_previous(&self) -> bool {
         self.previous.is_some()
     }
 
-    pub fn record_action(&mut self) {
+    pub(crate) fn record_action(&mut self) {
         self.next = None;
     }
 
-    pub fn record_undo(&mut self) {
+    pub(crate) fn record_undo(&mut self) {
         self.undone_actions += 1;
     }
 
-    pub fn record_redo(&mut self) {
+    pub(crate) fn record_redo(&mut self) {
         self.undone_actions = self.undone_actions.saturating_sub(1);
     }
 
     /// Returns `true` if the last thing undone was a change of run rather than an action.
-    pub fn redo_switches_run(&self) -> bool {
+    pub(crate) fn redo_switches_run(&self) -> bool {
         self.undone_actions == 0 && self.next.is_some()
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! Loading another run replaces the whole [`ActiveRun`], so no per-run state can outlive its run.
 
-pub mod branches;
+pub(crate) mod branches;
 pub mod compare;
 pub(crate) mod history;
 pub mod mode;

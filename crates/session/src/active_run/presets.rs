@@ -52,7 +52,7 @@ impl PartialEq for Presets {
 }
 
 impl Presets {
-    pub fn all() -> Presets {
+    pub(crate) fn all() -> Presets {
         let entries = catalog::EMBEDDED_SCENARIOS.iter();
         let entries: Vec<_> = entries.map(|entry| (entry.id, entry.file())).collect();
         let localize = |key| LocalizedString {

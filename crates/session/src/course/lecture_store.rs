@@ -68,7 +68,7 @@ pub struct LectureStore {
 }
 
 impl LectureStore {
-    pub fn load(storage: Rc<dyn Storage>) -> LectureStore {
+    pub(crate) fn load(storage: Rc<dyn Storage>) -> LectureStore {
         let mut lectures = LectureStore {
             storage,
             lectures: LectureList::new(),
@@ -116,7 +116,7 @@ impl LectureStore {
     }
 
     /// Reloads the lectures if another tab has changed them, which clears the undo stack.
-    pub fn sync_from_storage(&mut self) {
+    pub(crate) fn sync_from_storage(&mut self) {
         let last_stored = self.storage.get(STORAGE_KEY);
         if last_stored.is_none() || last_stored == self.last_stored {
             return;
@@ -146,7 +146,7 @@ impl LectureStore {
     }
 
     /// Appends a slide to the current lecture, unless it is full.
-    pub fn add_slide(&mut self, slide: Slide) -> Result<(), LocalizedMsg> {
+    pub(crate) fn add_slide(&mut self, slide: Slide) -> Result<(), LocalizedMsg> {
         self.sync_from_storage();
         let before = self.lectures.clone();
         let lecture = self.selected_mut();
@@ -160,7 +160,7 @@ impl LectureStore {
     }
 
     /// Adds a lecture from a file and makes it current. An identical lecture is not duplicated.
-    pub fn add(&mut self, lecture: Lecture) {
+    pub(crate) fn add(&mut self, lecture: Lecture) {
         self.sync_from_storage();
         let before = self.lectures.clone();
         self.lectures.retain(|existing| **existing != lecture);
@@ -169,7 +169,7 @@ impl LectureStore {
         self.commit(before);
     }
 
-    pub fn edit(&mut self, change: LectureEdit) {
+    pub(crate) fn edit(&mut self, change: LectureEdit) {
         self.sync_from_storage();
         let before = self.lectures.clone();
         match change {

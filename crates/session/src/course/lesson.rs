@@ -87,7 +87,7 @@ impl<'a> LessonState<'a> {
     }
 
     /// Returns `true` if no lesson or lecture is in control of the run.
-    pub fn is_free_run(self) -> bool {
+    pub(crate) fn is_free_run(self) -> bool {
         let is_replaced = self
             .step()
             .is_some_and(|step| *self.active.base != step.run);

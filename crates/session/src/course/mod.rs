@@ -2,7 +2,7 @@
 
 pub mod challenge;
 pub mod coding;
-pub mod lecture;
+pub(crate) mod lecture;
 pub mod lecture_store;
 pub mod lesson;
 pub mod position;

@@ -53,7 +53,7 @@ impl Default for CoursePosition {
 
 impl CoursePosition {
     /// Returns the start of a lesson.
-    pub fn start(lesson: Content<Lesson>) -> CoursePosition {
+    pub(crate) fn start(lesson: Content<Lesson>) -> CoursePosition {
         CoursePosition {
             lesson,
             step_index: 0,
@@ -67,7 +67,7 @@ impl CoursePosition {
 
     /// Returns the start of a built-in lesson step, or the start of the course if the lesson does
     /// not exist.
-    pub fn at(place: StepIndex) -> CoursePosition {
+    pub(crate) fn at(place: StepIndex) -> CoursePosition {
         lesson::built_in(place.lesson).map_or_else(CoursePosition::default, |lesson| {
             CoursePosition::start(lesson).at_step(place.step)
         })
@@ -135,7 +135,7 @@ impl CoursePosition {
     }
 
     /// Returns the start of one of [`CoursePosition::slides`], clamped to the last.
-    pub fn at_slide(&self, slide: usize) -> CoursePosition {
+    pub(crate) fn at_slide(&self, slide: usize) -> CoursePosition {
         match &self.lecture_position {
             Some(position) => self.in_lecture(position.lecture.clone(), slide),
             None => self.at_step(slide.min(self.lesson.steps.len().saturating_sub(1))),
@@ -183,7 +183,7 @@ impl CoursePosition {
     }
 
     /// Returns the start of the current step.
-    pub fn restarted(&self) -> CoursePosition {
+    pub(crate) fn restarted(&self) -> CoursePosition {
         CoursePosition {
             lecture_position: self.lecture_position.clone(),
             ..self.at_step(self.step_index)

@@ -9,9 +9,9 @@ use super::position::CoursePosition;
 use crate::{Storage, storage};
 
 /// Storage key of the completed lessons.
-pub const LESSONS_KEY: &str = "quorate-lessons";
+pub(crate) const LESSONS_KEY: &str = "quorate-lessons";
 /// Storage key of the solved coding exercises.
-pub const EXERCISES_KEY: &str = "quorate-tasks";
+pub(crate) const EXERCISES_KEY: &str = "quorate-tasks";
 
 /// A persistent set of lesson or exercise ids, stored separated by spaces.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
@@ -21,7 +21,7 @@ pub struct CompletedSet {
 }
 
 impl CompletedSet {
-    pub fn load(storage_key: &'static str, storage: &dyn Storage) -> CompletedSet {
+    pub(crate) fn load(storage_key: &'static str, storage: &dyn Storage) -> CompletedSet {
         let stored = storage.get(storage_key).unwrap_or_default();
         let ids = stored.split(' ').filter(|id| !id.is_empty());
         CompletedSet {
@@ -38,7 +38,7 @@ impl CompletedSet {
         self.ids.len()
     }
 
-    pub fn insert(&mut self, id: &str, storage: &dyn Storage) {
+    pub(crate) fn insert(&mut self, id: &str, storage: &dyn Storage) {
         if self.ids.insert(id.to_owned()) {
             let ids: Vec<&str> = self.ids.iter().map(String::as_str).collect();
             storage.set(self.storage_key, &ids.join(" "));

@@ -1,6 +1,6 @@
 //! User input: intents, key bindings and commands.
 
 pub mod commands;
-pub mod intent;
+pub(crate) mod intent;
 pub(crate) mod keyboard_selection;
 pub mod keys;

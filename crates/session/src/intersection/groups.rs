@@ -74,7 +74,7 @@ pub struct QuorumPicker {
 }
 
 impl QuorumPicker {
-    pub fn new(step: TutorialStep) -> QuorumPicker {
+    pub(crate) fn new(step: TutorialStep) -> QuorumPicker {
         let rule = match step {
             TutorialStep::ThreeOfFive | TutorialStep::Read | TutorialStep::Vote => {
                 QuorumIntersection::for_votes(3, 5)
@@ -95,7 +95,7 @@ impl QuorumPicker {
     }
 
     /// Starts with two quorums of `rule` that share as few nodes as possible.
-    pub fn with_rule(rule: QuorumIntersection) -> QuorumPicker {
+    pub(crate) fn with_rule(rule: QuorumIntersection) -> QuorumPicker {
         let (first, second) = rule.least_overlapping_pair();
         QuorumPicker {
             step: TutorialStep::CustomRule,
@@ -155,12 +155,12 @@ impl QuorumPicker {
     }
 
     /// Returns whether the first and the second set are complete quorums.
-    pub fn completeness(&self) -> [bool; 2] {
+    pub(crate) fn completeness(&self) -> [bool; 2] {
         let first = self.rule.first.1.is_met(self.first);
         [first, first && self.rule.second.1.is_met(self.second)]
     }
 
-    pub fn is_complete(&self) -> bool {
+    pub(crate) fn is_complete(&self) -> bool {
         self.completeness()[1]
     }
 
@@ -216,7 +216,7 @@ impl QuorumPicker {
     }
 
     /// Returns `true` if every second quorum has been tried against the first.
-    pub fn is_exhausted(&self) -> bool {
+    pub(crate) fn is_exhausted(&self) -> bool {
         self.step == TutorialStep::ThreeOfFive && self.tried.len() == self.second_quorums().len()
     }
 

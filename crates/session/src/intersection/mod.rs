@@ -3,8 +3,8 @@
 //! The user picks two quorums and sees which nodes they share: first any three of five nodes, then
 //! any two, then under custom quorum rules, which can be those of the active run.
 
-pub mod groups;
-pub mod labels;
+mod groups;
+mod labels;
 pub mod trial;
 
 use std::rc::Rc;

@@ -17,7 +17,7 @@ use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario, VERSION};
 use super::TutorialStep;
 
 /// Returns the nodes that already hold x = 7.
-pub fn write_quorum() -> NodeSet {
+pub(crate) fn write_quorum() -> NodeSet {
     NodeSet::all(3)
 }
 
@@ -28,7 +28,7 @@ const INITIAL_WRITE_TIME: Micros = Micros::from_millis(60);
 /// Time of the write of x = 7 to the first three nodes.
 const QUORUM_WRITE_TIME: Micros = Micros::from_millis(900);
 /// Time of the second client's request.
-pub const REQUEST_TIME: Micros = Micros::from_millis(1_500);
+pub(crate) const REQUEST_TIME: Micros = Micros::from_millis(1_500);
 /// By this time all replies have arrived and no retry has started.
 const REPLIES_TIME: Micros = Micros::from_millis(1_750);
 /// By this time the client has its response.
@@ -51,7 +51,7 @@ pub enum TrialOutcome {
 
 impl Trial {
     /// Simulates a request that can reach only the nodes in `quorum`.
-    pub fn simulate(step: TutorialStep, quorum: NodeSet) -> Trial {
+    pub(crate) fn simulate(step: TutorialStep, quorum: NodeSet) -> Trial {
         let scenario = scenario(step, quorum);
         let mut run = quorate_run::open(&scenario).expect("the trial scenario is valid");
         run.advance_bounded(REQUEST_TIME);

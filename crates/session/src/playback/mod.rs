@@ -49,20 +49,20 @@ pub(crate) struct Playback {
 }
 
 impl Playback {
-    pub fn pace(&self) -> SpeedControl {
+    pub(crate) fn pace(&self) -> SpeedControl {
         self.pace
     }
 
-    pub fn set_speed(&mut self, speed: Speed) {
+    pub(crate) fn set_speed(&mut self, speed: Speed) {
         self.pace.speed = speed;
     }
 
-    pub fn set_automatic(&mut self, automatic: bool) {
+    pub(crate) fn set_automatic(&mut self, automatic: bool) {
         self.pace.automatic = automatic;
     }
 
     /// Advances simulated time by one frame of `frame_ms` real milliseconds.
-    pub fn advance(
+    pub(crate) fn advance(
         &mut self,
         active: &mut ActiveRun,
         frame_ms: f64,
@@ -116,7 +116,7 @@ impl Playback {
     }
 
     /// Returns `true` if the panels may be updated again.
-    pub fn is_refresh_due(&self, now_ms: f64) -> bool {
+    pub(crate) fn is_refresh_due(&self, now_ms: f64) -> bool {
         let interval_ms = match self.pace.speed {
             Speed::Max => MAX_SPEED_PANEL_INTERVAL_MS,
             _ => PANEL_INTERVAL_MS,
@@ -124,12 +124,12 @@ impl Playback {
         now_ms - self.refreshed_at_ms > interval_ms
     }
 
-    pub fn record_refresh(&mut self, now_ms: f64) {
+    pub(crate) fn record_refresh(&mut self, now_ms: f64) {
         self.refreshed_at_ms = now_ms;
     }
 
     /// Advances the inspector's clock if that is due. Returns `true` if it moved.
-    pub fn tick_inspector_clock(&mut self, active: &mut ActiveRun, now_ms: f64) -> bool {
+    pub(crate) fn tick_inspector_clock(&mut self, active: &mut ActiveRun, now_ms: f64) -> bool {
         let is_due = active.now() > active.inspector_time
             && now_ms - self.refreshed_at_ms > INSPECTOR_INTERVAL_MS;
         if is_due {
@@ -140,7 +140,7 @@ impl Playback {
     }
 
     /// Starts a moment of slow motion if something was decided since `before`.
-    pub fn highlight_decision(&mut self, active: &ActiveRun, before: &PanelData) {
+    pub(crate) fn highlight_decision(&mut self, active: &ActiveRun, before: &PanelData) {
         let panels = &active.panels;
         let kind = panels.cluster.summary.status.kind;
         let is_notable = matches!(

@@ -69,7 +69,7 @@ impl<'a> Narration<'a> {
     }
 
     /// Returns all captions in order. Each applies from its time until the next.
-    pub fn captions(self) -> Rc<[Caption]> {
+    pub(crate) fn captions(self) -> Rc<[Caption]> {
         let active = self.lesson.active();
         if let Some(file) = active.file().filter(|_| !active.is_modified())
             && let Some(last) = file.captions.last()

@@ -14,7 +14,7 @@ const FRAME_BUDGET_MS: f64 = 3.0;
 const EVENTS_PER_SLICE: u64 = 3_000;
 
 #[derive(Default)]
-pub struct ProbeDriver {
+pub(crate) struct ProbeDriver {
     /// Identifies the state that the current or last probe started from.
     cache_key: Option<ProbeCacheKey>,
     probe: Option<Probe>,
@@ -24,12 +24,12 @@ pub struct ProbeDriver {
 
 impl ProbeDriver {
     /// Returns `true` if a probe is in progress or the result is out of date.
-    pub fn is_busy(&self, run: &Run) -> bool {
+    pub(crate) fn is_busy(&self, run: &Run) -> bool {
         self.probe.is_some() || self.cache_key != Some(run.probe_cache_key())
     }
 
     /// Runs the probe for one time slice and returns the latest result.
-    pub fn poll(&mut self, run: &Run, clock: Clock) -> Option<Rc<Diagnosis>> {
+    pub(crate) fn poll(&mut self, run: &Run, clock: Clock) -> Option<Rc<Diagnosis>> {
         let current_key = run.probe_cache_key();
         if self
             .cache_key

@@ -54,7 +54,7 @@ impl Speed {
         Speed::Max,
     ];
 
-    pub fn factor(self) -> f64 {
+    pub(crate) fn factor(self) -> f64 {
         match self {
             Speed::Quarter => 0.25,
             Speed::Half => 0.5,
@@ -77,18 +77,18 @@ impl Speed {
         }
     }
 
-    pub fn faster(self) -> Speed {
+    pub(crate) fn faster(self) -> Speed {
         Speed::ALL[(self as usize + 1).min(Speed::ALL.len() - 1)]
     }
 
-    pub fn slower(self) -> Speed {
+    pub(crate) fn slower(self) -> Speed {
         Speed::ALL[(self as usize).saturating_sub(1)]
     }
 }
 
 /// The activity at the cursor, from which the automatic speed is derived.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Activity {
+pub(crate) struct Activity {
     pub now: Micros,
     pub next_event: Option<Micros>,
     /// A message other than background traffic is in flight.
@@ -118,12 +118,12 @@ impl Default for SpeedControl {
 
 impl SpeedControl {
     /// Starts a short period of slow motion to highlight a decision.
-    pub fn start_slow_motion(&mut self) {
+    pub(crate) fn start_slow_motion(&mut self) {
         self.slow_motion_ms = DECISION_MS;
     }
 
     /// Returns the simulated time to advance to after a frame of `frame_ms` real milliseconds.
-    pub fn target(&mut self, frame_ms: f64, scenery: Activity) -> Micros {
+    pub(crate) fn target(&mut self, frame_ms: f64, scenery: Activity) -> Micros {
         let frame_ms = frame_ms.clamp(0.0, MAX_FRAME_MS);
         let is_slow_motion = self.slow_motion_ms > 0.0;
         self.slow_motion_ms = (self.slow_motion_ms - frame_ms).max(0.0);

@@ -63,7 +63,7 @@ pub fn strategy_label(strategy: PassStrategy) -> TextKey {
     }
 }
 
-pub fn stop_reason_label(reason: StopReason) -> TextKey {
+pub(crate) fn stop_reason_label(reason: StopReason) -> TextKey {
     match reason {
         StopReason::Exhausted => key!("search.ended.exhausted"),
         StopReason::AllFound => key!("search.ended.found"),
@@ -123,7 +123,7 @@ pub fn format_properties(spec: &ProtocolInfo, ids: &[PropertyId], lang: Lang) ->
     join_list(&items.collect::<Vec<_>>(), lang)
 }
 
-pub fn join_list(items: &[String], lang: Lang) -> String {
+pub(crate) fn join_list(items: &[String], lang: Lang) -> String {
     let separator = match lang {
         Lang::En => ", ",
         Lang::Zh => "、",

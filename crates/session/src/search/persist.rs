@@ -23,7 +23,7 @@ struct SavedSearch {
 }
 
 /// Saves the search and its results so far. Does nothing if it has not started.
-pub fn save(state: &SearchState, storage: &dyn Storage) {
+pub(crate) fn save(state: &SearchState, storage: &dyn Storage) {
     let Some(subject) = &state.target else {
         return;
     };
@@ -40,7 +40,7 @@ pub fn save(state: &SearchState, storage: &dyn Storage) {
 }
 
 /// Loads the saved search, unless it is missing or cannot be decoded.
-pub fn load(state: &mut SearchState, storage: &dyn Storage) {
+pub(crate) fn load(state: &mut SearchState, storage: &dyn Storage) {
     let bytes = storage
         .get(STORAGE_KEY)
         .and_then(|text| URL_SAFE_NO_PAD.decode(text).ok());

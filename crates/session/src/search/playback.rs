@@ -111,7 +111,7 @@ impl CounterexampleReplay {
     }
 
     /// Returns `true` if this counterexample is replayed on the given branch.
-    pub fn is_on_branch(&self, branch: &BranchSummary) -> bool {
+    pub(crate) fn is_on_branch(&self, branch: &BranchSummary) -> bool {
         branch.name == self.branch_name
             && branch.parent.map(|(_, moment)| moment) == self.fork_point
     }
@@ -130,7 +130,7 @@ impl CounterexampleReplay {
     }
 
     /// Returns the factor for the playback speed, which is 1 after the last step.
-    pub fn speed_factor(&self, at: Micros) -> f64 {
+    pub(crate) fn speed_factor(&self, at: Micros) -> f64 {
         match self.captions.last() {
             Some((last, _)) if at < *last => self.speed_factor,
             _ => 1.0,

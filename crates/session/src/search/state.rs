@@ -106,7 +106,7 @@ impl Default for SearchState {
 impl SearchState {
     /// Prepares a search that starts at time `from`. Bounds that the user edited are kept if the
     /// protocol is the same.
-    pub fn configure(
+    pub(crate) fn configure(
         &mut self,
         scenario: Scenario,
         from: Micros,
@@ -136,7 +136,7 @@ impl SearchState {
     }
 
     /// Restores a search from its job and results. Without `coverage`, it counts as interrupted.
-    pub fn restore(
+    pub(crate) fn restore(
         &mut self,
         job: SearchJob,
         counterexamples: Vec<Counterexample>,
@@ -163,7 +163,7 @@ impl SearchState {
     }
 
     /// Edits the bounds. Has no effect once the search has started.
-    pub fn edit_bounds(&mut self, change: impl FnOnce(&mut SearchJob)) {
+    pub(crate) fn edit_bounds(&mut self, change: impl FnOnce(&mut SearchJob)) {
         if let Some(target) = self
             .target
             .as_mut()
@@ -175,7 +175,7 @@ impl SearchState {
     }
 
     /// Starts the search. Returns the message to send once the worker is ready.
-    pub fn start(&mut self, lower_limits: bool) -> Option<ToWorker> {
+    pub(crate) fn start(&mut self, lower_limits: bool) -> Option<ToWorker> {
         let job = &mut self.target.as_mut()?.job;
         if lower_limits {
             job.max_states = (job.max_states / LIMIT_DIVISOR).max(1_000);
@@ -190,7 +190,7 @@ impl SearchState {
     }
 
     /// Handles a message from the worker. Returns `true` if the worker has finished or failed.
-    pub fn on_worker_message(&mut self, message: FromWorker, now_ms: f64) -> bool {
+    pub(crate) fn on_worker_message(&mut self, message: FromWorker, now_ms: f64) -> bool {
         match message {
             FromWorker::Ready => self.status = SearchStatus::Searching,
             // Sweep results belong to experiments. A search never requests them.
@@ -218,7 +218,7 @@ impl SearchState {
     }
 
     /// Returns the toast to show for `message` while the dialog is closed, if any.
-    pub fn toast_for(&self, message: &FromWorker) -> Option<(ToastKind, LocalizedMsg)> {
+    pub(crate) fn toast_for(&self, message: &FromWorker) -> Option<(ToastKind, LocalizedMsg)> {
         match message {
             FromWorker::Found(counterexample) => {
                 let property =
@@ -234,7 +234,7 @@ impl SearchState {
         }
     }
 
-    pub fn fail(&mut self, message: String) {
+    pub(crate) fn fail(&mut self, message: String) {
         let had_started = self.status != SearchStatus::Starting;
         self.status = SearchStatus::WorkerFailed(WorkerFailure {
             had_started,
@@ -255,20 +255,9 @@ impl SearchState {
     }
 
     /// Resumes after a pause, which is excluded from the speed measurement.
-    pub fn resume(&mut self) {
+    pub(crate) fn resume(&mut self) {
         self.last_sample = None;
         self.status = SearchStatus::Searching;
-    }
-
-    /// Returns `true` if a worker is starting, searching or waiting to be resumed.
-    pub fn is_active(&self) -> bool {
-        matches!(
-            self.status,
-            SearchStatus::Starting
-                | SearchStatus::Searching
-                | SearchStatus::Paused
-                | SearchStatus::Found
-        )
     }
 
     /// Returns the fault budgets that apply to the scenario.

@@ -18,21 +18,21 @@ pub(crate) struct PageUrls {
 }
 
 impl PageUrls {
-    pub fn new(own: String, storage: &dyn Storage) -> PageUrls {
+    pub(crate) fn new(own: String, storage: &dyn Storage) -> PageUrls {
         let public = storage.get(storage::PUBLIC_URL_KEY);
         let public = public.as_deref().and_then(parse_public);
         PageUrls { own, public }
     }
 
-    pub fn own(&self) -> &str {
+    pub(crate) fn own(&self) -> &str {
         &self.own
     }
 
-    pub fn public(&self) -> &str {
+    pub(crate) fn public(&self) -> &str {
         self.public.as_ref().unwrap_or(&self.own)
     }
 
-    pub fn set_public(&mut self, input: &str, storage: &dyn Storage) {
+    pub(crate) fn set_public(&mut self, input: &str, storage: &dyn Storage) {
         storage.set(storage::PUBLIC_URL_KEY, input.trim());
         self.public = parse_public(input);
     }

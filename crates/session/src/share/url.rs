@@ -62,7 +62,7 @@ impl UrlFragment {
     }
 
     /// Formats the fragment without its `#`.
-    pub fn encode(&self) -> String {
+    pub(crate) fn encode(&self) -> String {
         let mut fragment = format!("s={}", self.scenario);
         if let Some(RunPosition { step, at }) = self.moment {
             fragment.push_str(&format!("&at={step}.{}", at.0));

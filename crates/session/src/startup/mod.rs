@@ -1,6 +1,6 @@
 //! Decides what to show first, from the URL, a link or the state saved before a reload.
 
-pub mod saved_state;
+pub(crate) mod saved_state;
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -173,7 +173,7 @@ impl QueryRequest<'_> {
     /// Parses `open=FILE`, or `lesson=`, `lecture=` or `task=` with a file or a built-in name. `beat=`
     /// counts from 1, and `minutes=` shortens the built-in lecture. `step` overrides `beat=` and counts
     /// from 0.
-    pub fn parse(query: &Query, step: Option<usize>) -> Option<QueryRequest<'_>> {
+    pub(crate) fn parse(query: &Query, step: Option<usize>) -> Option<QueryRequest<'_>> {
         let get = |name: &str| query.get(name).map(String::as_str);
         let step_param = get("beat").and_then(|step_param| step_param.parse::<usize>().ok());
         let step = step.unwrap_or(step_param.unwrap_or(1).saturating_sub(1));

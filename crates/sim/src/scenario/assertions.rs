@@ -16,7 +16,7 @@ use super::schema;
 use super::validate::{ensure_field, ensure_time_in_range};
 
 /// The names of the property statuses in files.
-pub const PROPERTY_STATUSES: [&str; 6] =
+pub(crate) const PROPERTY_STATUSES: [&str; 6] =
     ["holds", "pending", "waits", "reached", "broken", "not_made"];
 /// The maximum number of assertion sets for one run.
 pub(super) const MAX_ASSERTIONS: usize = 100;

@@ -22,7 +22,7 @@ use super::validate::{MAX_TIME, ensure_field, ensure_time_in_range};
 use super::{ClientSettings, NetworkSettings, Scenario};
 use crate::action::TimedAction;
 
-pub const MAX_CAPTIONS: usize = 500;
+pub(crate) const MAX_CAPTIONS: usize = 500;
 /// The maximum length of a title, in characters.
 pub(super) const MAX_TITLE_CHARS: usize = 120;
 /// The maximum length of a description or caption, in characters.

@@ -25,7 +25,7 @@ pub const VERSION: u16 = 2;
 
 /// Since this version, a client's timeout doubles after each round over all nodes instead of after
 /// each attempt.
-pub const BACKOFF_PER_ROUND_SINCE: u16 = 2;
+pub(crate) const BACKOFF_PER_ROUND_SINCE: u16 = 2;
 
 /// Since this version, a protocol's random choice of nodes depends on the seed.
 pub const SEEDED_SELECTION_SINCE: u16 = 2;

@@ -136,7 +136,11 @@ impl BranchTree {
     }
 
     /// Returns the action whose addition or omission created the branch.
-    pub fn forking_action(&self, fork: &ForkPoint, plan: &[BranchAction]) -> Option<TimedAction> {
+    pub(crate) fn forking_action(
+        &self,
+        fork: &ForkPoint,
+        plan: &[BranchAction],
+    ) -> Option<TimedAction> {
         let actions = match fork.cause {
             ForkCause::Added => plan,
             ForkCause::Omitted => &self.branches[fork.parent].plan,

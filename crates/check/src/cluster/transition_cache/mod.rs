@@ -1,6 +1,6 @@
 //! Memoizes the transitions of individual actors, keyed by state id and event id.
 
-pub mod node;
+mod node;
 
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId};
 use quorate_core::op::{AdminCommand, Response};
@@ -98,7 +98,7 @@ pub(super) fn timer_event(timer: u32, twin_index: usize) -> u32 {
 }
 
 impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
-    pub fn new(
+    pub(crate) fn new(
         protocol: P,
         clients: C,
         tracked: TrackedHistory,
@@ -132,13 +132,13 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
     }
 
     /// Returns the number of nodes plus clients.
-    pub fn actor_count(&self) -> u8 {
+    pub(crate) fn actor_count(&self) -> u8 {
         self.protocol.size() + self.clients.count()
     }
 
     /// Starts all actors. Returns their state ids, the ids of the messages sent, and the history
     /// events.
-    pub fn start(&mut self) -> (Vec<u32>, Vec<u32>, Vec<HistoryEvent>) {
+    pub(crate) fn start(&mut self) -> (Vec<u32>, Vec<u32>, Vec<HistoryEvent>) {
         let (mut actor_states, mut outcome) = (Vec::new(), StepOutput::default());
         for node in (0..self.protocol.size()).map(NodeId) {
             let durable = self.protocol.initial_durable();
@@ -160,7 +160,7 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
     }
 
     /// Returns the transition for an actor state and an event, computing it on first use.
-    pub fn get(&mut self, state_id: u32, event: u32) -> CachedTransition {
+    pub(crate) fn get(&mut self, state_id: u32, event: u32) -> CachedTransition {
         if let Some(id) = self.lookup.get(state_id, event) {
             return self.transitions[id as usize];
         }
@@ -171,12 +171,12 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
         transition
     }
 
-    pub fn sends(&self, transition: &CachedTransition) -> &[u32] {
+    pub(crate) fn sends(&self, transition: &CachedTransition) -> &[u32] {
         &self.sends[transition.sends_start as usize..transition.sends_end as usize]
     }
 
     /// Decodes an event id.
-    pub fn step(&self, actor: u8, event: u32) -> Step<P> {
+    pub(crate) fn step(&self, actor: u8, event: u32) -> Step<P> {
         let node = NodeId(actor);
         let client = || ClientId(actor - self.protocol.size());
         match event {
@@ -202,12 +202,17 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
         }
     }
 
-    pub fn intern_actor(&mut self, actor: u8, local: LocalState<P, C>) -> u32 {
+    pub(crate) fn intern_actor(&mut self, actor: u8, local: LocalState<P, C>) -> u32 {
         self.actor_states
             .intern(ActorState { actor, local }, &self.fingerprinter)
     }
 
-    pub fn intern_message(&mut self, from: Endpoint, to: Endpoint, body: MessageBody<P>) -> u32 {
+    pub(crate) fn intern_message(
+        &mut self,
+        from: Endpoint,
+        to: Endpoint,
+        body: MessageBody<P>,
+    ) -> u32 {
         let receiver = match to {
             Endpoint::Node(node) => node.0,
             Endpoint::Client(client) => self.protocol.size() + client.0,

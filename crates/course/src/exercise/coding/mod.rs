@@ -4,7 +4,7 @@
 //! model checker then searches for counterexamples. The file format is described in
 //! `docs/task-format.md`.
 
-pub mod grader;
+mod grader;
 
 use std::collections::BTreeMap;
 use std::rc::Rc;

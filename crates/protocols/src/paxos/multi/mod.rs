@@ -16,9 +16,9 @@
 //! The assumptions, quorum rule and simplifications are those of the [parent module](super). In
 //! addition, reads always go through the log.
 
-pub mod inspect;
-pub mod phase1;
-pub mod phase2;
+mod inspect;
+mod phase1;
+mod phase2;
 
 use std::collections::BTreeMap;
 

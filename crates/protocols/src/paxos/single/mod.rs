@@ -11,9 +11,9 @@
 //!
 //! The assumptions, quorum rule and simplifications are those of the [parent module](super).
 
-pub mod inspect;
-pub mod phase1;
-pub mod phase2;
+mod inspect;
+mod phase1;
+mod phase2;
 
 use std::collections::BTreeMap;
 

@@ -21,7 +21,7 @@ const MAX_SLOTS_AHEAD: Slot = 192;
 
 /// A node's vote for a slot.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Entry {
+pub(crate) struct Entry {
     pub decree: LogCommand,
     pub decided: bool,
 }
@@ -67,25 +67,25 @@ pub struct Ledger {
 
 impl Ledger {
     /// Returns the first uncompacted slot.
-    pub fn first_slot(&self) -> Slot {
+    pub(crate) fn first_slot(&self) -> Slot {
         self.first_slot
     }
 
     /// Returns the slot after the last known one.
-    pub fn end(&self) -> Slot {
+    pub(crate) fn end(&self) -> Slot {
         self.first_slot + self.entries.len() as Slot
     }
 
-    pub fn get(&self, slot: Slot) -> Option<&Entry> {
+    pub(crate) fn get(&self, slot: Slot) -> Option<&Entry> {
         let index = slot.checked_sub(self.first_slot)? as usize;
         self.entries.get(index)?.as_ref()
     }
 
-    pub fn is_decided(&self, slot: Slot) -> bool {
+    pub(crate) fn is_decided(&self, slot: Slot) -> bool {
         slot < self.first_slot || self.get(slot).is_some_and(|entry| entry.decided)
     }
 
-    pub fn slot_content(&self, slot: Slot) -> SlotContent {
+    pub(crate) fn slot_content(&self, slot: Slot) -> SlotContent {
         match self.get(slot) {
             _ if slot < self.first_slot => SlotContent::Compacted,
             Some(entry) => SlotContent::Value(entry.decree),
@@ -94,12 +94,12 @@ impl Ledger {
     }
 
     /// Returns whether `slot` is undecided and within the voting window.
-    pub fn is_open(&self, slot: Slot) -> bool {
+    pub(crate) fn is_open(&self, slot: Slot) -> bool {
         slot < self.first_slot + MAX_SLOTS_AHEAD && !self.is_decided(slot)
     }
 
     /// Stores a vote.
-    pub fn insert(&mut self, slot: Slot, decree: LogCommand) {
+    pub(crate) fn insert(&mut self, slot: Slot, decree: LogCommand) {
         assert!(slot >= self.first_slot, "cannot write to a compacted slot");
         let index = (slot - self.first_slot) as usize;
         while self.entries.len() <= index {
@@ -111,7 +111,7 @@ impl Ledger {
 
     /// Marks the value in `slot` as decided and applies it regardless of earlier gaps, then
     /// compacts old slots.
-    pub fn decide(&mut self, slot: Slot) {
+    pub(crate) fn decide(&mut self, slot: Slot) {
         let index = (slot - self.first_slot) as usize;
         let entry = self.entries[index].as_mut();
         let entry = entry.expect("a decided slot has a value");
@@ -130,14 +130,14 @@ impl Ledger {
     }
 
     /// Returns the entries at or after `slot`, in order.
-    pub fn entries_from(&self, slot: Slot) -> impl Iterator<Item = (Slot, Entry)> {
+    pub(crate) fn entries_from(&self, slot: Slot) -> impl Iterator<Item = (Slot, Entry)> {
         let first_slot = self.first_slot;
         let skip = slot.saturating_sub(first_slot) as usize;
         let numbered = self.entries.iter().enumerate().skip(skip);
         numbered.filter_map(move |(i, entry)| entry.map(|entry| (first_slot + i as Slot, entry)))
     }
 
-    pub fn decisions(&self) -> DecisionSet {
+    pub(crate) fn decisions(&self) -> DecisionSet {
         let decided = self
             .entries_from(self.first_slot)
             .filter(|(_, entry)| entry.decided);
@@ -150,7 +150,7 @@ impl Ledger {
 
     /// Merges another node's compacted state, along with its decisions in slots that are compacted
     /// here. Returns whether anything changed.
-    pub fn merge_compacted(&mut self, decisions: &DecisionSet) -> bool {
+    pub(crate) fn merge_compacted(&mut self, decisions: &DecisionSet) -> bool {
         let before = (self.first_slot, self.compacted.clone());
         self.compact_below(decisions.first_slot);
         self.compacted.merge(&decisions.compacted);
@@ -166,13 +166,13 @@ impl Ledger {
     }
 
     /// Returns whether this request, or a later one from the same client, has been decided.
-    pub fn has_served(&self, id: RequestId) -> bool {
+    pub(crate) fn has_served(&self, id: RequestId) -> bool {
         let latest = self.current.last_request.get(&id.client);
         latest.is_some_and(|number| *number >= id.number)
     }
 
     /// Returns the value of `key` after all known decisions.
-    pub fn value(&self, key: Key) -> Option<u32> {
+    pub(crate) fn value(&self, key: Key) -> Option<u32> {
         let clients = (key, ClientId(0))..=(key, ClientId(u8::MAX));
         let writes = self.current.writes.range(clients).map(|(_, write)| write);
         let last = writes.min_by_key(|write| (write.slot, Reverse(write.value)))?;

@@ -19,9 +19,9 @@
 //! There are no reads, and competing proposals are not ordered, which would need ballots as in
 //! Paxos. A request sent to two nodes may be decided in two slots, but takes effect once.
 
-pub mod inspect;
-pub mod ledger;
-pub mod steps;
+mod inspect;
+mod ledger;
+mod steps;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Key, LogCommand};

@@ -17,9 +17,9 @@
 //!
 //! The primary is always the coordinator. There are no membership changes, leases or batches.
 
-pub mod election;
-pub mod inspect;
-pub mod normal;
+mod election;
+mod inspect;
+mod normal;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Key, LogCommand};

@@ -19,7 +19,7 @@ pub struct ParseError {
 }
 
 impl ParseError {
-    pub fn new(message: LocalizedMsg) -> ParseError {
+    pub(crate) fn new(message: LocalizedMsg) -> ParseError {
         ParseError {
             path: String::new(),
             message,
@@ -27,14 +27,14 @@ impl ParseError {
     }
 
     /// Prepends a segment to the path.
-    pub fn in_field(mut self, segment: &str) -> ParseError {
+    pub(crate) fn in_field(mut self, segment: &str) -> ParseError {
         self.path.insert_str(0, &sanitize(segment));
         self.path.insert(0, '/');
         self
     }
 
     /// Converts the error to a message that includes the path.
-    pub fn into_message(self) -> LocalizedMsg {
+    pub(crate) fn into_message(self) -> LocalizedMsg {
         if self.path.is_empty() {
             return self.message;
         }

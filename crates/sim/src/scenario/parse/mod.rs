@@ -3,11 +3,11 @@
 //! `serde_json` only parses the text. A custom deserializer maps the values to Rust types, so that
 //! errors are localized and carry the JSON Pointer of the offending value.
 
-pub mod deserializer;
-pub mod detect_kind;
+mod deserializer;
+mod detect_kind;
 pub mod error;
 pub mod json;
-pub mod lints;
+mod lints;
 
 use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_core::say;

@@ -2,8 +2,8 @@
 //!
 //! Old links must keep working, so any change to the encoding needs a new format byte.
 
-pub mod branches;
-pub mod narration;
+mod branches;
+mod narration;
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;

@@ -37,7 +37,7 @@ pub enum Value {
 
 impl Value {
     /// Returns a field's value, or `None` if it is missing or this is not an object.
-    pub fn field(&self, name: &str) -> Option<&Value> {
+    pub(crate) fn field(&self, name: &str) -> Option<&Value> {
         let Value::Object(fields) = self else {
             return None;
         };
