@@ -36,7 +36,7 @@ const CHANNEL: &str = "quorate-lecture";
 
 /// A message between the presentation window and the speaker window.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub(crate) enum SpeakerMessage {
+pub enum SpeakerMessage {
     /// Presentation to speaker: the presentation has started. Answered with [`SpeakerMessage::RequestState`].
     #[serde(rename = "Begins")]
     PresentationStarted,
@@ -55,7 +55,7 @@ pub(crate) enum SpeakerMessage {
 
 /// The content being presented. Sent only when it changes.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub(crate) struct PresentationContent {
+pub struct PresentationContent {
     pub lecture: Option<Lecture>,
     /// The current lesson, unless it is built in.
     pub lesson: Option<Lesson>,
@@ -64,7 +64,7 @@ pub(crate) struct PresentationContent {
 
 /// The current position and display state of the presentation.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub(crate) struct PresentationState {
+pub struct PresentationState {
     #[serde(rename = "learning")]
     pub position: SavedPosition,
     /// Lines of text for a slide that has no run: the quorum intersection or the closing slide.

@@ -44,7 +44,7 @@ fn scope() -> Option<DedicatedWorkerGlobalScope> {
 /// Installs the worker's message handler and reports that the worker is ready.
 pub fn start() {
     panic::set_hook(Box::new(|info| {
-        post_message(&FromWorker::Failed(info.to_string()))
+        post_message(&FromWorker::Failed(info.to_string()));
     }));
     let Some(scope) = scope() else {
         return;
@@ -180,9 +180,9 @@ impl WorkerState {
             ));
         }
         if done {
-            self.sweep_runner = None
+            self.sweep_runner = None;
         } else {
-            self.schedule_slice()
+            self.schedule_slice();
         }
     }
 

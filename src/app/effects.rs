@@ -38,10 +38,10 @@ impl App {
                 self.file_picker = file_io::pick_file(self.intent_callback(Intent::Files)).ok();
             }
             BrowserEffect::Fetch(name) => {
-                file_io::fetch(&name, self.intent_callback(Intent::Files))
+                file_io::fetch(&name, self.intent_callback(Intent::Files));
             }
             BrowserEffect::Announce(announcement) => {
-                self.announcement = self.announcement_text(announcement)
+                self.announcement = self.announcement_text(announcement);
             }
             BrowserEffect::BlurButton => focus::blur_outside_stage(),
             BrowserEffect::FullScreen(on) => set_fullscreen(on),
@@ -75,7 +75,7 @@ impl App {
                 }
             }
             BrowserEffect::TerminateWorker(worker_id) => {
-                self.workers.retain(|(id, _)| *id != worker_id)
+                self.workers.retain(|(id, _)| *id != worker_id);
             }
             BrowserEffect::TerminateAllWorkers => self.workers.clear(),
             BrowserEffect::ForwardKey(key) => self.forward_key(&key),

@@ -88,7 +88,7 @@ impl App {
         let scope = self.scope.clone();
         self.presentation.hide_timer = active.then(|| {
             Timeout::new(HIDE_DELAY_MS, move || {
-                scope.send_message(Msg::PointerActivity(false))
+                scope.send_message(Msg::PointerActivity(false));
             })
         });
         std::mem::replace(&mut self.presentation.controls_visible, active) != active

@@ -196,10 +196,10 @@ impl DiagramHandlers {
         }
         match event.key().as_str() {
             "ArrowRight" => {
-                self.move_selection(|events, selected, _| along_lifeline(events, selected, true))
+                self.move_selection(|events, selected, _| along_lifeline(events, selected, true));
             }
             "ArrowLeft" => {
-                self.move_selection(|events, selected, _| along_lifeline(events, selected, false))
+                self.move_selection(|events, selected, _| along_lifeline(events, selected, false));
             }
             "ArrowDown" => self.move_selection(|events, selected, peers| {
                 across_lifelines(events, selected, peers, 1)

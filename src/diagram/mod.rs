@@ -95,8 +95,8 @@ fn header(handle: &DiagramHandle, info: &DiagramInfo, lang: Lang) -> Html {
         let handle = handle.clone();
         move |_| {
             handle.update_painter(|painter| {
-                painter.info.expand_background = !painter.info.expand_background
-            })
+                painter.info.expand_background = !painter.info.expand_background;
+            });
         }
     };
     html! {

@@ -89,7 +89,7 @@ fn bundled_content_has_both_languages() {
                 fields.values().for_each(|item| walk(item, file, missing));
             }
             serde_json::Value::Array(items) => {
-                items.iter().for_each(|item| walk(item, file, missing))
+                items.iter().for_each(|item| walk(item, file, missing));
             }
             _ => {}
         }

@@ -116,7 +116,7 @@ impl Monitor {
                     },
                 ),
                 MonitorEvent::Protocol(node, ProtocolEvent::BecameLeader { term }) => {
-                    self.on_leader_elected(world, node, term)
+                    self.on_leader_elected(world, node, term);
                 }
                 MonitorEvent::Protocol(_, ProtocolEvent::WriteCommitted { command }) => {
                     self.writes += 1;

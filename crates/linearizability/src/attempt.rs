@@ -106,9 +106,9 @@ pub(crate) fn spans(history: &History, indices: &[usize]) -> Vec<OpSpan> {
     let mut spans: Vec<OpSpan> = indices.iter().map(span).collect();
     for (rank, (_, is_return, position)) in events.into_iter().enumerate() {
         if is_return {
-            spans[position].returned = Some(rank as Rank)
+            spans[position].returned = Some(rank as Rank);
         } else {
-            spans[position].call = rank as Rank
+            spans[position].call = rank as Rank;
         }
     }
     spans

@@ -379,10 +379,10 @@ impl LinearizationSearch {
                     current.set_status(op, OpStatus::Flexible);
                 }
                 OpKind::TrySwap(from, _) if from != current.state => {
-                    current.set_status(op, OpStatus::Flexible)
+                    current.set_status(op, OpStatus::Flexible);
                 }
                 OpKind::Append(_) if current.state == UNOBSERVED => {
-                    current.set_status(op, OpStatus::Flexible)
+                    current.set_status(op, OpStatus::Flexible);
                 }
                 _ => {}
             }

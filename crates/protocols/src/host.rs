@@ -37,7 +37,7 @@ impl<P: Protocol> Outbox<P> {
         for output in self.outputs.drain(..) {
             match output {
                 Output::Send { to, message } => {
-                    send_if_allowed(host, to.into(), MessageBody::Protocol(message))
+                    send_if_allowed(host, to.into(), MessageBody::Protocol(message));
                 }
                 Output::Respond { id, response } => {
                     send_if_allowed(

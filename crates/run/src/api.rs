@@ -54,9 +54,9 @@ impl Run {
     /// Moves the cursor to `at`, simulating further if the branch has not reached that time.
     pub fn seek_or_simulate(&mut self, at: Micros) {
         if at < self.end().at {
-            self.seek_to_time(at)
+            self.seek_to_time(at);
         } else {
-            self.advance_to(at)
+            self.advance_to(at);
         }
     }
 

@@ -278,7 +278,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
                 sent: &[],
             };
             sink.add(Transition::Tick(lagging), fingerprint, |bytes| {
-                next.write(bytes)
+                next.write(bytes);
             });
         }
     }

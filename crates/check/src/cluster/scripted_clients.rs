@@ -42,9 +42,9 @@ impl ScriptedClients {
                     .pending
                     .expect("a sending client has a pending request");
                 if is_first_attempt {
-                    output.send(pending.node, pending.id, pending.command)
+                    output.send(pending.node, pending.id, pending.command);
                 } else {
-                    output.resend(pending.node, pending.id, pending.command)
+                    output.resend(pending.node, pending.id, pending.command);
                 }
             }
             ClientAction::Complete(id, response) => {

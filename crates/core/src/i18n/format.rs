@@ -1,4 +1,4 @@
-//! Parser for the locale files. The build script includes this module, so it may depend only on
+//! Parser for message templates. The build script includes this module, so it may depend only on
 //! `std`.
 //!
 //! ```text

@@ -165,7 +165,7 @@ pub(crate) fn verify_step(step: &LessonStep, advance: AdvanceFn) -> Vec<Localize
                 ));
             }
             None if !option.correct => {
-                errors.push(say!("lesson.wrongly_marked_incorrect", number = number))
+                errors.push(say!("lesson.wrongly_marked_incorrect", number = number));
             }
             _ => {}
         }

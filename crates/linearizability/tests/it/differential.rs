@@ -257,9 +257,9 @@ fn verdicts_match_brute_force_stateright_and_todc() {
         let todc = keys.iter().all(|key| todc_accepts(&history, key));
         assert_eq!(verdict, todc, "{}", mismatch_message("todc-utils"));
         if verdict {
-            accepted[seed as usize % 3] += 1
+            accepted[seed as usize % 3] += 1;
         } else {
-            rejected[seed as usize % 3] += 1
+            rejected[seed as usize % 3] += 1;
         }
     }
     println!("linearizable {accepted:?}, not {rejected:?}");

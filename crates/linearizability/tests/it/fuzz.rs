@@ -21,7 +21,7 @@ fn errors_report_line_and_cause() {
         );
     };
     let register = |invalid_line: &str, expected_fragment: &str| {
-        check(Model::Register, invalid_line, expected_fragment)
+        check(Model::Register, invalid_line, expected_fragment);
     };
     register("{", "EOF");
     register("[]", "object");
@@ -85,7 +85,7 @@ fn errors_report_line_and_cause() {
         "longer",
     );
     let cas = |invalid_line: &str, expected_fragment: &str| {
-        check(Model::Cas, invalid_line, expected_fragment)
+        check(Model::Cas, invalid_line, expected_fragment);
     };
     cas(
         r#"{"client":1,"op":"cas","arg":[1],"call":1,"return":2}"#,
@@ -108,7 +108,7 @@ fn errors_report_line_and_cause() {
         "cas",
     );
     let kv = |invalid_line: &str, expected_fragment: &str| {
-        check(Model::Kv, invalid_line, expected_fragment)
+        check(Model::Kv, invalid_line, expected_fragment);
     };
     kv(
         r#"{"client":1,"op":"write","arg":1,"call":1,"return":2}"#,

@@ -95,9 +95,9 @@ fn incremental_and_batch_checkers_agree() {
     let minimum = seeds.len() / 6;
     for seed in seeds {
         if check_incrementally(&small_history(seed), seed) {
-            accepted += 1
+            accepted += 1;
         } else {
-            rejected += 1
+            rejected += 1;
         }
     }
     println!("linearizable {accepted}, not {rejected}");

@@ -47,9 +47,9 @@ impl StepContext<'_, KafkaIsr> {
             // The replica has lost the records that qualified it for the ISR.
             self.durable.leader_and_isr.isr.remove(from);
             if state.leader == Some(from) {
-                self.on_session_expired(from)
+                self.on_session_expired(from);
             } else {
-                self.publish(self.durable.leader_and_isr)
+                self.publish(self.durable.leader_and_isr);
             }
         } else if restarted && state.leader == Some(from) && state.version == version {
             self.on_session_expired(from);

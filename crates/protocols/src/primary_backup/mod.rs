@@ -309,9 +309,9 @@ impl Protocol for PrimaryBackup {
         };
         let mut cx = StepContext::new(self, me, state, out);
         if cx.durable.primary == Some(me) {
-            cx.become_primary()
+            cx.become_primary();
         } else {
-            cx.reset_election_timer()
+            cx.reset_election_timer();
         }
         volatile
     }
@@ -388,10 +388,10 @@ impl StepContext<'_, PrimaryBackup> {
                 pre_vote,
             } => self.on_request_vote(from, term, last_position, pre_vote),
             MessageBody::Vote { granted, pre_vote } if granted && (is_current_term || pre_vote) => {
-                self.on_vote(from, pre_vote)
+                self.on_vote(from, pre_vote);
             }
             MessageBody::Fetch(last_position, generation) if is_current_term => {
-                self.on_fetch(from, last_position, generation)
+                self.on_fetch(from, last_position, generation);
             }
             MessageBody::Vote { .. } | MessageBody::Fetch(..) => {}
             MessageBody::HeartbeatAck => {

@@ -28,7 +28,7 @@ impl StepContext<'_, PrimaryBackup> {
                 );
             }
             Some(primary) if self.config.check_quorum => {
-                self.send(primary, MessageBody::HeartbeatAck)
+                self.send(primary, MessageBody::HeartbeatAck);
             }
             _ => {}
         }

@@ -179,7 +179,7 @@ impl StepContext<'_, Raft> {
         let members = self.durable.log.members();
         match self.volatile.role {
             Role::PreCandidate(tally) if members.is_quorum(tally.granted) => {
-                self.campaign(VoteReason::ElectionTimeout)
+                self.campaign(VoteReason::ElectionTimeout);
             }
             Role::Candidate(tally) if members.is_quorum(tally.granted) => self.become_leader(),
             _ => {}

@@ -68,7 +68,7 @@ impl Membership {
     }
 
     /// Returns the log command that represents this configuration.
-    pub(crate) fn to_command(&self) -> LogCommand {
+    pub(crate) fn to_command(self) -> LogCommand {
         LogCommand {
             request: None,
             command: Command::Reconfigure {

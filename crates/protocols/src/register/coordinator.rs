@@ -110,12 +110,12 @@ impl StepContext<'_, Register> {
             return self.advance(op);
         }
         if op.newest() > previous_newest {
-            self.repair(&op, op.stale_nodes())
+            self.repair(&op, op.stale_nodes());
         } else {
             self.repair(
                 &op,
                 op.stale_nodes().intersection(NodeSet::EMPTY.with(from)),
-            )
+            );
         }
         if op.unanswered().is_empty() {
             self.stop_timers(id.client);

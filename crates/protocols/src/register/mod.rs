@@ -234,7 +234,7 @@ impl StepContext<'_, Register> {
             Message::Handoff { key, item } => self.on_handoff(from, key, item),
             Message::HandoffAck { key, version } => self.on_handoff_ack(from, key, version),
             Message::AntiEntropy { versions, is_reply } => {
-                self.on_anti_entropy(from, &versions[..], is_reply)
+                self.on_anti_entropy(from, &versions[..], is_reply);
             }
         }
     }

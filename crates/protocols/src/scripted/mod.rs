@@ -253,7 +253,7 @@ impl StepContext<'_, ScriptedProtocol> {
                 method,
                 payload,
                 RemoteCaller::Client(id.client.0, id.number),
-            )
+            );
         });
     }
 
@@ -313,7 +313,7 @@ impl StepContext<'_, ScriptedProtocol> {
                 self.respond(RequestId { client, number }, &val);
             }
             VmOutput::SetTimer(timer, min_millis, max_millis) => {
-                self.out.set_timer(timer, to_wait(min_millis, max_millis))
+                self.out.set_timer(timer, to_wait(min_millis, max_millis));
             }
             VmOutput::CancelTimer(timer) => self.out.cancel_timer(timer),
             VmOutput::Persist => self.out.persist(),

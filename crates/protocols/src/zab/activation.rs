@@ -147,9 +147,9 @@ impl StepContext<'_, Zab> {
         );
         for follower in followers.without(self.me).iter() {
             if self.config.disabled.skip_sync {
-                self.send(follower, MessageBody::Propose(slot, entry.clone()))
+                self.send(follower, MessageBody::Propose(slot, entry.clone()));
             } else {
-                self.synchronize(follower)
+                self.synchronize(follower);
             }
         }
         self.out.set_timer(Timer::Ping, PING_INTERVAL);

@@ -42,9 +42,9 @@ fn title(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let mut in_word = false;
     for ch in expect_str(vm, args.first())?.chars() {
         if in_word {
-            title.extend(ch.to_lowercase())
+            title.extend(ch.to_lowercase());
         } else {
-            title.extend(ch.to_uppercase())
+            title.extend(ch.to_uppercase());
         }
         in_word = ch.is_alphabetic();
     }

@@ -27,7 +27,7 @@ impl Compiler {
             ExprKind::Identifier(name) => self.compile_name(offset, name)?,
             ExprKind::FString(parts) => self.compile_f_string(offset, parts)?,
             ExprKind::List(items) => {
-                self.compile_collection(offset, items, Instruction::BuildList)?
+                self.compile_collection(offset, items, Instruction::BuildList)?;
             }
             ExprKind::Tuple(items) => {
                 let is_value_param = |item: &Expr| matches!(&item.kind, ExprKind::Identifier(name) if *name == self.value_param);
@@ -40,7 +40,7 @@ impl Compiler {
                 self.compile_collection(offset, items, Instruction::BuildTuple)?;
             }
             ExprKind::Set(items) => {
-                self.compile_collection(offset, items, Instruction::BuildSet)?
+                self.compile_collection(offset, items, Instruction::BuildSet)?;
             }
             ExprKind::Dict(pairs) => {
                 for (key, value) in pairs {
@@ -52,7 +52,7 @@ impl Compiler {
             }
             ExprKind::Not(operand) => self.compile_then_emit(offset, operand, Instruction::Not)?,
             ExprKind::Negate(operand) => {
-                self.compile_then_emit(offset, operand, Instruction::Negate)?
+                self.compile_then_emit(offset, operand, Instruction::Negate)?;
             }
             ExprKind::Binary(first, rest) => {
                 self.compile_expr(first)?;
@@ -94,7 +94,7 @@ impl Compiler {
             ExprKind::Call(call) => self.compile_call(offset, call)?,
             ExprKind::Lambda(params, body) => self.compile_lambda(offset, params, body)?,
             ExprKind::Comprehension(comprehension) => {
-                self.compile_comprehension(offset, comprehension)?
+                self.compile_comprehension(offset, comprehension)?;
             }
         }
         Ok(())

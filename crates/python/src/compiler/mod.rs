@@ -139,9 +139,9 @@ impl Compiler {
                 );
             }
             if *is_method {
-                self.program.methods.push((name, code))
+                self.program.methods.push((name, code));
             } else {
-                self.functions.push((def.name.clone(), code))
+                self.functions.push((def.name.clone(), code));
             }
             self.program.functions.push(CodeObject::default());
             for_each_target(&def.body, &mut |target| {

@@ -83,7 +83,7 @@ pub(crate) fn for_each_target<'a>(block: &'a [Stmt], visit: &mut impl FnMut(&'a 
     for stmt in block {
         match &stmt.kind {
             StmtKind::Assign(targets, _) => {
-                targets.iter().for_each(|item| for_each_leaf(item, visit))
+                targets.iter().for_each(|item| for_each_leaf(item, visit));
             }
             StmtKind::AugAssign(target, ..) => for_each_leaf(target, visit),
             StmtKind::If(branches, else_block) => {

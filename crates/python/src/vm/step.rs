@@ -16,7 +16,7 @@ impl Vm<'_> {
     pub(super) fn step(&mut self, op: Instruction, frame: &mut CallFrame) -> RuntimeResult<Flow> {
         match op {
             Instruction::LoadConst(index) => {
-                frame.push(self.program.consts[usize::from(index)].clone())
+                frame.push(self.program.consts[usize::from(index)].clone());
             }
             Instruction::Load(slot) => frame.push(read_variable(&frame.vals[usize::from(slot)])?),
             Instruction::Store(slot) => frame.vals[usize::from(slot)] = frame.pop(),
@@ -24,10 +24,10 @@ impl Vm<'_> {
                 frame.push(read_variable(&self.memory.globals[usize::from(index)])?);
             }
             Instruction::StoreGlobal(index) => {
-                self.memory.globals[usize::from(index)] = frame.pop()
+                self.memory.globals[usize::from(index)] = frame.pop();
             }
             Instruction::LoadNodes => {
-                frame.push(Val::Tuple((0..self.node_count).map(Val::Node).collect()))
+                frame.push(Val::Tuple((0..self.node_count).map(Val::Node).collect()));
             }
             Instruction::LoadOthers => {
                 let others = (0..self.node_count).filter(|node| *node != self.me);

@@ -288,7 +288,7 @@ impl Dimensions {
     }
 
     /// Converts a main-axis position and an offset from the center line to a point.
-    fn to_point(&self, main_pos: f64, offset: f64) -> Point {
+    fn to_point(self, main_pos: f64, offset: f64) -> Point {
         let cross_pos = self.cross_extent / 2.0 + offset;
         if self.is_vertical {
             point(cross_pos, main_pos)

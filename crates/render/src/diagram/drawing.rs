@@ -360,22 +360,22 @@ impl DiagramPainter<'_> {
                 1.0,
             ),
             MarkerKind::Resumed => {
-                picture.regular_polygon(position, r * 1.15, 3, 0.0, color(ColorToken::Pending))
+                picture.regular_polygon(position, r * 1.15, 3, 0.0, color(ColorToken::Pending));
             }
             MarkerKind::Restarted => {
-                picture.regular_polygon(position, r * 1.15, 3, -0.25, color(ColorToken::Success))
+                picture.regular_polygon(position, r * 1.15, 3, -0.25, color(ColorToken::Success));
             }
             MarkerKind::Requested => {
-                picture.regular_polygon(position, r * 1.15, 3, 0.25, color(ColorToken::Client))
+                picture.regular_polygon(position, r * 1.15, 3, 0.25, color(ColorToken::Client));
             }
             MarkerKind::Decided => {
-                picture.regular_polygon(position, r * 1.25, 4, 0.0, color(ColorToken::Success))
+                picture.regular_polygon(position, r * 1.25, 4, 0.0, color(ColorToken::Success));
             }
             MarkerKind::AdminCommand => {
-                picture.regular_polygon(position, r, 5, -0.25, color(ColorToken::Accent))
+                picture.regular_polygon(position, r, 5, -0.25, color(ColorToken::Accent));
             }
             MarkerKind::Violation => {
-                picture.regular_polygon(position, r * 1.3, 8, 0.0625, color(ColorToken::Danger))
+                picture.regular_polygon(position, r * 1.3, 8, 0.0625, color(ColorToken::Danger));
             }
             MarkerKind::Elected => picture.star(position, r * 1.35, color(ColorToken::Accent)),
         }

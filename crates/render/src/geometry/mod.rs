@@ -136,6 +136,11 @@ impl Rect {
         }
     }
 
+    #[cfg(test)]
+    pub(crate) fn contains(self, p: Point) -> bool {
+        p.x >= self.x && p.x <= self.right() && p.y >= self.y && p.y <= self.bottom()
+    }
+
     pub fn contains_rect(self, other: Rect) -> bool {
         other.x >= self.x
             && other.y >= self.y

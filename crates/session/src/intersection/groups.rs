@@ -306,7 +306,7 @@ impl QuorumPicker {
                 // Show that smaller quorums suffice, and then that a sixth node adds no fault
                 // tolerance.
                 TutorialStep::CustomRule if self.rule.min_intersection().len() > 1 => {
-                    self.set_sizes(5, 3, 3)
+                    self.set_sizes(5, 3, 3);
                 }
                 TutorialStep::CustomRule if self.rule.nodes == 5 => self.set_sizes(6, 4, 3),
                 TutorialStep::CustomRule => *self = QuorumPicker::new(TutorialStep::Read),
@@ -329,7 +329,7 @@ impl QuorumPicker {
         }
         match self.step {
             TutorialStep::TwoOfFive if self.is_revealed() => {
-                *self = QuorumPicker::new(TutorialStep::Read)
+                *self = QuorumPicker::new(TutorialStep::Read);
             }
             TutorialStep::Read if self.is_revealed() => return false,
             _ => return self.forward(),
@@ -425,9 +425,9 @@ impl QuorumPicker {
                 // Quorums that intersected in exactly one node still do after resizing.
                 let intersects_minimally = first + second == self.rule.nodes + 1;
                 if intersects_minimally || first.max(second) > nodes {
-                    self.set_sizes(nodes, majority(nodes), nodes + 1 - majority(nodes))
+                    self.set_sizes(nodes, majority(nodes), nodes + 1 - majority(nodes));
                 } else {
-                    self.set_sizes(nodes, first, second)
+                    self.set_sizes(nodes, first, second);
                 }
             }
             QuorumSystemKind::Weights => self.set_system(
@@ -445,7 +445,7 @@ impl QuorumPicker {
         match kind {
             QuorumSystemKind::Sizes => self.set_sizes(nodes, majority(nodes), majority(nodes)),
             QuorumSystemKind::Weights => {
-                self.set_system(nodes, QuorumSystem::Weighted { weight: 3 })
+                self.set_system(nodes, QuorumSystem::Weighted { weight: 3 });
             }
             // A grid needs at least 2×2 nodes.
             QuorumSystemKind::Grid => self.set_system(nodes.max(4), QuorumSystem::Grid),

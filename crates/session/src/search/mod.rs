@@ -154,14 +154,14 @@ impl SearchController {
                 state.edit_bounds(|job| job.budgets = job.budgets.with(kind, max));
             }
             SearchIntent::SetRequests(requests) => {
-                state.edit_bounds(|job| job.extra_requests = requests)
+                state.edit_bounds(|job| job.extra_requests = requests);
             }
             SearchIntent::CheckLiveness(check_liveness) => {
-                state.edit_bounds(|job| job.check_liveness = check_liveness)
+                state.edit_bounds(|job| job.check_liveness = check_liveness);
             }
             SearchIntent::SetMaxStates(states) => state.edit_bounds(|job| job.max_states = states),
             SearchIntent::SetMaxMegabytes(max) => {
-                state.edit_bounds(|job| job.max_bytes = u64::from(max) * MEGABYTE)
+                state.edit_bounds(|job| job.max_bytes = u64::from(max) * MEGABYTE);
             }
             SearchIntent::Start => self.start(false, effects),
             SearchIntent::Retry { lower_limits } => self.start(lower_limits, effects),

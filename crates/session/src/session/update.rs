@@ -201,7 +201,7 @@ impl Session {
             Intent::RestorePreviousRun => self.restore_previous_run(),
             Intent::Configure(side, intent) => self.change_setup(side, *intent),
             Intent::OpenProgramEditor => {
-                self.reopen(Rc::new(program::saved_scenario(&*self.storage)))
+                self.reopen(Rc::new(program::saved_scenario(&*self.storage)));
             }
             Intent::EditProgram(text) => self.edit_program(text),
             Intent::ShowIntro => {
@@ -400,7 +400,7 @@ impl Session {
         let active = &mut self.active_run;
         match intent {
             IntersectionIntent::OpenTutorial => {
-                active.intersection = Some(IntersectionOverlay::majority())
+                active.intersection = Some(IntersectionOverlay::majority());
             }
             IntersectionIntent::OpenForRun(rule) => {
                 match IntersectionOverlay::for_run(&active.focused().panels.spec, rule) {

@@ -60,7 +60,7 @@ impl TestCluster {
         for output in out.outputs {
             match output {
                 Output::Send { to, message } => {
-                    self.in_flight.push_back((NodeId(node), to, message))
+                    self.in_flight.push_back((NodeId(node), to, message));
                 }
                 Output::Respond { id, response } => self.responses.push((id, response)),
                 _ => {}

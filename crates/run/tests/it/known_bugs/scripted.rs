@@ -72,7 +72,7 @@ const CORRECT_EXAMPLES: [&str; 3] = ["own-abd", "own-leader", "own-paxos"];
 #[ignore = "soak"]
 fn correct_examples_have_no_counterexamples() {
     par_map(CORRECT_EXAMPLES, |id| {
-        assert_eq!(first_violation(id), None, "{id}")
+        assert_eq!(first_violation(id), None, "{id}");
     });
 }
 

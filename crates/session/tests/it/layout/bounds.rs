@@ -168,7 +168,7 @@ impl RenderedScreen {
 fn distance_to_polygon(corners: &[Point], point: Point) -> f64 {
     let next = corners.iter().cycle().skip(1);
     let to_edge = |(a, b): (&Point, &Point)| {
-        let edge = b - *a;
+        let edge = *b - *a;
         let fraction = (point - *a).dot(edge) / edge.dot(edge).max(1e-9);
         a.lerp(*b, fraction.clamp(0.0, 1.0)).distance(point)
     };
