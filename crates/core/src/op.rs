@@ -53,7 +53,7 @@ pub enum Command {
     /// A membership change. Never issued by a client.
     ///
     /// The log stores the configuration separately. `config_tag` only distinguishes configurations from
-    /// each other and may encode the voters; see [`Command::new_voters`].
+    /// each other and may encode the voters; see `Command::new_voters`.
     #[cfg_attr(feature = "schema", schemars(skip))]
     Reconfigure {
         #[serde(rename = "mark")]

@@ -23,7 +23,7 @@ pub enum ParamKind {
     },
     /// One of several options, each given as its name and the text key of its label.
     Choice(Vec<(&'static str, TextKey)>),
-    /// A boolean, stored as [`YES`] or [`NO`].
+    /// A boolean, stored as [`YES`] or `NO`.
     Switch,
     /// Multi-line source code.
     Program,

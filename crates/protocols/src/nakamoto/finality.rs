@@ -1,6 +1,6 @@
 //! Checkpoint finality (Buterin and Griffith, "Casper the Friendly Finality Gadget", 2017).
 //!
-//! Blocks are mined as usual, and every [`EPOCH_LENGTH`]-th block is a *checkpoint*. Every node is a
+//! Blocks are mined as usual, and every `EPOCH_LENGTH`-th block is a *checkpoint*. Every node is a
 //! validator with the same initial stake. It votes for a link from its chain's last justified
 //! checkpoint (the *source*) to the newest checkpoint (the *target*), and miners include the votes
 //! in later blocks. A target with votes from two thirds of the stake is *justified*, and becomes

@@ -2,7 +2,7 @@
 //! operations. All views and exports are derived from it.
 //!
 //! The trace is bounded. When it is full, the oldest events are discarded and
-//! [`Trace::first_step`] increases.
+//! `Trace::first_step` increases.
 
 mod blocks;
 mod recorder;
