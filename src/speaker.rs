@@ -38,18 +38,14 @@ const CHANNEL: &str = "quorate-lecture";
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum SpeakerMessage {
     /// Presentation to speaker: the presentation has started. Answered with [`SpeakerMessage::RequestState`].
-    #[serde(rename = "Begins")]
     PresentationStarted,
     /// Presentation to speaker: the content has changed.
-    #[serde(rename = "Script")]
     Content(Box<PresentationContent>),
     /// Presentation to speaker: the position has changed.
-    #[serde(rename = "Here")]
     State(PresentationState),
     /// Speaker to presentation: a forwarded key press, and whether Shift was held.
     Key(String, bool),
     /// Speaker to presentation: requests the content and the position.
-    #[serde(rename = "Where")]
     RequestState,
 }
 
@@ -65,18 +61,13 @@ pub struct PresentationContent {
 /// The current position and display state of the presentation.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct PresentationState {
-    #[serde(rename = "learning")]
     pub position: SavedPosition,
     /// Lines of text for a slide that has no run: the quorum intersection or the closing slide.
-    #[serde(rename = "instead")]
     pub replacement_text: Option<Vec<String>>,
-    #[serde(rename = "at")]
     pub index: Micros,
-    #[serde(rename = "black")]
     pub blacked_out: bool,
     pub lang: Lang,
     /// When the presentation started, in milliseconds since the Unix epoch.
-    #[serde(rename = "began_ms")]
     pub start_ms: f64,
 }
 
@@ -379,7 +370,7 @@ fn notes(step: &LessonStep, position: &CoursePosition, state: &PresentationState
             { letter.map(|letter| html! {
                 <h2>{ render(&say!("speaker.answer", letter = letter.to_string().as_str()), lang) }</h2>
             }) }
-            { paragraph(&step.happened) }
+            { paragraph(&step.outcome) }
             { paragraph(&step.explanation) }
             if position.answer_shown && step.has_question() { <p class="soft">{ t(lang, key!("speaker.seen")) }</p> }
             { if_asked_section }

@@ -251,7 +251,7 @@ def main():
     with network.namespace_of(1):
         version = cluster.version()
     counts = count_lost_writes(network, cluster)
-    print(json.dumps({"system": cluster_type.system, "with": version, "on": time.strftime("%Y-%m-%d"), **counts}))
+    print(json.dumps({"system": cluster_type.system, "setup": version, "date": time.strftime("%Y-%m-%d"), **counts}))
 
 
 if __name__ == "__main__":

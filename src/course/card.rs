@@ -82,7 +82,7 @@ fn question(step: &LessonStep, answer: Option<Answer>, asking: bool, page: &AppC
     html! {
         <>
             <p data-testid="lesson-card">{ inline_markup(step.card.in_lang(lang)) }</p>
-            <h2 class="ask" data-testid="lesson-ask">{ non_breaking(step.ask.in_lang(lang)) }</h2>
+            <h2 class="ask" data-testid="lesson-ask">{ non_breaking(step.prompt.in_lang(lang)) }</h2>
             { options(step, answer, lang) }
             <p class="aside">{ aside }</p>
         </>
@@ -121,11 +121,11 @@ fn explanation(
     };
     html! {
         <>
-            <h2 class="ask">{ non_breaking(step.ask.in_lang(lang)) }</h2>
+            <h2 class="ask">{ non_breaking(step.prompt.in_lang(lang)) }</h2>
             { outcome(step, position.answer, page) }
             <div class="happened">
                 <h3>{ page.t(key!("learn.happened")) }</h3>
-                <p data-testid="lesson-happened">{ inline_markup(step.happened.in_lang(lang)) }</p>
+                <p data-testid="lesson-happened">{ inline_markup(step.outcome.in_lang(lang)) }</p>
             </div>
             <div>
                 <h3>{ page.t(key!("learn.why")) }</h3>

@@ -15,7 +15,7 @@ pub(crate) fn embedded_quiz(position: &CoursePosition, page: &AppContext) -> Htm
         html! {
             <>
                 { card::outcome(step, position.answer, page) }
-                <p data-testid="lesson-happened">{ inline_markup(step.happened.in_lang(page.lang)) }</p>
+                <p data-testid="lesson-happened">{ inline_markup(step.outcome.in_lang(page.lang)) }</p>
                 <p>{ inline_markup(step.explanation.in_lang(page.lang)) }</p>
             </>
         }
@@ -24,7 +24,7 @@ pub(crate) fn embedded_quiz(position: &CoursePosition, page: &AppContext) -> Htm
     };
     html! {
         <section class="framed" data-testid="framed">
-            <h2 class="ask" data-testid="lesson-ask">{ step.ask.in_lang(page.lang) }</h2>
+            <h2 class="ask" data-testid="lesson-ask">{ step.prompt.in_lang(page.lang) }</h2>
             { content }
         </section>
     }

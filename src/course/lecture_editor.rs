@@ -172,7 +172,7 @@ impl SlideForm {
                 { match &self.slide.content {
                     SlideContent::Custom(step) => html! { <>{ self.custom_step_fields(step) }{ self.caption_fields() }</> },
                     SlideContent::BuiltIn(place) => html! {
-                        <p>{ place.step().map(|step| step.ask.in_lang(lang)) }{ " " }<span class="soft">{ self.page.t(key!("lecture.of_lesson")) }</span></p>
+                        <p>{ place.step().map(|step| step.prompt.in_lang(lang)) }{ " " }<span class="soft">{ self.page.t(key!("lecture.of_lesson")) }</span></p>
                     },
                 } }
                 { self.text_area("own-notes", key!("lecture.notes"), &notes, move |slide, text| {
@@ -200,7 +200,7 @@ impl SlideForm {
             |localized: &LocalizedString, text: &str| localized.is_empty().then(|| text.to_owned());
         let run = step_title(
             &LessonStep {
-                ask: LocalizedString::default(),
+                prompt: LocalizedString::default(),
                 ..step.clone()
             },
             lang,
@@ -208,7 +208,7 @@ impl SlideForm {
         html! {
             <>
                 { self.text_field("own-card", key!("lecture.card"), &step.card, placeholder(&step.card, &run), MAX_CARD_LEN, move |step, text| set_translation(&mut step.card, lang, text)) }
-                { self.text_field("own-ask", key!("lecture.ask"), &step.ask, None, MAX_LINE_LEN, move |step, text| set_translation(&mut step.ask, lang, text)) }
+                { self.text_field("own-ask", key!("lecture.ask"), &step.prompt, None, MAX_LINE_LEN, move |step, text| set_translation(&mut step.prompt, lang, text)) }
                 <fieldset class="slide-options">
                     <legend>{ self.page.t(key!("lecture.options")) }</legend>
                     { for (0..MAX_OPTIONS).map(|index| self.option(step, index)) }

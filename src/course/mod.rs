@@ -21,7 +21,7 @@ pub(crate) use task::challenge_banner;
 
 /// Returns a step's question, falling back to its card text and then to its protocol's name.
 pub(crate) fn step_title(step: &LessonStep, lang: Lang) -> String {
-    let mut text = [&step.ask, &step.card].into_iter();
+    let mut text = [&step.prompt, &step.card].into_iter();
     if let Some(text) = text.find(|text| !text.is_empty()) {
         return text.in_lang(lang).to_owned();
     }

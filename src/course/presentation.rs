@@ -30,10 +30,10 @@ pub(crate) fn presentation_header(session: &Session, page: &AppContext) -> Html 
     let text = position.and_then(|position| question(position, page.lang));
     // A step without a question already uses its card text as the title. Otherwise the subtitle is
     // the card text, and later the outcome.
-    let card = step.filter(|step| !step.ask.is_empty()).map(|step| {
+    let card = step.filter(|step| !step.prompt.is_empty()).map(|step| {
         let is_over = position.is_some_and(|position| position.answer_shown);
-        if is_over && !step.happened.is_empty() {
-            &step.happened
+        if is_over && !step.outcome.is_empty() {
+            &step.outcome
         } else {
             &step.card
         }
@@ -73,7 +73,7 @@ fn question(position: &CoursePosition, lang: Lang) -> Option<String> {
     if let Some(SlideContent::Custom(_)) = position.lecture_slide().map(|slide| &slide.content) {
         return Some(step_title(step, lang));
     }
-    let ask = step.ask.in_lang(lang);
+    let ask = step.prompt.in_lang(lang);
     let title = position.lesson.title.in_lang(lang);
     let separator = if lang == Lang::Zh { "。" } else { ". " };
     let both_fit = text_width(ask, 1.0) + text_width(title, 1.0) < 30.0;

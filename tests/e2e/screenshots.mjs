@@ -85,13 +85,13 @@ const VIEW_SCENES = {
 
 /** Returns all scenes as `[name, scene]` pairs. */
 function allScenes() {
-  const slides = readRepositoryJson("static/lectures/quorums.json").moments;
+  const slides = readRepositoryJson("static/lectures/quorums.json").slides;
   const systems = ["systems", "uses"].flatMap((name) => readRepositoryJson(`static/library/${name}.json`));
   // The others link to a lesson step, which is captured anyway.
-  const systemsWithRun = systems.filter(({ see }) => see && !see.includes("/"));
+  const systemsWithRun = systems.filter(({ demo }) => demo && !demo.includes("/"));
   return [
-    ...readLessons().flatMap(({ id, beats }) =>
-      beats.map((_, index) => [`lessons/${id}/${index + 1}`, lessonScene(id, index + 1)]),
+    ...readLessons().flatMap(({ id, steps }) =>
+      steps.map((_, index) => [`lessons/${id}/${index + 1}`, lessonScene(id, index + 1)]),
     ),
     ...slides.map((_, index) => [`slides/${index + 1}`, slideScene(index + 1)]),
     ...systemsWithRun.map(({ id }) => [`systems/${id}`, systemScene(id)]),

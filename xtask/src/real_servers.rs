@@ -38,9 +38,9 @@ pub fn run(sh: &Shell, args: &Args) -> Result<()> {
 
 /// Replaces the record of the same system with default settings.
 ///
-/// Other settings follow the version after a comma, as in `"with": "Redis 8.8.0, WAIT 1"`.
+/// Other settings follow the version after a comma, as in `"setup": "Redis 8.8.0, WAIT 1"`.
 fn replace_record(records: &str, new: &str) -> Option<String> {
-    let (system_prefix, _) = new.split_once("\"with\"")?;
+    let (system_prefix, _) = new.split_once("\"setup\"")?;
     let old = records.lines().find(|line| {
         line.trim()
             .strip_prefix(system_prefix)
@@ -58,11 +58,11 @@ mod tests {
     #[test]
     fn only_the_record_with_default_settings_is_replaced() {
         let records = r#"[
-  {"system": "a", "with": "A 1, safe", "lost": 0},
-  {"system": "a", "with": "A 1", "lost": 5},
-  {"system": "b", "with": "B"}
+  {"system": "a", "setup": "A 1, safe", "lost": 0},
+  {"system": "a", "setup": "A 1", "lost": 5},
+  {"system": "b", "setup": "B"}
 ]"#;
-        let new = r#"{"system": "a", "with": "A 2", "lost": 4}"#;
+        let new = r#"{"system": "a", "setup": "A 2", "lost": 4}"#;
         assert_eq!(
             replace_record(records, new).unwrap(),
             records.replace(r#""A 1", "lost": 5"#, r#""A 2", "lost": 4"#)

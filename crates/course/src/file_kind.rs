@@ -40,17 +40,19 @@ mod tests {
 
     #[test]
     fn misspelled_field_does_not_change_detected_kind() {
-        let lesson = r#"{"version": 2, "id": "a", "number": 1, "title": {"en": "A"}, "beats": []}"#;
+        let lesson = r#"{"version": 2, "id": "a", "number": 1, "title": {"en": "A"}, "steps": []}"#;
         let task = r#"{"version": 2, "id": "a", "title": {}, "story": {}, "text": {}, "run": {}, "expect": {}}"#;
-        let lecture = r#"{"version": 2, "title": {"en": "A"}, "moments": []}"#;
+        let lecture = r#"{"version": 2, "title": {"en": "A"}, "slides": []}"#;
         let scenario = r#"{"version": 2, "title": {"en": "A"}, "protocol": "vote", "expect": {}}"#;
         for (file, kind) in [
             (lesson, FileKind::Lesson),
-            (&lesson.replace("beats", "Beat"), FileKind::Lesson),
+            (&lesson.replace("steps", "Step"), FileKind::Lesson),
+            (&lesson.replace("steps", "beats"), FileKind::Lesson),
             (&format!("\u{feff}{lesson}"), FileKind::Lesson),
             (task, FileKind::Task),
             (lecture, FileKind::Lecture),
-            (&lecture.replace("moments", "moment"), FileKind::Lecture),
+            (&lecture.replace("slides", "slide"), FileKind::Lecture),
+            (&lecture.replace("slides", "moments"), FileKind::Lecture),
             (scenario, FileKind::Scenario),
             (&scenario.replace("protocol", "protocl"), FileKind::Scenario),
             ("no file", FileKind::Scenario),

@@ -32,7 +32,7 @@ pub struct Lecture {
     /// The takeaways shown at the end.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub closing: Vec<LocalizedString>,
-    #[serde(rename = "moments")]
+    #[serde(alias = "moments")]
     pub slides: Vec<Slide>,
 }
 
@@ -40,12 +40,12 @@ pub struct Lecture {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Slide {
-    #[serde(rename = "beat")]
+    #[serde(alias = "beat")]
     pub content: SlideContent,
     /// The number of events processed when the slide starts. Disambiguates events with the same
     /// timestamp.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(rename = "step")]
+    #[serde(alias = "step")]
     pub start_event: Option<u64>,
     /// The stage layout. Defaults to a ring.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -59,7 +59,7 @@ pub struct Slide {
     /// The length in minutes of the shortest abridged lecture that includes this slide. If `None`,
     /// only the full lecture does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(rename = "short")]
+    #[serde(alias = "short")]
     pub shortest_version: Option<u32>,
     /// The planned speaking time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -122,9 +122,9 @@ impl Slide {
             ask_at: cursor.at,
             until: run.end().at.max(last),
             card: name,
-            ask: LocalizedString::default(),
+            prompt: LocalizedString::default(),
             options: Vec::new(),
-            happened: LocalizedString::default(),
+            outcome: LocalizedString::default(),
             explanation: LocalizedString::default(),
             notes: None,
             experiment: None,
@@ -230,7 +230,7 @@ pub fn parse(file: &[u8]) -> Result<Lecture, LocalizedMsg> {
     lecture.validate()?;
     for (index, slide) in lecture.slides.iter().enumerate() {
         if let SlideContent::Custom(step) = &slide.content {
-            let path = format!("/moments/{index}/beat/run");
+            let path = format!("/slides/{index}/content/run");
             quorate_run::open(&step.run).map_err(|error| validate::prefix_path(error, &path))?;
         }
     }

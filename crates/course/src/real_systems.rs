@@ -30,10 +30,8 @@ pub struct RealSystem {
     pub lost: LocalizedString,
     /// The name of a scenario or lesson step that demonstrates the system.
     #[serde(default)]
-    #[serde(rename = "see")]
     demo: Option<String>,
     /// Additional search keywords.
-    #[serde(rename = "words")]
     keywords: String,
 }
 
@@ -41,9 +39,7 @@ pub struct RealSystem {
 #[derive(Clone, Copy, Deserialize, Debug)]
 #[serde(deny_unknown_fields)]
 pub struct WriteQuorum {
-    #[serde(rename = "done")]
     pub required: u8,
-    #[serde(rename = "of")]
     pub replicas: u8,
 }
 
@@ -56,10 +52,8 @@ pub struct WriteQuorum {
 pub struct PartitionTest {
     system: String,
     /// The server version and relevant settings.
-    #[serde(rename = "with")]
     pub setup: String,
     /// The date, such as `2026-12-23`.
-    #[serde(rename = "on")]
     pub date: String,
     pub writes: u32,
     pub confirmed: u32,
@@ -73,16 +67,12 @@ pub struct PartitionTest {
 pub struct RecordedHistory {
     scenario: String,
     /// The server version and relevant settings.
-    #[serde(rename = "with")]
     pub setup: String,
     /// The date, such as `2026-12-23`.
-    #[serde(rename = "on")]
     pub date: String,
     /// Real seconds per scenario second. Real servers have longer timeouts than simulated ones.
-    #[serde(rename = "stretch")]
     pub time_scale: f64,
     /// The operations, in scenario time.
-    #[serde(rename = "saw")]
     pub operations: Vec<RecordedOp>,
 }
 
@@ -92,9 +82,7 @@ pub struct RecordedHistory {
 pub struct RecordedOp {
     pub client: ClientId,
     pub command: Command,
-    #[serde(rename = "call")]
     pub called_at: Micros,
-    #[serde(rename = "return")]
     pub returned_at: Micros,
     pub outcome: RecordedOutcome,
     /// The value returned by a read.
@@ -126,20 +114,15 @@ pub struct Claim {
     pub id: String,
     /// The one-based number of the source article.
     pub article: u8,
-    #[serde(rename = "says")]
     pub statement: LocalizedString,
-    #[serde(rename = "true")]
     pub truth: LocalizedString,
     /// The name of a scenario or lesson step that tests the claim.
     #[serde(default)]
-    #[serde(rename = "see")]
     demo: Option<String>,
     /// The name of a scenario whose nodes run the article's sample code.
     #[serde(default)]
-    #[serde(rename = "code")]
     code_demo: Option<String>,
     /// Additional search keywords.
-    #[serde(rename = "words")]
     keywords: String,
 }
 

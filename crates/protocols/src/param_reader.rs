@@ -312,7 +312,7 @@ mod tests {
         assert_eq!(reader.choice(param!(raft, reads), words), Ok(2));
         assert_eq!(
             reader.finish().map_err(|error| error.id),
-            Err("broken_rules".to_owned())
+            Err("disabled_rules".to_owned())
         );
         assert!(reader.rule_disabled(rule!(raft, forget_vote), &[PropertyId::Agreement], true));
         assert_eq!(reader.finish(), Ok(()));

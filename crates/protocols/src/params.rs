@@ -143,7 +143,7 @@ impl ParamValue {
 /// The [`ParamError::id`] of an error in the scenario's `protocol` field.
 pub(crate) const PROTOCOL: &str = "protocol";
 /// The [`ParamError::id`] of an error in the scenario's list of disabled rules.
-pub(crate) const DISABLED_RULES: &str = "broken_rules";
+pub(crate) const DISABLED_RULES: &str = "disabled_rules";
 
 /// The error returned when a parameter is invalid.
 #[derive(Clone, PartialEq, Debug)]

@@ -21,8 +21,8 @@ use crate::view_model::{ClientOp, PropertyState, PropertyStatus};
 pub fn check_expectations(run: &mut Run, expect: &Expectations) -> Vec<LocalizedMsg> {
     run.advance_to(expect.until);
     run.seek_to_time(expect.until);
-    let moments = expect.moments.iter();
-    let mut failures: Vec<LocalizedMsg> = moments
+    let assertions = expect.assertions.iter();
+    let mut failures: Vec<LocalizedMsg> = assertions
         .flat_map(|facts| check_assertions_at(run, facts, expect.until))
         .collect();
     run.seek_to_time(expect.until);
@@ -89,7 +89,7 @@ pub fn check_assertions(run: &Run, facts: &Assertions) -> Vec<LocalizedMsg> {
             .kind;
         if found != expected {
             failures.push(mismatch(
-                "verdict",
+                "status",
                 &json_spelling(&expected),
                 &json_spelling(&found),
             ));

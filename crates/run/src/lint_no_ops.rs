@@ -58,7 +58,7 @@ fn find_unused_settings(file: &ScenarioFile) -> Vec<LocalizedMsg> {
     let is_known = |id: &String| spec.rules.iter().any(|rule| rule.id == id);
     let rules = file.disabled_rules.iter().enumerate();
     let rules = rules.filter(|(_, id)| !is_known(id));
-    let paths = params.chain(rules.map(|(index, _)| format!("/broken_rules/{index}")));
+    let paths = params.chain(rules.map(|(index, _)| format!("/disabled_rules/{index}")));
     let told = paths.map(|path| no_effect(&path, say!("file.by_settings")));
     told.collect()
 }

@@ -137,7 +137,7 @@ test.describe("reload state", () => {
   test("restores a lesson's challenge", async ({ page, restore }) => {
     const { run } = await restore("reload-challenge");
     await expectRun(page, run);
-    await expectText(page.getByTestId("task"), readRepositoryJson("static/lessons/03-split.json").task.text.en);
+    await expectText(page.getByTestId("task"), readRepositoryJson("static/lessons/03-split.json").challenge.text.en);
     await expectNodeState(page, 1, "down");
   });
 

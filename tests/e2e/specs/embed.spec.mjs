@@ -247,7 +247,7 @@ test("an embedded run asks its question", async ({ page }) => {
   await pause(page);
   await openScenario(page, QUIZ_SCENARIO);
   await openApp(page, `?embed#${fragmentOf(await shareLink(page))}`);
-  await expectText(page.getByTestId("lesson-ask"), QUIZ_SCENARIO.question.ask.en);
+  await expectText(page.getByTestId("lesson-ask"), QUIZ_SCENARIO.question.prompt.en);
   await expectNoHorizontalScroll(page);
   await expectAccessible(page);
   await page.getByTestId("option-2").click();

@@ -160,7 +160,7 @@ test("data is exported as JSON or CSV, and text can be copied", async ({ page, c
   const full = JSON.parse((await save(page)).text);
   expect(full.events).toHaveLength((await readRun(page)).step);
   expect(full.messages.length).toBeGreaterThan(5);
-  expect(full.promises.length).toBeGreaterThan(1);
+  expect(full.properties.length).toBeGreaterThan(1);
 
   await page.getByTestId("export-part-last").click();
   await setOption(page, "last-count", "3");

@@ -10,7 +10,7 @@ import { expect, test } from "../support/fixtures.mjs";
 const SCENARIO = {
   version: 1,
   title: { en: "Seven nodes, one falls", zh: "七个节点，停一个" },
-  about: { en: "Six nodes are still a majority." },
+  description: { en: "Six nodes are still a majority." },
   layout: "chart",
   protocol: "vote",
   params: { mode: "coordinator", nodes: 7 },
@@ -59,7 +59,7 @@ test("an opened file plays with its captions, and opening it can be undone", asy
   await expectPressed(page, "layout-chart");
   await expect(caption, "markup is shown as text").toHaveText("Node 7 <b>falls</b>.");
   await expect(page.getByTestId("about-title")).toHaveText(SCENARIO.title.en);
-  await expectText(page.getByTestId("about"), SCENARIO.about.en);
+  await expectText(page.getByTestId("about"), SCENARIO.description.en);
   await press(page, "l");
   await expectText(caption, "节点 7 停机。");
   await press(page, "l", "Home");
@@ -78,14 +78,14 @@ test("a saved file reopens and is checked against its expectations", async ({ pa
   expect(file.name).toBe("quorate-vote.json");
   const saved = JSON.parse(file.text);
   expect(saved.plan.map(({ action }) => action)).toContainEqual({ kill: 2 });
-  expect(saved).toMatchObject({ layout: "ring", expect: { promises: { agreement: "holds" } } });
+  expect(saved).toMatchObject({ layout: "ring", expect: { properties: { agreement: "holds" } } });
 
   await openWithButton(page, file.text);
   await waitForRun(page, ({ at }) => at > saved.expect.until);
   await expectNodeState(page, 2, "down");
   await expect(page.locator("[data-testid=as-expected][data-met=yes]")).toBeVisible();
 
-  saved.expect.promises.agreement = "broken";
+  saved.expect.properties.agreement = "broken";
   saved.expect.answered = 99;
   await dragFile(page, JSON.stringify(saved));
   const unmet = page.locator("[data-testid=as-expected][data-met=no]");

@@ -125,7 +125,7 @@ test("the speaker window mirrors and controls the presentation", async ({ page }
   await openScenario(page, QUIZ_SCENARIO);
   await press(page, "f");
   await expectText(slideNumber, "Moment 1 of 1");
-  await expect(speaker.getByText(QUIZ_SCENARIO.question.happened.en)).toBeVisible();
+  await expect(speaker.getByText(QUIZ_SCENARIO.question.outcome.en)).toBeVisible();
 });
 
 test("a custom lecture is edited, stored, presented, saved and reopened", async ({ page, context, newUserPage }) => {
@@ -210,7 +210,7 @@ test("a custom lecture is edited, stored, presented, saved and reopened", async 
     await press(colleague, "Shift+W");
     await expect(colleague.getByTestId("lecture-empty")).toBeVisible();
     await openLectureFile(file.text.replace("split/1", "split/99"));
-    await expectText(colleague.getByTestId("lecture-refused"), "/moments/1/beat");
+    await expectText(colleague.getByTestId("lecture-refused"), "/slides/1/content");
     await openLectureFile(file.text);
     await colleague.getByTestId("own-2").click();
     await colleague.getByTestId("own-present").click();
@@ -219,8 +219,8 @@ test("a custom lecture is edited, stored, presented, saved and reopened", async 
 });
 
 test("a lecture hosted next to the app opens by URL", async ({ page, server }) => {
-  const moments = [{ beat: "copies/2" }, { beat: "even/1", notes: { en: "Ask the last row." } }];
-  server.overrides.set("week6.json", JSON.stringify({ version: 1, title: { en: "Week 6" }, moments }));
+  const slides = [{ content: "copies/2" }, { content: "even/1", notes: { en: "Ask the last row." } }];
+  server.overrides.set("week6.json", JSON.stringify({ version: 1, title: { en: "Week 6" }, slides }));
   await page.goto("?lecture=week6.json&beat=2");
   await expectSlideQuestion(page, "How many can four nodes afford to lose?");
   const speaker = await openSpeakerWindow(page);

@@ -22,17 +22,17 @@ async function expectNoOverflow(page, state) {
   expect.soft(await findLessonOverflow(page), `overflow at ${state}`).toEqual([]);
 }
 
-async function playSteps(page, { id, beats }, lang) {
-  for (const [index, { ask, options }] of beats.entries()) {
+async function playSteps(page, { id, steps }, lang) {
+  for (const [index, { prompt, options }] of steps.entries()) {
     await expectLessonStep(page, id, index + 1);
-    await expect(page.getByTestId("lesson-ask")).toHaveText(ask[lang]);
+    await expect(page.getByTestId("lesson-ask")).toHaveText(prompt[lang]);
     await skipAnimation(page);
     await expect(page.getByTestId("learn-tell")).toBeVisible();
     await expectNoOverflow(page, `question ${index + 1}`);
     // Mixes right answers, wrong answers and asking for the answer.
     await click(page, ["option-1", "option-2", "learn-tell"][index % 3]);
     await skipAnimation(page);
-    const answer = options.find(({ right }) => right).text[lang];
+    const answer = options.find(({ correct }) => correct).text[lang];
     await expect(page.getByTestId("lesson-answer").getByText(answer, { exact: true })).toBeVisible();
     await expectNoOverflow(page, `answer ${index + 1}`);
     await click(page, "learn-next");
@@ -71,15 +71,15 @@ async function solveParameterExercise(page, { settings, best }) {
   await expect(success).toBeVisible();
 }
 
-async function solveClassificationExercise(page, { things }, lang) {
+async function solveClassificationExercise(page, { items }, lang) {
   await click(page, "task-begin");
   await expectNoOverflow(page, "the classification exercise");
-  for (const { name, kind } of things) {
+  for (const { name, kind } of items) {
     await expect(page.getByTestId("sort-thing")).toHaveText(name[lang]);
     await click(page, `kind-${kind}`);
   }
   const score = await page.getByTestId("exercise-said").innerText();
-  expect(score.match(/\d+/g).map(Number)).toEqual([things.length, things.length]);
+  expect(score.match(/\d+/g).map(Number)).toEqual([items.length, items.length]);
 }
 
 for (const { name, lang, locale, viewport, sample } of SETUPS) {
@@ -91,9 +91,9 @@ for (const { name, lang, locale, viewport, sample } of SETUPS) {
         await page.goto(`?lesson=${lesson.id}`);
         await expect(page.getByTestId("lesson-title")).toHaveText(lesson.title[lang]);
         await playSteps(page, lesson, lang);
-        if (lesson.task) await openChallenge(page, lesson.task, lang);
-        if (lesson.choose) await solveParameterExercise(page, lesson.choose);
-        if (lesson.sort) await solveClassificationExercise(page, lesson.sort, lang);
+        if (lesson.challenge) await openChallenge(page, lesson.challenge, lang);
+        if (lesson.parameter_exercise) await solveParameterExercise(page, lesson.parameter_exercise);
+        if (lesson.classify_exercise) await solveClassificationExercise(page, lesson.classify_exercise, lang);
         await click(page, "learn-next");
         const nextLesson = LESSONS[index + 1];
         if (nextLesson) await expectLessonStep(page, nextLesson.id, 1);

@@ -120,14 +120,14 @@ test("a link contains all branches or only the current one", async ({ page, newU
 test("a link optionally contains the title, captions and question of a file", async ({ page, newUserPage }) => {
   await openPaused(page);
   await openScenario(page, QUIZ_SCENARIO);
-  await expectText(page.getByTestId("lesson-ask"), QUIZ_SCENARIO.question.ask.en);
+  await expectText(page.getByTestId("lesson-ask"), QUIZ_SCENARIO.question.prompt.en);
   const link = await shareLink(page);
   await page.getByTestId("share-words").uncheck();
   const linkWithoutText = await displayedLink(page);
 
   const recipient = await newUserPage({ locale: "zh-CN" });
   await openApp(recipient, link.replace(/&lang=../, ""));
-  await expectText(recipient.getByTestId("lesson-ask"), QUIZ_SCENARIO.question.ask.zh);
+  await expectText(recipient.getByTestId("lesson-ask"), QUIZ_SCENARIO.question.prompt.zh);
   await expect(recipient.getByTestId("lesson-title")).toHaveText(QUIZ_SCENARIO.title.zh);
   await expectText(recipient.getByTestId("caption"), "Node 5 goes down.");
   await recipient.getByTestId("option-1").click();

@@ -26,7 +26,7 @@ export const CHINESE_TEXT = /[\u4e00-\u9fff]/;
 export const QUIZ_SCENARIO = {
   version: 1,
   title: { en: "One of five is gone", zh: "五个少了一个" },
-  about: { en: "Node 5 goes down, then A writes.", zh: "节点 5 宕机，随后 A 写入。" },
+  description: { en: "Node 5 goes down, then A writes.", zh: "节点 5 宕机，随后 A 写入。" },
   protocol: "vote",
   params: { nodes: 5 },
   plan: [
@@ -37,12 +37,12 @@ export const QUIZ_SCENARIO = {
   question: {
     ask_at: "420ms",
     until: "1s",
-    ask: { en: "Is x = 7 written?", zh: "x = 7 能写成吗？" },
+    prompt: { en: "Is x = 7 written?", zh: "x = 7 能写成吗？" },
     options: [
-      { text: { en: "Yes", zh: "能" }, right: true, holds: { answered: { A: 1 } } },
-      { text: { en: "No", zh: "不能" }, holds: { answered: { A: 0 } } },
+      { text: { en: "Yes", zh: "能" }, correct: true, asserts: { answered: { A: 1 } } },
+      { text: { en: "No", zh: "不能" }, asserts: { answered: { A: 0 } } },
     ],
-    happened: { en: "Four voted, and A was told.", zh: "四个节点投了票，A 得到了答复。" },
-    why: { en: "Three of five are enough.", zh: "五个里有三个就够。" },
+    outcome: { en: "Four voted, and A was told.", zh: "四个节点投了票，A 得到了答复。" },
+    explanation: { en: "Three of five are enough.", zh: "五个里有三个就够。" },
   },
 };

@@ -25,7 +25,6 @@ pub enum BudgetKind {
     /// like `Drop`.
     Cut,
     /// One of the scenario's admin commands is issued.
-    #[serde(rename = "Order")]
     Admin,
     /// Time advances by one unit, for protocols that rely on clocks.
     Tick,
@@ -34,7 +33,6 @@ pub enum BudgetKind {
     /// A node crashes and loses its durable state.
     LoseDisk,
     /// A node becomes Byzantine: half of the other nodes talk to a twin of it.
-    #[serde(rename = "Lie")]
     Byzantine,
 }
 

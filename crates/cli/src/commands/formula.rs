@@ -109,7 +109,7 @@ fn to_json(formula: &Formula) -> Value {
     });
     json!({
         "formula": formula.id,
-        "says": t(Lang::En, formula.description),
+        "description": t(Lang::En, formula.description),
         "assumes": t(Lang::En, formula.assumptions),
         "source": formula.source,
         "settings": Value::from_iter(parameters),

@@ -110,19 +110,19 @@ fn read_submissions(directory: &Path) -> Result<Vec<Submission>> {
 fn to_json(file_name: &str, grade: &Grade, reason: Option<String>) -> Value {
     let mut report = json!({ "file": file_name, "solved": *grade == Grade::Solved });
     if let Some(reason) = reason {
-        report["why"] = reason.into();
+        report["explanation"] = reason.into();
     }
     match grade {
         Grade::Solved => {}
         Grade::Invalid { line, .. } => report["line"] = json!(line),
-        Grade::ScenarioFailed { property, .. } => report["promise"] = json!(property),
+        Grade::ScenarioFailed { property, .. } => report["property"] = json!(property),
         Grade::CounterexampleFound {
             search,
             counterexample,
             ..
         } => {
             report["search"] = json!(search + 1);
-            report["promise"] = json!(counterexample.property);
+            report["property"] = json!(counterexample.property);
         }
     }
     report

@@ -76,7 +76,6 @@ struct Report {
     events: u64,
     verdict: Verdict,
     advice: Value,
-    #[serde(rename = "promises")]
     properties: Vec<Property>,
     history: Vec<Operation>,
     hash: String,
@@ -92,19 +91,14 @@ struct Report {
 struct Verdict {
     kind: String,
     text: String,
-    #[serde(rename = "more")]
     detail: Option<String>,
 }
 
 #[derive(Serialize)]
 struct Property {
-    #[serde(rename = "promise")]
     id: String,
-    #[serde(rename = "standing")]
     status: &'static str,
-    #[serde(rename = "why")]
     explanation: String,
-    #[serde(rename = "broken_at_us")]
     violated_at_us: Option<u64>,
 }
 

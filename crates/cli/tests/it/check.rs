@@ -82,7 +82,7 @@ fn duplicate_ids_and_likely_mistakes_are_reported() {
         .replacen("Node 1 got", "[Node 1](https://a.example) got", 1)
         .replacen("\"number\"", "\"next\": \"c.json\", \"number\"", 1);
     check_directory(&[("a.json", &modified), ("b.json", &lesson)])
-        .stdout(contains("/beats/0/ask_at: a bare number is microseconds"))
+        .stdout(contains("/steps/0/ask_at: a bare number is microseconds"))
         .stdout(contains("'split' is also used by built-in content"))
         .stdout(contains("'split' is also used by ./a.json"))
         .stdout(contains("links and HTML are not supported"))

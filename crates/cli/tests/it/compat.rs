@@ -176,10 +176,16 @@ fn link_command_prints_frozen_links() {
         let Some(name) = &frozen.scenario else {
             continue;
         };
+        let mut expected = format!("https://quorate.example/{}\n", frozen.link);
+        // `say` is JSON, whose field names have changed. It must encode the same narration.
+        if let Some(say) = frozen.parameter("say") {
+            let narration = permalink::decode_narration(say).unwrap();
+            expected = expected.replace(say, &permalink::encode_narration(&narration).unwrap());
+        }
         quorate(&["link", "--page", "https://quorate.example/"])
             .arg(fixture("scenarios").join(name))
             .assert()
             .success()
-            .stdout(format!("https://quorate.example/{}\n", frozen.link));
+            .stdout(expected);
     }
 }

@@ -63,9 +63,9 @@ fn violation_in_model_comes_with_counterexample_and_exits_with_1() {
     let search = explore(&["single-copy", "--set", "servers=2"]);
     let report = search.code(1).json();
     let finding = &report["findings"][0];
-    assert_eq!(finding["promise"], "linearizable");
+    assert_eq!(finding["property"], "linearizable");
     assert_eq!(finding["steps"], 4);
-    assert_eq!(finding["way"][0]["do"], "deliver");
+    assert_eq!(finding["trace"][0]["do"], "deliver");
 }
 
 #[test]
@@ -73,7 +73,7 @@ fn counterexample_in_scenario_includes_faults() {
     let file = scenario("forget-on-restart");
     let options = ["--first", "--budget", "timeouts=0"];
     let report = explore(&[&[&*file], &options[..]].concat()).code(1).json();
-    let step = &report["findings"][0]["way"][4];
+    let step = &report["findings"][0]["trace"][4];
     assert_eq!(*step, json!({ "do": "restart", "node": 1 }));
 
     quorate(&["explore", "-"])
@@ -107,8 +107,8 @@ fn invalid_arguments_exit_with_2_and_a_reason() {
     let file = scenario("majority-survives");
     let cases: [(&[&str], &str); 12] = [
         (&["3pc"], "unknown model '3pc'"),
-        (&[&file, "--about", "luck"], "unknown property 'luck'"),
-        (&["abd", "--about", "agreement"], "need a scenario file"),
+        (&[&file, "--property", "luck"], "unknown property 'luck'"),
+        (&["abd", "--property", "agreement"], "need a scenario file"),
         (&[&file, "--from", "99999999999"], "for '--from"),
         (&["2pc", "--set", "rms=0"], "rms must be a number"),
         (&["2pc", "--set", "servers=2"], "parameter 'servers'"),

@@ -26,7 +26,7 @@ fn stale_read_is_explained_and_exits_with_1() {
             "line": 5, "client": "C", "op": "read", "key": "x", "result": 4, "call": 16, "return": 20,
         })
     );
-    let explanation = report["why"].as_str().unwrap();
+    let explanation = report["explanation"].as_str().unwrap();
     assert!(explanation.contains("line 5 saw 4"), "{explanation}");
     assert!(explanation.contains("line 3"), "{explanation}");
 }

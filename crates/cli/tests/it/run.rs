@@ -7,8 +7,8 @@ use crate::support::{AssertExt, parse_json, quorate, read, scenario};
 fn violation_is_reported_and_exits_with_1() {
     let run = quorate(&["run", &scenario("believe-leaders"), "--json"]).assert();
     let report = run.code(1).json();
-    assert_eq!(report["promises"][0]["promise"], "agreement");
-    assert_eq!(report["promises"][0]["standing"], "broken");
+    assert_eq!(report["properties"][0]["id"], "agreement");
+    assert_eq!(report["properties"][0]["status"], "broken");
     assert_eq!(report["hash"].as_str().map(str::len), Some(16));
 }
 
@@ -17,8 +17,8 @@ fn availability_diagnosis_is_reported_as_text_and_data() {
     let run = quorate(&["run", &scenario("paxos-flexible"), "--json"]).assert();
     let report = run.json();
     assert_eq!(report["advice"]["blocked"], false);
-    assert_eq!(report["advice"]["vital"], json!([3]));
-    let text = report["verdict"]["more"].as_str().unwrap();
+    assert_eq!(report["advice"]["critical"], json!([3]));
+    let text = report["verdict"]["detail"].as_str().unwrap();
     assert!(text.contains("If node 3 fails"), "{text}");
 }
 
@@ -77,7 +77,7 @@ fn invalid_scenario_exits_with_2_and_names_the_problem() {
         ("{".to_owned(), "too early"),
         (vote(r#""params":{"nodes":0}"#), "nodes"),
         (vote(r#""params":{"nodes":4294967296}"#), "/params/nodes"),
-        (vote(r#""broken_rules":["none"]"#), "none"),
+        (vote(r#""disabled_rules":["none"]"#), "none"),
         (vote(r#""sed":1"#), "sed"),
         (
             vote(r#""plan":[{"at":-1,"action":"heal_all"}]"#),

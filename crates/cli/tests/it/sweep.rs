@@ -10,7 +10,7 @@ const SCENARIO: &str = r#"{
     "protocol": "raft",
     "params": { "nodes": 3, "patience_ms": 100, "reads": "stale" },
     "network": { "loss_permille": 60 },
-    "clients": { "count": 2, "patience": "300ms", "busy_every": "50ms", "read_percent": 50 }
+    "clients": { "count": 2, "timeout": "300ms", "request_interval": "50ms", "read_percent": 50 }
 }"#;
 
 fn sweep(seeds: &str, options: &[&str]) -> String {
@@ -39,10 +39,10 @@ fn statistics_match_reference_values() {
     let mut report = crate::support::parse_json(&shard("40"));
     report.as_object_mut().unwrap().remove("shard");
     let expected = serde_json::json!({
-        "runs": 40, "requests": 820, "answered": 755, "served": 2, "reads": 398, "stale": 0,
-        "mean": 252_234, "median": 148_366, "slowest_hundredth": 1_671_483, "deviation": 313_825,
-        "broken": 0, "lost": 0, "split": 5, "blocks": 0, "mined": 0, "messages": 304.675,
-        "slowest_seed": 10, "broken_seed": null, "odd_seed": 1, "restless_seed": null,
+        "runs": 40, "requests": 820, "answered": 755, "fully_served_runs": 2, "reads": 398, "stale_reads": 0,
+        "mean": 252_234, "median": 148_366, "p99": 1_671_483, "std_dev": 313_825,
+        "violating_runs": 0, "reverting_runs": 0, "split_vote_runs": 5, "blocks": 0, "attacker_blocks": 0, "messages": 304.675,
+        "slowest_seed": 10, "violating_seed": null, "anomalous_seed": 1, "most_leaders_seed": null,
     });
     assert_eq!(report, expected);
 }

@@ -51,10 +51,10 @@ pub enum ActionCategory {
     /// Skew clocks and fire timers.
     Clocks,
     /// Issue admin commands.
-    #[serde(rename = "orders")]
+    #[serde(alias = "orders")]
     Admin,
     /// Make nodes Byzantine.
-    #[serde(rename = "lies")]
+    #[serde(alias = "lies")]
     Byzantine,
 }
 

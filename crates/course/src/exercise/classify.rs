@@ -9,7 +9,7 @@ pub struct ClassifyExercise {
     pub text: LocalizedString,
     /// The categories, which are the same for every item.
     pub kinds: Vec<LocalizedString>,
-    #[serde(rename = "things")]
+    #[serde(alias = "things")]
     pub items: Vec<ClassifyItem>,
 }
 

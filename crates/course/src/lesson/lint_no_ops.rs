@@ -13,9 +13,9 @@ impl Lesson {
     pub fn find_no_ops(&self) -> Vec<LocalizedMsg> {
         let steps = self.steps.iter().enumerate();
         let mut warnings: Vec<LocalizedMsg> = steps
-            .flat_map(|(index, step)| scenario_no_ops(&step.run, &format!("/beats/{index}/run")))
+            .flat_map(|(index, step)| scenario_no_ops(&step.run, &format!("/steps/{index}/run")))
             .collect();
-        let mut path = "/task".to_owned();
+        let mut path = "/challenge".to_owned();
         for Challenge { run, .. } in self.challenges() {
             warnings.extend(scenario_no_ops(run, &format!("{path}/run")));
             path += "/then";
@@ -29,9 +29,9 @@ impl Lecture {
     pub fn find_no_ops(&self) -> Vec<LocalizedMsg> {
         let mut warnings = Vec::new();
         for (index, slide) in self.slides.iter().enumerate() {
-            let path = format!("/moments/{index}");
+            let path = format!("/slides/{index}");
             if let SlideContent::Custom(step) = &slide.content {
-                warnings.extend(scenario_no_ops(&step.run, &format!("{path}/beat/run")));
+                warnings.extend(scenario_no_ops(&step.run, &format!("{path}/content/run")));
             }
             if let Some(step) = slide.content.step() {
                 let late_captions =

@@ -44,17 +44,17 @@ pub struct Lesson {
     pub aim: LocalizedString,
     /// Empty for a lesson that is planned but not yet written.
     #[serde(default)]
-    #[serde(rename = "beats")]
+    #[serde(alias = "beats")]
     pub steps: Vec<LessonStep>,
     /// The closing exercise. `parameter_exercise` and `classify_exercise` are alternatives to it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(rename = "task")]
+    #[serde(alias = "task")]
     pub challenge: Option<Challenge>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(rename = "choose")]
+    #[serde(alias = "choose")]
     pub parameter_exercise: Option<ParameterExercise>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(rename = "sort")]
+    #[serde(alias = "sort")]
     pub classify_exercise: Option<ClassifyExercise>,
     /// Real systems that use the technique.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -64,7 +64,7 @@ pub struct Lesson {
     pub next: Option<String>,
     /// Describes content that is planned but not yet written.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(rename = "coming")]
+    #[serde(alias = "coming")]
     pub planned: Option<LocalizedString>,
 }
 
@@ -142,7 +142,7 @@ impl Lesson {
         let step_texts = self
             .steps
             .iter()
-            .flat_map(|step| [&step.card, &step.ask, &step.explanation]);
+            .flat_map(|step| [&step.card, &step.prompt, &step.explanation]);
         let texts = [&self.title, &self.aim]
             .into_iter()
             .chain(&self.seen_in)
@@ -169,26 +169,28 @@ pub struct LessonStep {
     pub card: LocalizedString,
     /// The question.
     #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
-    pub ask: LocalizedString,
+    #[serde(alias = "ask")]
+    pub prompt: LocalizedString,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub options: Vec<QuizOption>,
     /// Describes the outcome.
     #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
-    pub happened: LocalizedString,
+    #[serde(alias = "happened")]
+    pub outcome: LocalizedString,
     /// Explains the outcome.
     #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
-    #[serde(rename = "why")]
+    #[serde(alias = "why")]
     pub explanation: LocalizedString,
     /// Speaker notes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notes: Option<LocalizedString>,
     /// The id of a related experiment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(rename = "numbers")]
+    #[serde(alias = "numbers")]
     pub experiment: Option<String>,
     /// Assertions on the run that back the texts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[serde(rename = "truth")]
+    #[serde(alias = "truth")]
     pub assertions: Vec<Assertions>,
 }
 
@@ -204,7 +206,7 @@ impl LessonStep {
     /// Returns whether the step has a question, in which case the run pauses and its outcome stays
     /// hidden until the learner answers.
     pub fn has_question(&self) -> bool {
-        !self.ask.is_empty() || !self.options.is_empty()
+        !self.prompt.is_empty() || !self.options.is_empty()
     }
 
     /// Returns the question without its assertions, for embedding in a link.
@@ -216,9 +218,9 @@ impl LessonStep {
         Quiz {
             ask_at: self.ask_at,
             until: self.until,
-            prompt: self.ask.clone(),
+            prompt: self.prompt.clone(),
             options: self.options.iter().map(without_assertions).collect(),
-            outcome: self.happened.clone(),
+            outcome: self.outcome.clone(),
             explanation: self.explanation.clone(),
         }
     }
@@ -242,12 +244,12 @@ pub fn built_in(index: usize) -> Option<Content<Lesson>> {
 /// Checks that every step and exercise of a loaded lesson can be run, and returns a handle to it.
 pub fn open(lesson: Lesson) -> Result<Content<Lesson>, LocalizedMsg> {
     for (index, step) in lesson.steps.iter().enumerate() {
-        let path = format!("/beats/{index}/run");
+        let path = format!("/steps/{index}/run");
         quorate_run::open(&step.run).map_err(|error| validate::prefix_path(error, &path))?;
     }
     for challenge in lesson.challenges() {
         quorate_run::open(&challenge.run)
-            .map_err(|error| validate::prefix_path(error, "/task/run"))?;
+            .map_err(|error| validate::prefix_path(error, "/challenge/run"))?;
     }
     Ok(Content::Loaded(Rc::new(lesson)))
 }
@@ -267,9 +269,9 @@ pub fn from_quiz(file: &ScenarioFile) -> Option<Lesson> {
             ask_at: question.ask_at,
             until: question.until,
             card: file.description.clone().unwrap_or_default(),
-            ask: question.prompt,
+            prompt: question.prompt,
             options: question.options,
-            happened: question.outcome,
+            outcome: question.outcome,
             explanation: question.explanation,
             notes: None,
             experiment: None,

@@ -32,26 +32,26 @@ impl Lesson {
         if !self.aim.is_empty() {
             check_markup("/aim", &self.aim, MAX_CARD_LEN)?;
         }
-        for (path, text) in [("/seen_in", &self.seen_in), ("/coming", &self.planned)] {
+        for (path, text) in [("/seen_in", &self.seen_in), ("/planned", &self.planned)] {
             text.as_ref()
                 .map_or(Ok(()), |text| check_markup(path, text, MAX_CARD_LEN))?;
         }
         for (index, step) in self.steps.iter().enumerate() {
             step.validate()
-                .map_err(|error| prefix_path(error, &format!("/beats/{index}")))?;
+                .map_err(|error| prefix_path(error, &format!("/steps/{index}")))?;
         }
         let challenge_result = self.challenge.as_ref().map_or(Ok(()), Challenge::validate);
-        challenge_result.map_err(|error| prefix_path(error, "/task"))?;
+        challenge_result.map_err(|error| prefix_path(error, "/challenge"))?;
         let parameters_result = self
             .parameter_exercise
             .as_ref()
             .map_or(Ok(()), ParameterExercise::validate);
-        parameters_result.map_err(|error| prefix_path(error, "/choose"))?;
+        parameters_result.map_err(|error| prefix_path(error, "/parameter_exercise"))?;
         let classify_result = self
             .classify_exercise
             .as_ref()
             .map_or(Ok(()), ClassifyExercise::validate);
-        classify_result.map_err(|error| prefix_path(error, "/sort"))
+        classify_result.map_err(|error| prefix_path(error, "/classify_exercise"))
     }
 }
 
@@ -59,8 +59,8 @@ impl Lecture {
     pub(crate) fn validate(&self) -> Result<(), LocalizedMsg> {
         validate_version(self.version)?;
         check_optional_text("/title", &self.title, MAX_LINE_LEN)?;
-        ensure_field("/moments", !self.slides.is_empty(), || say!("file.missing"))?;
-        ensure_field("/moments", self.slides.len() <= MAX_SLIDES, || {
+        ensure_field("/slides", !self.slides.is_empty(), || say!("file.missing"))?;
+        ensure_field("/slides", self.slides.len() <= MAX_SLIDES, || {
             say!("error.too_many", most = MAX_SLIDES as u32)
         })?;
         ensure_field("/closing", self.closing.len() <= MAX_TAKEAWAYS, || {
@@ -72,7 +72,7 @@ impl Lecture {
         for (index, slide) in self.slides.iter().enumerate() {
             slide
                 .validate()
-                .map_err(|error| prefix_path(error, &format!("/moments/{index}")))?;
+                .map_err(|error| prefix_path(error, &format!("/slides/{index}")))?;
         }
         Ok(())
     }
@@ -91,7 +91,7 @@ impl Slide {
             SlideContent::BuiltIn(_) => Ok(()),
             SlideContent::Custom(step) => step
                 .validate_custom()
-                .map_err(|error| prefix_path(error, "/beat")),
+                .map_err(|error| prefix_path(error, "/content")),
         }
     }
 }
@@ -105,10 +105,10 @@ impl LessonStep {
             say!("lesson.quiz_too_late")
         })?;
         for (path, text, max) in [
-            ("/ask", &self.ask, MAX_LINE_LEN),
+            ("/prompt", &self.prompt, MAX_LINE_LEN),
             ("/card", &self.card, MAX_CARD_LEN),
-            ("/happened", &self.happened, MAX_CARD_LEN),
-            ("/why", &self.explanation, MAX_CARD_LEN),
+            ("/outcome", &self.outcome, MAX_CARD_LEN),
+            ("/explanation", &self.explanation, MAX_CARD_LEN),
         ] {
             check_optional_text(path, text, max)?;
         }
@@ -120,7 +120,7 @@ impl LessonStep {
         let is_valid = self.options.len() <= MAX_OPTIONS && correct_count <= 1;
         ensure_field("/options", is_valid, || say!("lesson.custom_options"))?;
         self.check_options()?;
-        validate_assertions("/truth", &self.assertions, self.until)
+        validate_assertions("/assertions", &self.assertions, self.until)
     }
 
     fn check_options(&self) -> Result<(), LocalizedMsg> {
@@ -128,7 +128,7 @@ impl LessonStep {
             let path = format!("/options/{index}");
             check_optional_text(&format!("{path}/text"), &option.text, MAX_LINE_LEN)?;
             let assertions = option.asserts.as_ref();
-            let path = format!("{path}/holds");
+            let path = format!("{path}/asserts");
             assertions.map_or(Ok(()), |assertions| assertions.validate(&path, self.until))?;
         }
         Ok(())
@@ -140,11 +140,11 @@ impl LessonStep {
         ensure_field("/ask_at", self.ask_at < self.until, || {
             say!("lesson.quiz_too_late")
         })?;
-        check_plain_line("/ask", &self.ask)?;
+        check_plain_line("/prompt", &self.prompt)?;
         for (path, text) in [
             ("/card", &self.card),
-            ("/happened", &self.happened),
-            ("/why", &self.explanation),
+            ("/outcome", &self.outcome),
+            ("/explanation", &self.explanation),
         ] {
             check_markup(path, text, MAX_CARD_LEN)?;
         }
@@ -156,7 +156,7 @@ impl LessonStep {
         }
         self.check_options()?;
         let is_known = self.experiment.is_none() || self.experiment().is_some();
-        ensure_field("/numbers", is_known, || {
+        ensure_field("/experiment", is_known, || {
             let found = self.experiment.clone().unwrap_or_default();
             let known: Vec<&str> = EXPERIMENTS.iter().map(|experiment| experiment.id).collect();
             say!(
@@ -165,10 +165,10 @@ impl LessonStep {
                 known = known.join(", ").as_str()
             )
         })?;
-        ensure_field("/truth", !self.assertions.is_empty(), || {
+        ensure_field("/assertions", !self.assertions.is_empty(), || {
             say!("file.missing")
         })?;
-        validate_assertions("/truth", &self.assertions, self.until)
+        validate_assertions("/assertions", &self.assertions, self.until)
     }
 }
 
@@ -217,7 +217,7 @@ impl ParameterExercise {
             )?;
             trial.goal.validate(&format!("{path}/goal"), trial.until)?;
             let up = trial.availability.is_none_or(|up| up.node <= 1_000);
-            ensure_field(&format!("{path}/up"), up, || {
+            ensure_field(&format!("{path}/availability"), up, || {
                 say!("field.range", min = 0_u32, max = 1_000_u32)
             })?;
         }
@@ -232,10 +232,10 @@ impl ClassifyExercise {
             check_plain_line(&format!("/kinds/{index}"), kind)?;
         }
         for (index, item) in self.items.iter().enumerate() {
-            check_plain_line(&format!("/things/{index}/name"), &item.name)?;
+            check_plain_line(&format!("/items/{index}/name"), &item.name)?;
             let known = (1..=self.kinds.len()).contains(&item.kind);
             let max = self.kinds.len() as u32;
-            ensure_field(&format!("/things/{index}/kind"), known, || {
+            ensure_field(&format!("/items/{index}/kind"), known, || {
                 say!("field.range", min = 1_u32, max = max)
             })?;
         }

@@ -89,9 +89,13 @@ fn parse_errors_name_the_field() {
         ("\"story\"", "\"tale\"", "/tale: "),
         ("\"nodes\": 1", "\"nodes\": 0", "/run/params/nodes: "),
         ("\"until\": \"2s\"", "\"until\": 2.5", "/expect/until: "),
-        ("[\"agreement\",", "[\"agrement\",", "/searches/0/about: "),
+        (
+            "[\"agreement\",",
+            "[\"agrement\",",
+            "/searches/0/properties: ",
+        ),
         ("\"kills\"", "\"deaths\"", "/searches/0/budgets: "),
-        ("\"search\": 1", "\"search\": 2", "/begin/search: "),
+        ("\"search\": 1", "\"search\": 2", "/starter/search: "),
         ("if key in self", "if key on self", "/solution: "),
     ] {
         let changed = documented_example().replacen(from, to, 1);

@@ -84,13 +84,17 @@ fn errors_identify_the_field_or_answer() {
         (
             "\"ask_at\":620000",
             "\"ask_at\":1000000",
-            "/beats/0/ask_at: ",
+            "/steps/0/ask_at: ",
         ),
-        ("\"right\":true", "\"right\":false", "/beats/0/options: "),
-        ("Which side", "**Which** side", "/beats/0/ask: "),
-        ("Node 1 got", "**Node 1 got", "/beats/0/happened: "),
-        ("\"ask\":", "\"asks\":", "/beats/0/asks: "),
-        ("\"vote\"", "\"vote\",\"colour\":1", "/beats/0/run/colour: "),
+        (
+            "\"correct\":true",
+            "\"correct\":false",
+            "/steps/0/options: ",
+        ),
+        ("Which side", "**Which** side", "/steps/0/prompt: "),
+        ("Node 1 got", "**Node 1 got", "/steps/0/outcome: "),
+        ("\"prompt\":", "\"asks\":", "/steps/0/asks: "),
+        ("\"vote\"", "\"vote\",\"colour\":1", "/steps/0/run/colour: "),
     ] {
         let error = parse_error(from, to);
         assert!(error.starts_with(expected), "{error}");
@@ -123,11 +127,11 @@ fn documented_examples_verify() {
         let example = examples.find(|text| text.contains(needle));
         example.and_then(|text| text.split("```").next())
     };
-    let example = next_example("\"beats\"").expect("the document has an example lesson");
+    let example = next_example("\"steps\"").expect("the document has an example lesson");
     let lesson =
         lesson::parse(example).unwrap_or_else(|error| panic!("{}", render(&error, Lang::En)));
     assert_eq!(lesson::verify::verify_lesson(&lesson), []);
-    let lecture = next_example("\"moments\"").expect("the document has an example lecture");
+    let lecture = next_example("\"slides\"").expect("the document has an example lecture");
     let lecture = quorate_course::lecture::parse(lecture.as_bytes());
     let lecture = lecture.unwrap_or_else(|error| panic!("{}", render(&error, Lang::En)));
     assert_eq!(lecture.verify(lesson::verify::advance_unbounded), []);
@@ -331,8 +335,8 @@ fn captured_slide_round_trips_through_file() {
         panic!("expected two slides");
     };
     assert_eq!(
-        referenced.content.step().map(|step| &step.ask),
-        Some(&find_lesson("split").steps[0].ask)
+        referenced.content.step().map(|step| &step.prompt),
+        Some(&find_lesson("split").steps[0].prompt)
     );
     let step = captured.content.step().expect("the slide embeds its step");
     let mut restored = open(&step.run).expect("the scenario is valid");
@@ -350,50 +354,53 @@ fn captured_slide_round_trips_through_file() {
 #[test]
 fn invalid_lecture_errors_name_the_field() {
     let lecture =
-        |slides: &str| format!(r#"{{"version":1,"title":{{"en":"x"}},"moments":[{slides}]}}"#);
+        |slides: &str| format!(r#"{{"version":1,"title":{{"en":"x"}},"slides":[{slides}]}}"#);
     let with_inline_step = |extra_fields: &str| {
         let run = r#""run":{"protocol":"vote"},"ask_at":"1s","until":"2s""#;
-        lecture(&format!(r#"{{"beat":{{{run}{extra_fields}}}}}"#))
+        lecture(&format!(r#"{{"content":{{{run}{extra_fields}}}}}"#))
     };
     assert!(quorate_course::lecture::parse(with_inline_step("").as_bytes()).is_ok());
     let long = "x".repeat(121);
     for (file, expected) in [
-        (lecture(""), "/moments: "),
+        (lecture(""), "/slides: "),
         (
-            lecture(r#"{"beat":"split/99"}"#),
-            "/moments/0/beat: This lesson has fewer beats",
+            lecture(r#"{"content":"split/99"}"#),
+            "/slides/0/content: This lesson has fewer beats",
         ),
         (
-            lecture(r#"{"beat":"splitt/1"}"#),
-            "/moments/0/beat: Needs a beat",
-        ),
-        (lecture(r#"{"beat":7}"#), "/moments/0/beat: Needs a beat"),
-        (
-            lecture(r#"{"beat":"split/1","colour":1}"#),
-            "/moments/0/colour: ",
+            lecture(r#"{"content":"splitt/1"}"#),
+            "/slides/0/content: Needs a beat",
         ),
         (
-            lecture(&[r#"{"beat":"split/1"}"#; 101].join(",")),
-            "/moments: At most 100",
+            lecture(r#"{"content":7}"#),
+            "/slides/0/content: Needs a beat",
+        ),
+        (
+            lecture(r#"{"content":"split/1","colour":1}"#),
+            "/slides/0/colour: ",
+        ),
+        (
+            lecture(&[r#"{"content":"split/1"}"#; 101].join(",")),
+            "/slides: At most 100",
         ),
         (
             with_inline_step(r#","colour":1"#),
-            "/moments/0/beat/colour: ",
+            "/slides/0/content/colour: ",
         ),
         (
             with_inline_step("").replace("2s", "0.5s"),
-            "/moments/0/beat/ask_at: ",
+            "/slides/0/content/ask_at: ",
         ),
         (with_inline_step("").replace("vote", "magic"), "protocol"),
         (
-            with_inline_step(&format!(r#","ask":{{"en":"{long}"}}"#)),
-            "/moments/0/beat/ask: ",
+            with_inline_step(&format!(r#","prompt":{{"en":"{long}"}}"#)),
+            "/slides/0/content/prompt: ",
         ),
         (
             with_inline_step(
-                r#","options":[{"text":{"en":"a"},"right":true},{"text":{"en":"b"},"right":true}]"#,
+                r#","options":[{"text":{"en":"a"},"correct":true},{"text":{"en":"b"},"correct":true}]"#,
             ),
-            "/moments/0/beat/options: ",
+            "/slides/0/content/options: ",
         ),
         (
             with_inline_step("").replace(r#""version":1"#, r#""version":9"#),

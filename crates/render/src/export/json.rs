@@ -22,7 +22,6 @@ struct RunRecord {
     events: Vec<EventRecord>,
     messages: Vec<MessageRecord>,
     history: Vec<OperationRecord>,
-    #[serde(rename = "promises")]
     properties: Vec<PropertyRecord>,
 }
 
@@ -62,11 +61,9 @@ struct OperationRecord {
 
 #[derive(Serialize)]
 struct PropertyRecord {
-    #[serde(rename = "promise")]
     id: &'static str,
-    #[serde(rename = "standing")]
     status: &'static str,
-    why: String,
+    explanation: String,
 }
 
 /// Serializes the events and messages within `span`, along with the scenario link, the client
@@ -149,6 +146,6 @@ fn property_record(state: &PropertyState, lang: Lang) -> PropertyRecord {
     PropertyRecord {
         id: state.property.id.as_str(),
         status: state.status.as_str(),
-        why: render(&state.reason, lang),
+        explanation: render(&state.reason, lang),
     }
 }

@@ -317,21 +317,21 @@ fn expectations(run: &Run, source_file: Option<&ScenarioFile>) -> Option<Expecta
     }
     let mut expect = observed_outcome(run)?;
     if let Some((_, original)) = original {
-        expect.moments = retain_valid_assertions(run, expect.until, &original.moments);
+        expect.assertions = retain_valid_assertions(run, expect.until, &original.assertions);
     }
     Some(expect)
 }
 
 /// Returns the original file's assertions that still hold for this run.
-fn retain_valid_assertions(run: &Run, until: Micros, moments: &[Assertions]) -> Vec<Assertions> {
+fn retain_valid_assertions(run: &Run, until: Micros, assertions: &[Assertions]) -> Vec<Assertions> {
     let Ok(mut replay) = quorate_run::open(&run.scenario()) else {
         return Vec::new();
     };
-    let moments = moments.iter().filter(|assertions| {
+    let assertions = assertions.iter().filter(|assertions| {
         let at = assertions.at.unwrap_or(until);
         at <= until && check_assertions_at(&mut replay, assertions, until).is_empty()
     });
-    moments.cloned().collect()
+    assertions.cloned().collect()
 }
 
 /// Returns the outcome at the cursor's time.

@@ -10,7 +10,6 @@ use serde::Serialize;
 #[derive(Clone, PartialEq, Debug, Default, Serialize)]
 pub struct Diagnosis {
     /// The protocol accepts no writes, so there is nothing to diagnose.
-    #[serde(rename = "unasked")]
     pub not_applicable: bool,
     /// The cluster answers no requests.
     pub blocked: bool,
@@ -21,28 +20,21 @@ pub struct Diagnosis {
     /// Repairs that each suffice to get the request answered.
     pub repairs: Vec<Repair>,
     /// The node that blocks the others, if there is exactly one.
-    #[serde(rename = "held_up")]
     pub blocker: Option<Blocker>,
     /// A combination that helps when no single repair does.
-    #[serde(rename = "together")]
     pub combined_repair: Option<CombinedRepair>,
     /// How many more arbitrary node failures are tolerated.
-    #[serde(rename = "spare")]
     pub tolerated_failures: u8,
     /// Every node is running.
     pub all_up: bool,
     /// Any single node can serve on its own.
-    #[serde(rename = "alone")]
     pub any_node_suffices: bool,
     /// Nodes whose individual failure makes the cluster unavailable.
-    #[serde(rename = "vital")]
     pub critical: NodeSet,
     /// The nodes that can serve despite faulty links. Empty if all running nodes can.
-    #[serde(rename = "able")]
     pub serving: NodeSet,
     /// The client-facing subset of the serving nodes. Empty if clients may contact any running
     /// node.
-    #[serde(rename = "accept")]
     pub accepting: NodeSet,
     /// The role the serving nodes must first elect, if the old leader may keep acting alone.
     #[serde(skip)]
@@ -56,9 +48,7 @@ pub enum Repair {
     Restart(NodeId),
     Resume(NodeId),
     /// Heals every link of one endpoint.
-    #[serde(rename = "mend")]
     Heal(Endpoint),
-    #[serde(rename = "mend_all")]
     HealAll,
     Kill(NodeId),
 }
@@ -67,7 +57,6 @@ pub enum Repair {
 /// making progress.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 pub struct Blocker {
-    #[serde(rename = "by")]
     pub node: NodeId,
     pub heard_by: NodeSet,
 }
@@ -76,11 +65,9 @@ pub struct Blocker {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 pub struct CombinedRepair {
     /// All links must be healed as well.
-    #[serde(rename = "mend")]
     pub heal: bool,
     /// How many arbitrary members of `candidates` must be revived.
     pub count: u8,
-    #[serde(rename = "of")]
     pub candidates: NodeSet,
     /// Some of the candidates are paused rather than down.
     pub paused: bool,

@@ -27,10 +27,8 @@ const LIVENESS_POLL_INTERVAL: Micros = Micros::from_millis(1_000);
 /// A sequence of steps that violates a property.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Counterexample {
-    #[serde(rename = "promise")]
     pub property: PropertyId,
     /// The violation appears in the fault-free execution after the last step, not at that step.
-    #[serde(rename = "in_the_end")]
     pub is_liveness: bool,
     pub steps: Vec<TraceStep>,
     /// `None` if the steps cannot be scheduled. The model checker ignores time, so real timers and
@@ -123,34 +121,25 @@ fn describe_divergence(run: &Run) -> Option<(LocalizedMsg, LocalizedMsg)> {
 /// A language-independent description of one counterexample step. Pairs are (sender, receiver).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum TraceStep {
-    #[serde(rename = "Heard")]
     Delivered(Endpoint, Endpoint),
-    #[serde(rename = "Lost")]
     Dropped(Endpoint, Endpoint),
-    #[serde(rename = "Doubled")]
     Duplicated(Endpoint, Endpoint),
-    #[serde(rename = "Rang")]
     TimerFired(NodeId),
     Killed(NodeId),
     Restarted(NodeId),
     LostDisk(NodeId),
     Paused(NodeId),
     Resumed(NodeId),
-    #[serde(rename = "Asked")]
     Requested(ClientId),
-    #[serde(rename = "AskedAgain")]
     Retried(ClientId),
     Cut(NodeId, NodeId),
-    #[serde(rename = "Ordered")]
     AdminCommand(NodeId),
     /// One unit of time passes for all nodes except the given one.
     TimePassed(Option<NodeId>),
     /// A node's timers run slower (positive) or faster (negative), in thousandths. Added during
     /// scheduling, since the model checker has no clocks.
-    #[serde(rename = "ClockRuns")]
     ClockSkewed(NodeId, i16),
     /// A node starts equivocating toward the given nodes.
-    #[serde(rename = "Lied")]
     Equivocated(NodeId, NodeSet),
 }
 

@@ -10,33 +10,24 @@ use super::passes::{PassStrategy, PropertyGroup};
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum StopReason {
     /// Every state reachable within the budgets was visited.
-    #[serde(rename = "Everything")]
     Exhausted,
     /// A counterexample was found for every property of the pass.
-    #[serde(rename = "Found")]
     AllFound,
-    #[serde(rename = "States")]
     StateLimit,
-    #[serde(rename = "Memory")]
     MemoryLimit,
     /// A randomized pass ran to completion, which is not exhaustive.
-    #[serde(rename = "Chance")]
     SamplingFinished,
     /// The pass was cancelled or never started.
-    #[serde(rename = "Stopped")]
     Cancelled,
 }
 
 /// The result of one search pass.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct PassReport {
-    #[serde(rename = "topic")]
     pub group: PropertyGroup,
-    #[serde(rename = "way")]
     pub strategy: PassStrategy,
     pub states: u32,
     pub depth: u32,
-    #[serde(rename = "ended")]
     pub stop_reason: StopReason,
 }
 
@@ -46,14 +37,11 @@ pub struct Coverage {
     pub passes: Vec<PassReport>,
     pub budgets: Budgets,
     /// Budgets exhausted on some path. Raising them could reach more states.
-    #[serde(rename = "ran_out")]
     pub exhausted_budgets: Vec<BudgetKind>,
     /// Properties of the protocol that the search does not check.
-    #[serde(rename = "unjudged")]
     pub unchecked: Vec<PropertyId>,
     /// The number of later plan entries ignored, because the search injects faults from its budgets
     /// instead.
-    #[serde(rename = "left_out")]
     pub ignored_actions: u32,
     /// Whether a value was decided in any visited state, or `None` if no pass checked that.
     pub decided: Option<bool>,

@@ -24,25 +24,19 @@ use super::passes::{
 /// The progress of a running search.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct SearchProgress {
-    #[serde(rename = "topic")]
     pub group: PropertyGroup,
-    #[serde(rename = "way")]
     pub strategy: PassStrategy,
     /// The one-based number of the current pass.
     pub pass: u8,
-    #[serde(rename = "passes")]
     pub pass_count: u8,
     /// Distinct states visited in this pass.
     pub states: u32,
-    #[serde(rename = "most")]
     pub max_states: u32,
     /// The size of the frontier.
-    #[serde(rename = "waiting")]
     pub frontier: u32,
     /// The number of steps from the initial state to the states being expanded.
     pub depth: u32,
     /// The sum of distinct states over all passes so far.
-    #[serde(rename = "all_states")]
     pub total_states: u64,
     /// Memory used by this pass.
     pub bytes: u64,

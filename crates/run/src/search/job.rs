@@ -37,19 +37,14 @@ pub struct SearchJob {
     pub from: Micros,
     pub budgets: Budgets,
     /// Requests per client in addition to those in the plan.
-    #[serde(rename = "requests")]
     pub extra_requests: u8,
     /// Whether to also check liveness once faults stop.
-    #[serde(rename = "ahead")]
     pub check_liveness: bool,
     /// Limit on distinct states per pass.
-    #[serde(rename = "states")]
     pub max_states: u32,
     /// Memory limit in bytes.
-    #[serde(rename = "bytes")]
     pub max_bytes: u64,
     /// If set, runs this one pass instead of the protocol's default passes.
-    #[serde(rename = "only")]
     pub single_pass: Option<SinglePass>,
 }
 
@@ -57,9 +52,7 @@ pub struct SearchJob {
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct SinglePass {
     /// The properties to check.
-    #[serde(rename = "about")]
     pub properties: Vec<PropertyId>,
-    #[serde(rename = "way")]
     pub strategy: PassStrategy,
 }
 

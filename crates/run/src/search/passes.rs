@@ -14,13 +14,10 @@ use super::job::SinglePass;
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum PropertyGroup {
     /// Invariants on node state, such as agreement and leader uniqueness.
-    #[serde(rename = "Values")]
     Safety,
     /// Consistency of the client history.
-    #[serde(rename = "History")]
     Linearizability,
     /// Once faults stop, every request is answered and the replicas converge.
-    #[serde(rename = "Answers")]
     Liveness,
 }
 
@@ -30,10 +27,10 @@ pub enum PropertyGroup {
 pub enum PassStrategy {
     /// Breadth-first search, which finds the shortest counterexamples.
     #[default]
-    #[serde(rename = "near")]
+    #[serde(alias = "near")]
     BreadthFirst,
     /// Beam search over randomly sampled states, which reaches greater depths.
-    #[serde(rename = "far")]
+    #[serde(alias = "far")]
     Beam,
 }
 

@@ -182,48 +182,37 @@ pub struct SweepSummary {
     /// Requests that succeeded.
     pub answered: u64,
     /// Runs in which every request succeeded.
-    #[serde(rename = "served")]
     pub fully_served_runs: u64,
     /// Mean latency of successful requests.
     pub mean: Micros,
     pub median: Micros,
     /// 99th percentile of the latency.
-    #[serde(rename = "slowest_hundredth")]
     pub p99: Micros,
     /// Standard deviation of the latency.
-    #[serde(rename = "deviation")]
     pub std_dev: Micros,
     pub reads: u64,
     /// Reads that missed a write which completed before they began.
-    #[serde(rename = "stale")]
     pub stale_reads: u64,
     /// Runs that violated a safety property.
-    #[serde(rename = "broken")]
     pub violating_runs: u64,
     /// Runs in which a committed value was reverted.
-    #[serde(rename = "lost")]
     pub reverting_runs: u64,
     /// Runs in which the first election had no winner.
-    #[serde(rename = "split")]
     pub split_vote_runs: u64,
     /// Settled blocks, summed over all runs.
     pub blocks: u64,
     /// Settled blocks mined by the last node, which is the attacker if there is one.
-    #[serde(rename = "mined")]
     pub attacker_blocks: u64,
     /// Mean number of messages per run.
     pub messages: f64,
     /// The seed with the highest latency.
     pub slowest_seed: Option<u64>,
     /// The lowest seed that violates a safety property.
-    #[serde(rename = "broken_seed")]
     pub violating_seed: Option<u64>,
     /// The lowest seed with a violation, a reverted commit, a split vote, a stale read or an
     /// unsuccessful request.
-    #[serde(rename = "odd_seed")]
     pub anomalous_seed: Option<u64>,
     /// The seed with the most leaders, if that is more than one.
-    #[serde(rename = "restless_seed")]
     pub most_leaders_seed: Option<u64>,
 }
 

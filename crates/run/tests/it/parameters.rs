@@ -19,24 +19,25 @@ fn parameter_reference_is_up_to_date() {
 const INTRODUCTION: &str = "\
 # Parameters
 
-What `params` and `broken_rules` of a [scenario](scenario-format.md) can name, and at the end the guarantees for
-`promises`. Written by `UPDATE_EXPECT=1 cargo test -p quorate-run parameters` from the table that the page's settings are made of.
+This page lists the names that a [scenario](scenario-format.md) can use in `params`, `disabled_rules` and
+[`properties`](#guarantees). It is generated from the protocols' definitions by
+`UPDATE_EXPECT=1 cargo test -p quorate-run parameters`.
 
-A time is in milliseconds, or has a unit, such as `\"2s\"`. A switch is `true` or `false`; files that the page has saved
-say `\"yes\"` or `\"no\"` for that. Where a range or a default has a number of nodes after it, it follows that number.
-**With** names the settings without which a parameter does nothing.
+Durations are numbers of milliseconds, or strings with a unit, such as `\"2s\"`. Booleans are `true` or
+`false`; the app saves them as `\"yes\"` or `\"no\"`. A range or default followed by a node count depends on
+the cluster size. **Requires** lists the settings under which a parameter has an effect.
 ";
 
 fn render_document() -> String {
     let mut out = INTRODUCTION.to_owned();
     for (protocol, name, _) in PROTOCOLS {
         let _ = write!(out, "\n## `{protocol}`: {}\n\n", en(*name));
-        out.push_str("| parameter | values | default | what it is |\n|---|---|---|---|\n");
+        out.push_str("| Parameter | Values | Default | Description |\n|---|---|---|---|\n");
         let specs = variants(protocol);
         for param in &specs[0].1.params {
             let _ = writeln!(out, "| `{}` | {}", param.id, render_row(param, &specs));
         }
-        out.push_str("\n| rule | what happens when it is broken | can break |\n|---|---|---|\n");
+        out.push_str("\n| Rule | Effect of disabling it | Can violate |\n|---|---|---|\n");
         for rule in rules(&specs) {
             let violates = rule.violates.iter().map(|id| format!("`{id}`"));
             let violates = violates.collect::<Vec<_>>().join(", ");
@@ -54,12 +55,17 @@ fn render_document() -> String {
 const PROPERTIES_INTRODUCTION: &str = "
 ## Guarantees
 
-What `promises` of a file can name. One that holds always is `holds` or `broken`. One that must come true once is
-`pending`, then `reached`. One that must come true in the end is `holds` while nothing is owed, `pending` while it
-still can, `waits` while a fault stands in its way, or `broken`. In brackets: only with some settings; with others
-it is `not_made`. A program of your own gives `agreement` if it uses `decide`, and `one_leader` if it uses `lead`.
+These are the names allowed in `properties`. The possible statuses depend on the kind of property:
 
-| guarantee | must hold | what it says | protocols |
+- **Safety:** `holds` or `broken`.
+- **Reachability:** `pending`, then `reached`.
+- **Liveness:** `holds` while nothing is outstanding, `pending` while progress is possible, `waits` while a
+  fault prevents progress, or `broken`.
+
+A protocol in parentheses provides the property only in some configurations. In the others, its status is
+`not_made`. A Python protocol provides `agreement` if it calls `decide`, and `one_leader` if it calls `lead`.
+
+| Property | Kind | Description | Protocols |
 |---|---|---|---|
 ";
 
@@ -89,9 +95,9 @@ fn render_properties() -> String {
     let mut out = PROPERTIES_INTRODUCTION.to_owned();
     for (property, protocols) in rows {
         let when = match property.id.kind() {
-            PropertyKind::Always => "always",
-            PropertyKind::Eventually => "in the end",
-            PropertyKind::Sometimes => "once",
+            PropertyKind::Always => "Safety",
+            PropertyKind::Eventually => "Liveness",
+            PropertyKind::Sometimes => "Reachability",
         };
         let description = describe(property.name, property.hint);
         let _ = writeln!(
@@ -190,7 +196,7 @@ fn render_row(param: &ParamSpec, specs: &[(String, ProtocolInfo)]) -> String {
                 .is_none_or(|variant_param| variant_param.kind == param.kind);
             format!("{min} to {max}{unit}{}", size_note(same))
         }
-        ParamKind::Switch => "switch".to_owned(),
+        ParamKind::Switch => "boolean".to_owned(),
         ParamKind::Program => "text of up to 20,000 characters, or a list of lines".to_owned(),
         ParamKind::Choice(choices) => {
             let choices = choices
@@ -201,7 +207,7 @@ fn render_row(param: &ParamSpec, specs: &[(String, ProtocolInfo)]) -> String {
     };
     let default = match (&param.kind, &param.value) {
         (ParamKind::Switch, value) => (*value == ParamValue::switch(true)).to_string(),
-        (ParamKind::Program, _) => "a write to a majority".to_owned(),
+        (ParamKind::Program, _) => "a majority-write program".to_owned(),
         (_, ParamValue::Text(choice)) => format!("`{choice}`"),
         (_, ParamValue::Number(number)) => {
             let same = variant_param
@@ -220,7 +226,7 @@ fn render_row(param: &ParamSpec, specs: &[(String, ProtocolInfo)]) -> String {
             .filter(|label| *label != LARGER_CLUSTER)
             .collect();
         if !visible_in.is_empty() {
-            let _ = write!(description, " **With** {}.", visible_in.join(" or "));
+            let _ = write!(description, " **Requires** {}.", visible_in.join(" or "));
         }
     }
     format!("{values} | {default} | {description} |")

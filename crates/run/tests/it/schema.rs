@@ -58,21 +58,21 @@ fn every_action_matches_schema() {
     for action in [
         json!({ "kill": 1 }),
         json!({ "lose_disk": 1 }),
-        json!({ "lie": { "node": 2, "to": [node(3), { "client": "A" }] } }),
+        json!({ "equivocate": { "node": 2, "to": [node(3), { "client": "A" }] } }),
         json!({ "skew": { "node": 1, "permille": -500 } }),
         json!({ "cut": link }),
-        json!({ "mend": link }),
-        json!({ "split": [1, 2] }),
+        json!({ "heal": link }),
+        json!({ "partition": [1, 2] }),
         json!("heal_all"),
-        json!({ "trouble": { "a": node(1), "b": node(2), "trouble": { "slow_percent": 300, "loss_permille": null } } }),
+        json!({ "degrade": { "a": node(1), "b": node(2), "settings": { "slow_percent": 300, "loss_permille": null } } }),
         json!({ "drop": message }),
         json!({ "delay": { "message": message, "by": 1000 } }),
         json!({ "request": { "client": "A", "node": null, "command": write } }),
         json!({ "request": { "client": "B", "node": 2, "command": swap } }),
         json!({ "request": { "client": "B", "command": { "append": { "key": "x", "digit": 9 } } } }),
-        json!({ "ring": { "node": 1, "timer": 0 } }),
-        json!({ "order": { "node": 1, "order": { "voters": [1, 2, 3] } } }),
-        json!({ "order": { "node": 1, "order": { "hand_over": 2 } } }),
+        json!({ "fire_timer": { "node": 1, "timer": 0 } }),
+        json!({ "admin": { "node": 1, "command": { "set_voters": [1, 2, 3] } } }),
+        json!({ "admin": { "node": 1, "command": { "transfer_leadership": 2 } } }),
     ] {
         let file = json!({
             "version": 1, "protocol": "vote", "plan": [{ "at": 5, "action": action }],
@@ -132,13 +132,13 @@ fn documented_quiz_is_valid() {
 fn optional_fields_match_schema_and_round_trip() {
     for extra in [
         json!({ "layout": "chart" }),
-        json!({ "title": { "zh": "只有中文" }, "about": { "en": "In English only." } }),
+        json!({ "title": { "zh": "只有中文" }, "description": { "en": "In English only." } }),
         json!({ "captions": [{ "at": 0, "en": "One." }, { "at": 5, "zh": "二。" }] }),
-        json!({ "expect": { "until": 9, "promises": {}, "moments": [
-            { "at": 5, "verdict": "blocked", "answered": { "A": 1 }, "promises": { "agreement": "holds" } },
-            { "happened": [{ "read": { "client": "A", "value": 4, "node": 2 } }, { "leads": { "term": 2 } }] },
-            { "happened": [{ "told": { "client": "A", "outcome": "unknown" } }, { "overwritten": {} }] },
-            { "happened": [{ "taken_back": { "key": "x", "value": 4, "node": 1 } }] },
+        json!({ "expect": { "until": 9, "properties": {}, "assertions": [
+            { "at": 5, "status": "blocked", "answered": { "A": 1 }, "properties": { "agreement": "holds" } },
+            { "happened": [{ "read": { "client": "A", "value": 4, "node": 2 } }, { "elected": { "term": 2 } }] },
+            { "happened": [{ "response": { "client": "A", "outcome": "unknown" } }, { "truncated": {} }] },
+            { "happened": [{ "revoked": { "key": "x", "value": 4, "node": 1 } }] },
             { "never": [{ "decided": { "key": "x", "value": 4 } }], "sent": { "since": 1, "count": 2 } },
             { "stored": [{ "node": 1, "key": "x", "value": 4 }, { "node": 2, "key": "x" }] },
         ] } }),
@@ -160,7 +160,7 @@ fn times_may_have_units() {
     let file = json!({
         "version": 1, "protocol": "vote",
         "network": { "delay": { "fixed": "0.5ms" } },
-        "clients": { "count": 1, "patience": "1.25s" },
+        "clients": { "count": 1, "timeout": "1.25s" },
         "plan": [{ "at": "620ms", "action": "heal_all" }],
     });
     validate(&file).expect("the file matches the schema");
@@ -180,8 +180,8 @@ fn schema_and_parser_reject_invalid_files() {
         json!({ "plan": [{ "at": 5, "action": { "kill": 0 } }] }),
         json!({ "plan": [{ "at": -5, "action": "heal_all" }] }),
         json!({ "plan": [{ "at": "5  s", "action": "heal_all" }] }),
-        json!({ "expect": { "until": 9, "moments": [{ "verdict": "good" }] } }),
-        json!({ "clients": { "count": 0, "patience": 1_500_000 } }),
+        json!({ "expect": { "until": 9, "assertions": [{ "status": "good" }] } }),
+        json!({ "clients": { "count": 0, "timeout": 1_500_000 } }),
         json!({ "layout": "square" }),
         json!({ "captions": [{ "at": 1 }] }),
         json!({ "captions": [{ "at": 1, "en": "x".repeat(601) }] }),

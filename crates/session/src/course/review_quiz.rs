@@ -91,9 +91,9 @@ fn question_step(
         ask_at: REQUEST_TIME.saturating_add(Micros::from_millis(20)),
         until: Micros::from_millis(900),
         card: LocalizedString::default(),
-        ask: LocalizedString::default(),
+        prompt: LocalizedString::default(),
         options: options.iter().map(choice).collect(),
-        happened: LocalizedString::default(),
+        outcome: LocalizedString::default(),
         explanation: localize(&say!(
             "review.why",
             nodes = u32::from(nodes),
@@ -124,8 +124,8 @@ fn crash_question(nodes: u8, down: u8) -> LessonStep {
             nodes = u32::from(nodes),
             down = u32::from(down)
         )),
-        ask: localize(&say!("review.kills.ask")),
-        happened: localize(&outcome),
+        prompt: localize(&say!("review.kills.ask")),
+        outcome: localize(&outcome),
         ..question_step(nodes, crashes.collect(), vec![request(0, 0, 7)], &options)
     }
 }
@@ -157,8 +157,8 @@ fn partition_question(nodes: u8, split_off: u8) -> LessonStep {
             one = u32::from(rest),
             other = u32::from(split_off)
         )),
-        ask: localize(&say!("review.split.ask")),
-        happened: localize(&outcome),
+        prompt: localize(&say!("review.split.ask")),
+        outcome: localize(&outcome),
         ..question_step(
             nodes,
             vec![Action::Partition(split_off_nodes)],

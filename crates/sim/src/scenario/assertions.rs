@@ -32,7 +32,7 @@ pub struct Assertions {
     pub at: Option<Micros>,
     /// The overall status of the cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(rename = "verdict")]
+    #[serde(alias = "verdict")]
     pub status: Option<StatusKind>,
     /// How many requests of each client have been answered.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
@@ -43,7 +43,7 @@ pub struct Assertions {
         feature = "schema",
         schemars(with = "BTreeMap<String, schema::PropertyStatus>")
     )]
-    #[serde(rename = "promises")]
+    #[serde(alias = "promises")]
     pub properties: BTreeMap<String, String>,
     /// Events that have occurred by then.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -96,7 +96,7 @@ pub enum ExpectedEvent {
         node: Option<NodeId>,
     },
     /// A client received the outcome of an update.
-    #[serde(rename = "told")]
+    #[serde(alias = "told")]
     Response {
         client: ClientId,
         outcome: ExpectedResponse,
@@ -112,7 +112,7 @@ pub enum ExpectedEvent {
         node: Option<NodeId>,
     },
     /// A node became leader in this term or a later one.
-    #[serde(rename = "leads")]
+    #[serde(alias = "leads")]
     Elected {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         node: Option<NodeId>,
@@ -120,7 +120,7 @@ pub enum ExpectedEvent {
         term: Option<u32>,
     },
     /// A node lost a value that it had decided.
-    #[serde(rename = "taken_back")]
+    #[serde(alias = "taken_back")]
     Revoked {
         key: Key,
         #[cfg_attr(feature = "schema", schemars(range(max = u32::MAX)))]
@@ -129,7 +129,7 @@ pub enum ExpectedEvent {
         node: Option<NodeId>,
     },
     /// A node truncated its log.
-    #[serde(rename = "overwritten")]
+    #[serde(alias = "overwritten")]
     Truncated {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         node: Option<NodeId>,
@@ -154,7 +154,7 @@ impl Assertions {
         if let Some(at) = self.at {
             ensure_time_in_range(&format!("{path}/at"), at, Micros::ZERO, until)?;
         }
-        validate_statuses(&format!("{path}/promises"), &self.properties)
+        validate_statuses(&format!("{path}/properties"), &self.properties)
     }
 }
 
@@ -176,13 +176,13 @@ pub(super) fn validate_statuses(
 /// Validates a list of assertion sets for a run that ends at `until`.
 pub fn validate_assertions(
     path: &str,
-    moments: &[Assertions],
+    assertions: &[Assertions],
     until: Micros,
 ) -> Result<(), LocalizedMsg> {
-    ensure_field(path, moments.len() <= MAX_ASSERTIONS, || {
+    ensure_field(path, assertions.len() <= MAX_ASSERTIONS, || {
         say!("error.too_many", most = MAX_ASSERTIONS as u32)
     })?;
-    let mut numbered = moments.iter().enumerate();
+    let mut numbered = assertions.iter().enumerate();
     numbered
         .try_for_each(|(index, assertions)| assertions.validate(&format!("{path}/{index}"), until))
 }

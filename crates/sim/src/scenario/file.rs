@@ -46,7 +46,7 @@ pub struct ScenarioFile {
     /// What the run shows, in a sentence or two.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph"))]
-    #[serde(rename = "about")]
+    #[serde(alias = "about")]
     pub description: Option<LocalizedString>,
     /// The run shows a known failure. The page lists such runs separately.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -63,7 +63,7 @@ pub struct ScenarioFile {
     /// The ids of protocol rules to disable, in order to show why they are needed.
     #[serde(default)]
     #[cfg_attr(feature = "schema", schemars(length(max = MAX_NAMES)))]
-    #[serde(rename = "broken_rules")]
+    #[serde(alias = "broken_rules")]
     pub disabled_rules: Vec<String>,
     /// The seed for all random choices. The same seed always produces the same run.
     #[serde(default)]
@@ -79,7 +79,7 @@ pub struct ScenarioFile {
     pub plan: Vec<TimedAction>,
     /// The id of a built-in scenario to show side by side. Its setup runs this file's actions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(rename = "beside")]
+    #[serde(alias = "beside")]
     pub compare_with: Option<String>,
     /// Captions, sorted by time.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -153,12 +153,13 @@ pub struct Expectations {
         feature = "schema",
         schemars(with = "BTreeMap<String, schema::PropertyStatus>")
     )]
-    #[serde(rename = "promises")]
+    #[serde(alias = "promises")]
     pub properties: BTreeMap<String, String>,
-    /// What must be true at certain moments.
+    /// Assertions about specific times in the run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "schema", schemars(length(max = super::assertions::MAX_ASSERTIONS)))]
-    pub moments: Vec<Assertions>,
+    #[serde(alias = "moments")]
+    pub assertions: Vec<Assertions>,
     /// How many operations must have been answered by the end.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub answered: Option<u32>,
@@ -209,7 +210,7 @@ impl ScenarioFile {
     pub fn validate(&self) -> Result<(), LocalizedMsg> {
         for (name, text, max) in [
             ("/title", &self.title, MAX_TITLE_CHARS),
-            ("/about", &self.description, MAX_TEXT_CHARS),
+            ("/description", &self.description, MAX_TEXT_CHARS),
         ] {
             if let Some(text) = text {
                 validate_text(name, &text.en, &text.zh, max)?;
@@ -221,10 +222,10 @@ impl ScenarioFile {
             })
         };
         check_count("/params", self.params.len(), MAX_NAMES)?;
-        check_count("/broken_rules", self.disabled_rules.len(), MAX_NAMES)?;
+        check_count("/disabled_rules", self.disabled_rules.len(), MAX_NAMES)?;
         let is_known = |id: &String| EMBEDDED_SCENARIOS.iter().any(|entry| entry.id == id);
         ensure_field(
-            "/beside",
+            "/compare_with",
             self.compare_with.as_ref().is_none_or(is_known),
             || say!("file.no_run"),
         )?;
@@ -242,11 +243,11 @@ impl Expectations {
     fn validate(&self) -> Result<(), LocalizedMsg> {
         ensure_time_in_range("/expect/until", self.until, Micros::ZERO, MAX_TIME)?;
         let within_limit = self.properties.len() <= MAX_NAMES;
-        ensure_field("/expect/promises", within_limit, || {
+        ensure_field("/expect/properties", within_limit, || {
             say!("error.too_many", most = MAX_NAMES as u32)
         })?;
-        validate_statuses("/expect/promises", &self.properties)?;
-        validate_assertions("/expect/moments", &self.moments, self.until)?;
+        validate_statuses("/expect/properties", &self.properties)?;
+        validate_assertions("/expect/assertions", &self.assertions, self.until)?;
         let is_hash = |hash: &String| {
             hash.len() == 16 && hash.bytes().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f'))
         };

@@ -44,7 +44,7 @@ pub struct Scenario {
     pub params: Params,
     /// The ids of the protocol rules that are disabled to inject a bug.
     #[serde(default)]
-    #[serde(rename = "broken_rules")]
+    #[serde(alias = "broken_rules")]
     pub disabled_rules: Vec<String>,
     #[serde(default)]
     pub seed: u64,
@@ -108,12 +108,12 @@ pub struct ClientSettings {
     /// How long a client waits before it retries at another node.
     #[serde(default = "default_timeout")]
     #[cfg_attr(feature = "schema", schemars(extend("minimum" = validate::CLIENT_TIMEOUT_RANGE.0, "maximum" = validate::CLIENT_TIMEOUT_RANGE.1)))]
-    #[serde(rename = "patience")]
+    #[serde(alias = "patience")]
     pub timeout: Micros,
     /// If set, clients generate requests on their own, each this long after the previous response.
     #[serde(default)]
     #[cfg_attr(feature = "schema", schemars(extend("minimum" = Micros::from_millis(1))))]
-    #[serde(rename = "busy_every")]
+    #[serde(alias = "busy_every")]
     pub request_interval: Option<Micros>,
     /// The percentage of generated requests that are reads. Those that are not reads, swaps or
     /// appends are writes.

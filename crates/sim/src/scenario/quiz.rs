@@ -31,18 +31,18 @@ pub struct Quiz {
     pub until: Micros,
     /// The text of the question.
     #[cfg_attr(feature = "schema", schemars(with = "schema::Title"))]
-    #[serde(rename = "ask")]
+    #[serde(alias = "ask")]
     pub prompt: LocalizedString,
     /// The possible answers. Exactly one must be correct.
     #[cfg_attr(feature = "schema", schemars(length(min = 2, max = MAX_OPTIONS)))]
     pub options: Vec<QuizOption>,
     /// The outcome of the run.
     #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph"))]
-    #[serde(rename = "happened")]
+    #[serde(alias = "happened")]
     pub outcome: LocalizedString,
     /// The explanation of the outcome.
     #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph"))]
-    #[serde(rename = "why")]
+    #[serde(alias = "why")]
     pub explanation: LocalizedString,
 }
 
@@ -56,11 +56,11 @@ pub struct QuizOption {
     pub text: LocalizedString,
     /// Whether this is the correct answer.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    #[serde(rename = "right")]
+    #[serde(alias = "right")]
     pub correct: bool,
     /// What would be true of the run if this answer were correct.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(rename = "holds")]
+    #[serde(alias = "holds")]
     pub asserts: Option<Assertions>,
 }
 
@@ -73,9 +73,9 @@ impl Quiz {
         let text = |name: &str, text: &LocalizedString, max| {
             validate_text(&format!("/question/{name}"), &text.en, &text.zh, max)
         };
-        text("ask", &self.prompt, MAX_LINE_CHARS)?;
-        text("happened", &self.outcome, MAX_EXPLANATION_CHARS)?;
-        text("why", &self.explanation, MAX_EXPLANATION_CHARS)?;
+        text("prompt", &self.prompt, MAX_LINE_CHARS)?;
+        text("outcome", &self.outcome, MAX_EXPLANATION_CHARS)?;
+        text("explanation", &self.explanation, MAX_EXPLANATION_CHARS)?;
         validate_options("/question/options", &self.options)?;
         for (index, option) in self.options.iter().enumerate() {
             text(
@@ -83,7 +83,7 @@ impl Quiz {
                 &option.text,
                 MAX_LINE_CHARS,
             )?;
-            let path = format!("/question/options/{index}/holds");
+            let path = format!("/question/options/{index}/asserts");
             let asserts = option.asserts.as_ref();
             asserts.map_or(Ok(()), |assertions| assertions.validate(&path, self.until))?;
         }
@@ -105,7 +105,7 @@ pub struct Narration {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub title: Option<LocalizedString>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(rename = "about")]
+    #[serde(alias = "about")]
     pub description: Option<LocalizedString>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub captions: Vec<Caption>,

@@ -45,14 +45,14 @@ impl Scenario {
             1_000,
         )?;
         ensure_time_in_range(
-            "/clients/patience",
+            "/clients/timeout",
             self.clients.timeout,
             CLIENT_TIMEOUT_RANGE.0,
             CLIENT_TIMEOUT_RANGE.1,
         )?;
         if let Some(interval) = self.clients.request_interval {
             ensure_time_in_range(
-                "/clients/busy_every",
+                "/clients/request_interval",
                 interval,
                 Micros::from_millis(1),
                 MAX_TIME,
@@ -89,7 +89,7 @@ impl Scenario {
         let max = MAX_ID_LEN as u32;
         for (path, count) in [
             ("/params", self.params.len()),
-            ("/broken_rules", self.disabled_rules.len()),
+            ("/disabled_rules", self.disabled_rules.len()),
         ] {
             ensure_field(path, count <= MAX_ID_LEN, || {
                 say!("error.too_many", most = max)
@@ -106,7 +106,7 @@ impl Scenario {
             }
         }
         let mut rules = self.disabled_rules.iter();
-        rules.try_for_each(|rule| check_id("/broken_rules", rule))
+        rules.try_for_each(|rule| check_id("/disabled_rules", rule))
     }
 
     fn validate_delay(&self) -> Result<(), LocalizedMsg> {
@@ -170,9 +170,19 @@ pub(super) fn validate_timed_action(timed_action: &TimedAction) -> Result<(), Lo
         }
         Action::Degrade { settings, .. } => {
             let slow = settings.slow_percent.unwrap_or(100);
-            ensure_in_range("/plan/action/trouble/trouble/slow_percent", slow, 1, 10_000)?;
+            ensure_in_range(
+                "/plan/action/degrade/settings/slow_percent",
+                slow,
+                1,
+                10_000,
+            )?;
             let loss = settings.loss_permille.unwrap_or(0).into();
-            ensure_in_range("/plan/action/trouble/trouble/loss_permille", loss, 0, 1_000)
+            ensure_in_range(
+                "/plan/action/degrade/settings/loss_permille",
+                loss,
+                0,
+                1_000,
+            )
         }
         _ => Ok(()),
     }
@@ -246,7 +256,7 @@ mod tests {
         );
         assert_eq!(
             rejected_path(|s| s.disabled_rules.push("\n".to_owned())),
-            "Word(\"/broken_rules\")"
+            "Word(\"/disabled_rules\")"
         );
         let word = ParamValue::Text(long);
         assert_eq!(

@@ -9,8 +9,11 @@ use serde_json::Value;
 
 use crate::input::Input;
 
-/// Top-level fields that identify a scenario, lesson, lecture or task.
-const IDENTIFYING_FIELDS: [&str; 4] = ["protocol", "beats", "moments", "searches"];
+/// Top-level fields that identify a scenario, lesson, lecture or task, including the former
+/// names of `steps` and `slides`.
+const IDENTIFYING_FIELDS: [&str; 6] = [
+    "protocol", "steps", "slides", "searches", "beats", "moments",
+];
 
 /// Replaces each directory by the documents in it, recursively and sorted by name.
 ///

@@ -91,7 +91,8 @@ pub struct Args {
 
     /// Check only this property, which needs fewer states (repeatable)
     #[arg(
-        long = "about",
+        long = "property",
+        alias = "about",
         value_name = "PROPERTY",
         help_heading = "Scenarios only"
     )]
@@ -101,7 +102,7 @@ pub struct Args {
     pub from: Option<Micros>,
     /// Check liveness from every state, not only from terminal ones
     ///
-    /// Finds livelocks and, with `--about steady` or `--about undisturbed`, endless or unnecessary
+    /// Finds livelocks and, with `--property steady` or `--property undisturbed`, endless or unnecessary
     /// elections.
     #[arg(long, help_heading = "Scenarios only")]
     pub ahead: bool,

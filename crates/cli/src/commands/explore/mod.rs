@@ -31,7 +31,7 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
         Some(name) if models::NAMES.contains(&name) || !Path::new(name).exists() => {
             ensure!(
                 !args.has_scenario_options(),
-                "--about, --from, --ahead and --save need a scenario file, which '{name}' is not"
+                "--property, --from, --ahead and --save need a scenario file, which '{name}' is not"
             );
             print(&models::check(name, args)?, args, out)
         }

@@ -84,7 +84,7 @@ impl Report {
                 Some((name, limit.parse::<u8>().ok()?))
             });
             report["budgets"] = limits.collect();
-            report["ran_out"] = json!(budgets.exhausted);
+            report["exhausted_budgets"] = json!(budgets.exhausted);
         }
         report
     }
@@ -157,14 +157,14 @@ impl Violation {
     fn to_json(&self) -> Value {
         let trace = self.trace.as_ref();
         json!({
-            "promise": self.property,
+            "property": self.property,
             "kind": match self.property.kind() {
                 PropertyKind::Always => "always",
                 PropertyKind::Eventually => "eventually",
                 PropertyKind::Sometimes => "sometimes",
             },
             "steps": trace.map(Vec::len),
-            "way": trace.map(|steps| Value::from_iter(steps.iter().map(|step| step.json.clone()))),
+            "trace": trace.map(|steps| Value::from_iter(steps.iter().map(|step| step.json.clone()))),
         })
     }
 

@@ -78,24 +78,26 @@ impl TraceStep {
             Step::Duplicate(envelope) => message_step("duplicate", envelope),
             Step::Kill(node) => node_step("kill", *node, "crashes"),
             Step::Restart(node) => node_step("restart", *node, "restarts"),
-            Step::LoseDisk(node) => node_step("lose the disk of", *node, "loses its disk"),
+            Step::LoseDisk(node) => node_step("lose_disk", *node, "loses its disk"),
             Step::Pause(node) => node_step("pause", *node, "pauses"),
             Step::Resume(node) => node_step("resume", *node, "resumes"),
-            Step::Invoke(client) => client_step("ask", *client, "sends a request"),
-            Step::Retry(client) => client_step("ask again", *client, "retries"),
+            Step::Invoke(client) => client_step("request", *client, "sends a request"),
+            Step::Retry(client) => client_step("retry", *client, "retries"),
             Step::FireTimer(node, timer, _) => {
                 let timer = labels.timer(protocol, *timer);
-                node_step("ring", *node, &format!("fires a timer: {timer}")).with("timer", timer)
+                node_step("fire_timer", *node, &format!("fires a timer: {timer}"))
+                    .with("timer", timer)
             }
             Step::Admin(node, command) => {
                 let command = json!(command).to_string();
                 let event = format!("receives the admin command {command}");
-                node_step("order", *node, &event).with("timer", command)
+                node_step("admin", *node, &event).with("command", command)
             }
             Step::Equivocate(node, peers) => {
                 let names: Vec<String> = peers.iter().map(name).collect();
                 let event = format!("equivocates toward {}", names.join(", "));
-                node_step("lie", *node, &event).with("to", Value::from_iter(peers.iter().map(id)))
+                node_step("equivocate", *node, &event)
+                    .with("to", Value::from_iter(peers.iter().map(id)))
             }
             Step::Cut(from, to) => TraceStep {
                 text: format!("link node {} → node {} fails", from.label(), to.label()),
@@ -111,7 +113,7 @@ impl TraceStep {
                     Some(node) => format!("clocks advance, except on node {}", node.label()),
                     None => "clocks advance".to_owned(),
                 },
-                json: json!({ "do": "let time pass", "late": lagging.map(NodeId::label) }),
+                json: json!({ "do": "tick", "late": lagging.map(NodeId::label) }),
             },
         }
     }

@@ -29,12 +29,12 @@ impl Report<'_> {
                     violation.partial_order.iter().map(|&index| self.operation_json(index))
                 ),
                 "blocked": self.operation_json(violation.failed_op),
-                "why": self.explain_violation(violation),
+                "explanation": self.explain_violation(violation),
             }),
             CheckResult::Undecided { key } => json!({
                 "linearizable": null,
                 "key": file.keys[*key as usize],
-                "why": self.explain_undecided(*key),
+                "explanation": self.explain_undecided(*key),
             }),
         };
         report["operations"] = file.history.operations.len().into();

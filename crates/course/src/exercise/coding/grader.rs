@@ -169,7 +169,7 @@ impl CodingTask {
         let mut programs = vec![
             ("/solution".to_owned(), &self.solution, "solved".to_owned()),
             (
-                "/begin".to_owned(),
+                "/starter".to_owned(),
                 &self.starter.program,
                 self.starter.summary(),
             ),

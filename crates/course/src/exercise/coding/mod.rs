@@ -53,12 +53,12 @@ pub struct CodingTask {
     /// Also requires that some request is answered when messages take longer than the program's
     /// timeouts.
     #[serde(default)]
-    #[serde(rename = "slower")]
+    #[serde(alias = "slower")]
     pub tolerates_slow_network: bool,
     /// The counterexample searches to run, in order, once the scenario passes.
     pub searches: Vec<SearchSpec>,
     /// The starter program, which must fail.
-    #[serde(rename = "begin")]
+    #[serde(alias = "begin")]
     pub starter: FailingProgram,
     /// Hints, from the gentlest to the most revealing.
     pub hints: Vec<LocalizedString>,
@@ -85,9 +85,9 @@ pub struct FailingProgram {
     pub search: Option<usize>,
     /// The violated property, or `None` if the scenario merely misses its expectations.
     #[serde(default)]
-    #[serde(rename = "promise")]
+    #[serde(alias = "promise")]
     pub property: Option<String>,
-    #[serde(rename = "why")]
+    #[serde(alias = "why")]
     pub explanation: LocalizedString,
 }
 
@@ -96,13 +96,13 @@ pub struct FailingProgram {
 #[serde(deny_unknown_fields)]
 pub struct SearchSpec {
     /// The ids of the properties to check.
-    #[serde(rename = "about")]
+    #[serde(alias = "about")]
     pub properties: Vec<String>,
     /// The maximum number of faults of each kind, keyed by the budget names of `quorate explore`.
     #[serde(default)]
     pub budgets: BTreeMap<String, u8>,
     #[serde(default)]
-    #[serde(rename = "way")]
+    #[serde(alias = "way")]
     pub strategy: PassStrategy,
     /// Client requests that replace the scenario's schedule.
     #[serde(default)]
@@ -244,7 +244,7 @@ impl CodingTask {
                 .map_err(|error| prefix_path(error, &path))?;
         }
         validate_failing_program(&self.starter, self.searches.len())
-            .map_err(|error| prefix_path(error, "/begin"))?;
+            .map_err(|error| prefix_path(error, "/starter"))?;
         for (index, failing) in self.wrong.iter().enumerate() {
             let path = format!("/wrong/{index}");
             validate_failing_program(failing, self.searches.len())
@@ -269,12 +269,12 @@ impl SearchSpec {
         let budget_names = BudgetKind::ALL.map(BudgetKind::name);
         let budgets: Vec<&String> = self.budgets.keys().collect();
         check_known_names("/budgets", &budgets, &budget_names)?;
-        ensure_field("/about", !self.properties.is_empty(), || {
+        ensure_field("/properties", !self.properties.is_empty(), || {
             say!("file.missing")
         })?;
         let properties: Vec<&String> = self.properties.iter().collect();
         promises.map_or(Ok(()), |known| {
-            check_known_names("/about", &properties, known)
+            check_known_names("/properties", &properties, known)
         })
     }
 }
@@ -294,7 +294,7 @@ fn validate_failing_program(
     failing: &FailingProgram,
     search_count: usize,
 ) -> Result<(), LocalizedMsg> {
-    check_markup("/why", &failing.explanation, MAX_CARD_LEN)?;
+    check_markup("/explanation", &failing.explanation, MAX_CARD_LEN)?;
     let in_range = failing
         .search
         .is_none_or(|search| (1..=search_count).contains(&search));

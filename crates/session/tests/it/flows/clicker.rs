@@ -139,7 +139,7 @@ fn slide_keeps_captions_of_its_run() {
         en: text.to_owned(),
         zh: String::new(),
     };
-    step.ask = english("Can they still write?");
+    step.prompt = english("Can they still write?");
     step.options = ["Yes", "No"]
         .map(|text| QuizOption {
             text: english(text),

@@ -19,10 +19,10 @@ fn scenario_with_question(name: &str, protocol: &str) -> String {
         "question": {
             "ask_at": "500ms",
             "until": "900ms",
-            "ask": {"en": format!("Question {name}?")},
-            "options": [{"text": {"en": "Yes"}, "right": true}, {"text": {"en": "No"}}],
-            "happened": {"en": "Something."},
-            "why": {"en": "Because."},
+            "prompt": {"en": format!("Question {name}?")},
+            "options": [{"text": {"en": "Yes"}, "correct": true}, {"text": {"en": "No"}}],
+            "outcome": {"en": "Something."},
+            "explanation": {"en": "Because."},
         },
     });
     file.to_string()
@@ -40,7 +40,7 @@ fn assert_shows_question(user: &mut TestUser, name: &str, protocol: &str) {
         .position
         .step()
         .expect("the file has a question");
-    assert_eq!(step.ask.en, format!("Question {name}?"));
+    assert_eq!(step.prompt.en, format!("Question {name}?"));
     assert!(session.lesson().is_asking());
 }
 

@@ -144,7 +144,7 @@ fn reload_keeps_a_review_question_when_the_url_names_a_built_in_lesson() {
             .position
             .step()
             .unwrap()
-            .ask
+            .prompt
             .clone()
     };
     assert_eq!(question(&reloaded), question(&user));

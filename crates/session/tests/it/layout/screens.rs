@@ -203,7 +203,7 @@ impl Screen<'_> {
 fn card_text(step: &LessonStep, lang: Lang) -> String {
     let correct = step.options.iter().find(|choice| choice.correct);
     let correct = correct.map(|choice| &choice.text);
-    let texts = [&step.ask, &step.happened, &step.explanation]
+    let texts = [&step.prompt, &step.outcome, &step.explanation]
         .into_iter()
         .chain(correct);
     let texts: Vec<&str> = texts.map(|text| text.in_lang(lang)).collect();

@@ -9,6 +9,7 @@ use serde::de::{
 };
 use serde::forward_to_deserialize_any;
 
+use super::aliases::join_names;
 use super::error::{ParseError, sanitize};
 use super::json::Value;
 
@@ -141,7 +142,7 @@ impl<'de> Deserializer<'de> for &'de Value {
             _ => {
                 return Err(ParseError::new(say!(
                     "file.one_of",
-                    known = known.join(", ").as_str()
+                    known = join_names(known).as_str()
                 )));
             }
         };

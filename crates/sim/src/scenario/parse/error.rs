@@ -7,6 +7,8 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::say;
 use serde::de::{self, Expected, Unexpected};
 
+use super::aliases::join_names;
+
 /// The maximum number of characters that an error message quotes from the file.
 const MAX_QUOTED_CHARS: usize = 40;
 
@@ -66,10 +68,6 @@ pub fn sanitize(text: &str) -> String {
         sanitized.push('…');
     }
     sanitized
-}
-
-fn join_names(known: &[&str]) -> String {
-    known.join(", ")
 }
 
 impl fmt::Display for ParseError {

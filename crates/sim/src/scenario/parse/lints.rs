@@ -31,9 +31,10 @@ pub fn lint(file: &[u8]) -> Vec<LocalizedMsg> {
     let Ok(file) = parse_json(file) else {
         return Vec::new();
     };
-    // Lectures (files with `moments`) are written in one language, even if their generated title
+    // Lectures (files with `slides`) are written in one language, even if their generated title
     // has both.
-    let title_languages = match (file.field("title"), file.field("moments")) {
+    let slides = file.field("slides").or(file.field("moments"));
+    let title_languages = match (file.field("title"), slides) {
         (Some(title), None) => languages(title),
         _ => [false; 2],
     };
@@ -96,17 +97,17 @@ mod tests {
 
     #[test]
     fn warns_about_missing_unit_and_translation() {
-        let file = r#"{"title": {"en": "Week 6"}, "beats": [{"ask_at": 420, "until": "1s",
-            "ask": {"zh": "能写吗？"}, "why": {"en": "Yes.", "zh": "能。"},
+        let file = r#"{"title": {"en": "Week 6"}, "steps": [{"ask_at": 420, "until": "1s",
+            "prompt": {"zh": "能写吗？"}, "explanation": {"en": "Yes.", "zh": "能。"},
             "run": {"network": {"delay": {"fixed": 500}}, "plan": [{"at": 60000, "action": {"kill": 3}}]}}]}"#;
         let warnings = lint(file.as_bytes()).into_iter();
         let warnings: Vec<String> = warnings.map(|warning| render(&warning, Lang::En)).collect();
         assert_eq!(warnings.len(), 2, "{warnings:?}");
         assert!(
-            warnings[0].starts_with("/beats/0/ask_at") && warnings[0].contains("\"420ms\""),
+            warnings[0].starts_with("/steps/0/ask_at") && warnings[0].contains("\"420ms\""),
             "{warnings:?}"
         );
-        assert!(warnings[1].starts_with("/beats/0/ask "), "{warnings:?}");
+        assert!(warnings[1].starts_with("/steps/0/prompt "), "{warnings:?}");
     }
 
     #[test]
