@@ -57,11 +57,11 @@ fn merged_shards_equal_unsharded_sweep() {
 #[test]
 fn merging_preserves_violations_stale_reads_and_blocks() {
     for (name, statistic) in [
-        ("raft-figure-8", "restless_seed"),
-        ("believe-leaders", "broken_seed"),
-        ("register-stale-read", "stale"),
-        ("chain-double-spend", "lost"),
-        ("chain-selfish", "mined"),
+        ("raft-figure-8", "most_leaders_seed"),
+        ("believe-leaders", "violating_seed"),
+        ("register-stale-read", "stale_reads"),
+        ("chain-double-spend", "reverting_runs"),
+        ("chain-selfish", "attacker_blocks"),
     ] {
         let file = scenario(name);
         let shard = |seeds| quorate(&["sweep", &file, "--json", "--seeds", seeds]).assert();

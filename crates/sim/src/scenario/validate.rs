@@ -235,33 +235,36 @@ mod tests {
         crate::scenario::catalog::default_scenario()
             .validate()
             .expect("the default scenario is valid");
-        assert_eq!(rejected_path(|s| s.version = 9), "Word(\"/version\")");
+        assert_eq!(rejected_path(|s| s.version = 9), "Verbatim(\"/version\")");
         assert_eq!(
             rejected_path(|s| s.clients.count = 0),
-            "Word(\"/clients/count\")"
+            "Verbatim(\"/clients/count\")"
         );
         assert_eq!(
             rejected_path(|s| s.network.loss_permille = 1_001),
-            "Word(\"/network/loss_permille\")"
+            "Verbatim(\"/network/loss_permille\")"
         );
         let late = TimedAction {
             at: Micros(u64::MAX),
             action: Action::HealAll,
         };
-        assert_eq!(rejected_path(|s| s.plan.push(late)), "Word(\"/plan/at\")");
+        assert_eq!(
+            rejected_path(|s| s.plan.push(late)),
+            "Verbatim(\"/plan/at\")"
+        );
         let long = "x".repeat(61);
         assert_eq!(
             rejected_path(|s| s.protocol = long.clone()),
-            "Word(\"/protocol\")"
+            "Verbatim(\"/protocol\")"
         );
         assert_eq!(
             rejected_path(|s| s.disabled_rules.push("\n".to_owned())),
-            "Word(\"/disabled_rules\")"
+            "Verbatim(\"/disabled_rules\")"
         );
         let word = ParamValue::Text(long);
         assert_eq!(
             rejected_path(|s| drop(s.params.insert("mode".to_owned(), word))),
-            "Word(\"/params\")"
+            "Verbatim(\"/params\")"
         );
         let delay = Delay::Uniform {
             min: Micros(2),
@@ -269,7 +272,7 @@ mod tests {
         };
         assert_eq!(
             rejected_path(|s| s.network.delay = delay),
-            "Word(\"/network/delay\")"
+            "Verbatim(\"/network/delay\")"
         );
     }
 }
