@@ -174,8 +174,8 @@ pub type Slot = u32;
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SlotContent {
     Empty,
-    /// The slot was decided and compacted; only its effect on the state machine remains.
     Value(LogCommand),
+    /// The slot was decided and compacted; only its effect on the state machine remains.
     Compacted,
 }
 

@@ -63,8 +63,8 @@ pub struct AvailabilityTarget {
 
 #[derive(Clone, PartialEq, Debug)]
 pub struct TrialResult {
-    /// A scenario that demonstrates the result.
     pub passed: bool,
+    /// A scenario that demonstrates the result.
     pub scenario: Rc<Scenario>,
     /// The cluster's availability in hundredths of a percent, if the trial measures it.
     pub availability: Option<u32>,
