@@ -5,7 +5,7 @@ const FIREFOX_SPEC = "firefox.spec.mjs";
 
 export default defineConfig({
   testDir: "specs",
-  // Exhaustive passes are tagged @soak. QUORATE_SOAK=1 runs them in addition to the other tests.
+  // Exhaustive passes and secondary flows are tagged @soak. QUORATE_SOAK=1 runs them too.
   grepInvert: process.env.QUORATE_SOAK === "1" ? undefined : /@soak/,
   fullyParallel: true,
   workers: 2,

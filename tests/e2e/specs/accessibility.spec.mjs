@@ -83,7 +83,7 @@ test("the skip link moves focus past the header", async ({ page }) => {
   await expect(page.locator("#stage-area:focus-within")).toBeAttached();
 });
 
-test("Tab reaches the main controls, and a button and a node show their focus", async ({ page }) => {
+test("Tab reaches the main controls, and a button and a node show their focus", SOAK, async ({ page }) => {
   await openWithInspector(page);
   const reached = [];
   await forEachTabStop(page, async (element) => reached.push(await element.getAttribute("data-testid")));

@@ -3,7 +3,7 @@
 import { expectAccessible } from "../support/accessibility.mjs";
 import { expectNodeState, expectRun, expectText, openPaused, press, readRun, repeat, waitForRun } from "../support/app.mjs";
 import { CHINESE_PHONE } from "../support/data.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 import { expectNoHorizontalScroll } from "../support/layout.mjs";
 
 const branchButton = (page, branch, action) => page.getByTestId(`branch-${branch}`).getByTestId(`branch-${action}`);
@@ -44,7 +44,7 @@ test("a branch can be renamed, deleted and restored", async ({ page }) => {
   await expectRun(page, { hash: original.hash, step: original.step });
 });
 
-test("two branches can be compared side by side", async ({ page }) => {
+test("two branches can be compared side by side", SOAK, async ({ page }) => {
   const [first, second] = [page.getByTestId("side-first"), page.getByTestId("side-second")];
   await branchButton(page, 0, "compare").click();
   await expectText(page.getByTestId("parting"), /They part at \d+ ms. Different now: nodes? 2/);
@@ -64,7 +64,7 @@ test("two branches can be compared side by side", async ({ page }) => {
 test.describe("on a phone in Chinese", () => {
   test.use(CHINESE_PHONE);
 
-  test("the dialog fits and is accessible", async ({ page }) => {
+  test("the dialog fits and is accessible", SOAK, async ({ page }) => {
     await expect(page.getByRole("dialog").getByRole("heading", { name: "分支" })).toBeVisible();
     await expectNoHorizontalScroll(page);
     await expectAccessible(page);

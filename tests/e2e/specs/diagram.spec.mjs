@@ -4,7 +4,7 @@ import { expectAccessible } from "../support/accessibility.mjs";
 import {
   FAST_POLL, expectText, openPaused, press, readRun, readText, repeat, waitForFrames, waitForRun,
 } from "../support/app.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 import { expectNoHorizontalScroll } from "../support/layout.mjs";
 
 const countMessages = async (page) => Number(await page.getByTestId("diagram-axis").getAttribute("data-shown"));
@@ -38,7 +38,7 @@ test("arrow keys select events and show their causes", async ({ page }) => {
   await expect(page.getByTestId("diagram")).toHaveCount(0);
 });
 
-test("the mouse selects a message, filters kinds, zooms, pans and seeks", async ({ page }) => {
+test("the mouse selects a message, filters kinds, zooms, pans and seeks", SOAK, async ({ page }) => {
   const axis = page.getByTestId("diagram-axis");
   const box = await axis.boundingBox();
   const tooltip = axis.locator(".timeline-tip");
@@ -85,7 +85,7 @@ test("the mouse selects a message, filters kinds, zooms, pans and seeks", async 
 test.describe("on a tablet in Chinese", () => {
   test.use({ viewport: { width: 1024, height: 768 }, hasTouch: true, locale: "zh-CN", colorScheme: "dark" });
 
-  test("pinching zooms the diagram", async ({ page, context }) => {
+  test("pinching zooms the diagram", SOAK, async ({ page, context }) => {
     await expect(page.getByTestId("diagram")).toHaveAttribute("aria-label", "时空图");
     await expectNoHorizontalScroll(page);
     await expectAccessible(page);

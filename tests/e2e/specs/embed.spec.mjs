@@ -7,7 +7,7 @@ import {
   press, readRun, repeat, shareLink, waitForFrames,
 } from "../support/app.mjs";
 import { QUIZ_SCENARIO } from "../support/data.mjs";
-import { test as base, expect } from "../support/fixtures.mjs";
+import { SOAK, test as base, expect } from "../support/fixtures.mjs";
 import { expectNoHorizontalScroll } from "../support/layout.mjs";
 import { startServer } from "../support/server.mjs";
 
@@ -134,7 +134,7 @@ test("the trusted origin receives events and controls playback", async ({ host, 
   expect(await host.frame.locator("html").evaluate(() => localStorage.getItem("quorate-lang"))).toBeNull();
 });
 
-test("invalid commands are rejected with a reason", async ({ host }) => {
+test("invalid commands are rejected with a reason", SOAK, async ({ host }) => {
   await host.embed();
   await host.receive("ready");
   for (const [command, reason] of [
@@ -153,7 +153,7 @@ test("invalid commands are rejected with a reason", async ({ host }) => {
   }
 });
 
-test("the open command loads a run, which links to the full app and plays to its end", async ({ host, baseURL, newUserPage }) => {
+test("the open command loads a run, which links to the full app and plays to its end", SOAK, async ({ host, baseURL, newUserPage }) => {
   const author = await newUserPage();
   await openApp(author);
   await openLibraryRun(author, "paxos");
@@ -213,7 +213,7 @@ test("a frame handles playback keys and ignores other shortcuts and dropped file
   expect(outcome).toEqual({ canceledEvents: [], sessionKeys: [] });
 });
 
-test("clicker keys are forwarded to the host, which steps from caption to caption", async ({ page, host }) => {
+test("clicker keys are forwarded to the host, which steps from caption to caption", SOAK, async ({ page, host }) => {
   const { frame } = host;
   await openApp(page);
   await pause(page);
@@ -241,7 +241,7 @@ test("clicker keys are forwarded to the host, which steps from caption to captio
   await host.receive("moment", ({ moment, more }) => moment.ms === 0 && more);
 });
 
-test("an embedded run asks its question", async ({ page }) => {
+test("an embedded run asks its question", SOAK, async ({ page }) => {
   await page.setViewportSize({ width: 720, height: 480 });
   await openApp(page);
   await pause(page);
@@ -274,7 +274,7 @@ test("an untrusted origin receives no events and cannot control playback", async
 });
 
 for (const viewport of [{ width: 320, height: 260 }, { width: 720, height: 480 }]) {
-  test(`the stage, status line and controls fit a frame of ${viewport.width}x${viewport.height}`, async ({ page }) => {
+  test(`the stage, status line and controls fit a frame of ${viewport.width}x${viewport.height}`, SOAK, async ({ page }) => {
     await page.setViewportSize(viewport);
     await openApp(page, "?embed");
     await page.getByTestId("play").click();

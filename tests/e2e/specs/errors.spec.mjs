@@ -5,7 +5,7 @@ import {
   EXPLORE, expectNodeState, expectPlaying, expectRun, expectText, expectVerdict, openApp, openPaused, openSettings, pause,
   press, readRun, setMaxSpeed, submitField, waitForRun,
 } from "../support/app.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 test("an invalid setting is rejected at its field, and a valid one can be undone", async ({ page }) => {
   await openApp(page);
@@ -31,7 +31,7 @@ test("an invalid setting is rejected at its field, and a valid one can be undone
   await expect(field).toHaveValue("5");
 });
 
-test("an out-of-range value is not written, by mouse or by keyboard", async ({ page }) => {
+test("an out-of-range value is not written, by mouse or by keyboard", SOAK, async ({ page }) => {
   await openPaused(page);
   await page.getByTestId("client-A").click();
   const field = page.locator("#ask-value");
@@ -50,7 +50,7 @@ test("an out-of-range value is not written, by mouse or by keyboard", async ({ p
   await expect(page.getByText("x = 12").first()).toBeVisible();
 });
 
-test("conflicting settings are reported at both fields", async ({ page }) => {
+test("conflicting settings are reported at both fields", SOAK, async ({ page }) => {
   await openApp(page);
   await openSettings(page);
   await page.getByTestId("param-threshold").selectOption("t_plus_one");
@@ -92,7 +92,7 @@ test("a malformed link is reported and leaves a working run", async ({ page }) =
   expect(await readRun(page)).toEqual(before);
 });
 
-test("a panic shows a crash screen with a link to the run and a restart button", async ({ page, context, pageErrors }) => {
+test("a panic shows a crash screen with a link to the run and a restart button", SOAK, async ({ page, context, pageErrors }) => {
   await openApp(page);
   await setMaxSpeed(page);
   await expectVerdict(page, "committed");

@@ -154,7 +154,7 @@ test("an animation is a GIF of the selected interval, and encoding can be cancel
   await expect(page.getByTestId("save-export")).toBeVisible();
 });
 
-test("data is exported as JSON or CSV, and text can be copied", async ({ page, context }) => {
+test("data is exported as JSON or CSV, and text can be copied", SOAK, async ({ page, context }) => {
   await context.grantPermissions(CLIPBOARD_PERMISSIONS);
   await openExportDialog(page, "run");
   const full = JSON.parse((await save(page)).text);
@@ -185,7 +185,7 @@ test("data is exported as JSON or CSV, and text can be copied", async ({ page, c
 test.describe("on a phone in Chinese", () => {
   test.use({ ...CHINESE_PHONE, colorScheme: "dark" });
 
-  test("the dialog fits and is accessible", async ({ page }) => {
+  test("the dialog fits and is accessible", SOAK, async ({ page }) => {
     await openExportDialog(page, "sequence");
     await expectAccessible(page);
     await page.getByTestId("export-stage").check();

@@ -4,7 +4,7 @@ import {
   expectLinkFaults, expectNodeState, expectPartitions, expectPressed, expectText, expectVerdict, midpoint, nodeCenter,
   openApp, openLibraryRun, openPaused, pause, press, setMaxSpeed,
 } from "../support/app.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 async function clickNode(page, node) {
   const { x, y } = await nodeCenter(page, node);
@@ -80,7 +80,7 @@ test("nodes can be killed, partitioned and healed with the keyboard alone", asyn
   await expectVerdict(page, "committed");
 });
 
-test("a drawn line cuts every link it crosses, as one undo step", async ({ page }) => {
+test("a drawn line cuts every link it crosses, as one undo step", SOAK, async ({ page }) => {
   await page.setViewportSize({ width: 1600, height: 1000 });
   await openPaused(page);
   const [node1, node2, node3] = await Promise.all([1, 2, 3].map((node) => nodeCenter(page, node)));

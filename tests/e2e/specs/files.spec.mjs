@@ -5,7 +5,7 @@ import {
   expectText, expectVerdict, openApp, openPaused, openScenario, pause, press, readRun, repeat, setMaxSpeed, waitForRun,
 } from "../support/app.mjs";
 import { readRepositoryFile, readRepositoryJson } from "../support/data.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 const SCENARIO = {
   version: 1,
@@ -114,7 +114,7 @@ test("Ctrl+O opens, Ctrl+S saves, and a file can be dropped anywhere", async ({ 
   await expect(dropHint).toBeHidden();
 });
 
-test("an invalid file is rejected with a reason and leaves the run unchanged", async ({ page }) => {
+test("an invalid file is rejected with a reason and leaves the run unchanged", SOAK, async ({ page }) => {
   // The native tests cover all of them.
   const sample = readInvalidFiles().filter((_, index) => index % 12 === 0);
   expect(sample.length).toBeGreaterThan(7);

@@ -3,7 +3,7 @@
 import {
   expectLinkFaults, expectNodeState, expectPartitions, expectText, midpoint, nodeCenter, openPaused, press,
 } from "../support/app.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 /** Moves the focus to `target` with Tab or Shift+Tab alone and presses `key` there. */
 async function tabToAndPress(page, target, key) {
@@ -89,7 +89,7 @@ test("a Byzantine node lists its twins until the action is undone", async ({ pag
 test.describe("in Chinese", () => {
   test.use({ locale: "zh-CN" });
 
-  test("link delay and clock skew can be set with the keyboard alone", async ({ page }) => {
+  test("link delay and clock skew can be set with the keyboard alone", SOAK, async ({ page }) => {
     await openPaused(page);
     await press(page, "3", "n");
     await tabToAndPress(page, page.getByTestId("slow"), "Enter");

@@ -3,7 +3,7 @@
 import {
   expectLinkFaults, expectNodeState, expectPartitions, expectPaused, expectText, openPaused, press, readText, repeat,
 } from "../support/app.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 test("nodes, links and messages can be selected and acted on with keys", async ({ page }) => {
   await openPaused(page);
@@ -41,7 +41,7 @@ test("nodes, links and messages can be selected and acted on with keys", async (
   await expect.poll(() => readText(inspector)).toBe(firstMessage);
 });
 
-test("focus moves on when the focused button is replaced", async ({ page }) => {
+test("focus moves on when the focused button is replaced", SOAK, async ({ page }) => {
   await openPaused(page);
   await page.getByTestId("split").focus();
   await press(page, "Enter", "4", "5", "Enter");

@@ -2,7 +2,7 @@
 
 import { clickMenuItem, closeDialog, expectLanguage, expectText, openApp, openPaused, press, readText } from "../support/app.mjs";
 import { CHINESE_TEXT } from "../support/data.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 const MESSAGE_KEY_OR_PLACEHOLDER = /\b[a-z]+\.[a-z_]+(\.[a-z_]+)?\b(?=\s|$)|[{}]/;
 
@@ -32,7 +32,7 @@ test("a Chinese browser gets Chinese", async ({ newUserPage }) => {
   await expectLanguage(page, "zh");
 });
 
-test("no view shows a message key or an unfilled placeholder", async ({ page }) => {
+test("no view shows a message key or an unfilled placeholder", SOAK, async ({ page }) => {
   const dialog = page.locator("dialog[open]");
   for (const view of ["learn", "explore", "present"]) {
     await openApp(page, `?view=${view}`);

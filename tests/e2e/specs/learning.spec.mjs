@@ -5,7 +5,7 @@ import {
   setMaxSpeed, skipAnimation,
 } from "../support/app.mjs";
 import { LAPTOP, PHONE } from "../support/data.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 test("the introduction leads from crashes and a partition to the first lesson", async ({ page }) => {
   await page.goto("./");
@@ -78,7 +78,7 @@ test("a lesson waits at each question, reveals the answer and records completion
   await expectText(page.getByTestId("lesson-title"), "Even numbers");
 });
 
-test("a lesson can be resumed after changing its run or opening another", async ({ page }) => {
+test("a lesson can be resumed after changing its run or opening another", SOAK, async ({ page }) => {
   await page.goto("?lesson=split");
   await skipAnimation(page);
   await page.getByTestId("node-2").click();
@@ -111,7 +111,7 @@ test.describe("on a small screen in Chinese", () => {
     if ((await focusState()) !== "gone") await press(page, "Enter");
   }
 
-  test("a lesson can be completed with the keyboard alone", async ({ page }) => {
+  test("a lesson can be completed with the keyboard alone", SOAK, async ({ page }) => {
     await page.goto("?lesson=split");
     await expect(page.getByTestId("lesson-title")).toHaveText("网络分区");
     for (const [index, answerKey] of ["1", "1", "3", "2"].entries()) {

@@ -6,7 +6,7 @@ import {
   readText, repeat, waitForFrames, waitForRun,
 } from "../support/app.mjs";
 import { LAPTOP, QUIZ_SCENARIO } from "../support/data.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 const PARTITION_QUESTION = "Which side can still decide on a new value?";
 
@@ -128,7 +128,7 @@ test("the speaker window mirrors and controls the presentation", async ({ page }
   await expect(speaker.getByText(QUIZ_SCENARIO.question.outcome.en)).toBeVisible();
 });
 
-test("a custom lecture is edited, stored, presented, saved and reopened", async ({ page, context, newUserPage }) => {
+test("a custom lecture is edited, stored, presented, saved and reopened", SOAK, async ({ page, context, newUserPage }) => {
   await page.setViewportSize(LAPTOP);
   let firstSlide;
   let endOfRun;
@@ -218,7 +218,7 @@ test("a custom lecture is edited, stored, presented, saved and reopened", async 
   });
 });
 
-test("a lecture hosted next to the app opens by URL", async ({ page, server }) => {
+test("a lecture hosted next to the app opens by URL", SOAK, async ({ page, server }) => {
   const slides = [{ content: "copies/2" }, { content: "even/1", notes: { en: "Ask the last row." } }];
   server.overrides.set("week6.json", JSON.stringify({ version: 1, title: { en: "Week 6" }, slides }));
   await page.goto("?lecture=week6.json&beat=2");

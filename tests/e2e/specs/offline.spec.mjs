@@ -3,7 +3,7 @@
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expectVerdict, openApp, openLibraryRun, readRun, setMaxSpeed } from "../support/app.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 import { DIST } from "../support/server.mjs";
 
 /** Waits until the service worker has cached all files and controls the page. */
@@ -29,7 +29,7 @@ test("the app works offline and leaves other pages in its directory alone", asyn
   await expect(page.getByTestId("run")).toBeVisible();
 });
 
-test("an update is offered, replaces the old cache and keeps the run", async ({ page, server }) => {
+test("an update is offered, replaces the old cache and keeps the run", SOAK, async ({ page, server }) => {
   const script = await readFile(join(DIST, "sw.js"), "utf8");
   expect(script, "the build fills in the list of files").toMatch(/const FILES = \["\w+-/);
   await openApp(page);

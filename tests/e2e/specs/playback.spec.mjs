@@ -4,7 +4,7 @@ import {
   expectNodeState, expectPaused, expectPlaying, expectRun, expectTimeFrozen, expectVerdict, openApp, openPaused,
   openSettings, pause, press, repeat, setMaxSpeed, waitForRun,
 } from "../support/app.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 /** Plays the default run for a while, pauses at its end and returns its state. */
 async function openWithHistory(page) {
@@ -45,7 +45,7 @@ test("the run steps forward and back, plays and pauses", async ({ page }) => {
   await expect(speed).toHaveJSProperty("selectedIndex", selectedIndex);
 });
 
-test("the timeline seeks by keyboard and by dragging", async ({ page }) => {
+test("the timeline seeks by keyboard and by dragging", SOAK, async ({ page }) => {
   const end = await openWithHistory(page);
   const timeline = page.getByTestId("timeline");
   await timeline.press("PageDown");

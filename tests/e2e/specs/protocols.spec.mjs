@@ -4,7 +4,7 @@ import {
   expectNodeState, expectRun, expectText, openApp, openLibraryRun, openProperties, openSettings, pause, press, readRun,
   setMaxSpeed, shareLink,
 } from "../support/app.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 const historyRows = (page, outcome) => page.locator(`[data-testid=history-row][data-seen="${outcome}"]`);
 
@@ -60,7 +60,7 @@ test("Raft handles a forced timeout, a leadership transfer and client requests",
   await expect(page.locator("[data-promise=linearizable]")).toHaveAttribute("data-standing", "holds");
 });
 
-test("compared runs share faults and time, are labeled by their differences, and can be linked", async ({ page }) => {
+test("compared runs share faults and time, are labeled by their differences, and can be linked", SOAK, async ({ page }) => {
   await openApp(page);
   await openLibraryRun(page, "raft-returns");
   await pause(page);

@@ -5,7 +5,7 @@ import {
   expectVerdict, openLibraryRun, openPaused, openSettings, press, readRun, readText, repeat, setMaxSpeed, skipAnimation,
   waitForRun,
 } from "../support/app.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 async function revealAnswer(page) {
   await skipAnimation(page);
@@ -50,7 +50,7 @@ test("a reload restores branches, view settings, selection and undo history", as
   await expectText(page.getByTestId("about-open"), title);
 });
 
-test("a reload restores the lesson step and the challenge", async ({ page }) => {
+test("a reload restores the lesson step and the challenge", SOAK, async ({ page }) => {
   await page.goto("?lesson=split");
   await setMaxSpeed(page);
   await expectVerdict(page, "asked");

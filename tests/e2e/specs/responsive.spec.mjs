@@ -49,7 +49,7 @@ for (const { name, details, viewports, axe } of TIERS) {
       await checkState(page, "answer", LAPTOP, "dark");
     });
 
-    test("the explore view and its panels fit", async ({ page }) => {
+    test("the explore view and its panels fit", SOAK, async ({ page }) => {
       await openPaused(page);
       await press(page, "4", "k", "s", "1", "2", "Enter");
       await expectPartitions(page, "3 4 5|1 2");
@@ -65,7 +65,7 @@ for (const { name, details, viewports, axe } of TIERS) {
       }
     });
 
-    test("the library and the list of shortcuts fit", async ({ page }) => {
+    test("the library and the list of shortcuts fit", SOAK, async ({ page }) => {
       await openPaused(page);
       for (const [state, key, viewport, colorScheme] of [["library", "/", LAPTOP, "light"], ["shortcuts", "?", PHONE, "dark"]]) {
         await press(page, key);
@@ -75,7 +75,7 @@ for (const { name, details, viewports, axe } of TIERS) {
       }
     });
 
-    test("the presentation view fits", async ({ page }) => {
+    test("the presentation view fits", SOAK, async ({ page }) => {
       await openApp(page, "?view=present");
       await expectVerdict(page, "asked");
       await checkState(page, "question", PROJECTOR, "light");
@@ -86,7 +86,7 @@ for (const { name, details, viewports, axe } of TIERS) {
   });
 }
 
-test("the stage gets its share of the viewport's height", async ({ page }) => {
+test("the stage gets its share of the viewport's height", SOAK, async ({ page }) => {
   for (const [view, viewport, minShare] of [
     ["learn", LAPTOP, 0.75],
     ["explore", LAPTOP, 0.5],
@@ -103,7 +103,7 @@ test("the stage gets its share of the viewport's height", async ({ page }) => {
   }
 });
 
-test("the stage does not move while the run advances or nodes are selected", async ({ page }) => {
+test("the stage does not move while the run advances or nodes are selected", SOAK, async ({ page }) => {
   const stageBounds = () =>
     page.getByTestId("stage").evaluate((stage) => {
       const { x, y, width, height } = stage.getBoundingClientRect();

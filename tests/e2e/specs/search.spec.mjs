@@ -6,7 +6,7 @@ import {
   openProperties, pause, press, readRun, readText, shareLink, submitField, waitForFrames,
 } from "../support/app.mjs";
 import { CHINESE_PHONE } from "../support/data.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 import { expectNoHorizontalScroll } from "../support/layout.mjs";
 
 async function expectViolated(page, property) {
@@ -48,7 +48,7 @@ test("a counterexample is found, played, shared and undone", async ({ page, newU
   await expect(caption).toHaveCount(0);
 });
 
-test("a search can be paused, resumed, and retried with lower limits after a crash", async ({ page, pageErrors }) => {
+test("a search can be paused, resumed, and retried with lower limits after a crash", SOAK, async ({ page, pageErrors }) => {
   await page.addInitScript(() => {
     globalThis.Worker = class extends Worker {
       constructor(...args) {
@@ -99,7 +99,7 @@ test("a search can be paused, resumed, and retried with lower limits after a cra
 test.describe("on a phone in Chinese", () => {
   test.use(CHINESE_PHONE);
 
-  test("a search without result reports its coverage, also on the next visit", async ({ page }) => {
+  test("a search without result reports its coverage, also on the next visit", SOAK, async ({ page }) => {
     await openPaused(page);
     await press(page, "b");
     await expectSearchStatus(page, "set-up");

@@ -8,7 +8,7 @@ import {
   setMaxSpeed, shareLink, waitForRun,
 } from "../support/app.mjs";
 import { CHINESE_PHONE, CLIPBOARD_PERMISSIONS, PHONE, QUIZ_SCENARIO } from "../support/data.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 import { expectNoHorizontalScroll } from "../support/layout.mjs";
 
 const displayedLink = (page) => page.getByTestId("share-link").inputValue();
@@ -82,7 +82,7 @@ test("a copied link opens the same run at the same position", async ({ page, con
   await expectLanguage(recipient, "zh");
 });
 
-test("a link contains all branches or only the current one", async ({ page, newUserPage }) => {
+test("a link contains all branches or only the current one", SOAK, async ({ page, newUserPage }) => {
   await openWithBranches(page);
   await page.getByTestId("layout-chart").click();
   const fullLink = await shareLink(page);
@@ -117,7 +117,7 @@ test("a link contains all branches or only the current one", async ({ page, newU
   await expect(page.getByTestId("lane-2")).toBeVisible();
 });
 
-test("a link optionally contains the title, captions and question of a file", async ({ page, newUserPage }) => {
+test("a link optionally contains the title, captions and question of a file", SOAK, async ({ page, newUserPage }) => {
   await openPaused(page);
   await openScenario(page, QUIZ_SCENARIO);
   await expectText(page.getByTestId("lesson-ask"), QUIZ_SCENARIO.question.prompt.en);
@@ -141,7 +141,7 @@ test("a link optionally contains the title, captions and question of a file", as
   await expect(recipient.getByTestId("lesson-ask")).toHaveCount(0);
 });
 
-test("a link from a lesson opens the same step", async ({ page, newUserPage }) => {
+test("a link from a lesson opens the same step", SOAK, async ({ page, newUserPage }) => {
   await page.goto("?lesson=split&beat=2");
   await expectLessonStep(page, "split", 2);
   const { hash: fragment } = new URL(await shareLink(page));
@@ -150,7 +150,7 @@ test("a link from a lesson opens the same step", async ({ page, newUserPage }) =
   await expectLessonStep(recipient, "split", 2);
 });
 
-test("a link that is too long for a QR code offers a shorter one", async ({ page }) => {
+test("a link that is too long for a QR code offers a shorter one", SOAK, async ({ page }) => {
   await openWithBranches(page);
   // Fills one branch with requests, then starts another.
   await press(page, ...repeat("r", 260), "Home", "ArrowRight", "3", "k");
@@ -164,7 +164,7 @@ test("a link that is too long for a QR code offers a shorter one", async ({ page
 test.describe("on a phone in Chinese", () => {
   test.use({ ...CHINESE_PHONE, colorScheme: "dark" });
 
-  test("the dialog fits and works without clipboard access", async ({ page }) => {
+  test("the dialog fits and works without clipboard access", SOAK, async ({ page }) => {
     await page.addInitScript(() => Object.defineProperty(globalThis, "isSecureContext", { value: false }));
     await openPaused(page);
     const link = await shareLink(page);

@@ -4,7 +4,7 @@ import {
   expectPartitions, expectPaused, expectPlaying, expectRun, expectText, expectVerdict, openApp, openLibraryRun, openPaused,
   openProperties, openSettings, press, readRun, setMaxSpeed, submitField, waitForRun,
 } from "../support/app.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 test("disabling a rule causes a violation in a partition, and the run stops at that event", async ({ page }) => {
   await openPaused(page);
@@ -75,7 +75,7 @@ test.describe("the quorum register", () => {
   test.describe("in Chinese", () => {
     test.use({ locale: "zh-CN" });
 
-    test("needs write-back during a concurrent write, even with R + W > N", async ({ page }) => {
+    test("needs write-back during a concurrent write, even with R + W > N", SOAK, async ({ page }) => {
       await playToViolation(page, "register-new-then-old");
       await expectText(page.getByTestId("verdict-body"), "C 读到 x = 4，而在此之前，B 已经读到 x = 7");
       await expectQuorumsIntersect(page, true);

@@ -7,7 +7,7 @@ import { startServer } from "./server.mjs";
 
 export { expect };
 
-/** Test details for an exhaustive pass, which runs only with QUORATE_SOAK=1. */
+/** Test details for an exhaustive pass or a secondary flow, which runs only with QUORATE_SOAK=1. */
 export const SOAK = { tag: "@soak" };
 
 export const test = base.extend({
