@@ -3,6 +3,8 @@
 //! `tests/mutants.txt` refers to these tests by name: each must detect the mutants of its protocol.
 
 use quorate_check::cluster::budgets::BudgetKind;
+use quorate_core::ids::{Micros, NodeId};
+use quorate_sim::action::{Action, TimedAction};
 
 use crate::known_bugs::harness::{CheckCase, small_cluster};
 
@@ -104,9 +106,30 @@ fn finality() {
         .properties(SAFETY_PROPERTIES)
         .budget(BudgetKind::Timeout, 2)
         .assert_holds(5);
-    let finalized = CheckCase::from_catalog("ethereum-partition", 4_810);
+
+    // Node 2 is isolated just before it mines the block that justifies a checkpoint. The other
+    // nodes never see that block and can adopt the minority's longer fork.
+    let mut justified = CheckCase::from_catalog("ethereum-partition", 3_510);
+    let at = Micros::from_millis(3_390);
+    let plan = &mut justified.scenario.plan;
+    plan.push(TimedAction {
+        at,
+        action: Action::HealAll,
+    });
+    plan.push(TimedAction {
+        at,
+        action: Action::Partition([NodeId(1)].into_iter().collect()),
+    });
+    plan.sort_by_key(|entry| entry.at);
+    justified
+        .properties(SAFETY_PROPERTIES)
+        .budget(BudgetKind::Timeout, 2)
+        .assert_holds(4);
+
+    // After healing, the finalized chain competes with the minority's longer fork.
+    let finalized = CheckCase::from_catalog("ethereum-partition", 4_990);
     finalized
         .properties(SAFETY_PROPERTIES)
-        .budget(BudgetKind::Timeout, 1)
-        .assert_holds(4);
+        .budget(BudgetKind::Timeout, 2)
+        .assert_holds(5);
 }
