@@ -286,7 +286,8 @@ for (const viewport of [{ width: 320, height: 260 }, { width: 720, height: 480 }
       expect(height, `height of ${testId}`).toBeGreaterThan(10);
     }
     const ring = page.getByTestId("node-1").locator(".ring");
-    expect(await ring.evaluate((ring) => ring.getBoundingClientRect().width)).toBeGreaterThanOrEqual(20);
+    // A repaint can replace the element between its lookup and the measurement.
+    await expect.poll(() => ring.evaluate((ring) => ring.getBoundingClientRect().width)).toBeGreaterThanOrEqual(20);
     await expectNoHorizontalScroll(page);
     await expectAccessible(page);
   });
