@@ -92,7 +92,7 @@ impl<P: Protocol> Cluster<P, ScriptedClients> {
         let mut start = GlobalState::default();
         for node in (0..world.protocol.size()).map(NodeId) {
             let slot = &world.nodes[node.index()];
-            let local = self.convert_node(slot, slot.clock(world.now()), world.now());
+            let local = self.convert_node(slot, slot.status, slot.clock(world.now()), world.now());
             start
                 .actors
                 .push(self.cache.intern_actor(node.0, LocalState::Node(local)));
@@ -152,7 +152,15 @@ impl<P: Protocol> Cluster<P, ScriptedClients> {
     }
 
     /// Converts a simulated node to its model state.
-    fn convert_node(&mut self, slot: &SimNode<P>, clock: Micros, now: Micros) -> NodeLocalState<P> {
+    ///
+    /// `status` and `clock` are arguments because a twin shares them with its original node.
+    fn convert_node(
+        &mut self,
+        slot: &SimNode<P>,
+        status: NodeStatus,
+        clock: Micros,
+        now: Micros,
+    ) -> NodeLocalState<P> {
         let unit = self.cache.tick;
         let units = |duration: Micros| unit.map_or(0, |unit| (duration.0 / unit.0) as u16);
         let mut timers: SmallVec<[ArmedTimer<P::Timer>; 4]> = SmallVec::new();
@@ -170,16 +178,21 @@ impl<P: Protocol> Cluster<P, ScriptedClients> {
         timers.sort_unstable_by_key(|armed| armed.timer);
         NodeLocalState {
             durable: slot.durable.clone(),
-            running: (slot.status != NodeStatus::Down).then(|| RunningNode {
+            running: (status != NodeStatus::Down).then(|| RunningNode {
                 volatile: slot.volatile.clone(),
                 timers,
-                paused: slot.status == NodeStatus::Paused,
+                paused: status == NodeStatus::Paused,
                 clock: units(clock),
             }),
             twins: slot
                 .twins
                 .iter()
-                .map(|twin| (twin.peers, self.convert_node(&twin.slot, clock, now)))
+                .map(|twin| {
+                    (
+                        twin.peers,
+                        self.convert_node(&twin.slot, status, clock, now),
+                    )
+                })
                 .collect(),
         }
     }

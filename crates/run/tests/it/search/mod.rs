@@ -2,7 +2,7 @@
 //! report its coverage accurately.
 
 use quorate_check::cluster::budgets::{BudgetKind, Budgets};
-use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::ids::{ClientId, EndpointSet, Micros, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
@@ -279,6 +279,36 @@ fn coverage_reports_whether_search_was_exhaustive() {
             PassStrategy::Beam
         ]
     );
+}
+
+#[test]
+fn twins_of_crashed_or_paused_node_take_no_steps() {
+    let node = NodeId(1);
+    let state_count = |actions: &[Action], budgets: Budgets| {
+        let mut scenario = two_writers("vote", 3, &[], &[]);
+        scenario.plan.truncate(1);
+        let at = millis(100);
+        let faults = actions.iter().map(|&action| TimedAction { at, action });
+        scenario.plan.splice(0..0, faults);
+        let (_, coverage) = run_search(&SearchJob {
+            budgets,
+            extra_requests: 0,
+            ..job(&scenario, millis(400))
+        });
+        coverage.passes[0].states
+    };
+    let to = EndpointSet::default().with(NodeId(0).into());
+    let equivocate = Action::Equivocate { node, to };
+    for fault in [Action::Kill(node), Action::Pause(node)] {
+        assert_eq!(
+            state_count(&[equivocate, fault], Budgets::NONE),
+            state_count(&[fault], Budgets::NONE),
+            "{fault:?}"
+        );
+    }
+    let crashed = [equivocate, Action::Kill(node)];
+    let one_restart = Budgets::NONE.with(BudgetKind::Restart, 1);
+    assert!(state_count(&crashed, one_restart) > state_count(&crashed, Budgets::NONE));
 }
 
 #[test]
