@@ -14,12 +14,15 @@ mod shrink;
 mod values;
 mod workers;
 
+use quorate_session::Intent;
+use quorate_session::search::SearchIntent;
 use quorate_test_support::{par_map, tier};
 
 use corpus::Corpus;
 use driver::{Driver, Start, Step};
 use generator::Generator;
 use shrink::{Panic, catch_panic};
+use workers::Workers;
 
 /// Other kinds of step, including key presses, do not count towards this number.
 const INTENTS_PER_SEED: u64 = 250;
@@ -46,9 +49,23 @@ fn fuzz(corpus: &Corpus, seed: u64) -> Option<String> {
 fn replay(start: &Start, steps: &[Step]) -> Option<Panic> {
     catch_panic(|| {
         let mut driver = Driver::new(start);
+        // Workers run while steps are generated, not while they are applied, so repeat their work.
+        let mut workers = Workers::default();
         for step in steps {
+            for effect in driver.take_effects() {
+                workers.apply(effect);
+            }
+            if let Step::Intent(Intent::Search(SearchIntent::WorkerMessage(id, _))) = step
+                && workers.active().contains(id)
+            {
+                workers.next_message(*id);
+            }
             driver.run(step.clone());
         }
+        for effect in driver.take_effects() {
+            workers.apply(effect);
+        }
+        workers.run_to_completion();
     })
 }
 

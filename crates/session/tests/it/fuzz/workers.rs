@@ -55,6 +55,13 @@ impl Workers {
         }
         worker.outbox.pop_front().expect("the outbox is not empty")
     }
+
+    /// Runs every worker until it has finished or paused, and discards its messages.
+    pub fn run_to_completion(&mut self) {
+        while let Some(&id) = self.active().first() {
+            self.next_message(id);
+        }
+    }
 }
 
 impl Worker {
