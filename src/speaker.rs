@@ -12,7 +12,7 @@ use js_sys::Date;
 use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedString;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_course::Content;
 use quorate_course::lecture::Lecture;
 use quorate_course::lesson::{Lesson, LessonStep};
@@ -252,7 +252,7 @@ impl SpeakerWindow {
             return html! { <main class="speaker"><p class="speaker-wait">{ t(lang, key!("speaker.wait")) }</p></main> };
         };
         let slide_count = position.slides().len();
-        let progress = say!(
+        let progress = msg!(
             "speaker.slide",
             n = (position.slide_index() + 1) as u32,
             of = slide_count as u32
@@ -329,8 +329,8 @@ fn schedule_status(position: &CoursePosition, state: &PresentationState) -> Opti
     let elapsed_minutes = elapsed_seconds(state) / 60;
     let minutes_late = elapsed_minutes.saturating_sub(minutes.iter().take(slide + 1).sum());
     let plan = match minutes_late {
-        0 => say!("speaker.plan", all = minutes.iter().sum::<u32>()),
-        minutes_late => say!("speaker.late", n = minutes_late),
+        0 => msg!("speaker.plan", all = minutes.iter().sum::<u32>()),
+        minutes_late => msg!("speaker.late", n = minutes_late),
     };
     Some(render(&plan, state.lang))
 }
@@ -368,7 +368,7 @@ fn notes(step: &LessonStep, position: &CoursePosition, state: &PresentationState
             <h1>{ step_title(step, lang) }</h1>
             <p class="speaker-text" data-testid="speaker-notes">{ notes.map(|notes| inline_markup(notes.in_lang(lang))) }</p>
             { letter.map(|letter| html! {
-                <h2>{ render(&say!("speaker.answer", letter = letter.to_string().as_str()), lang) }</h2>
+                <h2>{ render(&msg!("speaker.answer", letter = letter.to_string().as_str()), lang) }</h2>
             }) }
             { paragraph(&step.outcome) }
             { paragraph(&step.explanation) }

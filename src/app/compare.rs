@@ -1,7 +1,7 @@
 //! Labels for the side-by-side comparison of two runs.
 
 use quorate_core::i18n::{Lang, render, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_protocols::params::{ParamKind, ParamSpec, ParamValue, YES};
 use quorate_protocols::view_model::ProtocolInfo;
 use quorate_session::Side;
@@ -49,7 +49,7 @@ impl App {
         let fork = second.fork.as_ref()?;
         let lang = session.lang();
         let mut summary = render(
-            &say!("branches.fork_description", at = fork.fork_point.at),
+            &msg!("branches.fork_description", at = fork.fork_point.at),
             lang,
         );
         summary.push(' ');
@@ -59,16 +59,16 @@ impl App {
             .differences(&session.active_run().panels.cluster);
         let mut differing = Vec::new();
         if !nodes.is_empty() {
-            differing.push(render(&say!("branches.nodes", nodes = nodes), lang));
+            differing.push(render(&msg!("branches.nodes", nodes = nodes), lang));
         }
         for client in clients {
-            differing.push(render(&say!("peer.client", who = client), lang));
+            differing.push(render(&msg!("peer.client", who = client), lang));
         }
         summary += &if differing.is_empty() {
             t(lang, key!("branches.same_now")).to_owned()
         } else {
             render(
-                &say!("branches.differ", what = differing.join(", ").as_str()),
+                &msg!("branches.differ", what = differing.join(", ").as_str()),
                 lang,
             )
         };
@@ -111,7 +111,7 @@ pub(crate) fn describe_differences(
         .iter()
         .filter(|rule| is_disabled_only_here(rule.id));
     parts
-        .extend(rules.map(|rule| render(&say!("compare.broken", name = t(lang, rule.name)), lang)));
+        .extend(rules.map(|rule| render(&msg!("compare.broken", name = t(lang, rule.name)), lang)));
     parts.join(" · ")
 }
 

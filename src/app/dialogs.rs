@@ -1,7 +1,7 @@
 //! Connects session state to the dialogs, panels and captions.
 
 use quorate_core::i18n::{render, render_capitalized, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_session::Intent;
 use quorate_session::Modal;
 use quorate_session::search::state::SearchStatus;
@@ -148,12 +148,12 @@ impl App {
         let states = labels::format_thousands(states);
         let text = match state.status {
             SearchStatus::Starting | SearchStatus::Searching => {
-                say!("search.running", states = &*states)
+                msg!("search.running", states = &*states)
             }
-            SearchStatus::Paused => say!("search.running.paused", states = &*states),
+            SearchStatus::Paused => msg!("search.running.paused", states = &*states),
             // Hidden for other runs, which the counterexample would appear to refer to.
             SearchStatus::Found if session.search().targets(session.active_run().run()) => {
-                say!("search.running.found")
+                msg!("search.running.found")
             }
             _ => return html! { <p hidden={true} /> },
         };

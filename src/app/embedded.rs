@@ -7,7 +7,7 @@ use gloo::events::EventListener;
 use gloo::utils::window;
 use js_sys::{Object, Reflect};
 use quorate_core::i18n::{render, render_capitalized, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_run::view_model::RunPosition;
 use quorate_session::share::embed::{self, EmbedConfig, LastPostedState, VERSION};
 use quorate_session::share::url::UrlFragment;
@@ -141,7 +141,7 @@ impl App {
             embed::parse_command(&name, number, string)
                 .and_then(|command| self.session.handle_command(command))
         } else {
-            Err(say!("embed.version", version = VERSION))
+            Err(msg!("embed.version", version = VERSION))
         };
         match result {
             Ok(effects) => {

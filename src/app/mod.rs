@@ -296,7 +296,7 @@ impl App {
                 self.save_recovery_link();
                 true
             }
-            Err(reason) => self.dispatch(Intent::ShowError(quorate_core::say!(
+            Err(reason) => self.dispatch(Intent::ShowError(quorate_core::msg!(
                 "toast.bad_link",
                 why = reason
             ))),

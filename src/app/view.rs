@@ -1,7 +1,7 @@
 //! The page layout: top bar, stage, floating panels, status line and timeline.
 
 use quorate_core::i18n::{render, render_capitalized, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_protocols::view_model::{NodeStatus, StatusKind};
 use quorate_session::active_run::presets::localized_text;
 use quorate_session::{Intent, Panel, PanelData, Selection, Side, View};
@@ -435,7 +435,7 @@ impl App {
         let session = &self.session;
         let lang = session.lang();
         let shown = &session.active_run().panels;
-        let count = say!("playback.event", n = shown.moment.step, of = shown.end.step);
+        let count = msg!("playback.event", n = shown.moment.step, of = shown.end.step);
         let last = shown
             .last_event
             .as_ref()

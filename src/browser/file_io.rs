@@ -4,7 +4,7 @@ use gloo::events::EventListener;
 use gloo::file::futures::read_as_bytes;
 use gloo::timers::callback::Timeout;
 use gloo::utils::{body, document, window};
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_session::files::FilesIntent;
 use quorate_sim::scenario::parse::MAX_FILE_BYTES;
 use wasm_bindgen::closure::Closure;
@@ -98,7 +98,7 @@ pub(crate) fn fetch(name: &str, on_files: Callback<FilesIntent>) {
     let url = Url::new_with_base(name, &base).ok();
     let url = url.filter(|url| Url::new(&base).is_ok_and(|base| base.origin() == url.origin()));
     let Some(url) = url else {
-        return on_files.emit(FilesIntent::Failed(say!("file.cross_origin")));
+        return on_files.emit(FilesIntent::Failed(msg!("file.cross_origin")));
     };
     spawn_local(async move {
         let download = async {
@@ -113,7 +113,7 @@ pub(crate) fn fetch(name: &str, on_files: Callback<FilesIntent>) {
         };
         on_files.emit(match download.await {
             Some(bytes) => FilesIntent::Read(bytes.into()),
-            None => FilesIntent::Failed(say!("file.not_found", name = url.pathname().as_str())),
+            None => FilesIntent::Failed(msg!("file.not_found", name = url.pathname().as_str())),
         });
     });
 }
@@ -121,13 +121,13 @@ pub(crate) fn fetch(name: &str, on_files: Callback<FilesIntent>) {
 /// Reads `file`, rejecting it if it exceeds [`MAX_FILE_BYTES`].
 pub(crate) fn read_file(file: File, on_files: Callback<FilesIntent>) {
     if file.size() > MAX_FILE_BYTES as f64 {
-        let reason = say!("file.too_large", most = (MAX_FILE_BYTES >> 20) as u32);
+        let reason = msg!("file.too_large", most = (MAX_FILE_BYTES >> 20) as u32);
         return on_files.emit(FilesIntent::Failed(reason));
     }
     spawn_local(async move {
         let intent = match read_as_bytes(&gloo::file::File::from(file)).await {
             Ok(bytes) => FilesIntent::Read(bytes.into()),
-            Err(_) => FilesIntent::Failed(say!("file.unreadable")),
+            Err(_) => FilesIntent::Failed(msg!("file.unreadable")),
         };
         on_files.emit(intent);
     });

@@ -3,7 +3,7 @@
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::LocalizedString;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_course::lesson::{self, Lesson, LessonStep};
 use quorate_session::course::position::{Answer, CoursePosition};
 use quorate_session::intersection::IntersectionIntent;
@@ -43,7 +43,7 @@ pub(crate) fn LessonCard(props: &LessonCardProps) -> Html {
                 <div class="where">
                     // User-defined lessons have no course number.
                     if lesson.built_in_index().is_some() {
-                        <span class="eyebrow">{ render(&say!("learn.where", n = u32::from(lesson.number), of = super::lesson_count()), page.lang) }</span>
+                        <span class="eyebrow">{ render(&msg!("learn.where", n = u32::from(lesson.number), of = super::lesson_count()), page.lang) }</span>
                     }
                     { progress_dots(lesson, position.step_index) }
                 </div>
@@ -193,7 +193,7 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
         }
         None => html! {
             <Button id="learn-next" class="primary large" intent={Intent::Learn(LearnIntent::Next)}>
-                { render(&say!("learn.next_lesson", title = props.learning.next().lesson.title.in_lang(lang)), lang) }
+                { render(&msg!("learn.next_lesson", title = props.learning.next().lesson.title.in_lang(lang)), lang) }
             </Button>
         },
     };

@@ -3,7 +3,7 @@
 
 use quorate_core::i18n::render;
 use quorate_core::localized::LocalizedString;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_course::exercise::parameters::{ParamRange, Trial, TrialResult};
 use quorate_course::lesson::{ClassifyExercise, ParameterExercise};
 use quorate_session::Intent;
@@ -59,7 +59,7 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
     let result = |(trial, results): (&Trial, &TrialResult)| {
         let availability = results.availability.map(|availability| {
             let percent = format!("{}.{:02}", availability / 100, availability % 100);
-            render(&say!("exercise.up", share = percent.as_str()), lang)
+            render(&msg!("exercise.up", share = percent.as_str()), lang)
         });
         let (class, icon) = if results.passed {
             ("yes", Icon::Check)
@@ -147,7 +147,7 @@ pub(crate) fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
         None => {
             let answers = answers.clone();
             let onclick = move |_: MouseEvent| answers.set(Vec::new());
-            let feedback = render(&say!("exercise.sorted", count = correct, of = total), lang);
+            let feedback = render(&msg!("exercise.sorted", count = correct, of = total), lang);
             html! {
                 <>
                     <p data-testid="exercise-said">{ feedback }</p>

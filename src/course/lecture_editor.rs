@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::i18n::{Lang, TextKey, render, with_fallback};
 use quorate_core::ids::Micros;
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_course::lecture::{Lecture, Slide, SlideContent};
 use quorate_course::lesson::validate::{MAX_CARD_LEN, MAX_LINE_LEN, MAX_NOTES_LEN};
 use quorate_course::lesson::{LessonStep, QuizOption};
@@ -55,7 +55,7 @@ pub(crate) fn LectureEditor(props: &LectureEditorProps) -> Html {
                         </div>
                     }
                     { props.error.as_ref().map(|reason| html! {
-                        <p class="files-error" role="alert" data-testid="lecture-refused">{ render(&say!("file.rejected", why = reason.clone()), page.lang) }</p>
+                        <p class="files-error" role="alert" data-testid="lecture-refused">{ render(&msg!("file.rejected", why = reason.clone()), page.lang) }</p>
                     }) }
                     <footer>
                         if props.can_undo {
@@ -146,7 +146,7 @@ fn editor_body(lecture: &Rc<Lecture>, selected: usize, page: &AppContext) -> Htm
                     <textarea rows="3" data-testid="lecture-closing" value={closing} onchange={on_closing} />
                 </label>
             </div>
-            <section class="slide-form" key={selected} aria-label={render(&say!("speaker.slide", n = (selected + 1) as u32, of = (last + 1) as u32), lang)}>
+            <section class="slide-form" key={selected} aria-label={render(&msg!("speaker.slide", n = (selected + 1) as u32, of = (last + 1) as u32), lang)}>
                 { form.render_fields() }
             </section>
         </>

@@ -2,7 +2,7 @@
 //! list.
 
 use quorate_core::i18n::{Lang, render};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_course::lecture::{Lecture, SlideContent};
 use quorate_course::lesson::{LessonStep, QuizOption};
 use quorate_render::qr;
@@ -48,7 +48,7 @@ pub(crate) fn presentation_header(session: &Session, page: &AppContext) -> Html 
             { card.map(|text| html! { <p data-testid="wall-card">{ inline_markup(text.in_lang(page.lang)) }</p> }) }
             { session.active_run().mode.detour().map(|detour| html! {
                 <p class="detour" data-testid="detour">
-                    { render(&say!("presentation.detour", what = detour.description.clone()), page.lang) }
+                    { render(&msg!("presentation.detour", what = detour.description.clone()), page.lang) }
                     <Button id="detour-back" class="primary" intent={Intent::Learn(LearnIntent::Return)}>{ page.t(key!("presentation.back")) }</Button>
                 </p>
             }) }
@@ -145,7 +145,7 @@ pub(crate) fn SlideList(props: &SlideListProps) -> Html {
             |slide| slide_title(slide, page.lang),
         );
         let minutes = lecture_slide.and_then(|slide| slide.minutes);
-        let minutes = minutes.map(|n| render(&say!("presentation.minutes", n = n), page.lang));
+        let minutes = minutes.map(|n| render(&msg!("presentation.minutes", n = n), page.lang));
         html! {
             <li key={index}>
                 <Button id={format!("moment-{}", index + 1)} class="lesson" intent={Intent::Learn(LearnIntent::GoToSlide(index))}

@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::render;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_course::exercise::challenge::{ActionCategory, ChallengeStatus};
 use quorate_course::lesson::Challenge;
 use quorate_session::{Intent, LearnIntent, Session};
@@ -25,7 +25,7 @@ pub(crate) fn challenge_banner(
             .found_nothing_in(session.active_run().run());
     let (feedback, class, finished) = match session.active_run().grader.judgement() {
         ChallengeStatus::Unsolved if searched => {
-            (Some(say!("exercise.not_found")), Some("done"), false)
+            (Some(msg!("exercise.not_found")), Some("done"), false)
         }
         ChallengeStatus::Unsolved => (None, None, false),
         ChallengeStatus::ForbiddenAction(tool) => {
@@ -74,8 +74,8 @@ fn forbidden_tool_message(tool: ActionCategory) -> LocalizedMsg {
 fn success_message(actions: usize, par: usize) -> LocalizedMsg {
     let actions = actions as u32;
     if actions as usize <= par {
-        say!("exercise.done", count = actions)
+        msg!("exercise.done", count = actions)
     } else {
-        say!("exercise.over_par", count = actions, par = par as u32)
+        msg!("exercise.over_par", count = actions, par = par as u32)
     }
 }

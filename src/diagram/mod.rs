@@ -11,7 +11,7 @@ mod recorded_history;
 mod timeline;
 
 use quorate_core::i18n::{Lang, TextKey, format_duration, render, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_render::diagram::spacetime::DiagramSize;
 use quorate_session::{Intent, Tool};
 use yew::prelude::*;
@@ -126,7 +126,7 @@ fn kind_filter(handle: &DiagramHandle, info: &DiagramInfo, lang: Lang) -> Html {
     let hidden = &info.hidden;
     let label = match hidden.len() as u32 {
         0 => t(lang, key!("diagram.kinds")).to_owned(),
-        count => render(&say!("diagram.kinds_hidden", count = count), lang),
+        count => render(&msg!("diagram.kinds_hidden", count = count), lang),
     };
     let checkbox = |kind: TextKey| {
         let handle = handle.clone();
@@ -182,10 +182,10 @@ fn selection_summary(info: &DiagramInfo, lang: Lang, handlers: &DiagramHandlers)
                         { render(&event.description, lang) }
                     </span>
                     <span class="diagram-led">
-                        { render(&say!("diagram.led", count = *past_count as u32), lang) }
+                        { render(&msg!("diagram.led", count = *past_count as u32), lang) }
                     </span>
                     <span class="diagram-followed">
-                        { render(&say!("diagram.followed", count = *future_count as u32), lang) }
+                        { render(&msg!("diagram.followed", count = *future_count as u32), lang) }
                     </span>
                     <button type="button" class="small" data-testid="diagram-go"
                         onclick={move |_| handlers.seek_to_selected()}>

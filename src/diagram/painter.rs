@@ -1,7 +1,7 @@
 //! Paints a space-time diagram on its canvas, throttling redraws during playback.
 
 use quorate_core::i18n::{Lang, TextKey, format_duration, render};
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_render::diagram::spacetime::DiagramSize;
 use quorate_render::diagram::timescale::TimeWindow;
 use quorate_render::diagram::{Diagram, DiagramHit, DiagramOptions};
@@ -262,7 +262,7 @@ impl DiagramPainter {
             }
             DiagramHit::Message(edge) => {
                 let message = run.message(edge.arrow.message)?;
-                let label = say!(
+                let label = msg!(
                     "diagram.way",
                     what = message.view.label,
                     from = peer_label(message.key.from),

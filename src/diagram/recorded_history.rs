@@ -2,8 +2,8 @@
 //! the same time axis.
 
 use quorate_core::i18n::{Lang, format_command, render};
+use quorate_core::msg;
 use quorate_core::op::Command;
-use quorate_core::say;
 use quorate_course::real_systems::{RecordedHistory, RecordedOp, RecordedOutcome};
 use quorate_render::diagram::DiagramSpec;
 use quorate_render::text_metrics::text_width;
@@ -52,7 +52,7 @@ pub(crate) fn RecordedLanes(props: &RecordedLanesProps) -> Html {
     let Some(recorded) = recorded else {
         return html! {};
     };
-    let caption = say!(
+    let caption = msg!(
         "diagram.real",
         with = recorded.setup.as_str(),
         on = recorded.date.as_str()
@@ -116,7 +116,7 @@ pub(crate) fn RecordedLanes(props: &RecordedLanesProps) -> Html {
 fn time_scale_note(recorded: &RecordedHistory, lang: Lang) -> String {
     let stretch = format!("{}", recorded.time_scale);
     render(
-        &say!("diagram.real.stretch", stretch = stretch.as_str()),
+        &msg!("diagram.real.stretch", stretch = stretch.as_str()),
         lang,
     )
 }

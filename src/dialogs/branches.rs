@@ -1,7 +1,7 @@
 //! The branches dialog: switch to, compare, rename or delete a branch of the run.
 
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_run::Run;
 use quorate_run::view_model::{BranchId, BranchSummary, Retention};
 use quorate_session::search::labels::format_thousands;
@@ -103,9 +103,9 @@ fn row(page: &AppContext, tree: &BranchTree, depth: usize, branch: &BranchSummar
     let (name, number) = (branch_name(branch, lang), id.0);
     let mut details = Vec::new();
     if let Some((_, fork)) = branch.parent {
-        details.push(render(&say!("branches.forked", at = fork.at), lang));
+        details.push(render(&msg!("branches.forked", at = fork.at), lang));
     }
-    details.push(render(&say!("branches.until", at = branch.end.at), lang));
+    details.push(render(&msg!("branches.until", at = branch.end.at), lang));
     let has_children = tree
         .branches
         .iter()
@@ -187,7 +187,7 @@ fn rename_form(page: &AppContext, branch: &BranchSummary) -> Html {
 fn retention_text(retention: Retention, lang: Lang) -> String {
     let size = (retention.bytes / 1_000_000).max(1) as u32;
     let count = |events: usize| format_thousands(events as u64);
-    let message = say!(
+    let message = msg!(
         "branches.kept",
         events = &*count(retention.events),
         most = &*count(retention.max_events),
@@ -197,7 +197,7 @@ fn retention_text(retention: Retention, lang: Lang) -> String {
     if retention.discarded > 0 {
         text.push(' ');
         text += &render(
-            &say!(
+            &msg!(
                 "branches.gone",
                 gone = &*format_thousands(retention.discarded)
             ),

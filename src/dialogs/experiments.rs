@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use gloo::utils::window;
 use quorate_core::i18n::{TextKey, render, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_course::experiments::{EXPERIMENTS, Experiment, Slider};
 use quorate_render::export::svg;
 use quorate_render::picture::Theme;
@@ -286,7 +286,7 @@ impl ExperimentPanel {
         let link = ctx.link();
         if self.worker.is_none() {
             let error = self.error.as_ref().map(|error| {
-                let error = say!("experiment.failed", why = error.as_str());
+                let error = msg!("experiment.failed", why = error.as_str());
                 html! { <p role="alert" class="refused">{ render(&error, lang) }</p> }
             });
             return html! {
@@ -297,7 +297,7 @@ impl ExperimentPanel {
                 </>
             };
         }
-        let progress = say!("experiment.progress", count = self.runs, of = SEEDS);
+        let progress = msg!("experiment.progress", count = self.runs, of = SEEDS);
         let pause = if self.paused {
             key!("search.resume")
         } else {

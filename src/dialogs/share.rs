@@ -1,7 +1,7 @@
 //! The share dialog: a permalink to the current position, its options and its QR code.
 
 use quorate_core::i18n::{Lang, TextKey, render, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_render::export::options::ExportKind;
 use quorate_render::qr::{self, QrPath};
 use quorate_session::Intent;
@@ -93,8 +93,8 @@ fn body(page: &AppContext, sharing: &ShareState) -> Html {
             <Switch {id} {on} onchange={page.callback(Intent::Share(intent(!on)))}>{ label }</Switch>
         }
     };
-    let branches = say!("share.with_branches", n = sharing.branch_count as u32);
-    let language = say!("share.with_lang", name = lang.native_name());
+    let branches = msg!("share.with_branches", n = sharing.branch_count as u32);
+    let language = msg!("share.with_lang", name = lang.native_name());
     html! {
         <div class={classes!("sharing", large)}>
             if let Some(code) = &code {
@@ -195,9 +195,9 @@ pub(crate) fn qr_code(code: &QrPath, link: &str, lang: Lang) -> Html {
 fn too_long(sharing: &ShareState, link: &str, lang: Lang) -> Html {
     let (count, max) = (link.len() as u32, qr::MAX_BYTES as u32);
     let reason = if sharing.is_within_limit() {
-        say!("share.no_code", n = count, most = max)
+        msg!("share.no_code", n = count, most = max)
     } else {
-        say!("share.no_link", n = count)
+        msg!("share.no_link", n = count)
     };
     html! {
         <div class="share-none" role="note" data-testid="share-none">

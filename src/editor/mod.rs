@@ -106,7 +106,7 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
     let status = match (&props.error, help) {
         (Some((line, reason)), _) => {
             let line =
-                quorate_core::say!("editor.runtime_error", line = *line, why = reason.clone());
+                quorate_core::msg!("editor.runtime_error", line = *line, why = reason.clone());
             html! { <p class="editor-status wrong" data-testid="program-says">{ inline_markup(&render(&line, lang)) }</p> }
         }
         (None, _) if props.verification_status.is_some() => html! {

@@ -8,7 +8,7 @@ use gloo::timers::future::TimeoutFuture;
 use gloo::utils::document;
 use quorate_core::i18n::{Lang, render, t, with_fallback};
 use quorate_core::ids::Micros;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_render::export::animation::{FrameTiming, GifEncoder, schedule_frames};
 use quorate_render::export::options::ExportContext;
 use quorate_render::export::stage::{self, FrameKind};
@@ -74,7 +74,7 @@ pub(crate) fn GifButton(props: &GifButtonProps) -> Html {
                 let saved =
                     gif.map(|gif| gif.map(|gif| file_io::save_bytes(&name, "image/gif", &gif)));
                 if !matches!(saved, Ok(None | Some(Ok(())))) {
-                    page.dispatch(Intent::Files(FilesIntent::Failed(say!("file.unsaved"))));
+                    page.dispatch(Intent::Files(FilesIntent::Failed(msg!("file.unsaved"))));
                 }
             });
         }
@@ -88,7 +88,7 @@ pub(crate) fn GifButton(props: &GifButtonProps) -> Html {
                         { t(lang, key!("export.film.stop")) }
                     </button>
                     <p class="files-progress" role="status" data-testid="film-progress">
-                        { render(&say!("export.film.done", done = progress as u32, all = total as u32), lang) }
+                        { render(&msg!("export.film.done", done = progress as u32, all = total as u32), lang) }
                     </p>
                 </>
             } else {

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_render::export::options::{ExportKind, ExportOptions};
 use quorate_render::export::svg;
 use quorate_session::Intent;
@@ -61,7 +61,7 @@ fn open_section(error: Option<&LocalizedMsg>, lang: Lang) -> Html {
             <span>{ t(lang, key!("export.drop")) }</span>
             if let Some(reason) = error {
                 <p class="files-error" role="alert" data-testid="file-refused">
-                    { render(&say!("file.rejected", why = reason.clone()), lang) }
+                    { render(&msg!("file.rejected", why = reason.clone()), lang) }
                 </p>
             }
         </div>
@@ -80,7 +80,7 @@ fn Output(props: &OutputProps) -> Html {
     let export = &props.export;
     let (options, theme) = (export.options, export.settings.theme);
     let canvas = use_node_ref();
-    let on_error = page.callback::<()>(Intent::Files(FilesIntent::Failed(say!("file.unsaved"))));
+    let on_error = page.callback::<()>(Intent::Files(FilesIntent::Failed(msg!("file.unsaved"))));
     let save = {
         let (export, on_error) = (export.clone(), on_error.clone());
         move |_: MouseEvent| {

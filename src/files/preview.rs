@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use quorate_core::i18n::{render, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_render::picture::{Picture, Theme};
 use web_sys::HtmlCanvasElement;
 use yew::prelude::*;
@@ -62,7 +62,7 @@ pub(crate) fn Preview(props: &PreviewProps) -> Html {
                         { end.map_or_else(|| text.to_string(), |index| text[..index].to_owned()) }
                     </pre>
                     if let Some(count) = omitted {
-                        <p class="files-more">{ render(&say!("export.more", count = count), lang) }</p>
+                        <p class="files-more">{ render(&msg!("export.more", count = count), lang) }</p>
                     }
                 </div>
             }

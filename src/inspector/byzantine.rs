@@ -3,7 +3,7 @@
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, NodeId};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_run::view_model::{ClusterView, NodeDetail};
 use quorate_session::Intent;
 use quorate_sim::action::Action;
@@ -54,7 +54,7 @@ pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
                 <dl data-testid="stories">
                     for (index, (to, report)) in props.detail.twins.iter().enumerate() {
                         <div key={index} class={classes!("field", twin_class(index))}>
-                            <dt>{ render(&say!("node.told", to = peer_list(*to, lang).as_str()), lang) }</dt>
+                            <dt>{ render(&msg!("node.told", to = peer_list(*to, lang).as_str()), lang) }</dt>
                             <dd>
                                 { render(&report.role, lang) }
                                 { report.caption.iter().map(|message| format!(" · {}", render(message, lang))).collect::<String>() }

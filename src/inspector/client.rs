@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::i18n::{format_assignment, format_command, render, render_capitalized, t};
 use quorate_core::ids::NodeId;
 use quorate_core::op::{Command, Key};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_protocols::view_model::ProtocolInfo;
 use quorate_run::view_model::ClientDetail;
 use quorate_session::Intent;
@@ -61,7 +61,7 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
             );
         move |_: MouseEvent| {
             if rejected {
-                let reason = say!("field.range", min = 0u32, max = MAX_VALUE);
+                let reason = msg!("field.range", min = 0u32, max = MAX_VALUE);
                 return page.dispatch(Intent::ShowError(reason));
             }
             entered.set(None);
@@ -97,14 +97,14 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
     html! {
         <>
             <div class="panel-head">
-                <h2>{ render_capitalized(&say!("peer.client", who = detail.id), lang) }</h2>
+                <h2>{ render_capitalized(&msg!("peer.client", who = detail.id), lang) }</h2>
                 <span class={classes!("pill", class)}>{ t(lang, state) }</span>
             </div>
             <dl hidden={detail.pending.is_none() && detail.queued == 0}>
                 if let Some((pending, node, tries)) = detail.pending {
                     <>
                         { row(t(lang, key!("client.waits_for")), format_command(pending, lang)) }
-                        { row(t(lang, key!("client.asked")), render(&say!("peer.node", who = node), lang)) }
+                        { row(t(lang, key!("client.asked")), render(&msg!("peer.node", who = node), lang)) }
                         { row(t(lang, key!("client.tries")), tries.to_string()) }
                     </>
                 }
@@ -128,7 +128,7 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
                         <option selected={target.is_none()}>{ t(lang, key!("client.any_node")) }</option>
                         for node in (0..props.nodes).map(NodeId) {
                             <option key={node.0} selected={*target == Some(node)}>
-                                { render_capitalized(&say!("peer.node", who = node), lang) }
+                                { render_capitalized(&msg!("peer.node", who = node), lang) }
                             </option>
                         }
                     </select>

@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::Endpoint;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_run::view_model::LinkFault;
 use quorate_session::Intent;
 use quorate_sim::action::{Action, LinkOverride};
@@ -62,8 +62,8 @@ pub(crate) fn LinkPanel(props: &LinkPanelProps) -> Html {
             settings: degrade,
         })
     };
-    let slow_hint = say!("link.slow_hint", times = SLOW_PERCENT / 100);
-    let lossy_hint = say!("link.lossy_hint", percent = u32::from(LOSSY_PERMILLE / 10));
+    let slow_hint = msg!("link.slow_hint", times = SLOW_PERCENT / 100);
+    let lossy_hint = msg!("link.lossy_hint", percent = u32::from(LOSSY_PERMILLE / 10));
     html! {
         <>
             <div class="panel-head"><h2>{ peer_name(a, lang) }{ " – " }{ peer_name(b, lang) }</h2></div>

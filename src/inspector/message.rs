@@ -3,7 +3,7 @@
 
 use quorate_core::i18n::{Lang, format_duration, render, render_capitalized, t};
 use quorate_core::ids::Micros;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_run::view_model::{DeliveryStatus, LossReason, MessageDetail};
 use quorate_session::Intent;
 use quorate_sim::action::Action;
@@ -62,7 +62,7 @@ pub(crate) fn MessagePanel(props: &MessagePanelProps) -> Html {
                 </Button>
                 <Button id="delay" intent={Intent::Act(Action::Delay { message: key, by: DELAY_BY })}
                     disabled={settled}>
-                    { render(&say!("message.delay", by = DELAY_BY), lang) }
+                    { render(&msg!("message.delay", by = DELAY_BY), lang) }
                 </Button>
                 <Button id="duplicate" intent={Intent::Act(Action::Duplicate(key))} disabled={settled}>
                     { t(lang, key!("message.duplicate")) }
@@ -98,17 +98,17 @@ fn delivery_status(
             let remaining = due.saturating_sub(now);
             (
                 "wait",
-                render(&say!("delivery.in_flight", left = remaining), lang),
+                render(&msg!("delivery.in_flight", left = remaining), lang),
             )
         }
         DeliveryStatus::Deferred => ("wait", t(lang, key!("delivery.queued")).to_owned()),
-        DeliveryStatus::Delivered(at) => ("ok", render(&say!("delivery.delivered", at = at), lang)),
+        DeliveryStatus::Delivered(at) => ("ok", render(&msg!("delivery.delivered", at = at), lang)),
         DeliveryStatus::Lost(at, loss) => {
             let reason = match loss {
-                LossReason::Random => say!("delivery.lost_randomly", at = at),
-                LossReason::Cut => say!("delivery.lost_by_cut", at = at),
-                LossReason::ReceiverDown => say!("delivery.lost_receiver_down", at = at),
-                LossReason::Dropped => say!("delivery.lost_dropped", at = at),
+                LossReason::Random => msg!("delivery.lost_randomly", at = at),
+                LossReason::Cut => msg!("delivery.lost_by_cut", at = at),
+                LossReason::ReceiverDown => msg!("delivery.lost_receiver_down", at = at),
+                LossReason::Dropped => msg!("delivery.lost_dropped", at = at),
             };
             ("bad", render(&reason, lang))
         }

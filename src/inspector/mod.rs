@@ -13,7 +13,7 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::ids::Micros;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_protocols::view_model::{InspectorField, ProtocolInfo};
 use quorate_run::view_model::{ClusterView, MessageDetail};
 use quorate_session::Selection;
@@ -69,7 +69,7 @@ pub fn Inspector(props: &InspectorProps) -> Html {
         },
         Selection::Nodes(nodes) if !nodes.is_empty() => html! {
             <>
-                <h2>{ render(&say!("inspect.nodes", nodes = nodes), lang) }</h2>
+                <h2>{ render(&msg!("inspect.nodes", nodes = nodes), lang) }</h2>
                 <p class="soft">{ t(lang, key!("inspect.nodes_hint")) }</p>
             </>
         },
@@ -102,11 +102,11 @@ pub(crate) fn title(selection: Selection, lang: Lang) -> String {
     match selection {
         Selection::Nothing => String::new(),
         Selection::Nodes(nodes) if nodes.is_empty() => String::new(),
-        Selection::Node(id) => render_capitalized(&say!("peer.node", who = id), lang),
-        Selection::Client(id) => render_capitalized(&say!("peer.client", who = id), lang),
+        Selection::Node(id) => render_capitalized(&msg!("peer.node", who = id), lang),
+        Selection::Client(id) => render_capitalized(&msg!("peer.client", who = id), lang),
         Selection::Link(a, b) => format!("{} – {}", peer_name(a, lang), peer_name(b, lang)),
         Selection::Message(_) => t(lang, key!("inspect.message")).to_owned(),
-        Selection::Nodes(_) => render(&say!("inspect.nodes", nodes = selection.nodes()), lang),
+        Selection::Nodes(_) => render(&msg!("inspect.nodes", nodes = selection.nodes()), lang),
     }
 }
 

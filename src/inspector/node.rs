@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::ids::{Micros, NodeId};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_protocols::view_model::NodeStatus;
 use quorate_run::view_model::{ClusterView, NodeDetail};
 use quorate_session::Intent;
@@ -49,7 +49,7 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
     html! {
         <>
             <div class="panel-head">
-                <h2>{ render_capitalized(&say!("peer.node", who = id), lang) }</h2>
+                <h2>{ render_capitalized(&msg!("peer.node", who = id), lang) }</h2>
                 <span class={classes!("pill", color_class(detail.view.tone))} data-testid="role"
                     hidden={detail.status == NodeStatus::Down}>
                     { render(&detail.view.role, lang) }
@@ -94,7 +94,7 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
                     <div key={index} class="field timer">
                         <dt>{ render(name, lang) }</dt>
                         <dd>
-                            { render(&say!("node.timer_left", left = due.saturating_sub(now)), lang) }
+                            { render(&msg!("node.timer_left", left = due.saturating_sub(now)), lang) }
                             <Button id={FIRE_TIMER_IDS[index.min(3)]} class="tiny" hint={t(lang, key!("node.fire_timer_hint"))}
                                 intent={Intent::Act(Action::FireTimer { node: id, timer: index as u8 })}
                                 disabled={detail.status != NodeStatus::Up}>
@@ -170,7 +170,7 @@ fn skew_name(permille: i16, lang: Lang) -> String {
     let percent = i64::from(permille.unsigned_abs() / 10);
     match permille {
         0 => t(lang, key!("node.skew_none")).to_owned(),
-        1.. => render(&say!("node.skew_slow", percent = percent), lang),
-        _ => render(&say!("node.skew_fast", percent = percent), lang),
+        1.. => render(&msg!("node.skew_slow", percent = percent), lang),
+        _ => render(&msg!("node.skew_fast", percent = percent), lang),
     }
 }

@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::{Lang, format_assignment, format_command, format_duration, render, t};
 use quorate_core::op::{Command, Response};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_run::view_model::{ClientOp, PropertyState, PropertyStatus, RunPosition};
 use quorate_session::{Intent, Tool};
 use yew::prelude::*;
@@ -52,8 +52,8 @@ fn property_row(state: &PropertyState, lang: Lang) -> Html {
             if let Some(position) = state.violated_at {
                 <Button id="jump-to-break" intent={seek_to_violation(position)} class="small">
                     { render(&match state.status {
-                        PropertyStatus::NotGuaranteed => say!("properties.jump_there", at = position.at),
-                        _ => say!("properties.jump", at = position.at),
+                        PropertyStatus::NotGuaranteed => msg!("properties.jump_there", at = position.at),
+                        _ => msg!("properties.jump", at = position.at),
                     }, lang) }
                 </Button>
             }
@@ -127,14 +127,14 @@ fn history_row(op: &ClientOp, many_clients: bool, lang: Lang) -> Html {
     };
     let timing = match op.answered {
         Some((at, _)) => render(
-            &say!(
+            &msg!(
                 "history.took",
                 at = op.invoked_at,
                 span = at.saturating_sub(op.invoked_at)
             ),
             lang,
         ),
-        None => render(&say!("history.since", at = op.invoked_at), lang),
+        None => render(&msg!("history.since", at = op.invoked_at), lang),
     };
     html! {
         <li key={format!("{}-{}", op.client.0, op.number)}

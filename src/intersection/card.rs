@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::render;
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_protocols::common::intersection::QuorumIntersection;
 use quorate_render::geometry::{Point, point};
 use quorate_session::intersection::{CardText, IntersectionIntent, QuorumPicker, TutorialStep};
@@ -79,7 +79,7 @@ fn candidates(groups: &QuorumPicker, page: &AppContext) -> Html {
     let (n, total) = (groups.tried.len() as u32, quorums.len() as u32);
     let button = |group: &NodeSet| {
         let was_tried = groups.tried.contains(group);
-        let label = say!("intersection.group", nodes = groups.node_labels(*group));
+        let label = msg!("intersection.group", nodes = groups.node_labels(*group));
         html! {
             <Button id="overlap-try" class={classes!("glyph", was_tried.then_some("tried"))} intent={Intent::Intersection(IntersectionIntent::TrySecond(*group))}
                 label={render(&label, page.lang)} pressed={*group == groups.second}>{ glyph(*group, groups.first, was_tried) }</Button>
@@ -89,7 +89,7 @@ fn candidates(groups: &QuorumPicker, page: &AppContext) -> Html {
         <>
             <div class="glyphs">{ for quorums.iter().map(button) }</div>
             <p class="tried">
-                <span data-testid="overlap-tried">{ render(&say!("intersection.tried", n = n, of = total), page.lang) }</span>
+                <span data-testid="overlap-tried">{ render(&msg!("intersection.tried", n = n, of = total), page.lang) }</span>
                 <Button id="overlap-afresh" class="link" intent={Intent::Intersection(IntersectionIntent::Reset)}>{ page.t(key!("intersection.reset")) }</Button>
             </p>
         </>

@@ -4,7 +4,7 @@ use gloo::render::{AnimationFrame, request_animation_frame};
 use quorate_core::i18n::render;
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::localized::MsgArg;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_render::intersection::{
     CanvasSize, GroupPair, IntersectionAnimation, Membership, MessageSprite, NodeSprite,
 };
@@ -258,18 +258,18 @@ impl IntersectionPicture {
     fn node(&self, ctx: &Context<IntersectionPicture>, id: NodeId, node: NodeSprite) -> Html {
         let (props, link) = (ctx.props(), ctx.link());
         let (class, text) = match node.membership {
-            Membership::Neither => ("", say!("intersection.node", node = name_arg(props, id))),
+            Membership::Neither => ("", msg!("intersection.node", node = name_arg(props, id))),
             Membership::First => (
                 "a",
-                say!("intersection.node.one", node = name_arg(props, id)),
+                msg!("intersection.node.one", node = name_arg(props, id)),
             ),
             Membership::Second => (
                 "b",
-                say!("intersection.node.other", node = name_arg(props, id)),
+                msg!("intersection.node.other", node = name_arg(props, id)),
             ),
             Membership::Both => (
                 "a b",
-                say!("intersection.node.both", node = name_arg(props, id)),
+                msg!("intersection.node.both", node = name_arg(props, id)),
             ),
         };
         let pick = link.callback(move |_: MouseEvent| Msg::Click(id));

@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::{render, render_capitalized, t};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_protocols::common::intersection::QuorumIntersection;
 use quorate_session::Intent;
 use quorate_session::intersection::{IntersectionIntent, QuorumPicker, QuorumSystemKind};
@@ -113,7 +113,7 @@ fn size_sliders(groups: &QuorumPicker, page: &AppContext) -> Html {
 
 fn weight_slider(groups: &QuorumPicker, page: &AppContext) -> Html {
     let first = groups.node_label(quorate_core::ids::NodeId(0));
-    let label = render(&say!("intersection.weight", node = &*first), page.lang);
+    let label = render(&msg!("intersection.weight", node = &*first), page.lang);
     html! {
         <label class="weight">
             <span>{ label }{ " " }<b>{ groups.weight() }</b></span>

@@ -6,7 +6,7 @@ mod systems;
 use std::rc::Rc;
 
 use quorate_core::i18n::{TextKey, render};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_course::lecture::{self, Lecture};
 use quorate_course::lesson::{self, Lesson, StepIndex};
 use quorate_course::real_systems::{SYSTEMS, USE_CASES};
@@ -153,7 +153,7 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
                     </Button>
                     <p class="lengths">{ for [10, 25, 45].map(|minutes| html! {
                         <Button id={format!("lecture-{minutes}")} class="small" intent={Intent::Learn(LearnIntent::StartLecture(Some(minutes).filter(|n| *n < 45)))}>
-                            { render(&say!("presentation.minutes", n = minutes), page.lang) }
+                            { render(&msg!("presentation.minutes", n = minutes), page.lang) }
                         </Button>
                     }) }</p>
                     { for props.user_lectures.iter().enumerate().map(|(index, lecture)| html! {
@@ -171,7 +171,7 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
                     }
                     <div class="head">
                         <h3>{ page.t(key!("library.lessons")) }</h3>
-                        <span>{ render(&say!("library.done", count = props.progress.count() as u32, of = lesson_count()), page.lang) }</span>
+                        <span>{ render(&msg!("library.done", count = props.progress.count() as u32, of = lesson_count()), page.lang) }</span>
                     </div>
                     <ol>{ for lessons }</ol>
                 </section>

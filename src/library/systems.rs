@@ -1,7 +1,7 @@
 //! Cards for real systems, and the source articles' claims with their corrections.
 
 use quorate_core::i18n::render;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_course::real_systems::{CLAIMS, Claim, DemoRef, PartitionTest, RealSystem};
 use quorate_session::active_run::presets::matches_query;
 use quorate_session::{Intent, LearnIntent};
@@ -32,7 +32,7 @@ pub(crate) fn system_cards(
     if !others.is_empty() {
         let names = others.iter().map(|system| system.name.in_lang(page.lang));
         let names: Vec<&str> = names.collect();
-        let count = say!("library.others", n = others.len() as u32);
+        let count = msg!("library.others", n = others.len() as u32);
         cards.push(html! {
             <li key="others" class="others">
                 <details data-testid="systems-others">
@@ -76,13 +76,13 @@ fn card(system: &'static RealSystem, page: &AppContext) -> Html {
 fn experiment_summary(system: &RealSystem, page: &AppContext) -> Option<Html> {
     let summary = |experiment: &PartitionTest| {
         let (writes, confirmed, lost) = (experiment.writes, experiment.confirmed, experiment.lost);
-        let summary = say!(
+        let summary = msg!(
             "library.tried.came",
             with = experiment.setup.as_str(),
             confirmed = confirmed,
             lost = lost
         );
-        let method = say!(
+        let method = msg!(
             "library.tried.how",
             on = experiment.date.as_str(),
             writes = writes
@@ -102,7 +102,7 @@ fn experiment_summary(system: &RealSystem, page: &AppContext) -> Option<Html> {
 pub(crate) fn claim_items(query: &str, page: &AppContext) -> Vec<Html> {
     let lang = page.lang;
     let claim = |claim: &Claim| {
-        let article = say!("library.article", n = u32::from(claim.article));
+        let article = msg!("library.article", n = u32::from(claim.article));
         let link = |id: &str, demo: Option<DemoRef>, key| {
             let id = format!("{id}-{}", claim.id);
             demo.map(|demo| html! { <Button {id} class="link" intent={demo_intent(demo)}>{ page.t(key) }</Button> })

@@ -2,7 +2,7 @@
 
 use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::i18n::{Lang, format_duration, render, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_run::search::MEGABYTE;
 use quorate_session::Intent;
 use quorate_session::search::state::{SearchState, SearchTarget};
@@ -34,7 +34,7 @@ pub(crate) fn bounds_form(page: &AppContext, state: &SearchState) -> Html {
     let start_time = format_duration(job.from, lang);
     html! {
         <div class="search-bounds">
-            <p>{ inline_markup(&render(&say!("search.intro", at = &*start_time), lang)) }</p>
+            <p>{ inline_markup(&render(&msg!("search.intro", at = &*start_time), lang)) }</p>
             <h3 class="eyebrow">{ t(lang, key!("search.allow")) }</h3>
             { for applicable_of(&labels::PRIMARY_BUDGETS).map(budget) }
             <NumberField id="hunt-requests" label={t(lang, key!("search.requests"))} min={0} max={MAX_REQUESTS}
@@ -83,7 +83,7 @@ fn warnings(subject: &SearchTarget, lang: Lang) -> Html {
         let needs: Vec<BudgetKind> = needs.map(|(_, kind)| *kind).collect();
         if !needs.is_empty() {
             let list = labels::format_budget_kinds(&needs, lang);
-            let note = say!(
+            let note = msg!(
                 "search.rule_needs_faults",
                 rule = t(lang, rule.name),
                 what = &*list

@@ -2,7 +2,7 @@
 
 use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_run::search::{Counterexample, Coverage};
 use quorate_session::Intent;
 use quorate_session::search::state::{SearchState, SearchStatus, SearchTarget, WorkerFailure};
@@ -37,9 +37,9 @@ fn card(subject: &SearchTarget, index: usize, counterexample: &Counterexample, l
         <section key={index} class="search-card broken" data-testid="hunt-finding"
             data-promise={counterexample.property.as_str()}>
             <h3><span class="search-icon" aria-hidden="true">{ "✕" }</span>{ t(lang, key!("search.found")) }</h3>
-            <p class="search-property">{ render_capitalized(&say!("bar.broken", promise = property), lang) }</p>
+            <p class="search-property">{ render_capitalized(&msg!("bar.broken", promise = property), lang) }</p>
             <p class="soft">
-                { render(&say!("search.found.steps", count = count), lang) }
+                { render(&msg!("search.found.steps", count = count), lang) }
                 if counterexample.is_liveness {
                     <span>{ " " }{ t(lang, key!("search.found.liveness")) }</span>
                 }
@@ -55,7 +55,7 @@ fn card(subject: &SearchTarget, index: usize, counterexample: &Counterexample, l
                 }
             </div>
             <details>
-                <summary>{ render(&say!("search.found.list", count = count), lang) }</summary>
+                <summary>{ render(&msg!("search.found.list", count = count), lang) }</summary>
                 <ol class="search-steps">
                     for (index, step) in counterexample.steps.iter().enumerate() {
                         <li key={index}>{ render_capitalized(&step.to_message(), lang) }</li>
@@ -110,7 +110,7 @@ fn not_covered(
 ) -> Vec<String> {
     let applicable = state.applicable_budgets();
     let allowed = labels::format_budgets(&coverage.budgets, &applicable, lang);
-    let mut notes = vec![render(&say!("search.gap.budget", list = &*allowed), lang)];
+    let mut notes = vec![render(&msg!("search.gap.budget", list = &*allowed), lang)];
     // Skip the rare fault kinds: their budgets always run out, and raising them seldom finds more.
     let exhausted = coverage.exhausted_budgets.iter().copied();
     let exhausted: Vec<BudgetKind> = exhausted
@@ -119,7 +119,7 @@ fn not_covered(
     if !exhausted.is_empty() {
         let list = labels::format_budget_kinds(&exhausted, lang);
         notes.push(render(
-            &say!("search.gap.budget_exhausted", list = &*list),
+            &msg!("search.gap.budget_exhausted", list = &*list),
             lang,
         ));
     }
@@ -129,14 +129,14 @@ fn not_covered(
     if coverage.ignored_actions > 0 {
         let count = coverage.ignored_actions;
         notes.push(render(
-            &say!("search.gap.skipped_faults", count = count),
+            &msg!("search.gap.skipped_faults", count = count),
             lang,
         ));
     }
     if !coverage.unchecked.is_empty() {
         let list = labels::format_properties(&subject.spec, &coverage.unchecked, lang);
         notes.push(render(
-            &say!("search.gap.unchecked_properties", list = &*list),
+            &msg!("search.gap.unchecked_properties", list = &*list),
             lang,
         ));
     }
@@ -156,7 +156,7 @@ pub(crate) fn failure(error: &WorkerFailure, lang: Lang) -> Html {
             <h3>{ t(lang, key!("search.failed")) }</h3>
             <p>{ t(lang, reason) }</p>
             <p class="soft small-text" hidden={error.message.is_empty()}>
-                { render(&say!("search.failed.error", what = &*error.message), lang) }
+                { render(&msg!("search.failed.error", what = &*error.message), lang) }
             </p>
         </section>
     }

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, render, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_run::search::SearchProgress;
 use quorate_session::Intent;
 use quorate_session::search::state::{SearchState, SearchStatus};
@@ -69,7 +69,7 @@ fn other_run_notice(state: &SearchState, is_current_run: bool, lang: Lang) -> Ht
         <div class="search-origin" hidden={other.is_none()}>
             if let Some(subject) = other {
                 <p>
-                    { render(&say!("search.other_run", at = subject.job.from), lang) }
+                    { render(&msg!("search.other_run", at = subject.job.from), lang) }
                     { " " }
                     <Button id="hunt-go-there" intent={Intent::Search(SearchIntent::GoToSearchedRun)} class="small">
                         { t(lang, key!("search.go_to_origin")) }
@@ -90,7 +90,7 @@ fn progress_panel(state: &SearchState, lang: Lang) -> Html {
         return html! { <div hidden=true /> };
     }
     let percent = u64::from(progress.states) * 100 / u64::from(progress.max_states.max(1));
-    let searching = say!(
+    let searching = msg!(
         "search.searching",
         pass = u32::from(progress.pass),
         passes = u32::from(progress.pass_count),
@@ -107,7 +107,7 @@ fn progress_panel(state: &SearchState, lang: Lang) -> Html {
 }
 
 fn statistics(progress: &SearchProgress, state: &SearchState, lang: Lang) -> Html {
-    let limit = say!(
+    let limit = msg!(
         "search.count.of",
         most = &*labels::format_thousands(progress.max_states.into())
     );

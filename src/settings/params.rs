@@ -1,7 +1,7 @@
 //! The form for protocol parameters, generated from the protocol's description.
 
 use quorate_core::i18n::{render, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_protocols::params::{ParamKind, ParamSpec, ParamValue};
 use quorate_run::PROTOCOLS;
 use yew::prelude::*;
@@ -116,7 +116,7 @@ fn field_error(form: &SettingsForm, id: &str) -> Option<String> {
     }
     let other = form.spec.params.iter().find(|param| param.id == error.id)?;
     let name = t(form.page.lang, other.name);
-    let reason = say!("error.then", other = name, why = error.reason.clone());
+    let reason = msg!("error.then", other = name, why = error.reason.clone());
     (error.changed.as_deref() == Some(id)).then(|| render(&reason, form.page.lang))
 }
 

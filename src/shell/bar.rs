@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use quorate_core::i18n::{TextKey, render};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_run::view_model::{PropertyState, PropertyStatus};
 use quorate_session::course::lecture_store::LectureIntent;
 use quorate_session::{Intent, Panel, Theme, Tool, View};
@@ -90,12 +90,12 @@ fn property_badge(
     let (class, icon, label, short) = match violated.next() {
         Some(_) if hide_spoilers => return Html::default(),
         Some(state) => {
-            let name = say!("bar.broken", promise = page.t(state.property.name));
+            let name = msg!("bar.broken", promise = page.t(state.property.name));
             (
                 "broken",
                 Icon::BrokenShield,
                 name,
-                Some(say!("bar.broken.short")),
+                Some(msg!("bar.broken.short")),
             )
         }
         None => {
@@ -105,13 +105,13 @@ fn property_badge(
                 .count() as u32;
             let count = properties.len() as u32 - not_guaranteed;
             let (label, short) = match not_guaranteed {
-                0 => (say!("bar.hold", count = count), None),
+                0 => (msg!("bar.hold", count = count), None),
                 _ => {
-                    let label = say!("bar.hold_not", count = count, not = not_guaranteed);
+                    let label = msg!("bar.hold_not", count = count, not = not_guaranteed);
                     let total = count + not_guaranteed;
                     (
                         label,
-                        Some(say!("bar.hold_not.short", count = count, of = total)),
+                        Some(msg!("bar.hold_not.short", count = count, of = total)),
                     )
                 }
             };

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::i18n::{Lang, TextKey, render, render_capitalized, t};
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_protocols::view_model::NodeStatus;
 use quorate_run::view_model::{ClusterView, cut_off_components};
 use quorate_session::input::commands::heal_all;
@@ -106,7 +106,7 @@ pub(crate) fn FaultSummary(props: &FaultSummaryProps) -> Html {
         let prompt = if selected.is_empty() {
             t(lang, key!("tools.choose")).to_owned()
         } else {
-            render(&say!("tools.chosen", nodes = selected), lang)
+            render(&msg!("tools.chosen", nodes = selected), lang)
         };
         return html! {
             <div class="faults asks" data-testid="splitting">
@@ -156,17 +156,17 @@ fn describe_faults(stage: &ClusterView) -> Vec<LocalizedMsg> {
         .difference(down);
     let mut messages = Vec::new();
     if !down.is_empty() {
-        messages.push(say!("faults.down", nodes = down));
+        messages.push(msg!("faults.down", nodes = down));
     }
     if !paused.is_empty() {
-        messages.push(say!("faults.paused", nodes = paused));
+        messages.push(msg!("faults.paused", nodes = paused));
     }
     match first_faulty_link(stage) {
-        _ if !partitioned.is_empty() => messages.push(say!("faults.apart", nodes = partitioned)),
+        _ if !partitioned.is_empty() => messages.push(msg!("faults.apart", nodes = partitioned)),
         Some((from, to)) if stage.faults.len() <= 2 => {
-            messages.push(say!("faults.link", from = from, to = to));
+            messages.push(msg!("faults.link", from = from, to = to));
         }
-        Some(_) if !stage.is_partitioned() => messages.push(say!("faults.links")),
+        Some(_) if !stage.is_partitioned() => messages.push(msg!("faults.links")),
         _ => {}
     }
     messages

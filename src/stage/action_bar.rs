@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::{TextKey, render, t};
 use quorate_core::ids::NodeId;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_protocols::view_model::NodeStatus;
 use quorate_render::geometry::Rect;
 use quorate_session::Intent;
@@ -55,7 +55,7 @@ pub(crate) fn ActionBar(props: &ActionBarProps) -> Html {
     };
     let node = props.node;
     html! {
-        <div class="node-bar" role="toolbar" aria-label={render(&say!("stage.actions", node = node), lang)}
+        <div class="node-bar" role="toolbar" aria-label={render(&msg!("stage.actions", node = node), lang)}
             ref={bar}>
             { match props.status {
                 NodeStatus::Down => button(

@@ -1,7 +1,7 @@
 //! Accessible names for nodes and clients.
 
 use quorate_core::i18n::{Lang, render, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_protocols::view_model::NodeStatus;
 use quorate_render::layout::caption::down_label;
 use quorate_render::picture::Shape;
@@ -44,7 +44,7 @@ pub(crate) fn drawn_node_aria_label(
 
 fn parts(node: &NodeDetail, stage: &ClusterView, in_selection: bool, lang: Lang) -> Vec<String> {
     let mut parts = vec![
-        render(&say!("stage.node", node = node.id), lang),
+        render(&msg!("stage.node", node = node.id), lang),
         render(&node.view.role, lang),
     ];
     match node.status {
@@ -77,11 +77,11 @@ fn parts(node: &NodeDetail, stage: &ClusterView, in_selection: bool, lang: Lang)
 }
 
 pub(crate) fn client_aria_label(client: &ClientDetail, lang: Lang) -> String {
-    let mut parts = vec![render(&say!("stage.client", client = client.id), lang)];
+    let mut parts = vec![render(&msg!("stage.client", client = client.id), lang)];
     match client.pending {
         Some((command, node, _)) => {
             parts.push(render(
-                &say!("stage.asks", what = command, node = node),
+                &msg!("stage.asks", what = command, node = node),
                 lang,
             ));
         }
@@ -89,7 +89,7 @@ pub(crate) fn client_aria_label(client: &ClientDetail, lang: Lang) -> String {
     }
     if client.queued > 0 {
         let queued = client.queued.min(1_000) as u32;
-        parts.push(render(&say!("stage.queued", count = queued), lang));
+        parts.push(render(&msg!("stage.queued", count = queued), lang));
     }
     parts.join(", ")
 }

@@ -1,7 +1,7 @@
 //! The quorum gauge: a semicircle with one seat per voter.
 
 use quorate_core::i18n::{Lang, render, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_protocols::view_model::Tally;
 use quorate_render::quorum_gauge::QuorumGauge;
 use yew::prelude::*;
@@ -23,7 +23,7 @@ pub(crate) fn QuorumGaugeView(props: &QuorumGaugeProps) -> Html {
         return empty(size, lang);
     };
     let seating = QuorumGauge::new(tally);
-    let label = say!(
+    let label = msg!(
         "stage.quorum_gauge",
         title = tally.title.clone(),
         have = seating.yes_votes,

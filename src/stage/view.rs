@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use quorate_core::i18n::render;
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_render::geometry::Rect;
 use quorate_render::interaction::toolbar_placement;
 use quorate_render::layout::{Arrangement, StageLayout};
@@ -244,7 +244,7 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
             toolbar_placement::place_toolbar(&stage_layout, node.id)?,
         ))
     });
-    let label = say!("stage.label", nodes = stage.nodes.len() as u32);
+    let label = msg!("stage.label", nodes = stage.nodes.len() as u32);
     let components = &stage.components;
     html! {
         <div class={classes!("stage", props.partitioning.then_some("splitting"))} role="group"

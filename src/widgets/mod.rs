@@ -5,7 +5,7 @@ pub mod number_field;
 
 use quorate_core::i18n::{Lang, render_capitalized};
 use quorate_core::ids::Endpoint;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_protocols::view_model::{SemanticColor, StatusKind};
 use yew::prelude::*;
 
@@ -111,7 +111,7 @@ pub(crate) fn status_kind_id(kind: StatusKind) -> &'static str {
 /// Returns a name such as "Node 3" or "Client A".
 pub(crate) fn peer_name(peer: Endpoint, lang: Lang) -> String {
     match peer {
-        Endpoint::Node(id) => render_capitalized(&say!("peer.node", who = id), lang),
-        Endpoint::Client(id) => render_capitalized(&say!("peer.client", who = id), lang),
+        Endpoint::Node(id) => render_capitalized(&msg!("peer.node", who = id), lang),
+        Endpoint::Client(id) => render_capitalized(&msg!("peer.client", who = id), lang),
     }
 }

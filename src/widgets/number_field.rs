@@ -2,7 +2,7 @@
 //! value unchanged.
 
 use quorate_core::i18n::{render, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use yew::prelude::*;
 
 use crate::context::use_app_context;
@@ -102,7 +102,7 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
     };
     let is_invalid = draft.as_ref().is_some_and(|text| parse(text).is_none());
     let error_text = if is_invalid {
-        Some(render(&say!("field.range", min = min, max = max), lang))
+        Some(render(&msg!("field.range", min = min, max = max), lang))
     } else {
         props.error.as_ref().map(ToString::to_string)
     };

@@ -1,6 +1,6 @@
 //! Checks of the locale files that the compiler cannot make.
 //!
-//! `key!` and `say!` reject unknown keys and wrong arguments, and the build script of
+//! `key!` and `msg!` reject unknown keys and wrong arguments, and the build script of
 //! `quorate-core` rejects languages that disagree.
 
 use std::collections::BTreeSet;

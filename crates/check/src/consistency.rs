@@ -7,8 +7,8 @@
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{Command, Key, RequestId, Response};
-use quorate_core::say;
 use quorate_linearizability::incremental::{IncrementalChecker, KeyStatus, OperationId};
 use quorate_linearizability::sequential::{self, SequentialResult};
 use quorate_linearizability::{Action, Conflict, Model, Value};
@@ -260,20 +260,20 @@ impl ConsistencyMonitor {
         let id = |ticket: OperationId| self.invocations[ticket].id;
         let shown = |value: Value| self.value_label(key, value);
         let generic_conflict = || {
-            let reason = say!("anomaly.no_order", who = id(blocked).client);
+            let reason = msg!("anomaly.no_order", who = id(blocked).client);
             (reason, vec![id(blocked)])
         };
         match *conflict {
             Conflict::NeverWritten { .. } if self.pruned => generic_conflict(),
             Conflict::NeverWritten { value } => {
                 let client = id(blocked).client;
-                let reason = say!("anomaly.never_written", who = client, what = shown(value));
+                let reason = msg!("anomaly.never_written", who = client, what = shown(value));
                 (reason, vec![id(blocked)])
             }
             Conflict::NotYetWritten { value, write } => {
                 let (client, writer) = (id(blocked).client, id(write).client);
                 let label = shown(value);
-                let reason = say!(
+                let reason = msg!(
                     "anomaly.not_yet",
                     who = client,
                     what = label,
@@ -286,13 +286,13 @@ impl ConsistencyMonitor {
             } => {
                 let first = match self.invocations[newer_op].command {
                     Command::Read { .. } => {
-                        say!(
+                        msg!(
                             "anomaly.had_read",
                             who = id(newer_op).client,
                             what = shown(new)
                         )
                     }
-                    _ => say!(
+                    _ => msg!(
                         "anomaly.had_written",
                         who = id(newer_op).client,
                         what = shown(new)
@@ -301,14 +301,14 @@ impl ConsistencyMonitor {
                 let client = id(blocked).client;
                 let reason = match self.invocations[blocked].command {
                     Command::CompareAndSwap { .. } => {
-                        say!(
+                        msg!(
                             "anomaly.stale_swap",
                             who = client,
                             what = shown(old),
                             first = first
                         )
                     }
-                    _ => say!(
+                    _ => msg!(
                         "anomaly.stale",
                         who = client,
                         what = shown(old),
@@ -319,7 +319,7 @@ impl ConsistencyMonitor {
             }
             Conflict::SwappedTwice { value, other } => {
                 let (client, other_client) = (id(blocked).client, id(other).client);
-                let reason = say!(
+                let reason = msg!(
                     "anomaly.twice",
                     who = client,
                     with = other_client,
@@ -339,8 +339,8 @@ impl ConsistencyMonitor {
             &self.registers
         };
         match checker.history().values.text(value).parse() {
-            Ok(value) => say!("anomaly.value", what = Command::Write { key, value }),
-            Err(_) => say!("anomaly.nothing", key = &*key.letter().to_string()),
+            Ok(value) => msg!("anomaly.value", what = Command::Write { key, value }),
+            Err(_) => msg!("anomaly.nothing", key = &*key.letter().to_string()),
         }
     }
 }

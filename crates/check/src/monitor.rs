@@ -6,8 +6,8 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand};
-use quorate_core::say;
 use quorate_protocols::inspect::Inspect;
 use quorate_protocols::view_model::NodeStatus;
 use quorate_protocols::view_model::input::LastDecision;
@@ -183,7 +183,7 @@ impl Monitor {
             self.revoked = Some(Violation {
                 step: world.steps(),
                 at: world.now(),
-                message: say!(
+                message: msg!(
                     "violation.final",
                     who = node,
                     what = decree.command,
@@ -215,7 +215,7 @@ impl Monitor {
             self.election_safety = Some(Violation {
                 step: world.steps(),
                 at: world.now(),
-                message: say!(
+                message: msg!(
                     "violation.one_leader",
                     one = first,
                     other = node,
@@ -237,7 +237,7 @@ impl Monitor {
                 return;
             }
             if self.agreement.is_none() {
-                let reason = say!(
+                let reason = msg!(
                     "violation.agreement",
                     one = decision.decided_by,
                     this = world.protocol.labels().decision_label(decision.value),
@@ -375,13 +375,13 @@ impl Monitor {
         };
         let command = decision.value.command;
         let reason = if holders.is_empty() {
-            say!(
+            msg!(
                 "violation.survival.none",
                 what = command,
                 place = world.protocol.labels().slot_label(slot)
             )
         } else {
-            say!(
+            msg!(
                 "violation.survival",
                 what = command,
                 place = world.protocol.labels().slot_label(slot),

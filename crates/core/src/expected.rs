@@ -7,8 +7,8 @@ use std::fmt;
 
 use crate::ids::{ClientId, MAX_CLIENTS, MAX_NODES};
 use crate::localized::LocalizedMsg;
+use crate::msg;
 use crate::op::Key;
-use crate::say;
 
 /// The kind of value that a deserializer expected.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -58,18 +58,18 @@ impl ExpectedValue {
     /// Returns the localized error message.
     pub fn message(self) -> LocalizedMsg {
         match self {
-            Self::Node => say!("file.node", most = MAX_NODES),
-            Self::Client => say!("file.client", last = ClientId(MAX_CLIENTS - 1)),
+            Self::Node => msg!("file.node", most = MAX_NODES),
+            Self::Client => msg!("file.client", last = ClientId(MAX_CLIENTS - 1)),
             Self::Key => {
                 let letters: Vec<String> = (0..Key::COUNT)
                     .map(|key| Key(key).letter().to_string())
                     .collect();
-                say!("file.key", known = letters.join(", "))
+                msg!("file.key", known = letters.join(", "))
             }
-            Self::Time => say!("file.time"),
-            Self::Parameter => say!("file.setting", most = u32::MAX),
-            Self::LessonStep => say!("lesson.unknown_step"),
-            Self::LessonStepNumber => say!("lesson.step_out_of_range"),
+            Self::Time => msg!("file.time"),
+            Self::Parameter => msg!("file.setting", most = u32::MAX),
+            Self::LessonStep => msg!("lesson.unknown_step"),
+            Self::LessonStepNumber => msg!("lesson.step_out_of_range"),
         }
     }
 }

@@ -34,29 +34,29 @@ pub enum MsgArg {
 ///
 /// ```
 /// use quorate_core::i18n::{Lang, render};
-/// use quorate_core::say;
+/// use quorate_core::msg;
 ///
-/// let message = say!("op.read", key = "x");
+/// let message = msg!("op.read", key = "x");
 /// assert_eq!(render(&message, Lang::En), "read x");
 /// ```
 ///
 /// An unknown key is a compile error:
 ///
 /// ```compile_fail,E0080
-/// quorate_core::say!("op.no_such_message");
+/// quorate_core::msg!("op.no_such_message");
 /// ```
 ///
 /// So is an argument that is missing or has no placeholder:
 ///
 /// ```compile_fail,E0080
-/// quorate_core::say!("op.read");
+/// quorate_core::msg!("op.read");
 /// ```
 ///
 /// ```compile_fail,E0080
-/// quorate_core::say!("op.read", key = "x", node = "1");
+/// quorate_core::msg!("op.read", key = "x", node = "1");
 /// ```
 #[macro_export]
-macro_rules! say {
+macro_rules! msg {
     ($key:literal $(, $name:ident = $value:expr)* $(,)?) => {
         $crate::localized::LocalizedMsg {
             key: {

@@ -7,7 +7,7 @@ use std::sync::LazyLock;
 
 use quorate_core::expected::ExpectedValue;
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_run::Run;
 use quorate_sim::scenario::file::{Caption, LayoutName};
 use quorate_sim::scenario::quiz::Narration;
@@ -205,7 +205,7 @@ impl Lecture {
                 // Built-in lessons are verified by their own tests.
                 SlideContent::BuiltIn(_) => Vec::new(),
             };
-            let with_slide_number = move |error| say!("lesson.slide", number = number, why = error);
+            let with_slide_number = move |error| msg!("lesson.slide", number = number, why = error);
             errors.into_iter().map(with_slide_number)
         });
         errors.collect()

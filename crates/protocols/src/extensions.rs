@@ -2,8 +2,8 @@
 
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::LogCommand;
-use quorate_core::say;
 
 use crate::view_model::blocktree::{BlockId, BlockView, ChainTip};
 use crate::{Protocol, Slot};
@@ -12,11 +12,11 @@ use crate::{Protocol, Slot};
 /// See [`Inspect::labels`](crate::inspect::Inspect::labels).
 pub trait DecisionLabels {
     fn slot_label(&self, slot: Slot) -> LocalizedMsg {
-        say!("position.slot", slot = slot + 1)
+        msg!("position.slot", slot = slot + 1)
     }
 
     fn decision_label(&self, decree: LogCommand) -> LocalizedMsg {
-        say!("anomaly.value", what = decree.command)
+        msg!("anomaly.value", what = decree.command)
     }
 }
 

@@ -189,13 +189,13 @@ pub struct MessageReport {
 
 /// Creates an inspector row that shows a number.
 pub fn number_field(name: LocalizedMsg, n: impl Into<i64>) -> InspectorField {
-    let value = quorate_core::say!("plain.number", n = n.into());
+    let value = quorate_core::msg!("plain.number", n = n.into());
     InspectorField { name, value }
 }
 
 /// Creates an inspector row that shows a node.
 pub(crate) fn node_field(name: LocalizedMsg, node: NodeId) -> InspectorField {
-    let value = quorate_core::say!("plain.node", who = node);
+    let value = quorate_core::msg!("plain.node", who = node);
     InspectorField { name, value }
 }
 

@@ -7,7 +7,7 @@ use std::ops::RangeInclusive;
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::Micros;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_core::serde_ids::parse_micros;
 
 use crate::PropertyId;
@@ -168,7 +168,7 @@ impl<'a> ParamReader<'a> {
                 Micros::from_millis(min.into()),
                 Micros::from_millis(max.into()),
             );
-            ParamError::new(param_key.id, say!("error.span", min = min, max = max))
+            ParamError::new(param_key.id, msg!("error.span", min = min, max = max))
         })?;
         self.record(
             param_key,
@@ -211,7 +211,7 @@ impl<'a> ParamReader<'a> {
             None => default,
             Some(value) if *value == ParamValue::switch(true) => true,
             Some(value) if *value == ParamValue::switch(false) => false,
-            Some(_) => return Err(ParamError::new(param_key.id, say!("file.expected_bool"))),
+            Some(_) => return Err(ParamError::new(param_key.id, msg!("file.expected_bool"))),
         };
         self.record(param_key, ParamKind::Switch, ParamValue::switch(on));
         Ok(on)
@@ -272,14 +272,14 @@ impl<'a> ParamReader<'a> {
         let known = |id: &&String| self.params.iter().any(|param| param.id == **id);
         if let Some(id) = self.values.keys().find(|id| !known(id)) {
             let known: Vec<&str> = self.params.iter().map(|param| param.id).collect();
-            let reason = say!("error.unknown_field", known = known.join(", ").as_str());
+            let reason = msg!("error.unknown_field", known = known.join(", ").as_str());
             return Err(ParamError::new(id, reason));
         }
         let known = |rule: &&String| self.known_rules.contains(&rule.as_str());
         match self.disabled_rules.iter().find(|rule| !known(rule)) {
             Some(rule) => {
                 let known = self.known_rules.join(", ");
-                let reason = say!(
+                let reason = msg!(
                     "error.unknown_rule",
                     name = rule.as_str(),
                     known = known.as_str()

@@ -7,7 +7,7 @@ use std::fmt;
 use quorate_core::expected::ExpectedValue;
 use quorate_core::i18n::TextKey;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use serde::de::{Error, SeqAccess, Unexpected, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -161,7 +161,7 @@ impl ParamError {
             id @ (PROTOCOL | DISABLED_RULES) => format!("/{id}"),
             id => format!("/params/{id}"),
         };
-        say!("error.param", field = field.as_str(), why = self.reason)
+        msg!("error.param", field = field.as_str(), why = self.reason)
     }
 
     pub(crate) fn new(id: &str, reason: LocalizedMsg) -> ParamError {
@@ -186,11 +186,11 @@ impl ParamError {
     /// Creates the error for a value that is not among the `known` options.
     pub(crate) fn not_one_of<'a>(id: &str, known: impl IntoIterator<Item = &'a str>) -> ParamError {
         let known: Vec<&str> = known.into_iter().collect();
-        ParamError::new(id, say!("file.one_of", known = known.join(", ").as_str()))
+        ParamError::new(id, msg!("file.one_of", known = known.join(", ").as_str()))
     }
 
     /// Creates the error for a number outside `min..=max`.
     pub(crate) fn out_of_range(id: &str, min: u32, max: u32) -> ParamError {
-        ParamError::new(id, say!("field.range", min = min, max = max))
+        ParamError::new(id, msg!("field.range", min = min, max = max))
     }
 }

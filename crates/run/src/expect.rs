@@ -2,8 +2,8 @@
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{Command, Response};
-use quorate_core::say;
 use quorate_protocols::ProtocolEvent;
 use quorate_sim::scenario::assertions::{Assertions, ExpectedEvent, ExpectedResponse};
 use quorate_sim::scenario::file::Expectations;
@@ -34,7 +34,7 @@ pub fn check_expectations(run: &mut Run, expect: &Expectations) -> Vec<Localized
                 failures.push(mismatch(id, expected, status.as_str()));
             }
             None if status == PropertyStatus::Violated && state.property.is_invariant() => {
-                failures.push(say!("file.unmet.violated", what = id));
+                failures.push(msg!("file.unmet.violated", what = id));
             }
             _ => {}
         }
@@ -52,7 +52,7 @@ pub fn check_expectations(run: &mut Run, expect: &Expectations) -> Vec<Localized
         let answered = history.iter().filter(|op| op.answered.is_some()).count();
         let found = answered as u32;
         if found != expected {
-            failures.push(say!(
+            failures.push(msg!(
                 "file.unmet.answered",
                 expected = expected,
                 found = found
@@ -74,7 +74,7 @@ pub fn check_assertions_at(run: &mut Run, facts: &Assertions, end: Micros) -> Ve
     run.seek_to_time(at);
     let failures = check_assertions(run, facts).into_iter();
     failures
-        .map(|reason| say!("file.unmet.at", at = at, why = reason))
+        .map(|reason| msg!("file.unmet.at", at = at, why = reason))
         .collect()
 }
 
@@ -100,7 +100,7 @@ pub fn check_assertions(run: &Run, facts: &Assertions) -> Vec<LocalizedMsg> {
         let client_ops = history.iter().filter(|op| op.client == *client);
         let found = client_ops.filter(|op| op.answered.is_some()).count() as u32;
         if found != *expected {
-            failures.push(say!(
+            failures.push(msg!(
                 "file.unmet.answers",
                 who = *client,
                 expected = *expected,
@@ -159,7 +159,7 @@ fn unknown_property(id: &str, properties: &[PropertyState]) -> LocalizedMsg {
         .iter()
         .map(|state| state.property.id.as_str())
         .collect();
-    say!(
+    msg!(
         "file.unmet.unknown",
         what = sanitize(id).as_str(),
         known = known.join(", ").as_str()
@@ -177,11 +177,11 @@ fn event_mismatch(event: &ExpectedEvent, occurred: bool) -> LocalizedMsg {
             node,
         } => {
             let subject = match outcome {
-                ExpectedResponse::Done => say!("message.done"),
-                ExpectedResponse::Failed => say!("message.failed"),
-                ExpectedResponse::Unknown => say!("message.unsure"),
+                ExpectedResponse::Done => msg!("message.done"),
+                ExpectedResponse::Failed => msg!("message.failed"),
+                ExpectedResponse::Unknown => msg!("message.unsure"),
             };
-            let reason = say!(
+            let reason = msg!(
                 "file.unmet.response",
                 who = client,
                 happened = occurred_flag,
@@ -194,7 +194,7 @@ fn event_mismatch(event: &ExpectedEvent, occurred: bool) -> LocalizedMsg {
             value: Some(value),
             node,
         } => {
-            let reason = say!(
+            let reason = msg!(
                 "file.unmet.read",
                 who = client,
                 happened = occurred_flag,
@@ -206,7 +206,7 @@ fn event_mismatch(event: &ExpectedEvent, occurred: bool) -> LocalizedMsg {
             let subject = Command::Write { key, value };
             (
                 node,
-                say!(
+                msg!(
                     "file.unmet.decided",
                     what = subject,
                     happened = occurred_flag
@@ -215,15 +215,15 @@ fn event_mismatch(event: &ExpectedEvent, occurred: bool) -> LocalizedMsg {
         }
         ExpectedEvent::Elected { node, term: None } => {
             return match node {
-                Some(node) => say!("file.unmet.led_by", node = node, happened = occurred_flag),
-                None => say!("file.unmet.led", happened = occurred_flag),
+                Some(node) => msg!("file.unmet.led_by", node = node, happened = occurred_flag),
+                None => msg!("file.unmet.led", happened = occurred_flag),
             };
         }
-        _ if occurred => return say!("file.unmet.happened", what = json_spelling(event).as_str()),
-        _ => return say!("file.unmet.missing", what = json_spelling(event).as_str()),
+        _ if occurred => return msg!("file.unmet.happened", what = json_spelling(event).as_str()),
+        _ => return msg!("file.unmet.missing", what = json_spelling(event).as_str()),
     };
     match node {
-        Some(node) => say!("file.unmet.at_node", node = node, why = reason),
+        Some(node) => msg!("file.unmet.at_node", node = node, why = reason),
         None => reason,
     }
 }
@@ -306,7 +306,7 @@ fn json_spelling(value: &impl Serialize) -> String {
 }
 
 fn mismatch(field: &str, expected: &str, found: &str) -> LocalizedMsg {
-    say!(
+    msg!(
         "file.unmet.other",
         what = field,
         expected = expected,

@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_sim::observer::NoopObserver;
 use quorate_sim::scenario::file::{Caption, ScenarioFile};
 use quorate_sim::world::World;
@@ -32,7 +32,7 @@ pub fn find_no_ops(file: &ScenarioFile) -> Vec<LocalizedMsg> {
 }
 
 fn no_effect(path: &str, reason: LocalizedMsg) -> LocalizedMsg {
-    say!("file.no_effect", place = path, why = reason)
+    msg!("file.no_effect", place = path, why = reason)
 }
 
 /// Returns a warning for each caption scheduled after `end`.
@@ -41,7 +41,7 @@ pub fn find_late_captions(captions: &[Caption], end: Micros) -> Vec<LocalizedMsg
     let late = captions.filter(|(_, caption)| caption.at > end);
     let told = late.map(|(index, _)| {
         let path = format!("/captions/{index}");
-        no_effect(&path, say!("file.after_end", end = end))
+        no_effect(&path, msg!("file.after_end", end = end))
     });
     told.collect()
 }
@@ -59,7 +59,7 @@ fn find_unused_settings(file: &ScenarioFile) -> Vec<LocalizedMsg> {
     let rules = file.disabled_rules.iter().enumerate();
     let rules = rules.filter(|(_, id)| !is_known(id));
     let paths = params.chain(rules.map(|(index, _)| format!("/disabled_rules/{index}")));
-    let told = paths.map(|path| no_effect(&path, say!("file.by_settings")));
+    let told = paths.map(|path| no_effect(&path, msg!("file.by_settings")));
     told.collect()
 }
 

@@ -9,7 +9,7 @@ use std::rc::Rc;
 use quorate_check::monitor::MonitorEvent;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::view_model::ProtocolInfo;
 use quorate_sim::action::{Action, TimedAction};
@@ -329,7 +329,7 @@ impl Run {
     ///
     /// On error the cursor does not move.
     pub fn undo(&mut self) -> Result<(), LocalizedMsg> {
-        let nothing_to_undo = || say!("toast.nothing_to_undo");
+        let nothing_to_undo = || msg!("toast.nothing_to_undo");
         let branch = self.branch();
         let last = self.last_user_action().ok_or_else(nothing_to_undo)?;
         // A branch with user actions that have not yet executed must not be evicted.
@@ -350,7 +350,7 @@ impl Run {
             }
             _ => {
                 if branch.snapshots[0].plan_index > index {
-                    return Err(say!("rejected.history_evicted"));
+                    return Err(msg!("rejected.history_evicted"));
                 }
                 self.ensure_branch_capacity(RedoPolicy::Keep)?;
                 origin = (self.current, self.cursor.position());

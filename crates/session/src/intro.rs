@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_run::view_model::ClusterView;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::catalog;
@@ -117,8 +117,8 @@ impl Intro {
         let quorum_size = cluster.nodes.len() / 2 + 1;
         let is_partitioned = cluster.is_partitioned();
         if !playing {
-            return IntroPrompt::new(PromptTone::Neutral, say!("intro.paused"))
-                .with_detail(say!("intro.space"));
+            return IntroPrompt::new(PromptTone::Neutral, msg!("intro.paused"))
+                .with_detail(msg!("intro.space"));
         }
         if is_partitioned {
             let sizes = cluster
@@ -130,59 +130,59 @@ impl Intro {
             return if usize::from(largest_side) >= quorum_size {
                 let prompt = IntroPrompt::new(
                     PromptTone::Success,
-                    say!("intro.side_goes_on", n = u32::from(largest_side)),
+                    msg!("intro.side_goes_on", n = u32::from(largest_side)),
                 );
                 match rest {
                     0 => prompt,
-                    rest => prompt.with_detail(say!("intro.side_waits", n = u32::from(rest))),
+                    rest => prompt.with_detail(msg!("intro.side_waits", n = u32::from(rest))),
                 }
             } else {
-                IntroPrompt::new(PromptTone::Blocked, say!("intro.both_wait"))
-                    .with_detail(say!("intro.neither"))
+                IntroPrompt::new(PromptTone::Blocked, msg!("intro.both_wait"))
+                    .with_detail(msg!("intro.neither"))
             }
             .with_explanation();
         }
         match usize::from(up.len()) {
-            0 => IntroPrompt::new(PromptTone::Blocked, say!("intro.all_off"))
-                .with_detail(say!("intro.disks")),
+            0 => IntroPrompt::new(PromptTone::Blocked, msg!("intro.all_off"))
+                .with_detail(msg!("intro.disks")),
             up if up < quorum_size => {
-                let prompt = IntroPrompt::new(PromptTone::Blocked, say!("intro.waits"));
+                let prompt = IntroPrompt::new(PromptTone::Blocked, msg!("intro.waits"));
                 let detail = if self.has_regained_quorum {
-                    say!("intro.too_few", n = up as u32)
+                    msg!("intro.too_few", n = up as u32)
                 } else {
-                    say!("intro.too_few_on", n = up as u32)
+                    msg!("intro.too_few_on", n = up as u32)
                 };
                 prompt.with_detail(detail)
             }
             _ if self.demo_crashed_node.is_some() => {
-                IntroPrompt::new(PromptTone::Neutral, say!("intro.failed"))
-                    .with_detail(say!("intro.goes_on_by_itself"))
+                IntroPrompt::new(PromptTone::Neutral, msg!("intro.failed"))
+                    .with_detail(msg!("intro.goes_on_by_itself"))
             }
             _ if self.was_partitioned => {
-                IntroPrompt::new(PromptTone::Success, say!("intro.whole")).with_explanation()
+                IntroPrompt::new(PromptTone::Success, msg!("intro.whole")).with_explanation()
             }
             5 if self.has_lost_quorum => IntroPrompt {
                 shows_partition_hint: true,
-                ..IntroPrompt::new(PromptTone::Neutral, say!("intro.all_on"))
-                    .with_detail(say!("intro.draw"))
+                ..IntroPrompt::new(PromptTone::Neutral, msg!("intro.all_on"))
+                    .with_detail(msg!("intro.draw"))
                     .with_explanation()
             },
-            _ if self.has_lost_quorum => IntroPrompt::new(PromptTone::Success, say!("intro.kept"))
-                .with_detail(say!("intro.others"))
+            _ if self.has_lost_quorum => IntroPrompt::new(PromptTone::Success, msg!("intro.kept"))
+                .with_detail(msg!("intro.others"))
                 .with_explanation(),
-            3 => IntroPrompt::new(PromptTone::Neutral, say!("intro.still"))
-                .with_detail(say!("intro.one_more")),
-            4 => IntroPrompt::new(PromptTone::Neutral, say!("intro.goes_on"))
-                .with_detail(say!("intro.another")),
+            3 => IntroPrompt::new(PromptTone::Neutral, msg!("intro.still"))
+                .with_detail(msg!("intro.one_more")),
+            4 => IntroPrompt::new(PromptTone::Neutral, msg!("intro.goes_on"))
+                .with_detail(msg!("intro.another")),
             _ if self.has_interacted => {
-                IntroPrompt::new(PromptTone::Neutral, say!("intro.how_many"))
+                IntroPrompt::new(PromptTone::Neutral, msg!("intro.how_many"))
             }
             _ => {
-                let prompt = IntroPrompt::new(PromptTone::Neutral, say!("intro.five"));
+                let prompt = IntroPrompt::new(PromptTone::Neutral, msg!("intro.five"));
                 if self.idle_ms > HINT_DELAY_MS {
                     IntroPrompt {
                         shows_click_hint: true,
-                        ..prompt.with_detail(say!("intro.try"))
+                        ..prompt.with_detail(msg!("intro.try"))
                     }
                 } else {
                     prompt

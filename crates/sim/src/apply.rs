@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_protocols::view_model::NodeStatus;
 use quorate_protocols::{Input, Outbox, Protocol};
 
@@ -29,16 +29,16 @@ impl<P: Protocol> World<P> {
             | Action::Equivocate { node, .. }
                 if self.protocol.is_external_service(node) =>
             {
-                Err(say!("rejected.service", who = node))
+                Err(msg!("rejected.service", who = node))
             }
             Action::LoseDisk(node) if self.nodes[node.index()].disk_lost => {
-                Err(say!("rejected.disk_lost", who = node))
+                Err(msg!("rejected.disk_lost", who = node))
             }
             Action::Kill(node) if status(node) == NodeStatus::Down => {
-                Err(say!("rejected.down", who = node))
+                Err(msg!("rejected.down", who = node))
             }
             Action::Restart(node) if status(node) != NodeStatus::Down => {
-                Err(say!("rejected.not_down", who = node))
+                Err(msg!("rejected.not_down", who = node))
             }
             Action::Pause(node)
             | Action::Skew { node, .. }
@@ -47,29 +47,29 @@ impl<P: Protocol> World<P> {
             | Action::Equivocate { node, .. }
                 if status(node) == NodeStatus::Down =>
             {
-                Err(say!("rejected.down", who = node))
+                Err(msg!("rejected.down", who = node))
             }
             Action::Pause(node) | Action::FireTimer { node, .. } | Action::Admin { node, .. }
                 if status(node) == NodeStatus::Paused =>
             {
-                Err(say!("rejected.paused", who = node))
+                Err(msg!("rejected.paused", who = node))
             }
             Action::Resume(node) if status(node) != NodeStatus::Paused => {
-                Err(say!("rejected.not_paused", who = node))
+                Err(msg!("rejected.not_paused", who = node))
             }
             Action::Skew { permille, .. } if !(MIN_SKEW..=MAX_SKEW).contains(&permille) => {
-                Err(say!("rejected.skew"))
+                Err(msg!("rejected.skew"))
             }
             Action::FireTimer { node, timer } if self.locate_timer(node, timer).is_none() => {
-                Err(say!("rejected.no_timer"))
+                Err(msg!("rejected.no_timer"))
             }
             Action::Equivocate { node, to }
                 if to.is_empty() || self.nodes[node.index()].twin_count() >= MAX_TWINS =>
             {
-                Err(say!("rejected.equivocate", most = MAX_TWINS as u32))
+                Err(msg!("rejected.equivocate", most = MAX_TWINS as u32))
             }
             Action::Partition(group) if group.is_empty() || group.len() == self.protocol.size() => {
-                Err(say!("rejected.partition"))
+                Err(msg!("rejected.partition"))
             }
             Action::Drop(key)
             | Action::Duplicate(key)
@@ -77,7 +77,7 @@ impl<P: Protocol> World<P> {
             | Action::Delay { message: key, .. }
                 if self.find_in_flight(key).is_none() =>
             {
-                Err(say!("rejected.message_gone"))
+                Err(msg!("rejected.message_gone"))
             }
             _ => Ok(()),
         }
@@ -87,7 +87,7 @@ impl<P: Protocol> World<P> {
     /// action is still valid in a scenario.
     pub fn check_changes_links(&self, action: &Action) -> Result<(), LocalizedMsg> {
         let group = match *action {
-            Action::HealAll if self.network.is_healthy() => return Err(say!("rejected.healthy")),
+            Action::HealAll if self.network.is_healthy() => return Err(msg!("rejected.healthy")),
             Action::Isolate(node) => NodeSet::EMPTY.with(node),
             Action::Partition(group) => group,
             _ => return Ok(()),
@@ -96,7 +96,7 @@ impl<P: Protocol> World<P> {
         let cut = |a: NodeId, b: NodeId| self.network.is_cut(a.into(), b.into());
         let is_separated = |a: NodeId| rest.iter().all(|b| cut(a, b) && cut(b, a));
         if group.iter().all(is_separated) {
-            return Err(say!("rejected.already_cut"));
+            return Err(msg!("rejected.already_cut"));
         }
         Ok(())
     }
@@ -105,7 +105,7 @@ impl<P: Protocol> World<P> {
         if action.has_valid_targets(self.protocol.size(), self.clients.len()) {
             Ok(())
         } else {
-            Err(say!("rejected.unknown_endpoint"))
+            Err(msg!("rejected.unknown_endpoint"))
         }
     }
 

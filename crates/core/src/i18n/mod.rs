@@ -1,7 +1,7 @@
 //! Renders localized messages in English or Chinese.
 //!
 //! The build script compiles `static/locales` into a catalog and checks that the languages agree.
-//! [`key!`](crate::key) and [`say!`](crate::say) check each use against it at compile time.
+//! [`key!`](crate::key) and [`msg!`](crate::msg) check each use against it at compile time.
 
 mod catalog;
 pub mod format;
@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use crate::ids::{Micros, NodeSet};
 use crate::localized::{LocalizedMsg, LocalizedString, MsgArg};
 use crate::op::{Command, Key};
-use crate::{key, say};
+use crate::{key, msg};
 pub use catalog::TextKey;
 use format::Segment;
 
@@ -174,11 +174,11 @@ pub fn format_command(command: Command, lang: Lang) -> String {
     match command {
         Command::Noop => t(lang, key!("op.nothing")).to_owned(),
         Command::Reconfigure { .. } => match command.new_voters() {
-            Some(nodes) => render(&say!("op.voters", nodes = nodes), lang),
+            Some(nodes) => render(&msg!("op.voters", nodes = nodes), lang),
             None => t(lang, key!("op.members")).to_owned(),
         },
         Command::Write { key, value } => format_assignment(key, value),
-        Command::Read { key } => render(&say!("op.read", key = key.letter().to_string()), lang),
+        Command::Read { key } => render(&msg!("op.read", key = key.letter().to_string()), lang),
         Command::Append { key, digit } => format!("{} ‖ {digit}", key.letter()),
         Command::CompareAndSwap { key, from, to } => {
             let from = from.map_or("∅".to_owned(), |from| from.to_string());
@@ -258,10 +258,10 @@ mod tests {
 
     #[test]
     fn arguments_are_localized() {
-        let message = say!("faults.down", nodes = node_set(&[4, 5]));
+        let message = msg!("faults.down", nodes = node_set(&[4, 5]));
         assert_eq!(render(&message, Lang::En), "Nodes 4 and 5 are down.");
         assert_eq!(render(&message, Lang::Zh), "节点 4 和 5 宕机。");
-        let message = say!("faults.down", nodes = node_set(&[4]));
+        let message = msg!("faults.down", nodes = node_set(&[4]));
         assert_eq!(render(&message, Lang::En), "Node 4 is down.");
     }
 

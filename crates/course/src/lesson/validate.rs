@@ -3,7 +3,7 @@
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::{LocalizedMsg, LocalizedString, MsgArg};
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::assertions::validate_assertions;
 use quorate_sim::scenario::file::{validate_captions, validate_text};
@@ -59,12 +59,12 @@ impl Lecture {
     pub(crate) fn validate(&self) -> Result<(), LocalizedMsg> {
         validate_version(self.version)?;
         check_optional_text("/title", &self.title, MAX_LINE_LEN)?;
-        ensure_field("/slides", !self.slides.is_empty(), || say!("file.missing"))?;
+        ensure_field("/slides", !self.slides.is_empty(), || msg!("file.missing"))?;
         ensure_field("/slides", self.slides.len() <= MAX_SLIDES, || {
-            say!("error.too_many", most = MAX_SLIDES as u32)
+            msg!("error.too_many", most = MAX_SLIDES as u32)
         })?;
         ensure_field("/closing", self.closing.len() <= MAX_TAKEAWAYS, || {
-            say!("error.too_many", most = MAX_TAKEAWAYS as u32)
+            msg!("error.too_many", most = MAX_TAKEAWAYS as u32)
         })?;
         for (index, text) in self.closing.iter().enumerate() {
             check_optional_text(&format!("/closing/{index}"), text, MAX_LINE_LEN)?;
@@ -102,7 +102,7 @@ impl LessonStep {
         check_scenario(&self.run)?;
         ensure_time_in_range("/until", self.until, Micros::ZERO, MAX_TIME)?;
         ensure_field("/ask_at", self.ask_at <= self.until, || {
-            say!("lesson.quiz_too_late")
+            msg!("lesson.quiz_too_late")
         })?;
         for (path, text, max) in [
             ("/prompt", &self.prompt, MAX_LINE_LEN),
@@ -118,7 +118,7 @@ impl LessonStep {
         })?;
         let correct_count = self.options.iter().filter(|option| option.correct).count();
         let is_valid = self.options.len() <= MAX_OPTIONS && correct_count <= 1;
-        ensure_field("/options", is_valid, || say!("lesson.custom_options"))?;
+        ensure_field("/options", is_valid, || msg!("lesson.custom_options"))?;
         self.check_options()?;
         validate_assertions("/assertions", &self.assertions, self.until)
     }
@@ -138,7 +138,7 @@ impl LessonStep {
         check_scenario(&self.run)?;
         ensure_time_in_range("/until", self.until, Micros::ZERO, MAX_TIME)?;
         ensure_field("/ask_at", self.ask_at < self.until, || {
-            say!("lesson.quiz_too_late")
+            msg!("lesson.quiz_too_late")
         })?;
         check_plain_line("/prompt", &self.prompt)?;
         for (path, text) in [
@@ -159,14 +159,14 @@ impl LessonStep {
         ensure_field("/experiment", is_known, || {
             let found = self.experiment.clone().unwrap_or_default();
             let known: Vec<&str> = EXPERIMENTS.iter().map(|experiment| experiment.id).collect();
-            say!(
+            msg!(
                 "file.unknown_variant",
                 found = found.as_str(),
                 known = known.join(", ").as_str()
             )
         })?;
         ensure_field("/assertions", !self.assertions.is_empty(), || {
-            say!("file.missing")
+            msg!("file.missing")
         })?;
         validate_assertions("/assertions", &self.assertions, self.until)
     }
@@ -179,13 +179,13 @@ impl Challenge {
         ensure_time_in_range("/from", self.from, Micros::ZERO, MAX_TIME)?;
         self.goal.validate("/goal", MAX_TIME)?;
         let in_order = self.solution.is_sorted_by_key(|action| action.at);
-        ensure_field("/solution", in_order, || say!("error.not_sorted"))?;
+        ensure_field("/solution", in_order, || msg!("error.not_sorted"))?;
         let starts_after_takeover = self
             .solution
             .first()
             .is_none_or(|first| first.at >= self.from);
         ensure_field("/solution", starts_after_takeover, || {
-            say!("lesson.solved_early")
+            msg!("lesson.solved_early")
         })?;
         let next = self.then.as_ref().map_or(Ok(()), |next| next.validate());
         next.map_err(|error| prefix_path(error, "/then"))
@@ -200,11 +200,11 @@ impl ParameterExercise {
             check_plain_line(&format!("{path}/name"), &setting.name)?;
             let is_valid = setting.min <= setting.max && setting.max <= MAX_TRIAL_NODES;
             ensure_field(&path, is_valid, || {
-                say!("field.range", min = 0_u32, max = MAX_TRIAL_NODES)
+                msg!("field.range", min = 0_u32, max = MAX_TRIAL_NODES)
             })?;
         }
         let is_complete = !self.settings.is_empty() && self.best.len() == self.settings.len();
-        ensure_field("/best", is_complete, || say!("file.missing"))?;
+        ensure_field("/best", is_complete, || msg!("file.missing"))?;
         for (index, trial) in self.trials.iter().enumerate() {
             let path = format!("/trials/{index}");
             check_scenario(&trial.run).map_err(|error| prefix_path(error, &path))?;
@@ -218,7 +218,7 @@ impl ParameterExercise {
             trial.goal.validate(&format!("{path}/goal"), trial.until)?;
             let up = trial.availability.is_none_or(|up| up.node <= 1_000);
             ensure_field(&format!("{path}/availability"), up, || {
-                say!("field.range", min = 0_u32, max = 1_000_u32)
+                msg!("field.range", min = 0_u32, max = 1_000_u32)
             })?;
         }
         Ok(())
@@ -236,7 +236,7 @@ impl ClassifyExercise {
             let known = (1..=self.kinds.len()).contains(&item.kind);
             let max = self.kinds.len() as u32;
             ensure_field(&format!("/items/{index}/kind"), known, || {
-                say!("field.range", min = 1_u32, max = max)
+                msg!("field.range", min = 1_u32, max = max)
             })?;
         }
         Ok(())
@@ -247,7 +247,7 @@ impl ClassifyExercise {
 pub(crate) fn check_id(id: &str) -> Result<(), LocalizedMsg> {
     let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
     let is_valid = (1..=40).contains(&id.len()) && id.chars().all(is_allowed);
-    ensure_field("/id", is_valid, || say!("lesson.id"))
+    ensure_field("/id", is_valid, || msg!("lesson.id"))
 }
 
 pub(crate) fn check_scenario(scenario: &Scenario) -> Result<(), LocalizedMsg> {
@@ -269,7 +269,7 @@ fn check_optional_text(path: &str, text: &LocalizedString, max: usize) -> Result
 pub(crate) fn check_plain_line(path: &str, text: &LocalizedString) -> Result<(), LocalizedMsg> {
     check_markup(path, text, MAX_LINE_LEN)?;
     let is_plain = !text.en.contains("**") && !text.zh.contains("**");
-    ensure_field(path, is_plain, || say!("lesson.plain"))
+    ensure_field(path, is_plain, || msg!("lesson.plain"))
 }
 
 /// Validates text with inline markup: `**` and backticks must be balanced.
@@ -287,7 +287,7 @@ pub(crate) fn check_markup(
             && text.split('`').step_by(2).all(bold_is_balanced)
     };
     let is_valid = is_balanced(&words.en) && is_balanced(&words.zh);
-    ensure_field(path, is_valid, || say!("lesson.invalid_markup"))
+    ensure_field(path, is_valid, || msg!("lesson.invalid_markup"))
 }
 
 /// Prepends `path` to the JSON path in an error, if its first argument is one.

@@ -3,7 +3,7 @@
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_run::expect::check_assertions_at;
 use quorate_run::{Run, open};
 use quorate_sim::action::TimedAction;
@@ -36,11 +36,11 @@ pub fn verify_lesson(lesson: &Lesson) -> Vec<LocalizedMsg> {
         .parameter_exercise
         .as_ref()
         .filter(|exercise| !best_is_minimal(exercise));
-    let parameter_error = suboptimal.map(|_| say!("lesson.not_best"));
+    let parameter_error = suboptimal.map(|_| msg!("lesson.not_best"));
     errors.extend(
         challenge_errors
             .chain(parameter_error)
-            .map(|error| say!("lesson.task", why = error)),
+            .map(|error| msg!("lesson.task", why = error)),
     );
     errors
 }
@@ -51,7 +51,7 @@ pub fn verify_steps(lesson: &Lesson, advance: AdvanceFn) -> Vec<LocalizedMsg> {
     for (number, step) in lesson.steps.iter().enumerate() {
         let number = number as u32 + 1;
         let step_errors = verify_step(step, advance).into_iter();
-        errors.extend(step_errors.map(|error| say!("lesson.step", number = number, why = error)));
+        errors.extend(step_errors.map(|error| msg!("lesson.step", number = number, why = error)));
     }
     errors
 }
@@ -88,7 +88,7 @@ fn verify_challenge(challenge: &Challenge) -> Result<(), LocalizedMsg> {
     let mut run = open(&challenge.run)?;
     run.advance_to(challenge.from);
     if challenge.evaluate(&run) != ChallengeStatus::Unsolved {
-        return Err(say!("lesson.done_before"));
+        return Err(msg!("lesson.done_before"));
     }
     if challenge.is_impossible() {
         return Ok(());
@@ -96,10 +96,10 @@ fn verify_challenge(challenge: &Challenge) -> Result<(), LocalizedMsg> {
     match status_after(challenge, &challenge.solution)? {
         ChallengeStatus::Solved { actions } if actions == challenge.par => {}
         ChallengeStatus::Solved { actions } => {
-            return Err(say!("lesson.not_par", count = actions as u32));
+            return Err(msg!("lesson.not_par", count = actions as u32));
         }
         ChallengeStatus::Unsolved | ChallengeStatus::ForbiddenAction(_) => {
-            return Err(say!("lesson.unsolved"));
+            return Err(msg!("lesson.unsolved"));
         }
     }
     for omitted in 0..challenge.solution.len() {
@@ -107,7 +107,7 @@ fn verify_challenge(challenge: &Challenge) -> Result<(), LocalizedMsg> {
         fewer.remove(omitted);
         if matches!(status_after(challenge, &fewer)?, ChallengeStatus::Solved { actions } if actions < challenge.par)
         {
-            return Err(say!("lesson.redundant_action", number = omitted as u32 + 1));
+            return Err(msg!("lesson.redundant_action", number = omitted as u32 + 1));
         }
     }
     Ok(())
@@ -158,14 +158,14 @@ pub(crate) fn verify_step(step: &LessonStep, advance: AdvanceFn) -> Vec<Localize
         let number = number as u32 + 1;
         match failure {
             Some(error) if option.correct => {
-                errors.push(say!(
+                errors.push(msg!(
                     "lesson.wrongly_marked_correct",
                     number = number,
                     why = error
                 ));
             }
             None if !option.correct => {
-                errors.push(say!("lesson.wrongly_marked_incorrect", number = number));
+                errors.push(msg!("lesson.wrongly_marked_incorrect", number = number));
             }
             _ => {}
         }

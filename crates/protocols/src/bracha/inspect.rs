@@ -3,7 +3,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::LogCommand;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 
 use super::{Bracha, DisabledRules, Durable, Instance, Message, Timer, VoteKind};
 use crate::any::AnyProtocol;
@@ -100,9 +100,9 @@ impl Inspect for Bracha {
                 .filter(|(_, instance)| instance.delivered.is_none())
         };
         let (role, tone) = if undelivered().any(|(slot, _)| self.sender(*slot) == me) {
-            (say!("broadcast.role.sender"), SemanticColor::Accent)
+            (msg!("broadcast.role.sender"), SemanticColor::Accent)
         } else {
-            (say!("broadcast.role.node"), SemanticColor::Neutral)
+            (msg!("broadcast.role.node"), SemanticColor::Neutral)
         };
         let counts =
             undelivered().filter_map(|(slot, instance)| self.vote_count(me, *slot, instance));
@@ -117,13 +117,13 @@ impl Inspect for Bracha {
 
     fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
-            Message::CatchUp(_) => (say!("message.catch_up"), SemanticColor::Neutral, None),
+            Message::CatchUp(_) => (msg!("message.catch_up"), SemanticColor::Neutral, None),
             Message::Vote { kind, decree, .. } => {
                 let command = decree.command;
                 let text = match kind {
-                    VoteKind::Initial => say!("broadcast.message.send", what = command),
-                    VoteKind::Echo => say!("broadcast.message.echo", what = command),
-                    VoteKind::Ready => say!("broadcast.message.ready", what = command),
+                    VoteKind::Initial => msg!("broadcast.message.send", what = command),
+                    VoteKind::Echo => msg!("broadcast.message.echo", what = command),
+                    VoteKind::Ready => msg!("broadcast.message.ready", what = command),
                 };
                 match kind {
                     VoteKind::Initial => (text, SemanticColor::Accent, Some(SEND)),
@@ -152,18 +152,18 @@ impl Inspect for Bracha {
     }
 
     fn rejection_reason(&self, _: &Self::VoteSubject) -> Option<LocalizedMsg> {
-        Some(say!("broadcast.split"))
+        Some(msg!("broadcast.split"))
     }
 
     fn timer_label(&self, Timer::CatchUp: Timer) -> LocalizedMsg {
-        say!("timer.fetch")
+        msg!("timer.fetch")
     }
 }
 
 impl DecisionLabels for Bracha {
     fn slot_label(&self, slot: Slot) -> LocalizedMsg {
         let number = slot / u32::from(self.size()) + 1;
-        say!("broadcast.place", who = self.sender(slot), number = number)
+        msg!("broadcast.place", who = self.sender(slot), number = number)
     }
 }
 
@@ -188,8 +188,8 @@ impl Bracha {
         Some(VoteCount {
             subject: (kind, slot, decree),
             title: match instance.ready {
-                None => say!("broadcast.counts.echoes", what = command),
-                Some(_) => say!("broadcast.counts.readies", what = command),
+                None => msg!("broadcast.counts.echoes", what = command),
+                Some(_) => msg!("broadcast.counts.readies", what = command),
             },
             phase,
             term: 0,

@@ -5,8 +5,8 @@ use std::collections::VecDeque;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{LogCommand, RequestId};
-use quorate_core::say;
 
 use super::state_machine::KvStateMachine;
 use crate::inspect::LogView;
@@ -255,8 +255,8 @@ pub(crate) fn append_label<X>(
 ) -> Option<LocalizedMsg> {
     match entries {
         [] => None,
-        [entry] => Some(say!("log.message.append", what = entry_label(entry))),
-        many => Some(say!("log.message.append_many", count = many.len() as u32)),
+        [entry] => Some(msg!("log.message.append", what = entry_label(entry))),
+        many => Some(msg!("log.message.append_many", count = many.len() as u32)),
     }
 }
 

@@ -3,7 +3,7 @@
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{RequestId, Response};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 
 use super::{Durable, FencedLock, Message, Timer, Volatile};
 use crate::any::AnyProtocol;
@@ -56,24 +56,24 @@ impl Inspect for FencedLock {
     fn describe_node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport<()> {
         let (role, tone, caption, fields) = if me == self.service() {
             let caption = match durable.holder {
-                Some(holder) => say!(
+                Some(holder) => msg!(
                     "lock.caption.held",
                     who = holder,
                     number = durable.last_token
                 ),
-                None => say!("lock.caption.free"),
+                None => msg!("lock.caption.free"),
             };
-            let fields = vec![number_field(say!("lock.field.number"), durable.last_token)];
+            let fields = vec![number_field(msg!("lock.field.number"), durable.last_token)];
             (
-                say!("lock.role.service"),
+                msg!("lock.role.service"),
                 SemanticColor::Neutral,
                 Some(caption),
                 fields,
             )
         } else if me == self.store() {
-            let fields = vec![number_field(say!("lock.field.seen"), durable.highest_token)];
+            let fields = vec![number_field(msg!("lock.field.seen"), durable.highest_token)];
             (
-                say!("lock.role.store"),
+                msg!("lock.role.store"),
                 SemanticColor::Neutral,
                 None,
                 fields,
@@ -81,11 +81,11 @@ impl Inspect for FencedLock {
         } else {
             match volatile.token {
                 Some(token) => {
-                    let role = say!("lock.role.holds", number = token);
+                    let role = msg!("lock.role.holds", number = token);
                     (role, SemanticColor::Accent, None, Vec::new())
                 }
                 None => (
-                    say!("lock.role.program"),
+                    msg!("lock.role.program"),
                     SemanticColor::Neutral,
                     None,
                     Vec::new(),
@@ -110,23 +110,23 @@ impl Inspect for FencedLock {
 
     fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
-            Message::Acquire => (say!("lock.message.ask"), SemanticColor::Wait, LOCK),
+            Message::Acquire => (msg!("lock.message.ask"), SemanticColor::Wait, LOCK),
             Message::Granted(token) => {
-                let text = say!("lock.message.granted", number = *token);
+                let text = msg!("lock.message.granted", number = *token);
                 (text, SemanticColor::Accent, LOCK)
             }
             Message::Release(token) => {
-                let text = say!("lock.message.release", number = *token);
+                let text = msg!("lock.message.release", number = *token);
                 (text, SemanticColor::Neutral, LOCK)
             }
             Message::Write { token, command, .. } => {
-                let text = say!("lock.message.write", what = *command, number = *token);
+                let text = msg!("lock.message.write", what = *command, number = *token);
                 (text, SemanticColor::Accent, WRITE)
             }
             Message::WriteResult(_, Response::Failed) => {
-                (say!("lock.message.late"), SemanticColor::No, WRITE)
+                (msg!("lock.message.late"), SemanticColor::No, WRITE)
             }
-            Message::WriteResult(..) => (say!("lock.message.written"), SemanticColor::Yes, WRITE),
+            Message::WriteResult(..) => (msg!("lock.message.written"), SemanticColor::Yes, WRITE),
         };
         MessageReport {
             text,
@@ -142,9 +142,9 @@ impl Inspect for FencedLock {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Lease => say!("lock.timer.lease"),
-            Timer::Prepare => say!("lock.timer.ready"),
-            Timer::Retry => say!("lock.timer.again"),
+            Timer::Lease => msg!("lock.timer.lease"),
+            Timer::Prepare => msg!("lock.timer.ready"),
+            Timer::Retry => msg!("lock.timer.again"),
         }
     }
 }

@@ -14,8 +14,8 @@ mod inspect;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
-use quorate_core::say;
 
 use crate::common::state_machine::KvStateMachine;
 use crate::{
@@ -163,7 +163,7 @@ impl Protocol for FencedLock {
 
     fn invariant_violation(&self, durable: &Durable) -> Option<LocalizedMsg> {
         let command = durable.stale_write?;
-        Some(say!("violation.fenced", what = command))
+        Some(msg!("violation.fenced", what = command))
     }
 
     /// The store never fails, so its data cannot be lost.

@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 
 use super::{DisabledRules, Durable, FollowerState, KafkaIsr, Message, Role, Timer, Volatile};
 use crate::any::AnyProtocol;
@@ -86,15 +86,15 @@ impl Inspect for KafkaIsr {
         let state = durable.leader_and_isr;
         let mut counts = Vec::new();
         let (role, tone) = match &volatile.role {
-            Role::Controller { .. } => (say!("insync.role.controller"), SemanticColor::Neutral),
+            Role::Controller { .. } => (msg!("insync.role.controller"), SemanticColor::Neutral),
             Role::Leader { followers, .. } => {
                 counts.extend(replication_count(me, durable, volatile, followers));
-                (say!("raft.role.leader"), SemanticColor::Accent)
+                (msg!("raft.role.leader"), SemanticColor::Accent)
             }
             Role::Follower | Role::Restarted if state.isr.contains(me) => {
-                (say!("insync.role.listed"), SemanticColor::Neutral)
+                (msg!("insync.role.listed"), SemanticColor::Neutral)
             }
-            Role::Follower | Role::Restarted => (say!("insync.role.behind"), SemanticColor::Wait),
+            Role::Follower | Role::Restarted => (msg!("insync.role.behind"), SemanticColor::Wait),
         };
         // Use bare node numbers, because the caption must fit next to the node.
         let isr: Vec<_> = state
@@ -103,14 +103,14 @@ impl Inspect for KafkaIsr {
             .map(|node| node.label().to_string())
             .collect();
         let caption = match volatile.role {
-            Role::Controller { .. } => Some(say!("insync.caption.list", list = isr.join(", "))),
+            Role::Controller { .. } => Some(msg!("insync.caption.list", list = isr.join(", "))),
             _ => None,
         };
         let fields = vec![
-            number_field(say!("insync.field.epoch"), state.leader_epoch),
+            number_field(msg!("insync.field.epoch"), state.leader_epoch),
             InspectorField {
-                name: say!("insync.field.list"),
-                value: say!("plain.nodes", nodes = state.isr),
+                name: msg!("insync.field.list"),
+                value: msg!("plain.nodes", nodes = state.isr),
             },
         ];
         NodeReport {
@@ -130,7 +130,7 @@ impl Inspect for KafkaIsr {
     fn log_view(&self, durable: &Durable, volatile: &Volatile) -> Option<LogView> {
         (!matches!(volatile.role, Role::Controller { .. })).then(|| {
             durable.log.to_view(volatile.high_watermark, |epoch| {
-                say!("log.epoch", epoch = epoch)
+                msg!("log.epoch", epoch = epoch)
             })
         })
     }
@@ -138,39 +138,39 @@ impl Inspect for KafkaIsr {
     fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
             Message::Fetch { fetch_offset, .. } => (
-                say!("insync.message.fetch", end = *fetch_offset),
+                msg!("insync.message.fetch", end = *fetch_offset),
                 SemanticColor::Yes,
                 Some(REPLICATE_PHASE),
             ),
             Message::FetchResponse { entries, .. } => {
                 match append_label(entries, |entry| {
-                    say!("plain.command", what = entry.decree.command)
+                    msg!("plain.command", what = entry.decree.command)
                 }) {
                     Some(text) => (text, SemanticColor::Accent, Some(REPLICATE_PHASE)),
-                    None => (say!("insync.message.nothing"), SemanticColor::Neutral, None),
+                    None => (msg!("insync.message.nothing"), SemanticColor::Neutral, None),
                 }
             }
             Message::Diverged { truncate_to, .. } => (
-                say!("insync.message.differs", end = *truncate_to),
+                msg!("insync.message.differs", end = *truncate_to),
                 SemanticColor::No,
                 Some(REPLICATE_PHASE),
             ),
             Message::InstallSnapshot { snapshot, .. } => {
-                let text = say!("log.message.install", end = snapshot.end);
+                let text = msg!("log.message.install", end = snapshot.end);
                 (text, SemanticColor::Accent, Some(REPLICATE_PHASE))
             }
             Message::Heartbeat { .. } => {
-                (say!("insync.message.alive"), SemanticColor::Neutral, None)
+                (msg!("insync.message.alive"), SemanticColor::Neutral, None)
             }
             Message::AlterIsr { isr, .. } => (
-                say!("insync.message.change", list = *isr),
+                msg!("insync.message.change", list = *isr),
                 SemanticColor::Wait,
                 Some(ISR_PHASE),
             ),
             Message::LeaderAndIsr(state) => {
                 let text = match state.leader {
-                    Some(leader) => say!("insync.message.follow", who = leader, list = state.isr),
-                    None => say!("insync.message.nobody", list = state.isr),
+                    Some(leader) => msg!("insync.message.follow", who = leader, list = state.isr),
+                    None => msg!("insync.message.nobody", list = state.isr),
                 };
                 (text, SemanticColor::Accent, Some(ISR_PHASE))
             }
@@ -191,11 +191,11 @@ impl Inspect for KafkaIsr {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Heartbeat => say!("insync.timer.alive"),
-            Timer::Fetch => say!("insync.timer.fetch"),
-            Timer::LongPoll => say!("insync.timer.poll"),
-            Timer::ReplicaLag(node) => say!("insync.timer.late", who = node),
-            Timer::SessionExpiry(node) => say!("insync.timer.gone", who = node),
+            Timer::Heartbeat => msg!("insync.timer.alive"),
+            Timer::Fetch => msg!("insync.timer.fetch"),
+            Timer::LongPoll => msg!("insync.timer.poll"),
+            Timer::ReplicaLag(node) => msg!("insync.timer.late", who = node),
+            Timer::SessionExpiry(node) => msg!("insync.timer.gone", who = node),
         }
     }
 }
@@ -216,7 +216,7 @@ fn replication_count(
     let isr = durable.leader_and_isr.isr;
     Some(VoteCount {
         subject: slot,
-        title: say!("log.counts.copies", what = decree.command, slot = slot + 1),
+        title: msg!("log.counts.copies", what = decree.command, slot = slot + 1),
         phase: REPLICATE_PHASE,
         term: durable.leader_and_isr.leader_epoch.into(),
         request: decree.request,

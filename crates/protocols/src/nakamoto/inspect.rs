@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 
 use super::finality::EPOCH_LENGTH;
 use super::{Attack, Block, Durable, Message, Nakamoto, Payment, Timer, Volatile};
@@ -140,7 +140,7 @@ impl Inspect for Nakamoto {
             .filter(|private_fork| !private_fork.published);
         let private_fork = private_fork.map(|private_fork| {
             let count = private_fork.tip.height - private_fork.tip.common_height(tip);
-            say!("chain.caption.secret", count = count)
+            msg!("chain.caption.secret", count = count)
         });
         let penalized = tip.finality.penalized();
         let min_stake_percent = penalized
@@ -149,24 +149,24 @@ impl Inspect for Nakamoto {
             .min();
         let finality_caption = || match (volatile.slashed, min_stake_percent) {
             (NodeSet::EMPTY, None) => {
-                say!("chain.caption.final", height = durable.confirmed_height)
+                msg!("chain.caption.final", height = durable.confirmed_height)
             }
             (NodeSet::EMPTY, Some(min_stake_percent)) => {
-                say!(
+                msg!(
                     "chain.caption.leak",
                     who = penalized,
                     percent = min_stake_percent
                 )
             }
-            (slashed, _) => say!("chain.caption.guilty", who = slashed),
+            (slashed, _) => msg!("chain.caption.guilty", who = slashed),
         };
         let tone = counts
             .first()
             .map_or(SemanticColor::Neutral, |_| SemanticColor::Accent);
         let (role, tone) = match self.attacker() {
-            Some(attacker) if attacker == me => (say!("chain.role.attacker"), SemanticColor::No),
-            _ if self.finality => (say!("chain.role.validator"), tone),
-            _ => (say!("chain.role.miner"), tone),
+            Some(attacker) if attacker == me => (msg!("chain.role.attacker"), SemanticColor::No),
+            _ if self.finality => (msg!("chain.role.validator"), tone),
+            _ => (msg!("chain.role.miner"), tone),
         };
         NodeReport {
             role,
@@ -174,7 +174,7 @@ impl Inspect for Nakamoto {
             caption: private_fork.or_else(|| self.finality.then(finality_caption)),
             counts,
             fields: vec![number_field(
-                say!("chain.field.share"),
+                msg!("chain.field.share"),
                 self.mining_share(me),
             )],
         }
@@ -194,7 +194,7 @@ impl Inspect for Nakamoto {
         Some(LogView {
             first_slot,
             entries,
-            term_label: |miner| say!("chain.mined_by", who = NodeId(miner as u8 - 1)),
+            term_label: |miner| msg!("chain.mined_by", who = NodeId(miner as u8 - 1)),
             commit_index: durable.confirmed_height.min(durable.tip.common_height(tip)),
         })
     }
@@ -202,18 +202,18 @@ impl Inspect for Nakamoto {
     fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
             Message::Payment(payment) => {
-                let text = say!("chain.message.payment", what = payment.command());
+                let text = msg!("chain.message.payment", what = payment.command());
                 (text, SemanticColor::Neutral, MINE_PHASE)
             }
             Message::Vote(target) => {
-                let text = say!("chain.message.vote", height = target.height);
+                let text = msg!("chain.message.vote", height = target.height);
                 (text, SemanticColor::Yes, CONFIRM_PHASE)
             }
             Message::Chain(tip) => {
                 let (height, command) = (tip.height, tip.log_command().command);
                 let text = match command {
-                    Command::Noop => say!("chain.message.empty", height = height),
-                    _ => say!("chain.message.block", height = height, what = command),
+                    Command::Noop => msg!("chain.message.empty", height = height),
+                    _ => msg!("chain.message.block", height = height, what = command),
                 };
                 (text, SemanticColor::Accent, CONFIRM_PHASE)
             }
@@ -231,13 +231,13 @@ impl Inspect for Nakamoto {
     }
 
     fn timer_label(&self, _: Timer) -> LocalizedMsg {
-        say!("chain.timer.block")
+        msg!("chain.timer.block")
     }
 }
 
 impl DecisionLabels for Nakamoto {
     fn slot_label(&self, slot: Slot) -> LocalizedMsg {
-        say!("position.block", height = slot + 1)
+        msg!("position.block", height = slot + 1)
     }
 }
 
@@ -294,11 +294,11 @@ impl Nakamoto {
             } else {
                 (checkpoint.height + EPOCH_LENGTH, NodeSet::EMPTY)
             };
-            let label = say!("tally.votes_for_block", height = height);
+            let label = msg!("tally.votes_for_block", height = height);
             let need = self.votes_needed(&tip.finality);
             (label, need, (yes, NodeSet::all(self.nodes)))
         } else {
-            let label = say!("tally.blocks", what = payment.command());
+            let label = msg!("tally.blocks", what = payment.command());
             (
                 label,
                 self.confirmations,

@@ -24,8 +24,8 @@ use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{Command, Key, RequestId, Response};
-use quorate_core::say;
 
 use crate::{
     Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext,
@@ -197,7 +197,7 @@ impl Protocol for Nakamoto {
 
     fn invariant_violation(&self, durable: &Durable) -> Option<LocalizedMsg> {
         let command = durable.tip.double_spend()?.command();
-        Some(say!("violation.spent_once", what = command))
+        Some(msg!("violation.spent_once", what = command))
     }
 
     /// Without finality, or with the inactivity leak, any single node can continue alone and build

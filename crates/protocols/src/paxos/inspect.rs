@@ -3,8 +3,8 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{MAX_NODES, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{LogCommand, RequestId};
-use quorate_core::say;
 
 use super::multi::MultiPaxos;
 use super::quorums::{QuorumSystem, Quorums};
@@ -99,7 +99,7 @@ pub struct PaxosVote(pub usize, pub Ballot, pub Slot);
 impl Ballot {
     /// Formats the ballot as round and node, such as `3.2`.
     pub(super) fn label(self) -> LocalizedMsg {
-        say!("paxos.ballot", round = self.round, who = self.node)
+        msg!("paxos.ballot", round = self.round, who = self.node)
     }
 }
 
@@ -148,18 +148,18 @@ impl Config {
         let title = match decree {
             Some(decree) => {
                 let title = decree.command;
-                say!(
+                msg!(
                     "paxos.counts.accepted",
                     what = title,
                     ballot = ballot.label()
                 )
             }
-            None => say!("paxos.counts.promises", ballot = ballot.label()),
+            None => msg!("paxos.counts.promises", ballot = ballot.label()),
         };
         let (title, quorum_size, weighted_voter) = match self.quorum(&subject) {
             Quorum::Votes { required, weight } => (title, required, Some((NodeId(0), weight))),
             // The quorum size is taken from `explicit_quorums` instead.
-            Quorum::Sets(_) => (say!("paxos.counts.line", what = title), 0, None),
+            Quorum::Sets(_) => (msg!("paxos.counts.line", what = title), 0, None),
         };
         VoteCount {
             subject,
@@ -179,5 +179,5 @@ impl Config {
 /// Formats an accepted value, such as `3.2: x = 7`.
 pub(super) fn accepted_label((ballot, decree): AcceptedValue) -> LocalizedMsg {
     let label = decree.command;
-    say!("paxos.in_ballot", ballot = ballot.label(), what = label)
+    msg!("paxos.in_ballot", ballot = ballot.label(), what = label)
 }

@@ -3,7 +3,7 @@
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::LogCommand;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 
 use super::{DisabledRules, Durable, Message, Pbft, Timer, Volatile, voters_for};
 use crate::any::AnyProtocol;
@@ -112,62 +112,62 @@ impl Inspect for Pbft {
     ) -> NodeReport<VoteSubject> {
         let view = durable.view;
         let (role, tone) = match durable.in_view_change {
-            true => (say!("pbft.role.changing", view = view), SemanticColor::Wait),
-            false if self.primary(view) == me => (say!("pbft.role.primary"), SemanticColor::Accent),
-            false => (say!("role.backup"), SemanticColor::Neutral),
+            true => (msg!("pbft.role.changing", view = view), SemanticColor::Wait),
+            false if self.primary(view) == me => (msg!("pbft.role.primary"), SemanticColor::Accent),
+            false => (msg!("role.backup"), SemanticColor::Neutral),
         };
         NodeReport {
             role,
             tone,
             caption: None,
             counts: self.vote_count(durable, volatile).into_iter().collect(),
-            fields: vec![number_field(say!("pbft.field.view"), view)],
+            fields: vec![number_field(msg!("pbft.field.view"), view)],
         }
     }
 
     fn log_view(&self, durable: &Durable, _: &Volatile) -> Option<LogView> {
         let log = &durable.log;
-        Some(log.to_view(|view| view, |view| say!("log.view", view = view)))
+        Some(log.to_view(|view| view, |view| msg!("log.view", view = view)))
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
             Message::Request { command, .. } => (
-                say!("message.request", what = *command),
+                msg!("message.request", what = *command),
                 SemanticColor::Client,
                 Some(1),
             ),
             Message::PrePrepare { decree, .. } => {
-                let text = say!("pbft.message.pre_prepare", what = decree.command);
+                let text = msg!("pbft.message.pre_prepare", what = decree.command);
                 (text, SemanticColor::Accent, Some(PROPOSE))
             }
             Message::Prepare { decree, .. } => {
-                let text = say!("pbft.message.prepare", what = decree.command);
+                let text = msg!("pbft.message.prepare", what = decree.command);
                 (text, SemanticColor::Wait, Some(PREPARE))
             }
             Message::Commit { decree, .. } => {
-                let text = say!("pbft.message.commit", what = decree.command);
+                let text = msg!("pbft.message.commit", what = decree.command);
                 (text, SemanticColor::Yes, Some(COMMIT))
             }
             Message::ViewChange(view_change) => {
-                let text = say!("pbft.message.view_change", view = view_change.view);
+                let text = msg!("pbft.message.view_change", view = view_change.view);
                 (text, SemanticColor::Wait, Some(VIEW))
             }
             Message::NewView { view, .. } => {
-                let text = say!("pbft.message.new_view", view = *view);
+                let text = msg!("pbft.message.new_view", view = *view);
                 (text, SemanticColor::Accent, Some(VIEW))
             }
-            Message::Status { .. } => (say!("pbft.message.status"), SemanticColor::Neutral, None),
+            Message::Status { .. } => (msg!("pbft.message.status"), SemanticColor::Neutral, None),
             Message::StateTransfer { .. } => {
-                (say!("message.decided"), SemanticColor::Neutral, None)
+                (msg!("message.decided"), SemanticColor::Neutral, None)
             }
         };
         let fields = match message {
             Message::PrePrepare { view, slot, .. }
             | Message::Prepare { view, slot, .. }
             | Message::Commit { view, slot, .. } => vec![
-                number_field(say!("pbft.field.view"), *view),
-                number_field(say!("field.slot"), slot + 1),
+                number_field(msg!("pbft.field.view"), *view),
+                number_field(msg!("field.slot"), slot + 1),
             ],
             _ => Vec::new(),
         };
@@ -197,8 +197,8 @@ impl Inspect for Pbft {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::ViewChange => say!("pbft.timer.view_change"),
-            Timer::Status => say!("pbft.timer.status"),
+            Timer::ViewChange => msg!("pbft.timer.view_change"),
+            Timer::Status => msg!("pbft.timer.status"),
         }
     }
 }
@@ -217,7 +217,7 @@ impl Pbft {
             (
                 VIEW,
                 None,
-                say!("pbft.counts.view", view = view),
+                msg!("pbft.counts.view", view = view),
                 yes,
                 NodeSet::EMPTY,
             )
@@ -234,13 +234,13 @@ impl Pbft {
                 (
                     COMMIT,
                     &slot_votes.commits,
-                    say!("pbft.counts.commits", what = command),
+                    msg!("pbft.counts.commits", what = command),
                 )
             } else {
                 (
                     PREPARE,
                     &slot_votes.prepares,
-                    say!("pbft.counts.prepares", what = command),
+                    msg!("pbft.counts.prepares", what = command),
                 )
             };
             let conflicting = votes

@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 
 use super::{
     DisabledRules, Durable, Electorate, Entry, Message, MessageBody, PrimaryBackup, ReadConcern,
@@ -149,10 +149,10 @@ impl Inspect for PrimaryBackup {
                 degraded, replicas, ..
             } => {
                 let log_ends = replicas.iter().map(|replica| replica.end);
-                let caption = degraded.then(|| say!("primary.caption.alone"));
+                let caption = degraded.then(|| msg!("primary.caption.alone"));
                 let count = self.replication_count(me, durable, volatile, log_ends);
                 (
-                    say!("primary.role.primary"),
+                    msg!("primary.role.primary"),
                     SemanticColor::Accent,
                     caption,
                     count,
@@ -160,17 +160,17 @@ impl Inspect for PrimaryBackup {
             }
             Role::Candidate { pre_vote, votes } => {
                 let role = if *pre_vote {
-                    say!("raft.role.pre_candidate")
+                    msg!("raft.role.pre_candidate")
                 } else {
-                    say!("role.candidate")
+                    msg!("role.candidate")
                 };
                 let count = self.vote_count(me, durable.term, *pre_vote, *votes);
                 (role, SemanticColor::Wait, None, Some(count))
             }
             Role::Replica => {
-                let caption = durable.disk_lost.then(|| say!("primary.caption.blank"));
+                let caption = durable.disk_lost.then(|| msg!("primary.caption.blank"));
                 (
-                    say!("primary.role.replica"),
+                    msg!("primary.role.replica"),
                     SemanticColor::Neutral,
                     caption,
                     None,
@@ -178,22 +178,22 @@ impl Inspect for PrimaryBackup {
             }
             Role::Sentinel => {
                 let caption = match (volatile.primary_suspected, durable.primary) {
-                    (false, Some(primary)) => say!("primary.caption.hears", who = primary),
-                    _ => say!("primary.caption.silent"),
+                    (false, Some(primary)) => msg!("primary.caption.hears", who = primary),
+                    _ => msg!("primary.caption.silent"),
                 };
                 (
-                    say!("primary.role.watcher"),
+                    msg!("primary.role.watcher"),
                     SemanticColor::Neutral,
                     Some(caption),
                     None,
                 )
             }
         };
-        let mut fields = vec![number_field(say!("field.term"), durable.term)];
+        let mut fields = vec![number_field(msg!("field.term"), durable.term)];
         fields.extend(
             durable
                 .primary
-                .map(|node| node_field(say!("field.primary"), node)),
+                .map(|node| node_field(msg!("field.primary"), node)),
         );
         let counts = count.into_iter().collect();
         NodeReport {
@@ -213,7 +213,7 @@ impl Inspect for PrimaryBackup {
         (volatile.role != Role::Sentinel).then(|| {
             durable
                 .log
-                .to_view(volatile.commit, |term| say!("log.term", term = term))
+                .to_view(volatile.commit, |term| msg!("log.term", term = term))
         })
     }
 
@@ -221,41 +221,41 @@ impl Inspect for PrimaryBackup {
         let replication_phase = Some(self.replication_phase());
         let (text, tone, phase) = match body {
             MessageBody::Heartbeat => (
-                say!("message.i_lead", term = *term),
+                msg!("message.i_lead", term = *term),
                 SemanticColor::Neutral,
                 None,
             ),
-            MessageBody::HeartbeatAck => (say!("message.heartbeat"), SemanticColor::Neutral, None),
+            MessageBody::HeartbeatAck => (msg!("message.heartbeat"), SemanticColor::Neutral, None),
             MessageBody::Fetch((_, end), _) => (
-                say!("primary.message.have", end = *end),
+                msg!("primary.message.have", end = *end),
                 SemanticColor::Yes,
                 replication_phase,
             ),
             MessageBody::Entries(_, entries, _) => match append_label(entries, entry_label) {
                 Some(text) => (text, SemanticColor::Accent, replication_phase),
-                None => (say!("insync.message.nothing"), SemanticColor::Neutral, None),
+                None => (msg!("insync.message.nothing"), SemanticColor::Neutral, None),
             },
             MessageBody::FullResync(..) => (
-                say!("primary.message.instead"),
+                msg!("primary.message.instead"),
                 SemanticColor::No,
                 replication_phase,
             ),
             MessageBody::RequestVote { pre_vote, .. } => {
                 let (text, phase) = if *pre_vote {
-                    (say!("raft.message.pre_vote", term = *term + 1), None)
+                    (msg!("raft.message.pre_vote", term = *term + 1), None)
                 } else {
-                    (say!("message.elect", term = *term), Some(ELECT))
+                    (msg!("message.elect", term = *term), Some(ELECT))
                 };
                 (text, SemanticColor::Wait, phase)
             }
             MessageBody::Vote { granted: false, .. } => {
-                (say!("message.refuse"), SemanticColor::No, Some(ELECT))
+                (msg!("message.refuse"), SemanticColor::No, Some(ELECT))
             }
             MessageBody::Vote { pre_vote, .. } => {
                 let text = if *pre_vote {
-                    say!("raft.message.pre_vote_granted")
+                    msg!("raft.message.pre_vote_granted")
                 } else {
-                    say!("message.support")
+                    msg!("message.support")
                 };
                 (text, SemanticColor::Yes, Some(ELECT))
             }
@@ -289,10 +289,10 @@ impl Inspect for PrimaryBackup {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Election => say!("primary.timer.silence"),
-            Timer::Heartbeat => say!("timer.heartbeat"),
-            Timer::AckTimeout => say!("primary.timer.give_up"),
-            Timer::PeerTimeout(node) => say!("primary.timer.lost", who = node),
+            Timer::Election => msg!("primary.timer.silence"),
+            Timer::Heartbeat => msg!("timer.heartbeat"),
+            Timer::AckTimeout => msg!("primary.timer.give_up"),
+            Timer::PeerTimeout(node) => msg!("primary.timer.lost", who = node),
         }
     }
 }
@@ -310,7 +310,7 @@ impl PrimaryBackup {
         let decree = durable.log.get(slot)?.decree;
         Some(VoteCount {
             subject: VoteSubject::Acks(slot),
-            title: say!("log.counts.copies", what = decree.command, slot = slot + 1),
+            title: msg!("log.counts.copies", what = decree.command, slot = slot + 1),
             phase: self.replication_phase(),
             term: durable.term.into(),
             request: decree.request,
@@ -332,7 +332,7 @@ impl PrimaryBackup {
         let members = self.voters();
         VoteCount {
             subject: VoteSubject::Votes { pre_vote },
-            title: say!("raft.counts.votes", who = me, term = term),
+            title: msg!("raft.counts.votes", who = me, term = term),
             phase: ELECT,
             term: term.into(),
             request: None,
@@ -346,5 +346,5 @@ impl PrimaryBackup {
 }
 
 fn entry_label(entry: &Entry) -> LocalizedMsg {
-    say!("plain.command", what = entry.decree.command)
+    msg!("plain.command", what = entry.decree.command)
 }

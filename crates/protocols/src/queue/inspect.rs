@@ -2,7 +2,7 @@
 
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 
 use super::{Durable, Message, Timer, Volatile, WorkQueue};
 use crate::any::AnyProtocol;
@@ -59,24 +59,24 @@ impl Inspect for WorkQueue {
             let count = durable.pending.len() as u32;
             let caption = match volatile.assigned_to {
                 Some(consumer) if count > 0 => {
-                    say!("queue.caption.with", count = count, who = consumer)
+                    msg!("queue.caption.with", count = count, who = consumer)
                 }
-                _ => say!("queue.caption.empty"),
+                _ => msg!("queue.caption.empty"),
             };
-            let fields = vec![number_field(say!("queue.field.done"), durable.first_slot)];
+            let fields = vec![number_field(msg!("queue.field.done"), durable.first_slot)];
             (
-                say!("queue.role.queue"),
+                msg!("queue.role.queue"),
                 SemanticColor::Neutral,
                 Some(caption),
                 fields,
             )
         } else if me == self.store() {
             let fields = vec![number_field(
-                say!("queue.field.stored"),
+                msg!("queue.field.stored"),
                 durable.next_expected,
             )];
             (
-                say!("queue.role.store"),
+                msg!("queue.role.store"),
                 SemanticColor::Neutral,
                 None,
                 fields,
@@ -84,12 +84,12 @@ impl Inspect for WorkQueue {
         } else {
             let caption = volatile
                 .job
-                .map(|(_, command)| say!("queue.caption.at", what = command));
+                .map(|(_, command)| msg!("queue.caption.at", what = command));
             let tone = match caption {
                 Some(_) => SemanticColor::Accent,
                 None => SemanticColor::Neutral,
             };
-            (say!("queue.role.consumer"), tone, caption, Vec::new())
+            (msg!("queue.role.consumer"), tone, caption, Vec::new())
         };
         NodeReport {
             role,
@@ -103,17 +103,17 @@ impl Inspect for WorkQueue {
     fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
             Message::Deliver(_, command) => (
-                say!("queue.message.work", what = *command),
+                msg!("queue.message.work", what = *command),
                 SemanticColor::Accent,
                 WORK,
             ),
             Message::Apply(_, command) => (
-                say!("queue.message.effect", what = *command),
+                msg!("queue.message.effect", what = *command),
                 SemanticColor::Neutral,
                 WORK,
             ),
-            Message::Applied(_) => (say!("queue.message.stored"), SemanticColor::Yes, CONFIRM),
-            Message::Ack(_) => (say!("queue.message.confirm"), SemanticColor::Yes, CONFIRM),
+            Message::Applied(_) => (msg!("queue.message.stored"), SemanticColor::Yes, CONFIRM),
+            Message::Ack(_) => (msg!("queue.message.confirm"), SemanticColor::Yes, CONFIRM),
         };
         MessageReport {
             text,
@@ -129,9 +129,9 @@ impl Inspect for WorkQueue {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Redeliver => say!("queue.timer.late"),
-            Timer::Process => say!("queue.timer.ready"),
-            Timer::Retry => say!("queue.timer.again"),
+            Timer::Redeliver => msg!("queue.timer.late"),
+            Timer::Process => msg!("queue.timer.ready"),
+            Timer::Retry => msg!("queue.timer.again"),
         }
     }
 }

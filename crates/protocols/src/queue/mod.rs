@@ -16,8 +16,8 @@ use std::collections::{BTreeMap, VecDeque};
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
-use quorate_core::say;
 
 use crate::common::state_machine::KvStateMachine;
 use crate::{
@@ -171,7 +171,7 @@ impl Protocol for WorkQueue {
 
     fn invariant_violation(&self, durable: &Durable) -> Option<LocalizedMsg> {
         let applied_twice = durable.applied_twice?;
-        Some(say!("violation.once", what = applied_twice))
+        Some(msg!("violation.once", what = applied_twice))
     }
 
     /// The broker never fails, so an enqueued job cannot be lost.

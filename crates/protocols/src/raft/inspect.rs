@@ -3,7 +3,7 @@
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 
 use super::config::{ElectionTimers, ReadMode};
 use super::log::Entry;
@@ -82,7 +82,7 @@ impl Inspect for Raft {
     ) -> NodeReport<RaftVote> {
         let (term, members) = (durable.current_term, durable.log.members());
         let votes = |tally: &VoteTally, pre_vote| {
-            let title = say!("raft.counts.votes", who = me, term = term);
+            let title = msg!("raft.counts.votes", who = me, term = term);
             let subject = RaftVote::Election { term, pre_vote };
             vec![vote_count(
                 subject,
@@ -97,40 +97,40 @@ impl Inspect for Raft {
             Role::Leader(leader) => {
                 let count = replication_count(me, durable, volatile, leader);
                 (
-                    say!("raft.role.leads", term = term),
+                    msg!("raft.role.leads", term = term),
                     SemanticColor::Accent,
                     count.into_iter().collect(),
                 )
             }
             Role::Candidate(tally) => (
-                say!("role.candidate"),
+                msg!("role.candidate"),
                 SemanticColor::Wait,
                 votes(tally, false),
             ),
             Role::PreCandidate(tally) => (
-                say!("raft.role.pre_candidate"),
+                msg!("raft.role.pre_candidate"),
                 SemanticColor::Wait,
                 votes(tally, true),
             ),
             Role::Follower if members.is_voter(me) => (
-                say!("raft.role.follower"),
+                msg!("raft.role.follower"),
                 SemanticColor::Neutral,
                 Vec::new(),
             ),
             Role::Follower if members.learners.contains(me) => (
-                say!("raft.role.learner"),
+                msg!("raft.role.learner"),
                 SemanticColor::Neutral,
                 Vec::new(),
             ),
             Role::Follower => (
-                say!("raft.role.outside"),
+                msg!("raft.role.outside"),
                 SemanticColor::Neutral,
                 Vec::new(),
             ),
         };
         let caption = match volatile.role {
             Role::Follower | Role::Leader(_) => None,
-            _ => Some(say!("caption.candidate", term = term)),
+            _ => Some(msg!("caption.candidate", term = term)),
         };
         NodeReport {
             role,
@@ -159,7 +159,7 @@ impl Inspect for Raft {
         Some(
             durable
                 .log
-                .to_view(volatile.commit_index, |term| say!("log.term", term = term)),
+                .to_view(volatile.commit_index, |term| msg!("log.term", term = term)),
         )
     }
 
@@ -170,8 +170,8 @@ impl Inspect for Raft {
             phase,
             fields,
         };
-        let term_field = |value: u32| number_field(say!("field.term"), value);
-        let index_field = |end: Slot| number_field(say!("raft.field.end"), end);
+        let term_field = |value: u32| number_field(msg!("field.term"), value);
+        let index_field = |end: Slot| number_field(msg!("raft.field.end"), end);
         match message {
             Message::RequestVote {
                 term,
@@ -180,15 +180,15 @@ impl Inspect for Raft {
                 reason,
             } => {
                 let (text, phase) = match reason {
-                    VoteReason::PreVote => (say!("raft.message.pre_vote", term = *term), None),
+                    VoteReason::PreVote => (msg!("raft.message.pre_vote", term = *term), None),
                     VoteReason::ElectionTimeout => {
-                        (say!("message.elect", term = *term), Some(ELECT))
+                        (msg!("message.elect", term = *term), Some(ELECT))
                     }
                     VoteReason::LeadershipTransfer => {
-                        (say!("raft.message.handed_over", term = *term), Some(ELECT))
+                        (msg!("raft.message.handed_over", term = *term), Some(ELECT))
                     }
                 };
-                let last_term_field = number_field(say!("raft.field.last_term"), *last_log_term);
+                let last_term_field = number_field(msg!("raft.field.last_term"), *last_log_term);
                 label(
                     text,
                     SemanticColor::Wait,
@@ -207,9 +207,9 @@ impl Inspect for Raft {
                 ..
             } => {
                 let (text, tone) = match (vote_granted, pre_vote) {
-                    (true, false) => (say!("message.support"), SemanticColor::Yes),
-                    (true, true) => (say!("raft.message.pre_vote_granted"), SemanticColor::Yes),
-                    (false, _) => (say!("message.refuse"), SemanticColor::No),
+                    (true, false) => (msg!("message.support"), SemanticColor::Yes),
+                    (true, true) => (msg!("raft.message.pre_vote_granted"), SemanticColor::Yes),
+                    (false, _) => (msg!("message.refuse"), SemanticColor::No),
                 };
                 label(text, tone, Some(ELECT), vec![term_field(*term)])
             }
@@ -224,16 +224,16 @@ impl Inspect for Raft {
                 let (text, tone, phase) = match append_label(entries, entry_label) {
                     Some(text) => (text, SemanticColor::Accent, Some(REPLICATE)),
                     None => (
-                        say!("message.i_lead", term = *term),
+                        msg!("message.i_lead", term = *term),
                         SemanticColor::Neutral,
                         None,
                     ),
                 };
                 let mut fields = vec![
                     term_field(*term),
-                    number_field(say!("raft.field.prev"), *prev_log_index),
-                    number_field(say!("raft.field.prev_term"), *prev_log_term),
-                    number_field(say!("raft.field.commit"), *leader_commit),
+                    number_field(msg!("raft.field.prev"), *prev_log_index),
+                    number_field(msg!("raft.field.prev_term"), *prev_log_term),
+                    number_field(msg!("raft.field.commit"), *leader_commit),
                 ];
                 fields.extend((*prev_log_index..).zip(entries).take(4).map(entry_field));
                 label(text, tone, phase, fields)
@@ -241,7 +241,7 @@ impl Inspect for Raft {
             Message::AppendAccepted {
                 term, match_index, ..
             } => {
-                let text = say!("raft.message.appended", end = *match_index);
+                let text = msg!("raft.message.appended", end = *match_index);
                 label(
                     text,
                     SemanticColor::Yes,
@@ -256,9 +256,9 @@ impl Inspect for Raft {
                 ..
             } => {
                 let text = if conflict_index < prev_log_index {
-                    say!("raft.message.differ", slot = *prev_log_index)
+                    msg!("raft.message.differ", slot = *prev_log_index)
                 } else {
-                    say!("message.outdated", term = *term)
+                    msg!("message.outdated", term = *term)
                 };
                 label(
                     text,
@@ -268,7 +268,7 @@ impl Inspect for Raft {
                 )
             }
             Message::InstallSnapshot { term, snapshot, .. } => {
-                let text = say!("log.message.install", end = snapshot.end);
+                let text = msg!("log.message.install", end = snapshot.end);
                 label(
                     text,
                     SemanticColor::Accent,
@@ -277,7 +277,7 @@ impl Inspect for Raft {
                 )
             }
             Message::TimeoutNow { term } => label(
-                say!("raft.message.timeout_now"),
+                msg!("raft.message.timeout_now"),
                 SemanticColor::Wait,
                 Some(ELECT),
                 vec![term_field(*term)],
@@ -308,11 +308,11 @@ impl Inspect for Raft {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Election => say!("raft.timer.election"),
-            Timer::Heartbeat => say!("timer.heartbeat"),
-            Timer::CheckQuorum => say!("raft.timer.quorum"),
-            Timer::LeaderContact => say!("raft.timer.loyalty"),
-            Timer::LeadershipTransfer => say!("raft.timer.transfer"),
+            Timer::Election => msg!("raft.timer.election"),
+            Timer::Heartbeat => msg!("timer.heartbeat"),
+            Timer::CheckQuorum => msg!("raft.timer.quorum"),
+            Timer::LeaderContact => msg!("raft.timer.loyalty"),
+            Timer::LeadershipTransfer => msg!("raft.timer.transfer"),
         }
     }
 
@@ -368,7 +368,7 @@ fn replication_count(
         slot,
         leader.progress.iter().map(|progress| progress.match_index),
     );
-    let title = say!(
+    let title = msg!(
         "log.counts.copies",
         what = entry_label(log_entry),
         slot = slot + 1
@@ -422,18 +422,18 @@ fn vote_count(
 fn entry_label(entry: &Entry) -> LocalizedMsg {
     match (&entry.extra, entry.decree.command) {
         (Some(members), _) => membership_label(members),
-        (None, Command::Noop) => say!("raft.entry.blank", term = entry.term),
-        (None, command) => say!("plain.command", what = command),
+        (None, Command::Noop) => msg!("raft.entry.blank", term = entry.term),
+        (None, command) => msg!("plain.command", what = command),
     }
 }
 
 fn term_label(term: u32) -> LocalizedMsg {
-    say!("log.term", term = term)
+    msg!("log.term", term = term)
 }
 
 fn entry_field((slot, log_entry): (Slot, &Entry)) -> InspectorField {
     InspectorField {
-        name: say!(
+        name: msg!(
             "field.log.entry",
             slot = slot + 1,
             attempt = term_label(log_entry.term)
@@ -446,11 +446,11 @@ fn entry_field((slot, log_entry): (Slot, &Entry)) -> InspectorField {
 fn membership_label(members: &Membership) -> LocalizedMsg {
     let (voters, learners) = (members.voters, members.learners);
     if members.is_joint() {
-        say!("raft.members.joint", old = voters, new = members.new_voters)
+        msg!("raft.members.joint", old = voters, new = members.new_voters)
     } else if learners.is_empty() {
-        say!("raft.members.voters", voters = voters)
+        msg!("raft.members.voters", voters = voters)
     } else {
-        say!(
+        msg!(
             "raft.members.learners",
             voters = voters,
             learners = learners
@@ -461,25 +461,25 @@ fn membership_label(members: &Membership) -> LocalizedMsg {
 /// Returns the inspector rows of a node.
 fn node_fields(durable: &Durable, volatile: &Volatile) -> Vec<InspectorField> {
     let log = &durable.log;
-    let mut fields = vec![number_field(say!("field.term"), durable.current_term)];
+    let mut fields = vec![number_field(msg!("field.term"), durable.current_term)];
     fields.extend(
         durable
             .voted_for
-            .map(|node| node_field(say!("raft.field.voted_for"), node)),
+            .map(|node| node_field(msg!("raft.field.voted_for"), node)),
     );
     if let Role::Leader(leader) = &volatile.role {
         fields.extend(
             leader
                 .transferee
-                .map(|node| node_field(say!("raft.field.transferee"), node)),
+                .map(|node| node_field(msg!("raft.field.transferee"), node)),
         );
         fields.extend(leader.target_members.as_deref().map(|goal| InspectorField {
-            name: say!("raft.field.goal"),
+            name: msg!("raft.field.goal"),
             value: membership_label(goal),
         }));
         if !leader.pending_reads.is_empty() {
             fields.push(number_field(
-                say!("raft.field.reads"),
+                msg!("raft.field.reads"),
                 leader.pending_reads.len() as u32,
             ));
         }
@@ -487,17 +487,17 @@ fn node_fields(durable: &Durable, volatile: &Volatile) -> Vec<InspectorField> {
         fields.extend(
             volatile
                 .leader
-                .map(|node| node_field(say!("field.primary"), node)),
+                .map(|node| node_field(msg!("field.primary"), node)),
         );
     }
     if volatile.has_recent_leader {
         fields.push(InspectorField {
-            name: say!("raft.field.loyal"),
-            value: say!("raft.yes"),
+            name: msg!("raft.field.loyal"),
+            value: msg!("raft.yes"),
         });
     }
     fields.push(InspectorField {
-        name: say!("raft.field.members"),
+        name: msg!("raft.field.members"),
         value: membership_label(log.members()),
     });
     fields

@@ -4,7 +4,7 @@ use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key, RequestId};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 
 use super::version::{Version, VersionedValue};
 use super::{Durable, Message, OpPhase, Register, Timer, Versioning, Volatile, key_index};
@@ -76,19 +76,19 @@ impl Inspect for Register {
         let counts = active.map(|op| {
             let label = match (op.phase, op.value) {
                 (OpPhase::Store(item), Some(_)) => {
-                    say!(
+                    msg!(
                         "register.counts.copies",
                         what = self.value_label(op.key, item)
                     )
                 }
                 (OpPhase::Store(item), None) => {
-                    say!(
+                    msg!(
                         "register.counts.written_back",
                         what = self.value_label(op.key, item)
                     )
                 }
-                (_, Some(_)) => say!("register.counts.versions", what = op.command()),
-                (_, None) => say!("register.counts.replies", what = op.command()),
+                (_, Some(_)) => msg!("register.counts.versions", what = op.command()),
+                (_, None) => msg!("register.counts.replies", what = op.command()),
             };
             let (version, phase) = match op.phase {
                 OpPhase::Store(item) => (Some(item.version), STORE_PHASE),
@@ -109,9 +109,9 @@ impl Inspect for Register {
         });
         let counts: Vec<_> = counts.collect();
         let (role, tone) = match (counts.is_empty(), durable.hints.is_empty()) {
-            (false, _) => (say!("role.coordinator"), SemanticColor::Accent),
-            (_, false) => (say!("register.role.substitute"), SemanticColor::Wait),
-            _ => (say!("register.role.replica"), SemanticColor::Neutral),
+            (false, _) => (msg!("role.coordinator"), SemanticColor::Accent),
+            (_, false) => (msg!("register.role.substitute"), SemanticColor::Wait),
+            _ => (msg!("register.role.replica"), SemanticColor::Neutral),
         };
         NodeReport {
             role,
@@ -127,7 +127,7 @@ impl Inspect for Register {
             Message::Query { key, .. } => {
                 let command = Command::Read { key: *key };
                 (
-                    say!("register.message.ask", what = command),
+                    msg!("register.message.ask", what = command),
                     SemanticColor::Accent,
                     Some(QUERY_PHASE),
                 )
@@ -136,13 +136,13 @@ impl Inspect for Register {
                 let text = match item {
                     Some(item) => {
                         let version = self.version_label(item.version);
-                        say!(
+                        msg!(
                             "register.message.tell",
                             value = item.value,
                             version = version
                         )
                     }
-                    None => say!("register.message.nothing"),
+                    None => msg!("register.message.nothing"),
                 };
                 (text, SemanticColor::Yes, Some(QUERY_PHASE))
             }
@@ -154,38 +154,38 @@ impl Inspect for Register {
             } => {
                 let label = self.value_label(*key, *item);
                 let text = match intended_for {
-                    Some(node) => say!("register.held_for", what = label, who = *node),
+                    Some(node) => msg!("register.held_for", what = label, who = *node),
                     None => label,
                 };
                 (text, SemanticColor::Accent, Some(STORE_PHASE))
             }
             Message::StoreAck { version, .. } => {
                 let version = self.version_label(*version);
-                let text = say!("register.message.stored", version = version);
+                let text = msg!("register.message.stored", version = version);
                 (text, SemanticColor::Yes, Some(STORE_PHASE))
             }
             Message::Repair(items) => {
                 let text = match items.as_slice() {
-                    [(key, item)] => say!(
+                    [(key, item)] => msg!(
                         "register.message.newer",
                         what = self.value_label(*key, *item)
                     ),
-                    many => say!("register.message.newer_many", count = many.len() as u32),
+                    many => msg!("register.message.newer_many", count = many.len() as u32),
                 };
                 (text, SemanticColor::Neutral, Some(STORE_PHASE))
             }
             Message::Handoff { key, item } => {
                 let label = self.value_label(*key, *item);
-                let text = say!("register.message.handoff", what = label);
+                let text = msg!("register.message.handoff", what = label);
                 (text, SemanticColor::Neutral, Some(STORE_PHASE))
             }
             Message::HandoffAck { .. } => (
-                say!("register.message.handoff_ack"),
+                msg!("register.message.handoff_ack"),
                 SemanticColor::Yes,
                 Some(STORE_PHASE),
             ),
             Message::AntiEntropy { .. } => (
-                say!("register.message.compare"),
+                msg!("register.message.compare"),
                 SemanticColor::Neutral,
                 None,
             ),
@@ -210,10 +210,10 @@ impl Inspect for Register {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Timeout(client) => say!("register.timer.late", who = client),
-            Timer::Speculate(client) => say!("register.timer.slow", who = client),
-            Timer::Handoff => say!("register.timer.handoff"),
-            Timer::AntiEntropy => say!("register.timer.compare"),
+            Timer::Timeout(client) => msg!("register.timer.late", who = client),
+            Timer::Speculate(client) => msg!("register.timer.slow", who = client),
+            Timer::Handoff => msg!("register.timer.handoff"),
+            Timer::AntiEntropy => msg!("register.timer.compare"),
         }
     }
 }
@@ -225,14 +225,14 @@ impl Register {
             let siblings = &durable.values[key_index(key)];
             let label = self.value_label(key, siblings.newest()?);
             Some(match siblings.siblings().first() {
-                Some(sibling) => say!("register.siblings", what = label, value = sibling.value),
+                Some(sibling) => msg!("register.siblings", what = label, value = sibling.value),
                 None => label,
             })
         });
         stored.or_else(|| {
             let hint = durable.hints.first()?;
             let label = self.value_label(hint.key, hint.item);
-            Some(say!(
+            Some(msg!(
                 "register.held_for",
                 what = label,
                 who = hint.intended_for
@@ -248,7 +248,7 @@ impl Register {
             for item in siblings.newest().iter().chain(siblings.siblings()) {
                 let value = item.value;
                 fields.push(InspectorField {
-                    name: say!(
+                    name: msg!(
                         "register.field.version",
                         what = Command::Write { key, value }
                     ),
@@ -257,7 +257,7 @@ impl Register {
             }
         }
         fields.extend(durable.hints.iter().map(|hint| InspectorField {
-            name: say!("register.field.hint", who = hint.intended_for),
+            name: msg!("register.field.hint", who = hint.intended_for),
             value: self.value_label(hint.key, hint.item),
         }));
         fields
@@ -267,8 +267,8 @@ impl Register {
     fn version_label(&self, version: Version) -> LocalizedMsg {
         let (timestamp, node) = (version.timestamp, version.node);
         match self.versioning {
-            Versioning::Counter => say!("register.version", n = timestamp, who = node),
-            Versioning::Clock => say!("register.version.clock", at = Micros(timestamp), who = node),
+            Versioning::Counter => msg!("register.version", n = timestamp, who = node),
+            Versioning::Clock => msg!("register.version.clock", at = Micros(timestamp), who = node),
         }
     }
 
@@ -279,6 +279,6 @@ impl Register {
             Command::Write { key, value },
             self.version_label(item.version),
         );
-        say!("register.item", what = command, version = version)
+        msg!("register.item", what = command, version = version)
     }
 }

@@ -2,8 +2,8 @@
 
 use quorate_core::ids::{MAX_NODES, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand, RequestId};
-use quorate_core::say;
 use quorate_python::bytecode::{Program, line_column};
 use quorate_python::compiler::compile;
 use quorate_python::introspect::{PendingRpc, ReplyFilter};
@@ -39,7 +39,7 @@ pub(crate) fn read_config(reader: &mut ParamReader<'_>) -> Result<ScriptedProtoc
     let program = compile(&source).map_err(|error| {
         let (line, column) = line_column(&source, error.offset.0);
         let (line, column) = (line as u32, column as u32);
-        let reason = say!(
+        let reason = msg!(
             "editor.compile_error",
             line = line,
             column = column,
@@ -61,7 +61,7 @@ const ASK: usize = 1;
 
 /// Wraps untranslated text from the program in a message.
 fn verbatim(text: &str) -> LocalizedMsg {
-    say!("editor.value", what = text)
+    msg!("editor.value", what = text)
 }
 
 fn node_set(bits: u128) -> NodeSet {
@@ -91,7 +91,7 @@ fn reply_count(
     let quorum = u32::from(yes.len()) + pending_call.missing?;
     Some(VoteCount {
         subject: (replies.call_id, pending_call.filter),
-        title: say!("editor.answers", what = method),
+        title: msg!("editor.answers", what = method),
         phase: ASK,
         term: replies.call_id.into(),
         request: None,
@@ -176,11 +176,11 @@ impl Inspect for ScriptedProtocol {
         for task in memory.coroutine_views(program, durable) {
             let locals = task.locals.iter();
             let locals = locals.map(|(name, value)| format!("{name} = {value}"));
-            let location = say!("editor.at", what = task.method, line = task.line as u32);
+            let location = msg!("editor.at", what = task.method, line = task.line as u32);
             fields.push(field(location, &locals.collect::<Vec<_>>().join(", ")));
         }
         NodeReport {
-            role: role.map_or(say!("editor.role"), verbatim),
+            role: role.map_or(msg!("editor.role"), verbatim),
             tone: if role == Some("leader") || !counts.is_empty() {
                 SemanticColor::Accent
             } else {
@@ -256,8 +256,8 @@ impl Inspect for ScriptedProtocol {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Sleep(_) => say!("editor.timer.sleep"),
-            Timer::Call(_) => say!("editor.timer.call"),
+            Timer::Sleep(_) => msg!("editor.timer.sleep"),
+            Timer::Call(_) => msg!("editor.timer.call"),
         }
     }
 }
@@ -265,20 +265,20 @@ impl Inspect for ScriptedProtocol {
 impl DecisionLabels for ScriptedProtocol {
     fn slot_label(&self, slot: Slot) -> LocalizedMsg {
         match &*self.program.interned_text(slot) {
-            "" => say!("editor.global_subject"),
-            subject => say!("editor.subject", what = subject),
+            "" => msg!("editor.global_subject"),
+            subject => msg!("editor.subject", what = subject),
         }
     }
 
     fn decision_label(&self, decree: LogCommand) -> LocalizedMsg {
         match decree.command {
             Command::Write { value, .. } => {
-                say!(
+                msg!(
                     "editor.value",
                     what = self.program.interned_text(value).as_str()
                 )
             }
-            other => say!("anomaly.value", what = other),
+            other => msg!("anomaly.value", what = other),
         }
     }
 }

@@ -14,8 +14,8 @@ mod source;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
-use quorate_core::say;
 use quorate_python::ast::{SourceOffset, Symbol};
 use quorate_python::value::{Obj, Packet, Val, display_string, str_value};
 use quorate_python::vm::{
@@ -212,9 +212,9 @@ impl Protocol for ScriptedProtocol {
         let line = line as u32;
         let reason = fault.message.clone();
         Some(if fault.is_assertion {
-            say!("editor.assertion_failed", line = line, why = reason)
+            msg!("editor.assertion_failed", line = line, why = reason)
         } else {
-            say!("editor.runtime_error", line = line, why = reason)
+            msg!("editor.runtime_error", line = line, why = reason)
         })
     }
 
@@ -355,7 +355,7 @@ impl StepContext<'_, ScriptedProtocol> {
                 .memory
                 .last_output_offset
                 .unwrap_or(SourceOffset(0)),
-            message: say!(
+            message: msg!(
                 "editor.invalid_read",
                 what = &*display_string(&[], returned)
             ),

@@ -3,8 +3,8 @@
 
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{AdminCommand, Command, Key, Response};
-use quorate_core::say;
 
 use super::input::{ClusterSnapshot, Payload};
 use super::tally::Tally;
@@ -33,12 +33,12 @@ pub fn node_view<P: Inspect>(
         let keys = (0..Key::COUNT).map(Key);
         keys.filter_map(|key| {
             let value = protocol.local_value(state.durable, state.volatile, key)?;
-            Some(say!("plain.command", what = Command::Write { key, value }))
+            Some(msg!("plain.command", what = Command::Write { key, value }))
         })
     };
     if state.status == NodeStatus::Down {
         return NodeViewModel {
-            role: say!("role.down"),
+            role: msg!("role.down"),
             tone: SemanticColor::Dead,
             caption: stored_values().next(),
             tally: None,
@@ -59,19 +59,19 @@ pub fn node_view<P: Inspect>(
         .map(|count| build_tally(protocol, node, count, cluster))
         .collect();
     for tally in &tallies {
-        let value = say!(
+        let value = msg!(
             "field.collecting.value",
             yes = tally.yes,
             have = tally.yes_weight(),
             need = tally.quorum_size
         );
         fields.push(InspectorField {
-            name: say!("field.counts", what = tally.title.clone()),
+            name: msg!("field.counts", what = tally.title.clone()),
             value,
         });
     }
     fields.extend(stored_values().map(|value| InspectorField {
-        name: say!("field.stored"),
+        name: msg!("field.stored"),
         value,
     }));
     NodeViewModel {
@@ -117,13 +117,13 @@ pub fn message_view<P: Inspect>(
             (label.text, label.tone, label.phase.is_none(), label.fields)
         }
         MessageBody::Request { id, command } => {
-            let label = say!("message.request", what = *command);
-            let request_field = number_field(say!("field.request"), id.number);
+            let label = msg!("message.request", what = *command);
+            let request_field = number_field(msg!("field.request"), id.number);
             (label, SemanticColor::Client, false, vec![request_field])
         }
         MessageBody::Response { id, response } => {
             let (label, tone) = response_label(*response, request_command);
-            let request_field = number_field(say!("field.request"), id.number);
+            let request_field = number_field(msg!("field.request"), id.number);
             (label, tone, false, vec![request_field])
         }
     };
@@ -141,18 +141,18 @@ fn response_label(
 ) -> (LocalizedMsg, SemanticColor) {
     match response {
         Response::Done { value: None } if matches!(request_command, Some(Command::Read { .. })) => {
-            (say!("history.nothing_there"), SemanticColor::Yes)
+            (msg!("history.nothing_there"), SemanticColor::Yes)
         }
-        Response::Done { value: None } => (say!("message.done"), SemanticColor::Yes),
+        Response::Done { value: None } => (msg!("message.done"), SemanticColor::Yes),
         Response::Done { value: Some(value) } => {
-            (say!("message.value", value = value), SemanticColor::Yes)
+            (msg!("message.value", value = value), SemanticColor::Yes)
         }
-        Response::Redirect(node) => (say!("message.redirect", who = node), SemanticColor::Wait),
-        Response::Busy => (say!("message.busy"), SemanticColor::Wait),
-        Response::Swapped { succeeded: true } => (say!("message.swapped"), SemanticColor::Yes),
-        Response::Swapped { succeeded: false } => (say!("message.not_swapped"), SemanticColor::No),
-        Response::Failed => (say!("message.failed"), SemanticColor::No),
-        Response::Indeterminate => (say!("message.unsure"), SemanticColor::No),
+        Response::Redirect(node) => (msg!("message.redirect", who = node), SemanticColor::Wait),
+        Response::Busy => (msg!("message.busy"), SemanticColor::Wait),
+        Response::Swapped { succeeded: true } => (msg!("message.swapped"), SemanticColor::Yes),
+        Response::Swapped { succeeded: false } => (msg!("message.not_swapped"), SemanticColor::No),
+        Response::Failed => (msg!("message.failed"), SemanticColor::No),
+        Response::Indeterminate => (msg!("message.unsure"), SemanticColor::No),
     }
 }
 
@@ -174,27 +174,27 @@ fn log_view_model(log: &LogView) -> LogViewModel {
 fn uncommitted_caption(log: &LogView) -> Option<LocalizedMsg> {
     let end = log.first_slot + log.entries.len() as Slot;
     let (_, command) = log.entries.last().filter(|_| end > log.commit_index)?;
-    (*command != Command::Noop).then(|| say!("caption.open", what = *command))
+    (*command != Command::Noop).then(|| msg!("caption.open", what = *command))
 }
 
 /// Returns the inspector rows for the log's length and its last entries.
 fn log_fields(log: &LogView) -> Vec<InspectorField> {
     let entries = (log.first_slot..).zip(&log.entries);
     let end = log.first_slot + log.entries.len() as Slot;
-    let value = say!("field.log.value", end = end, commit = log.commit_index);
+    let value = msg!("field.log.value", end = end, commit = log.commit_index);
     let mut fields = vec![InspectorField {
-        name: say!("field.log"),
+        name: msg!("field.log"),
         value,
     }];
     let tail = entries.skip(log.entries.len().saturating_sub(MAX_LISTED_ENTRIES));
     let tail = tail.filter(|(_, (term, _))| *term > 0);
     fields.extend(tail.map(|(slot, (term, command))| InspectorField {
-        name: say!(
+        name: msg!(
             "field.log.entry",
             slot = slot + 1,
             attempt = (log.term_label)(*term)
         ),
-        value: say!("plain.command", what = *command),
+        value: msg!("plain.command", what = *command),
     }));
     fields
 }

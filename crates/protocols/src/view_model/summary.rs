@@ -3,7 +3,7 @@
 
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::input::{ClusterSnapshot, LastDecision, Payload};
 use super::node::build_tally;
@@ -53,9 +53,9 @@ pub fn summarize<P: Inspect>(protocol: &P, cluster: &ClusterSnapshot<'_, P>) -> 
     let first_phase = phases.iter().copied().min().unwrap_or(count.phase);
     let last_phase = phases.into_iter().fold(count.phase, usize::max);
     let headline = if info.has_leader && !leaders.contains(node) {
-        say!("status.electing")
+        msg!("status.electing")
     } else {
-        say!("present.phase", name = info.phases[last_phase].name)
+        msg!("present.phase", name = info.phases[last_phase].name)
     };
     let best_case = Tally {
         possible: tally.members,
@@ -77,7 +77,7 @@ pub fn summarize<P: Inspect>(protocol: &P, cluster: &ClusterSnapshot<'_, P>) -> 
         status: match rejection {
             Some(reason) => StatusLine {
                 kind: StatusKind::Blocked,
-                headline: say!("status.blocked"),
+                headline: msg!("status.blocked"),
                 body: reason,
                 detail: None,
             },
@@ -93,8 +93,8 @@ fn all_down_summary() -> ClusterSummary {
         progress: PhaseChartState::NONE,
         status: StatusLine {
             kind: StatusKind::Blocked,
-            headline: say!("status.blocked"),
-            body: say!("status.all_down"),
+            headline: msg!("status.blocked"),
+            body: msg!("status.all_down"),
             detail: None,
         },
         tally: None,
@@ -168,9 +168,9 @@ fn vote_status(headline: LocalizedMsg, tally: &Tally, connected: NodeSet) -> Sta
     let (kind, headline) = if tally.is_reachable() {
         (StatusKind::Working, headline)
     } else if next_attempt.is_reachable() {
-        (StatusKind::Working, say!("present.refused"))
+        (StatusKind::Working, msg!("present.refused"))
     } else {
-        (StatusKind::Blocked, say!("status.blocked"))
+        (StatusKind::Blocked, msg!("status.blocked"))
     };
     StatusLine {
         kind,
@@ -183,7 +183,7 @@ fn vote_status(headline: LocalizedMsg, tally: &Tally, connected: NodeSet) -> Sta
 /// Formats a tally, such as "Votes for x = 7: 2 of the 3 needed."
 fn tally_label(tally: &Tally) -> LocalizedMsg {
     let (title, count) = (tally.title.clone(), tally.yes_weight());
-    say!(
+    msg!(
         "present.count",
         what = title,
         have = count,
@@ -208,7 +208,7 @@ fn idle_summary<P: Inspect>(
     let message_progress = PhaseChartState::from_messages(protocol, &info.phases, cluster);
     let (progress, verdict, tally) = match &cluster.last_decision {
         _ if info.has_leader && leader.is_none() => {
-            let (headline, body) = (say!("present.no_leader"), say!("present.no_leader.body"));
+            let (headline, body) = (msg!("present.no_leader"), msg!("present.no_leader.body"));
             let verdict = verdict(StatusKind::Working, headline, body);
             (PhaseChartState::NONE, verdict, None)
         }
@@ -232,7 +232,7 @@ fn idle_summary<P: Inspect>(
             let late = late_voters(protocol, decision, required, cluster);
             let may_lose_commits = info.may_lose_commits();
             let tally = Tally {
-                title: say!("tally.kept", what = command),
+                title: msg!("tally.kept", what = command),
                 members,
                 yes: decision.holders.difference(late).intersection(members),
                 no: NodeSet::EMPTY,
@@ -242,24 +242,24 @@ fn idle_summary<P: Inspect>(
                 counts_blocks: false,
             };
             let body = match decision.holders {
-                NodeSet::EMPTY if info.has_opaque_storage => say!("present.told", what = command),
-                NodeSet::EMPTY => say!("present.nowhere", what = command),
+                NodeSet::EMPTY if info.has_opaque_storage => msg!("present.told", what = command),
+                NodeSet::EMPTY => msg!("present.nowhere", what = command),
                 // The configuration allows committed values to be lost, so warn while this one is
                 // at risk.
                 holders if may_lose_commits && protocol.quorum_disjoint_from(holders).is_some() => {
-                    say!("present.at_risk", what = command, holders = holders)
+                    msg!("present.at_risk", what = command, holders = holders)
                 }
                 holders => {
                     let holders = holders.difference(late);
-                    say!("present.committed", what = command, holders = holders)
+                    msg!("present.committed", what = command, holders = holders)
                 }
             };
             // In a leader-based protocol, a decision that no node stores is lost.
             let is_lost = info.has_leader && decision.holders.is_empty();
             let verdict = if is_lost {
-                verdict(StatusKind::Blocked, say!("status.lost"), body)
+                verdict(StatusKind::Blocked, msg!("status.lost"), body)
             } else {
-                verdict(StatusKind::Committed, say!("status.committed"), body)
+                verdict(StatusKind::Committed, msg!("status.committed"), body)
             };
             let progress = if cluster.pending_requests.is_empty() {
                 message_progress.complete_inactive()
@@ -270,10 +270,10 @@ fn idle_summary<P: Inspect>(
         }
         None => {
             let body = match leader {
-                Some(leader) => say!("present.ready.led", who = leader),
-                None => say!("present.ready"),
+                Some(leader) => msg!("present.ready.led", who = leader),
+                None => msg!("present.ready"),
             };
-            let verdict = verdict(StatusKind::Idle, say!("status.idle"), body);
+            let verdict = verdict(StatusKind::Idle, msg!("status.idle"), body);
             (message_progress, verdict, None)
         }
     };
@@ -312,7 +312,7 @@ fn chain_status<P: Inspect>(
     let count = end.saturating_sub(decision.slot?);
     let (yes, members) = block_seats(count, required);
     let tally = Tally {
-        title: say!("tally.blocks", what = command),
+        title: msg!("tally.blocks", what = command),
         members,
         yes,
         no: NodeSet::EMPTY,
@@ -323,8 +323,8 @@ fn chain_status<P: Inspect>(
     };
     let verdict = StatusLine {
         kind: StatusKind::Committed,
-        headline: say!("status.for_now"),
-        body: say!("present.in_a_chain", what = command, have = count),
+        headline: msg!("status.for_now"),
+        body: msg!("present.in_a_chain", what = command, have = count),
         detail: None,
     };
     Some((verdict, tally))
@@ -395,23 +395,23 @@ fn with_pending_requests<P: Inspect>(
             let command = in_transit.map_or(oldest, |(_, command)| command);
             let (headline, body) = match in_transit {
                 Some(_) => (
-                    say!("status.asked"),
-                    say!("status.asked.body", what = *command),
+                    msg!("status.asked"),
+                    msg!("status.asked.body", what = *command),
                 ),
                 None => {
                     let is_processing = |node: &NodeId| {
                         protocol.is_processing(cluster.nodes[node.index()].volatile, *id)
                     };
                     let body = match cluster.up().iter().find(is_processing) {
-                        Some(node) => say!("status.waiting.for", who = node, what = *command),
-                        None => say!("status.waiting.body", what = *command),
+                        Some(node) => msg!("status.waiting.for", who = node, what = *command),
+                        None => msg!("status.waiting.body", what = *command),
                     };
-                    (say!("status.waiting"), body)
+                    (msg!("status.waiting"), body)
                 }
             };
             // No node stores the new value yet, so show the previous gauge with empty seats.
             summary.tally = summary.tally.map(|previous| Tally {
-                title: say!("tally.kept", what = *command),
+                title: msg!("tally.kept", what = *command),
                 yes: NodeSet::EMPTY,
                 possible: if previous.counts_blocks {
                     previous.members

@@ -3,7 +3,7 @@
 use quorate_core::ids::{MAX_NODES, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::LogCommand;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 
 use super::ballotless::BallotlessVote;
 use super::coordinator::CoordinatorVote;
@@ -167,7 +167,7 @@ pub(super) fn voter_report<Q>(role: LocalizedMsg, undecided: Option<LogCommand>)
             Some(_) => SemanticColor::Yes,
             None => SemanticColor::Neutral,
         },
-        caption: undecided.map(|decree| say!("caption.voted", what = decree.command)),
+        caption: undecided.map(|decree| msg!("caption.voted", what = decree.command)),
         counts: Vec::new(),
         fields: Vec::new(),
     }
@@ -183,9 +183,9 @@ pub(super) fn vote_count<Q>(
 ) -> VoteCount<Q> {
     let replies = yes.union(no).len();
     let title = if config.disabled.count_replies_only {
-        say!("tally.replies", what = decree.command)
+        msg!("tally.replies", what = decree.command)
     } else {
-        say!("tally.votes", what = decree.command)
+        msg!("tally.votes", what = decree.command)
     };
     VoteCount {
         subject,

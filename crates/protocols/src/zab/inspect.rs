@@ -3,7 +3,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 
 use super::{
     DisabledRules, Durable, Message, MessageBody, ReadMode, Role, Timer, Volatile, Zab, Zxid,
@@ -129,16 +129,16 @@ impl Inspect for Zab {
         };
         let (role, tone, counts) = match &volatile.role {
             Role::Looking { best, joined, .. } => {
-                let label = say!("zab.counts.followers", who = me);
+                let label = msg!("zab.counts.followers", who = me);
                 let is_candidate = voters.contains(me) && best.1 == me;
                 let counts =
                     is_candidate.then(|| count(VoteSubject::Followers, label, ELECT, *joined));
-                (say!("zab.role.looking"), SemanticColor::Wait, counts)
+                (msg!("zab.role.looking"), SemanticColor::Wait, counts)
             }
             Role::Prospective { accepted } => {
-                let label = say!("zab.counts.epoch", epoch = durable.accepted_epoch);
+                let label = msg!("zab.counts.epoch", epoch = durable.accepted_epoch);
                 let counts = count(VoteSubject::Epoch, label, DISCOVER, *accepted);
-                (say!("zab.role.chosen"), SemanticColor::Wait, Some(counts))
+                (msg!("zab.role.chosen"), SemanticColor::Wait, Some(counts))
             }
             Role::Leader { acks, .. } => {
                 let slot = volatile.commit;
@@ -146,22 +146,22 @@ impl Inspect for Zab {
                     let yes = replicas_of(me, slot, acks.iter().copied());
                     let command = entry.decree.command;
                     if entry.term < durable.accepted_epoch || command == Command::Noop {
-                        let label = say!("zab.counts.history", who = me);
+                        let label = msg!("zab.counts.history", who = me);
                         return count(VoteSubject::Acks(slot), label, SYNC, yes);
                     }
-                    let label = say!("log.counts.copies", what = command, slot = slot + 1);
+                    let label = msg!("log.counts.copies", what = command, slot = slot + 1);
                     let ack_count = count(VoteSubject::Acks(slot), label, BROADCAST, yes);
                     VoteCount {
                         request: entry.decree.request,
                         ..ack_count
                     }
                 });
-                (say!("raft.role.leader"), SemanticColor::Accent, counts)
+                (msg!("raft.role.leader"), SemanticColor::Accent, counts)
             }
             Role::Follower(_) if voters.contains(me) => {
-                (say!("raft.role.follower"), SemanticColor::Neutral, None)
+                (msg!("raft.role.follower"), SemanticColor::Neutral, None)
             }
-            Role::Follower(_) => (say!("zab.role.observer"), SemanticColor::Neutral, None),
+            Role::Follower(_) => (msg!("zab.role.observer"), SemanticColor::Neutral, None),
         };
         let store = &volatile.store;
         let stored = (0..Key::COUNT).map(Key).find_map(|key| {
@@ -170,15 +170,15 @@ impl Inspect for Zab {
         });
         let caption = match stored {
             _ if voters.contains(me) => None,
-            Some(command) => Some(say!("zab.caption.observer", what = command)),
-            None => Some(say!("zab.role.observer")),
+            Some(command) => Some(msg!("zab.caption.observer", what = command)),
+            None => Some(msg!("zab.role.observer")),
         };
         let mut fields = vec![number_field(
-            say!("zab.field.epoch"),
+            msg!("zab.field.epoch"),
             durable.accepted_epoch,
         )];
         if let Role::Follower(leader) = volatile.role {
-            fields.push(node_field(say!("field.primary"), leader));
+            fields.push(node_field(msg!("field.primary"), leader));
         }
         NodeReport {
             role,
@@ -199,30 +199,30 @@ impl Inspect for Zab {
     }
 
     fn log_view(&self, durable: &Durable, volatile: &Volatile) -> Option<LogView> {
-        let epoch = |epoch| say!("log.epoch", epoch = epoch);
+        let epoch = |epoch| msg!("log.epoch", epoch = epoch);
         Some(durable.log.to_view(volatile.commit, epoch))
     }
 
     fn describe_message(&self, Message { epoch, body: label }: &Message) -> MessageReport {
         let text = match label {
             MessageBody::Notification(last_zxid) => {
-                say!("zab.message.looking", zxid = zxid_label(*last_zxid))
+                msg!("zab.message.looking", zxid = zxid_label(*last_zxid))
             }
-            MessageBody::CurrentEpoch => say!("zab.message.join", epoch = *epoch),
-            MessageBody::NewEpoch => say!("zab.message.new_epoch", epoch = *epoch),
+            MessageBody::CurrentEpoch => msg!("zab.message.join", epoch = *epoch),
+            MessageBody::NewEpoch => msg!("zab.message.new_epoch", epoch = *epoch),
             MessageBody::AckEpoch(last_zxid) => {
-                say!("zab.message.accepted", zxid = zxid_label(*last_zxid))
+                msg!("zab.message.accepted", zxid = zxid_label(*last_zxid))
             }
-            MessageBody::NewLeader(log) => say!("zab.message.history", end = log.end()),
-            MessageBody::Propose(_, entry) => say!("message.propose", what = entry.decree.command),
+            MessageBody::NewLeader(log) => msg!("zab.message.history", end = log.end()),
+            MessageBody::Propose(_, entry) => msg!("message.propose", what = entry.decree.command),
             MessageBody::AckLeader(end) | MessageBody::Ack(end) => {
-                say!("zab.message.ack", end = *end)
+                msg!("zab.message.ack", end = *end)
             }
-            MessageBody::Commit(up_to) => say!("zab.message.commit", end = *up_to),
-            MessageBody::Ping(..) => say!("zab.message.ping", epoch = *epoch),
-            MessageBody::Forward(_, command) => say!("message.request", what = *command),
-            MessageBody::Sync(..) => say!("zab.message.sync"),
-            MessageBody::SyncReply(.., up_to) => say!("zab.message.synced", end = *up_to),
+            MessageBody::Commit(up_to) => msg!("zab.message.commit", end = *up_to),
+            MessageBody::Ping(..) => msg!("zab.message.ping", epoch = *epoch),
+            MessageBody::Forward(_, command) => msg!("message.request", what = *command),
+            MessageBody::Sync(..) => msg!("zab.message.sync"),
+            MessageBody::SyncReply(.., up_to) => msg!("zab.message.synced", end = *up_to),
         };
         let (tone, phase) = match label {
             MessageBody::Notification(_) => (SemanticColor::Wait, Some(ELECT)),
@@ -263,12 +263,12 @@ impl Inspect for Zab {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Liveness => say!("zab.timer.silence"),
-            Timer::Ping => say!("timer.heartbeat"),
+            Timer::Liveness => msg!("zab.timer.silence"),
+            Timer::Ping => msg!("timer.heartbeat"),
         }
     }
 }
 
 fn zxid_label((epoch, end): Zxid) -> LocalizedMsg {
-    say!("zab.zxid", epoch = epoch, end = end)
+    msg!("zab.zxid", epoch = epoch, end = end)
 }

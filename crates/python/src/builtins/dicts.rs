@@ -1,6 +1,6 @@
 //! The `dict` constructor and dict methods.
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::index::{self, find, key_error, pairs};
 use super::{Builtin, CallArgs, builtin};
@@ -40,7 +40,7 @@ pub(crate) fn insert_all(vm: &mut Vm<'_>, dict: &Val, source: &Val) -> RuntimeRe
     }
     for pair in vm.items(source)? {
         let [key, val] = &vm.items(&pair)?[..] else {
-            return Err(say!("python.expected_pairs"));
+            return Err(msg!("python.expected_pairs"));
         };
         index::set(vm, dict, key.clone(), val.clone())?;
     }
@@ -100,7 +100,7 @@ fn pop(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 fn popitem(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     match entries_mut(vm, args).pop() {
         Some((key, val)) => vm.new_tuple(vec![key, val]),
-        None => Err(say!("python.empty_sequence", name = "popitem")),
+        None => Err(msg!("python.empty_sequence", name = "popitem")),
     }
 }
 

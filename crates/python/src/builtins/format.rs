@@ -1,6 +1,6 @@
 //! Format specifiers in f-strings, such as `f"{share:.1f}"`.
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use crate::value::{Val, as_float, as_int};
 use crate::vm::{RuntimeResult, Vm};
@@ -18,13 +18,13 @@ pub(crate) fn format_value(vm: &mut Vm<'_>, val: &Val, spec: &Val) -> RuntimeRes
             let text = match (format.precision, as_float(val)) {
                 (Some(precision), Some(number)) => format!("{number:.precision$}"),
                 (Some(_), None) => {
-                    return Err(say!("python.expected_number", what = vm.type_name(val)));
+                    return Err(msg!("python.expected_number", what = vm.type_name(val)));
                 }
                 (None, _) => vm.stringify(val, &**spec == "r")?,
             };
             vm.new_str(&format.pad(&text))
         }
-        None => Err(say!("python.format", how = &**spec)),
+        None => Err(msg!("python.format", how = &**spec)),
     }
 }
 

@@ -1,7 +1,7 @@
 //! General-purpose built-in functions: `print`, conversions and iteration helpers. Functions that
 //! are lazy in Python, such as `map` and `zip`, return lists.
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::{CallArgs, operators};
 use crate::ast::BinaryOp;
@@ -23,7 +23,7 @@ pub(crate) fn len(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let value = args.first();
     match length(&vm.heap, value) {
         Some(length) => Ok(Val::Int(length)),
-        None => Err(say!("python.not_iterable", what = vm.type_name(value))),
+        None => Err(msg!("python.not_iterable", what = vm.type_name(value))),
     }
 }
 
@@ -32,7 +32,7 @@ pub(crate) fn range(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let numbers: Vec<i64> = numbers.collect::<RuntimeResult<_>>()?;
     match numbers[..] {
         [start, stop, step] if step != 0 => Ok(Val::Range(start, stop, step)),
-        [_, _, _] => Err(say!("python.zero_step")),
+        [_, _, _] => Err(msg!("python.zero_step")),
         [start, stop] => Ok(Val::Range(start, stop, 1)),
         _ => Ok(Val::Range(0, numbers[0], 1)),
     }

@@ -1,6 +1,6 @@
 //! Subscripts (`container[key]`): reading, assigning, deleting and slicing.
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::sets::check_hashable;
 use crate::value::{Obj, Val, str_value};
@@ -16,7 +16,7 @@ pub(crate) fn resolve_index(vm: &Vm<'_>, subscript: &Val, length: usize) -> Runt
     };
     match usize::try_from(position) {
         Ok(position) if position < length => Ok(position),
-        _ => Err(say!(
+        _ => Err(msg!(
             "python.index_out_of_range",
             length = length as u32,
             at = number
@@ -45,7 +45,7 @@ pub(crate) fn pairs<'a>(vm: &'a Vm<'_>, container: &Val) -> &'a [(Val, Val)] {
 /// Returns the equivalent of Python's `KeyError`.
 pub(crate) fn key_error<T>(vm: &Vm<'_>, key: &Val) -> RuntimeResult<T> {
     let key = vm.stringify(key, true)?;
-    Err(say!("python.missing_key", key = key))
+    Err(msg!("python.missing_key", key = key))
 }
 
 pub(crate) fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResult<Val> {
@@ -65,7 +65,7 @@ pub(crate) fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeR
                 Some(position) => Ok(pairs[position].1.clone()),
                 None => key_error(vm, subscript),
             },
-            Obj::Set(_) => Err(say!(
+            Obj::Set(_) => Err(msg!(
                 "python.not_subscriptable",
                 what = vm.type_name(container)
             )),
@@ -74,7 +74,7 @@ pub(crate) fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeR
                 Ok(items[resolve_index(vm, subscript, items.len())?].clone())
             }
         },
-        _ => Err(say!(
+        _ => Err(msg!(
             "python.not_subscriptable",
             what = vm.type_name(container)
         )),
@@ -83,7 +83,7 @@ pub(crate) fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeR
 
 pub(crate) fn set(vm: &mut Vm<'_>, container: &Val, subscript: Val, val: Val) -> RuntimeResult<()> {
     let Val::Ref(address) = container else {
-        return Err(say!("python.immutable", what = vm.type_name(container)));
+        return Err(msg!("python.immutable", what = vm.type_name(container)));
     };
     match &vm.heap[*address as usize] {
         Obj::List(items) => {
@@ -106,14 +106,14 @@ pub(crate) fn set(vm: &mut Vm<'_>, container: &Val, subscript: Val, val: Val) ->
                 }
             }
         }
-        _ => return Err(say!("python.immutable", what = vm.type_name(container))),
+        _ => return Err(msg!("python.immutable", what = vm.type_name(container))),
     }
     Ok(())
 }
 
 pub(crate) fn delete(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResult<()> {
     let Val::Ref(address) = container else {
-        return Err(say!("python.immutable", what = vm.type_name(container)));
+        return Err(msg!("python.immutable", what = vm.type_name(container)));
     };
     let position = match &vm.heap[*address as usize] {
         Obj::List(items) => resolve_index(vm, subscript, items.len())?,
@@ -121,7 +121,7 @@ pub(crate) fn delete(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> Runti
             Some(position) => position,
             None => return key_error(vm, subscript),
         },
-        _ => return Err(say!("python.immutable", what = vm.type_name(container))),
+        _ => return Err(msg!("python.immutable", what = vm.type_name(container))),
     };
     match vm.object_mut(*address) {
         Obj::List(items) => drop(items.remove(position)),
@@ -141,7 +141,7 @@ pub(crate) fn slice(vm: &mut Vm<'_>, container: &Val, parts: &[Val]) -> RuntimeR
     };
     let (start, stop, step) = (part(0)?, part(1)?, part(2)?.unwrap_or(1));
     if step == 0 {
-        return Err(say!("python.zero_step"));
+        return Err(msg!("python.zero_step"));
     }
     // A negative step starts at the last item and stops before the first.
     let (low, high) = if step > 0 {

@@ -1,6 +1,6 @@
 //! Methods of lists and of immutable sequences.
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::index::resolve_index;
 use super::sorting::sort;
@@ -92,7 +92,7 @@ pub(crate) fn position_of(vm: &Vm<'_>, args: &CallArgs) -> RuntimeResult<usize> 
         Some(position) => Ok(position),
         None => {
             let repr = vm.stringify(args.second(), true)?;
-            Err(say!("python.not_in", what = repr))
+            Err(msg!("python.not_in", what = repr))
         }
     }
 }

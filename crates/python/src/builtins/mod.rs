@@ -14,7 +14,7 @@ pub(crate) mod sets;
 mod sorting;
 mod strings;
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use crate::ast::Symbol;
 use crate::value::{Obj, Val};
@@ -163,9 +163,9 @@ pub(crate) fn call_method(
     let Some(method) = table.iter().find(|builtin| builtin.name == name_str) else {
         let is_collection = matches!(receiver, Val::Tuple(_) | Val::Ref(_));
         return Err(if is_collection && vm.program.method(name).is_some() {
-            say!("python.ask_several", name = name_str)
+            msg!("python.ask_several", name = name_str)
         } else {
-            say!(
+            msg!(
                 "python.no_attribute",
                 what = vm.type_name(&receiver),
                 name = name_str
@@ -217,13 +217,13 @@ fn run(
             .iter()
             .find(|keyword| **keyword == name_str)
         else {
-            let message = say!(
+            let message = msg!(
                 "python.no_such_argument",
                 name = builtin.name,
                 odd = name_str
             );
             return Err(match builtin.keywords {
-                [only] => say!("python.did_you_mean", why = message, near = *only),
+                [only] => msg!("python.did_you_mean", why = message, near = *only),
                 _ => message,
             });
         };
@@ -232,7 +232,7 @@ fn run(
     let arg_count = positional.len() - implicit_args;
     if arg_count < builtin.min_args {
         let (name, min_args) = (builtin.name, builtin.min_args as u32);
-        return Err(say!(
+        return Err(msg!(
             "python.too_few",
             name = name,
             least = min_args,
@@ -241,7 +241,7 @@ fn run(
     }
     if arg_count > builtin.max_args {
         let (name, max_args) = (builtin.name, builtin.max_args as u32);
-        return Err(say!(
+        return Err(msg!(
             "python.too_many",
             name = name,
             most = max_args,

@@ -4,7 +4,7 @@
 
 use std::ops::RangeInclusive;
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::CallArgs;
 use crate::value::{Obj, Val};
@@ -24,7 +24,7 @@ pub(crate) fn ask(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let mut nodes = Vec::new();
     for target in targets {
         let Val::Node(node) = target else {
-            return Err(say!("python.ask_nodes", what = vm.type_name(&target)));
+            return Err(msg!("python.ask_nodes", what = vm.type_name(&target)));
         };
         if !nodes.contains(&node) {
             nodes.push(node);
@@ -48,7 +48,7 @@ pub(crate) fn delay_range(vm: &Vm<'_>, delay: &Val) -> RuntimeResult<(i64, i64)>
         // A zero delay could let a loop spin without advancing simulated time.
         Ok((min.max(1), max))
     } else {
-        Err(say!("python.time"))
+        Err(msg!("python.time"))
     }
 }
 
@@ -57,7 +57,7 @@ pub(crate) fn random(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     if min <= max {
         Ok(Val::RandomRange(min, max))
     } else {
-        Err(say!("python.random"))
+        Err(msg!("python.random"))
     }
 }
 
@@ -98,7 +98,7 @@ fn canonical_dict_repr(vm: &Vm<'_>, pairs: &[(Val, Val)]) -> RuntimeResult<Strin
 
 pub(crate) fn lead(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let term = vm.expect_int(args.first())?;
-    let term = u32::try_from(term).map_err(|_| say!("python.term"))?;
+    let term = u32::try_from(term).map_err(|_| msg!("python.term"))?;
     vm.emit_observable(VmOutput::Lead(term));
     Ok(Val::None)
 }

@@ -1,7 +1,7 @@
 //! Numeric built-in functions.
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::{CallArgs, operators};
 use crate::ast::BinaryOp;
@@ -9,7 +9,7 @@ use crate::value::{FiniteFloat, Val, as_float};
 use crate::vm::{RuntimeResult, Vm};
 
 pub(crate) fn overflow_error() -> LocalizedMsg {
-    say!("python.number")
+    msg!("python.number")
 }
 
 /// Wraps a float, or returns an overflow error if it is infinite or NaN.
@@ -47,7 +47,7 @@ pub(crate) fn int(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
         Some(Val::Node(node)) => Ok(Val::Int(i64::from(*node) + 1)),
         Some(Val::Str(text)) => match text.trim().parse() {
             Ok(number) => Ok(Val::Int(number)),
-            Err(_) => Err(say!("python.invalid_number", text = &**text)),
+            Err(_) => Err(msg!("python.invalid_number", text = &**text)),
         },
         Some(value) => vm.expect_int(value).map(Val::Int),
     }
@@ -58,11 +58,11 @@ pub(crate) fn float(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
         None => float_value(0.0),
         Some(Val::Str(text)) => match text.trim().parse() {
             Ok(number) => float_value(number),
-            Err(_) => Err(say!("python.invalid_number", text = &**text)),
+            Err(_) => Err(msg!("python.invalid_number", text = &**text)),
         },
         Some(value) => match as_float(value) {
             Some(number) => float_value(number),
-            None => Err(say!("python.expected_number", what = vm.type_name(value))),
+            None => Err(msg!("python.expected_number", what = vm.type_name(value))),
         },
     }
 }

@@ -2,7 +2,7 @@
 //! overflow is an error.
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::number::{float_value, overflow_error};
 use super::{CallArgs, dicts, lists, sets};
@@ -51,11 +51,11 @@ pub(crate) fn binary_op(
     }
     match (a, b) {
         (Val::Str(x), Val::Str(y)) if operator == BinaryOp::Add => vm.new_str(&format!("{x}{y}")),
-        (Val::Str(_), other) | (other, Val::Str(_)) if operator == BinaryOp::Add => Err(say!(
+        (Val::Str(_), other) | (other, Val::Str(_)) if operator == BinaryOp::Add => Err(msg!(
             "python.string_concatenation",
             what = vm.type_name(other)
         )),
-        (Val::Str(_), _) if operator == BinaryOp::Remainder => Err(say!("python.use_f_string")),
+        (Val::Str(_), _) if operator == BinaryOp::Remainder => Err(msg!("python.use_f_string")),
         (Val::Tuple(x), Val::Tuple(y)) if operator == BinaryOp::Add => {
             vm.new_tuple(x.iter().chain(&**y).cloned().collect())
         }
@@ -66,7 +66,7 @@ pub(crate) fn binary_op(
 
 fn unsupported_operands(vm: &Vm<'_>, operator: BinaryOp, a: &Val, b: &Val) -> LocalizedMsg {
     let (a, b) = (vm.type_name(a), vm.type_name(b));
-    say!("python.no_operator", sign = operator.symbol(), a = a, b = b)
+    msg!("python.no_operator", sign = operator.symbol(), a = a, b = b)
 }
 
 fn int_op(operator: BinaryOp, a: i64, b: i64) -> RuntimeResult<Val> {
@@ -75,7 +75,7 @@ fn int_op(operator: BinaryOp, a: i64, b: i64) -> RuntimeResult<Val> {
         BinaryOp::Divide | BinaryOp::FloorDivide | BinaryOp::Remainder
     );
     if divides && b == 0 {
-        return Err(say!("python.division_by_zero"));
+        return Err(msg!("python.division_by_zero"));
     }
     let number = match operator {
         BinaryOp::Add => a.checked_add(b),
@@ -114,7 +114,7 @@ fn float_op(operator: BinaryOp, a: f64, b: f64) -> RuntimeResult<Val> {
         BinaryOp::Add | BinaryOp::Subtract | BinaryOp::Multiply | BinaryOp::Power
     );
     if (divides && b == 0.0) || (operator == BinaryOp::Power && a == 0.0 && b < 0.0) {
-        return Err(say!("python.division_by_zero"));
+        return Err(msg!("python.division_by_zero"));
     }
     float_value(match operator {
         BinaryOp::Add => a + b,
@@ -252,7 +252,7 @@ pub(crate) fn compare(vm: &Vm<'_>, comparison: CompareOp, a: &Val, b: &Val) -> R
 fn contains(vm: &Vm<'_>, val: &Val, container: &Val) -> RuntimeResult<bool> {
     match (val, container) {
         (Val::Str(part), Val::Str(container)) => Ok(container.contains(&**part)),
-        (_, Val::Str(_)) => Err(say!("python.expected_string", what = vm.type_name(val))),
+        (_, Val::Str(_)) => Err(msg!("python.expected_string", what = vm.type_name(val))),
         _ => Ok(vm.contains(&vm.items(container)?, val)),
     }
 }

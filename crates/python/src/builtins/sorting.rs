@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::CallArgs;
 use crate::value::{Val, is_truthy};
@@ -42,7 +42,7 @@ fn extremum(
     let mut items = with_keys(vm, items, args.keyword("key"))?.into_iter();
     let Some(mut best) = items.next() else {
         let default = args.keyword("default").cloned();
-        return default.ok_or_else(|| say!("python.empty_sequence", name = name));
+        return default.ok_or_else(|| msg!("python.empty_sequence", name = name));
     };
     for candidate in items {
         if vm.compare_values(&candidate.0, &best.0)? == preferred {

@@ -1,6 +1,6 @@
 //! String methods.
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::{Builtin, CallArgs, builtin};
 use crate::value::{MAX_COLLECTION_LEN, Val, str_value};
@@ -25,7 +25,7 @@ pub(crate) const METHODS: &[Builtin] = &[
 fn expect_str<'a>(vm: &Vm<'_>, val: &'a Val) -> RuntimeResult<&'a str> {
     match val {
         Val::Str(text) => Ok(text),
-        _ => Err(say!("python.expected_string", what = vm.type_name(val))),
+        _ => Err(msg!("python.expected_string", what = vm.type_name(val))),
     }
 }
 
@@ -60,7 +60,7 @@ fn split(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let parts: Vec<Val> = match args.positional.get(1) {
         None => string.split_whitespace().map(str_value).collect(),
         Some(separator) => match expect_str(vm, separator)? {
-            "" => return Err(say!("python.empty_separator")),
+            "" => return Err(msg!("python.empty_separator")),
             separator => string.split(separator).map(str_value).collect(),
         },
     };

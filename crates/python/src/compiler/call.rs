@@ -1,6 +1,6 @@
 //! Compiles calls to functions, methods and remote nodes.
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::Compiler;
 use super::suggest::with_suggestion;
@@ -21,7 +21,7 @@ impl Compiler {
                         self.builder.emit(offset, Instruction::Sleep);
                         return Ok(());
                     }
-                    ("sleep", _) => return compile_error(offset, say!("python.sleep")),
+                    ("sleep", _) => return compile_error(offset, msg!("python.sleep")),
                     _ => {}
                 }
             }
@@ -81,9 +81,9 @@ impl Compiler {
             return Ok(self.intern(name));
         }
         let message = match name {
-            "format" => say!("python.use_f_string"),
-            "randint" => say!("python.use_random"),
-            _ => say!("python.no_method", name = name),
+            "format" => msg!("python.use_f_string"),
+            "randint" => msg!("python.use_random"),
+            _ => msg!("python.no_method", name = name),
         };
         compile_error(offset, with_suggestion(message, name, self.method_names()))
     }

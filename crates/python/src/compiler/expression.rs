@@ -1,6 +1,6 @@
 //! Compiles expressions.
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::Compiler;
 use super::body::CodeBuilder;
@@ -207,9 +207,9 @@ impl Compiler {
             let attributes = self.attributes.iter().map(String::as_str);
             let candidates = attributes.chain(self.method_names());
             if BUILTIN_VARIABLES.iter().any(|(value, _)| *value == name) {
-                return compile_error(offset, say!("python.without_self", name = name));
+                return compile_error(offset, msg!("python.without_self", name = name));
             }
-            let message = say!("python.never_set", name = name);
+            let message = msg!("python.never_set", name = name);
             return compile_error(offset, with_suggestion(message, name, candidates));
         }
         self.compile_expr(object)?;
@@ -238,7 +238,7 @@ impl Compiler {
         } else if name == "busy" {
             Instruction::LoadConst(self.add_constant(&Val::Busy))
         } else if name == "sleep" {
-            return compile_error(offset, say!("python.sleep"));
+            return compile_error(offset, msg!("python.sleep"));
         } else if let Some(function) = BuiltinId::from_name(name) {
             Instruction::LoadConst(self.add_constant(&Val::Builtin(function)))
         } else {
@@ -251,7 +251,7 @@ impl Compiler {
     /// Returns the error for an undefined name, with a suggestion if there is one.
     fn undefined_name_error(&self, offset: SourceOffset, name: &str) -> CompileResult<()> {
         if self.is_method(name) || self.attributes.iter().any(|item| item == name) {
-            return compile_error(offset, say!("python.write_self", name = name));
+            return compile_error(offset, msg!("python.write_self", name = name));
         }
         let locals = self.builder.locals.iter().map(|(name, _)| name.as_str());
         let globals = self.program.globals.iter();
@@ -261,7 +261,7 @@ impl Compiler {
             .chain(BUILTIN_VARIABLES.iter().map(|(name, _)| *name))
             .chain(builtins::function_names())
             .chain(["None", "True", "False"]);
-        let message = say!("python.undefined_name", name = name);
+        let message = msg!("python.undefined_name", name = name);
         compile_error(offset, with_suggestion(message, name, candidates))
     }
 

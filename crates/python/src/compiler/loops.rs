@@ -1,6 +1,6 @@
 //! Compiles `while`, `for` and `break`.
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::Compiler;
 use super::body::LoopContext;
@@ -175,7 +175,7 @@ impl Compiler {
 
     pub(super) fn compile_break(&mut self, offset: SourceOffset) -> CompileResult<()> {
         let Some(stack_size) = self.builder.loops.last().map(|context| context.stack_size) else {
-            return compile_error(offset, say!("python.no_loop", word = "break"));
+            return compile_error(offset, msg!("python.no_loop", word = "break"));
         };
         self.builder.emit(offset, Instruction::Pop(stack_size));
         let exit = self.builder.emit_jump(offset, Instruction::Jump(0));

@@ -10,7 +10,7 @@ pub(crate) mod names;
 mod statement;
 pub(crate) mod suggest;
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use crate::ast::{
     CompileResult, Expr, ExprKind, FunctionDef, SourceOffset, Stmt, StmtKind, Symbol, compile_error,
@@ -31,7 +31,7 @@ pub fn compile(source: &str) -> CompileResult<Program> {
         let max_chars = MAX_SOURCE_CHARS as u32;
         return compile_error(
             SourceOffset(offset as u32),
-            say!("python.program_too_long", most = max_chars),
+            msg!("python.program_too_long", most = max_chars),
         );
     }
     let top_level = TopLevel::from_ast(parse(source)?)?;
@@ -65,7 +65,7 @@ impl TopLevel {
                 StmtKind::FunctionDef(def) => top_level.defs.push((def, false)),
                 StmtKind::Class(name, body) => {
                     if let Some(first) = class {
-                        return compile_error(stmt.offset, say!("python.one_class", name = first));
+                        return compile_error(stmt.offset, msg!("python.one_class", name = first));
                     }
                     class = Some(name);
                     top_level.add_methods(body)?;
@@ -74,7 +74,7 @@ impl TopLevel {
             }
         }
         if !top_level.defs.iter().any(|(_, is_method)| *is_method) {
-            return compile_error(SourceOffset(0), say!("python.no_class"));
+            return compile_error(SourceOffset(0), msg!("python.no_class"));
         }
         Ok(top_level)
     }
@@ -84,13 +84,13 @@ impl TopLevel {
             match stmt.kind {
                 StmtKind::FunctionDef(def) => {
                     if def.params.first().is_none_or(|(name, _)| name != "self") {
-                        return compile_error(def.offset, say!("python.no_self", name = def.name));
+                        return compile_error(def.offset, msg!("python.no_self", name = def.name));
                     }
                     self.defs.push((def, true));
                 }
                 StmtKind::Pass => {}
                 StmtKind::Expr(expr) if matches!(expr.kind, ExprKind::Literal(_)) => {}
-                _ => return compile_error(stmt.offset, say!("python.class_body")),
+                _ => return compile_error(stmt.offset, msg!("python.class_body")),
             }
         }
         Ok(())
@@ -135,7 +135,7 @@ impl Compiler {
             if is_duplicate {
                 return compile_error(
                     def.offset,
-                    say!("python.duplicate_name", name = def.name.as_str()),
+                    msg!("python.duplicate_name", name = def.name.as_str()),
                 );
             }
             if *is_method {
@@ -171,7 +171,7 @@ impl Compiler {
             if self.builder.find_local(name).is_some() {
                 return compile_error(
                     def.offset,
-                    say!("python.duplicate_name", name = name.as_str()),
+                    msg!("python.duplicate_name", name = name.as_str()),
                 );
             }
             let symbol = self.intern(name);
@@ -196,13 +196,13 @@ impl Compiler {
             return if defaults.is_empty() {
                 Ok(())
             } else {
-                compile_error(def.offset, say!("python.default_order"))
+                compile_error(def.offset, msg!("python.default_order"))
             };
         };
         match &default.kind {
             ExprKind::Literal(value) => defaults.push(value.clone()),
             ExprKind::Tuple(items) if items.is_empty() => defaults.push(Val::Tuple([].into())),
-            _ => return compile_error(default.offset, say!("python.invalid_default")),
+            _ => return compile_error(default.offset, msg!("python.invalid_default")),
         }
         Ok(())
     }

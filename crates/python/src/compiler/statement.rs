@@ -1,6 +1,6 @@
 //! Compiles statements.
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::Compiler;
 use crate::ast::{
@@ -31,7 +31,7 @@ impl Compiler {
             StmtKind::Break => self.compile_break(offset),
             StmtKind::Continue => {
                 let Some(head) = self.builder.loops.last().map(|inner| inner.head) else {
-                    return compile_error(offset, say!("python.no_loop", word = "continue"));
+                    return compile_error(offset, msg!("python.no_loop", word = "continue"));
                 };
                 self.builder.emit(offset, Instruction::Jump(head));
                 Ok(())
@@ -42,7 +42,7 @@ impl Compiler {
             }
             StmtKind::Delete(inner) => {
                 let ExprKind::Subscript(object, index) = &inner.kind else {
-                    return compile_error(offset, say!("python.delete"));
+                    return compile_error(offset, msg!("python.delete"));
                 };
                 self.compile_expr(object)?;
                 self.compile_expr(index)?;
@@ -50,7 +50,7 @@ impl Compiler {
                 Ok(())
             }
             StmtKind::FunctionDef(_) | StmtKind::Class(..) => {
-                compile_error(offset, say!("python.nested_function"))
+                compile_error(offset, msg!("python.nested_function"))
             }
         }
     }
@@ -61,11 +61,11 @@ impl Compiler {
         match &expr.kind {
             ExprKind::Literal(_) => return Ok(()),
             ExprKind::Compare(..) => {
-                return compile_error(expr.offset, say!("python.unused_comparison"));
+                return compile_error(expr.offset, msg!("python.unused_comparison"));
             }
             ExprKind::Identifier(name) | ExprKind::Attribute(_, name) => {
                 self.compile_expr(expr)?;
-                return compile_error(expr.offset, say!("python.not_called", name = name.as_str()));
+                return compile_error(expr.offset, msg!("python.not_called", name = name.as_str()));
             }
             ExprKind::Call(call) => match &call.function.kind {
                 ExprKind::Attribute(object, method) if self.is_ask(object) => {
@@ -122,7 +122,7 @@ impl Compiler {
                 self.compile_expr(index)?;
                 self.builder.emit(offset, Instruction::SetIndex);
             }
-            _ => return compile_error(offset, say!("python.no_target")),
+            _ => return compile_error(offset, msg!("python.no_target")),
         }
         Ok(())
     }
@@ -133,8 +133,8 @@ impl Compiler {
         name: &str,
     ) -> CompileResult<Instruction> {
         match BUILTIN_ATTRIBUTES.contains(&name) {
-            true if name == "disk" => compile_error(offset, say!("python.disk")),
-            true => compile_error(offset, say!("python.id")),
+            true if name == "disk" => compile_error(offset, msg!("python.disk")),
+            true => compile_error(offset, msg!("python.id")),
             false => Ok(Instruction::SetAttribute(self.intern(name))),
         }
     }
@@ -164,7 +164,7 @@ impl Compiler {
                 self.compile_expr(index)?;
                 (Instruction::GetIndex, Instruction::SetIndex, 2)
             }
-            _ => return compile_error(target.offset, say!("python.no_target")),
+            _ => return compile_error(target.offset, msg!("python.no_target")),
         };
         self.builder
             .emit(offset, Instruction::Duplicate(operand_count));
@@ -202,7 +202,7 @@ impl Compiler {
 
     fn compile_return(&mut self, offset: SourceOffset, value: Option<&Expr>) -> CompileResult<()> {
         if self.builder.is_module {
-            return compile_error(offset, say!("python.no_function"));
+            return compile_error(offset, msg!("python.no_function"));
         }
         match value {
             Some(value) => self.compile_expr(value)?,

@@ -1,7 +1,7 @@
 //! "Did you mean …?" suggestions for misspelled names.
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 
 /// Longer names get no suggestions, which bounds the cost of computing edit distances.
 const MAX_NAME_CHARS: usize = 30;
@@ -13,7 +13,7 @@ pub(crate) fn with_suggestion<'a>(
     candidates: impl Iterator<Item = &'a str>,
 ) -> LocalizedMsg {
     match closest_name(word, candidates) {
-        Some(suggestion) => say!("python.did_you_mean", why = message, near = suggestion),
+        Some(suggestion) => msg!("python.did_you_mean", why = message, near = suggestion),
         None => message,
     }
 }

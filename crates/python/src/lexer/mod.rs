@@ -6,7 +6,7 @@
 mod number;
 mod quoted;
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use crate::ast::{CompileResult, SourceOffset, compile_error};
 use crate::value::Val;
@@ -156,7 +156,7 @@ impl Lexer<'_> {
         if let Some((open, offset)) = self.open_brackets.last() {
             return compile_error(
                 *offset,
-                say!("python.bracket.open", open = open.to_string()),
+                msg!("python.bracket.open", open = open.to_string()),
             );
         }
         let end = self.current_offset();
@@ -191,7 +191,7 @@ impl Lexer<'_> {
             self.push(Token::Dedent, offset);
         }
         if self.indents.last() != Some(&width) {
-            return compile_error(offset, say!("python.indent.mismatch"));
+            return compile_error(offset, msg!("python.indent.mismatch"));
         }
         Ok(())
     }
@@ -227,11 +227,11 @@ impl Lexer<'_> {
             let punct = punct.trim_end();
             return compile_error(
                 offset,
-                say!("python.symbol.foreign", sign = punct, python = *python),
+                msg!("python.symbol.foreign", sign = punct, python = *python),
             );
         }
         let Some(punct) = PUNCTUATION.iter().find(|punct| next.starts_with(**punct)) else {
-            return compile_error(offset, say!("python.symbol.unknown", sign = ch.to_string()));
+            return compile_error(offset, msg!("python.symbol.unknown", sign = ch.to_string()));
         };
         self.skip(punct.len());
         match ch {
@@ -246,7 +246,7 @@ impl Lexer<'_> {
         let Some((open, _)) = self.open_brackets.pop() else {
             return compile_error(
                 offset,
-                say!("python.bracket.none", close = close.to_string()),
+                msg!("python.bracket.none", close = close.to_string()),
             );
         };
         if matches!((open, close), ('(', ')') | ('[', ']') | ('{', '}')) {
@@ -255,7 +255,7 @@ impl Lexer<'_> {
         let (open, close) = (open.to_string(), close.to_string());
         compile_error(
             offset,
-            say!("python.bracket.other", open = open, close = close),
+            msg!("python.bracket.other", open = open, close = close),
         )
     }
 }

@@ -1,6 +1,6 @@
 //! Integer and float literals.
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::{Lexer, Token};
 use crate::ast::{CompileResult, compile_error};
@@ -38,7 +38,7 @@ impl Lexer<'_> {
         };
         match number {
             Some(number) => Ok(Token::Number(number)),
-            None => compile_error(offset, say!("python.number")),
+            None => compile_error(offset, msg!("python.number")),
         }
     }
 

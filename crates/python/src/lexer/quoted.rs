@@ -1,6 +1,6 @@
 //! String literals.
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::{Lexer, normalize};
 use crate::ast::{CompileResult, SourceOffset, compile_error};
@@ -27,7 +27,7 @@ impl Lexer<'_> {
                 return Ok(text);
             }
             match self.next_raw_char(offset)? {
-                '\n' if !is_triple => return compile_error(offset, say!("python.string.open")),
+                '\n' if !is_triple => return compile_error(offset, msg!("python.string.open")),
                 '\\' => {
                     let next = self.next_raw_char(offset)?;
                     push_escaped(&mut text, next, unescape);
@@ -41,7 +41,7 @@ impl Lexer<'_> {
     /// ends.
     fn next_raw_char(&mut self, start: SourceOffset) -> CompileResult<char> {
         let Some(ch) = self.source[self.position..].chars().next() else {
-            return compile_error(start, say!("python.string.open"));
+            return compile_error(start, msg!("python.string.open"));
         };
         self.position += ch.len_utf8();
         Ok(ch)

@@ -1,6 +1,6 @@
 //! Parses atoms: literals, identifiers, bracketed expressions and comprehensions.
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::Parser;
 use crate::ast::{
@@ -31,11 +31,11 @@ impl Parser {
             Token::Punct("(") => return self.parse_parenthesized(),
             Token::Punct("[") => self.parse_list()?,
             Token::Punct("{") => self.parse_dict_or_set()?,
-            Token::Punct("*" | "**") => return compile_error(offset, say!("python.no_stars")),
+            Token::Punct("*" | "**") => return compile_error(offset, msg!("python.no_stars")),
             _ => {
                 return compile_error(
                     offset,
-                    say!("python.missing.value", found = self.describe_next()),
+                    msg!("python.missing.value", found = self.describe_next()),
                 );
             }
         };
@@ -146,7 +146,7 @@ impl Parser {
         match (pairs.is_empty(), items.is_empty()) {
             (_, true) => Ok(ExprKind::Dict(pairs)),
             (true, false) => Ok(ExprKind::Set(items)),
-            (false, false) => compile_error(offset, say!("python.mixed_dict_and_set")),
+            (false, false) => compile_error(offset, msg!("python.mixed_dict_and_set")),
         }
     }
 

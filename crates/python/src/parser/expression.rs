@@ -1,6 +1,6 @@
 //! Parses expressions, with one function per precedence level from lowest to highest.
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::{MAX_POSTFIX_OPS, Parser};
 use crate::ast::{BinaryOp, Call, CompareOp, CompileResult, Expr, ExprKind, compile_error};
@@ -230,7 +230,7 @@ impl Parser {
             value = Expr { offset, kind };
             self.postfix_count += 1;
             if self.postfix_count > MAX_POSTFIX_OPS {
-                return compile_error(offset, say!("python.nesting_too_deep"));
+                return compile_error(offset, msg!("python.nesting_too_deep"));
             }
         }
     }
@@ -239,7 +239,7 @@ impl Parser {
         let (mut args, mut keyword_args) = (Vec::new(), Vec::new());
         self.parse_list_until(")", |parser| {
             if parser.at_punct("*") || parser.at_punct("**") {
-                return compile_error(parser.offset(), say!("python.no_stars"));
+                return compile_error(parser.offset(), msg!("python.no_stars"));
             }
             if parser.peek_second() == &Token::Punct("=") {
                 let name = parser.parse_identifier()?;
@@ -274,7 +274,7 @@ impl Parser {
         }
         let [first, _, _] = &mut parts;
         match (colons, first.take()) {
-            (0, None) => compile_error(offset, say!("python.empty_index")),
+            (0, None) => compile_error(offset, msg!("python.empty_index")),
             (0, Some(index)) => Ok(ExprKind::Subscript(Box::new(operand), index)),
             (1 | 2, start) => {
                 let [_, stop, step] = parts;

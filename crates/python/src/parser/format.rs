@@ -1,6 +1,6 @@
 //! Parses f-strings such as `f"{acks} of {len(nodes)}"`.
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::Parser;
 use crate::ast::{CompileError, CompileResult, Expr, ExprKind, SourceOffset, compile_error};
@@ -40,7 +40,7 @@ impl Parser {
                 }
                 ('{', _) => {
                     let Some(field) = split_field(&raw[position - 1..]) else {
-                        return compile_error(offset, say!("python.bracket.open", open = "{"));
+                        return compile_error(offset, msg!("python.bracket.open", open = "{"));
                     };
                     parts.push(literal_part(offset, &std::mem::take(&mut literal)));
                     self.parse_field(&field, offset, &mut parts)?;
@@ -90,7 +90,7 @@ impl Parser {
             let found = parser.describe_next();
             return compile_error(
                 parser.offset(),
-                say!("python.expected_newline", found = found),
+                msg!("python.expected_newline", found = found),
             );
         }
         parts.push((value, spec.to_owned()));

@@ -6,7 +6,7 @@ mod format;
 mod statement;
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 
 use crate::ast::{CompileResult, SourceOffset, Stmt, compile_error};
 use crate::lexer::{Token, lex};
@@ -30,7 +30,7 @@ pub(crate) fn parse(source: &str) -> CompileResult<Vec<Stmt>> {
     let mut program = Vec::new();
     while parser.peek() != &Token::Eof {
         if parser.peek() == &Token::Indent {
-            return compile_error(parser.offset(), say!("python.indent.unexpected"));
+            return compile_error(parser.offset(), msg!("python.indent.unexpected"));
         }
         parser.parse_stmt(&mut program)?;
     }
@@ -108,7 +108,7 @@ impl Parser {
     ) -> CompileResult<T> {
         self.depth += 1;
         if self.depth > MAX_DEPTH {
-            return compile_error(self.offset(), say!("python.nesting_too_deep"));
+            return compile_error(self.offset(), msg!("python.nesting_too_deep"));
         }
         let result = parse(self)?;
         self.depth -= 1;
@@ -117,14 +117,14 @@ impl Parser {
 
     /// Describes the next token for an error message.
     fn describe_next(&self) -> LocalizedMsg {
-        let quoted = |token_text: &str| say!("python.found.this", what = token_text);
+        let quoted = |token_text: &str| msg!("python.found.this", what = token_text);
         match self.peek() {
             Token::Identifier(word) => quoted(word),
             Token::Punct(punct) => quoted(punct),
-            Token::Number(_) => say!("python.found.number"),
-            Token::Str(_) | Token::FString(..) => say!("python.found.string"),
+            Token::Number(_) => msg!("python.found.number"),
+            Token::Str(_) | Token::FString(..) => msg!("python.found.string"),
             Token::Newline | Token::Indent | Token::Dedent | Token::Eof => {
-                say!("python.found.end")
+                msg!("python.found.end")
             }
         }
     }
@@ -134,7 +134,7 @@ impl Parser {
             return Ok(());
         }
         if self.at_punct("=") {
-            return compile_error(self.offset(), say!("python.equals"));
+            return compile_error(self.offset(), msg!("python.equals"));
         }
         self.expected_error(punct)
     }
@@ -147,7 +147,7 @@ impl Parser {
     }
 
     fn expected_error<T>(&self, expected: &str) -> CompileResult<T> {
-        let message = say!(
+        let message = msg!(
             "python.missing",
             what = expected,
             found = self.describe_next()
@@ -159,11 +159,11 @@ impl Parser {
         let Token::Identifier(word) = self.peek() else {
             return compile_error(
                 self.offset(),
-                say!("python.missing.name", found = self.describe_next()),
+                msg!("python.missing.name", found = self.describe_next()),
             );
         };
         if KEYWORDS.contains(&word.as_str()) {
-            return compile_error(self.offset(), say!("python.keyword", word = word.as_str()));
+            return compile_error(self.offset(), msg!("python.keyword", word = word.as_str()));
         }
         let name = word.clone();
         self.advance();

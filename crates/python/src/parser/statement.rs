@@ -1,7 +1,7 @@
 //! Parses statements and blocks.
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::{KEYWORDS, Parser};
 use crate::ast::{
@@ -65,11 +65,11 @@ impl Parser {
     /// Returns a specific error if `word` is an unsupported or misplaced Python keyword.
     fn reject_unsupported(&self, word: &str, offset: SourceOffset) -> CompileResult<()> {
         let message = match word {
-            "try" | "except" | "raise" | "finally" => say!("python.no_exceptions", word = word),
-            "with" | "async" | "await" | "yield" => say!("python.unsupported", word = word),
-            "global" | "nonlocal" => say!("python.no_global", word = word),
-            "import" | "from" => say!("python.no_import"),
-            "elif" | "else" => say!("python.no_if", word = word),
+            "try" | "except" | "raise" | "finally" => msg!("python.no_exceptions", word = word),
+            "with" | "async" | "await" | "yield" => msg!("python.unsupported", word = word),
+            "global" | "nonlocal" => msg!("python.no_global", word = word),
+            "import" | "from" => msg!("python.no_import"),
+            "elif" | "else" => msg!("python.no_if", word = word),
             _ => return Ok(()),
         };
         compile_error(offset, message)
@@ -84,13 +84,13 @@ impl Parser {
         }
         self.advance();
         if self.peek() != &Token::Indent {
-            return compile_error(self.offset(), say!("python.indent.missing"));
+            return compile_error(self.offset(), msg!("python.indent.missing"));
         }
         self.advance();
         self.nested(|parser| {
             while !matches!(parser.peek(), Token::Dedent | Token::Eof) {
                 if parser.peek() == &Token::Indent {
-                    return compile_error(parser.offset(), say!("python.indent.unexpected"));
+                    return compile_error(parser.offset(), msg!("python.indent.unexpected"));
                 }
                 parser.parse_stmt(&mut block)?;
             }
@@ -115,7 +115,7 @@ impl Parser {
             return Ok(Vec::new());
         }
         if matches!(self.peek(), Token::Identifier(word) if word == "if") {
-            let message = say!("python.symbol.foreign", sign = "else if", python = "elif");
+            let message = msg!("python.symbol.foreign", sign = "else if", python = "elif");
             return compile_error(self.offset(), message);
         }
         self.parse_block()
@@ -154,7 +154,7 @@ impl Parser {
         let mut params = Vec::new();
         self.parse_list_until(")", |parser| {
             if parser.at_punct("*") || parser.at_punct("**") {
-                return compile_error(parser.offset(), say!("python.no_stars"));
+                return compile_error(parser.offset(), msg!("python.no_stars"));
             }
             let name = parser.parse_identifier()?;
             if parser.eat_punct(":") {
@@ -190,7 +190,7 @@ impl Parser {
                 continue;
             }
             if self.peek() != &Token::Newline {
-                let message = say!("python.expected_newline", found = self.describe_next());
+                let message = msg!("python.expected_newline", found = self.describe_next());
                 return compile_error(self.offset(), suggest_keyword(statements.last(), message));
             }
             self.advance();

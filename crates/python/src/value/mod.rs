@@ -8,7 +8,7 @@ mod repr;
 use std::rc::Rc;
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 
 use crate::ast::Symbol;
 use crate::builtins::BuiltinId;
@@ -203,25 +203,25 @@ fn range_len(start: i64, stop: i64, step: i64) -> i64 {
 /// Returns the localized name of the value's type, for error messages.
 pub(crate) fn type_name(heap: &[Obj], val: &Val) -> LocalizedMsg {
     match val {
-        Val::Unbound | Val::None => say!("python.kind.none"),
-        Val::Bool(_) => say!("python.kind.bool"),
-        Val::Int(_) => say!("python.kind.number"),
-        Val::Float(_) => say!("python.kind.float"),
-        Val::Str(_) => say!("python.kind.string"),
-        Val::Tuple(_) => say!("python.kind.tuple"),
-        Val::Node(_) => say!("python.kind.node"),
-        Val::Range(..) => say!("python.kind.range"),
-        Val::RandomRange(..) => say!("python.kind.random_duration"),
+        Val::Unbound | Val::None => msg!("python.kind.none"),
+        Val::Bool(_) => msg!("python.kind.bool"),
+        Val::Int(_) => msg!("python.kind.number"),
+        Val::Float(_) => msg!("python.kind.float"),
+        Val::Str(_) => msg!("python.kind.string"),
+        Val::Tuple(_) => msg!("python.kind.tuple"),
+        Val::Node(_) => msg!("python.kind.node"),
+        Val::Range(..) => msg!("python.kind.range"),
+        Val::RandomRange(..) => msg!("python.kind.random_duration"),
         Val::Function(_) | Val::Closure(_) | Val::Builtin(_) | Val::BoundMethod(_) => {
-            say!("python.kind.function")
+            msg!("python.kind.function")
         }
-        Val::RpcTargets(..) => say!("python.kind.asked"),
-        Val::Busy => say!("python.kind.busy"),
+        Val::RpcTargets(..) => msg!("python.kind.asked"),
+        Val::Busy => msg!("python.kind.busy"),
         Val::Ref(address) => match &heap[*address as usize] {
-            Obj::List(_) | Obj::Free => say!("python.kind.list"),
-            Obj::Dict(_) => say!("python.kind.dict"),
-            Obj::Set(_) => say!("python.kind.set"),
-            Obj::Replies(_) => say!("python.kind.answers"),
+            Obj::List(_) | Obj::Free => msg!("python.kind.list"),
+            Obj::Dict(_) => msg!("python.kind.dict"),
+            Obj::Set(_) => msg!("python.kind.set"),
+            Obj::Replies(_) => msg!("python.kind.answers"),
         },
     }
 }

@@ -1,7 +1,7 @@
 //! Call dispatch, and the binding of arguments to parameters.
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::run::Flow;
 use super::{CallFrame, RuntimeResult, Vm};
@@ -27,7 +27,7 @@ impl Vm<'_> {
             Val::BoundMethod(callee) => {
                 return self.call_method(callee.0.clone(), callee.1, args, keywords, false);
             }
-            other => return Err(say!("python.not_a_function", what = self.type_name(other))),
+            other => return Err(msg!("python.not_a_function", what = self.type_name(other))),
         };
         let args = self.bind_arguments(self.program.code(code), args, keywords)?;
         Ok(Flow::Enter(self.new_frame(code, args, captured)))
@@ -53,7 +53,7 @@ impl Vm<'_> {
         };
         let Some(method) = self.program.method(name) else {
             let name = self.program.resolve(name);
-            return Err(say!(
+            return Err(msg!(
                 "python.no_attribute",
                 what = self.type_name(&receiver),
                 name = name
@@ -110,9 +110,9 @@ impl Vm<'_> {
             .map(|param| self.program.resolve(*param))
             .collect();
         if params.is_empty() {
-            say!("python.takes_no_arguments", name = name)
+            msg!("python.takes_no_arguments", name = name)
         } else {
-            say!(
+            msg!(
                 "python.argument_count",
                 name = name,
                 want = params.len() as u32,

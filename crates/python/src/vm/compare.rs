@@ -6,7 +6,7 @@
 
 use std::cmp::Ordering;
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::{RuntimeResult, Vm};
 use crate::value::{Obj, Val, as_float, as_int};
@@ -95,7 +95,7 @@ impl Vm<'_> {
             _ => {}
         }
         let (a, b) = (self.type_name(a), self.type_name(b));
-        Err(say!("python.not_comparable", a = a, b = b))
+        Err(msg!("python.not_comparable", a = a, b = b))
     }
 }
 

@@ -1,7 +1,7 @@
 //! Allocation and inspection of values, and the limits on work and memory.
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::{RuntimeResult, Vm, VmOutput};
 use crate::value::{
@@ -34,7 +34,7 @@ impl Vm<'_> {
         if self.work_done.get() <= MAX_WORK {
             Ok(())
         } else {
-            Err(say!("python.step_limit"))
+            Err(msg!("python.step_limit"))
         }
     }
 
@@ -51,7 +51,7 @@ impl Vm<'_> {
         if size <= MAX_COLLECTION_LEN {
             Ok(())
         } else {
-            Err(say!("python.too_large", most = MAX_COLLECTION_LEN as u32))
+            Err(msg!("python.too_large", most = MAX_COLLECTION_LEN as u32))
         }
     }
 
@@ -87,7 +87,7 @@ impl Vm<'_> {
         if size < MAX_NESTED_SIZE {
             Ok(val)
         } else {
-            Err(say!("python.large_tuple"))
+            Err(msg!("python.large_tuple"))
         }
     }
 
@@ -100,7 +100,7 @@ impl Vm<'_> {
     /// Returns the items of an iterable: its elements, characters or dict keys.
     pub(crate) fn items(&self, iterable: &Val) -> RuntimeResult<Vec<Val>> {
         let Some(length) = value::length(&self.heap, iterable) else {
-            return Err(say!("python.not_iterable", what = self.type_name(iterable)));
+            return Err(msg!("python.not_iterable", what = self.type_name(iterable)));
         };
         self.charge_allocation(usize::try_from(length).unwrap_or(usize::MAX))?;
         Ok(match iterable {
@@ -125,7 +125,7 @@ impl Vm<'_> {
     }
 
     pub(crate) fn expect_int(&self, val: &Val) -> RuntimeResult<i64> {
-        as_int(val).ok_or_else(|| say!("python.expected_int", what = self.type_name(val)))
+        as_int(val).ok_or_else(|| msg!("python.expected_int", what = self.type_name(val)))
     }
 
     /// Returns `repr(val)` if `quoted` is set, and `str(val)` otherwise.
@@ -162,7 +162,7 @@ impl Vm<'_> {
     /// Stops the node with an out-of-memory error and drops its state, which would otherwise be too
     /// large to simulate.
     pub(super) fn abort_out_of_memory(&mut self) {
-        self.record_error(say!("python.memory_limit"));
+        self.record_error(msg!("python.memory_limit"));
         self.memory.attributes.clear();
         self.memory.globals.fill(Val::Unbound);
         self.heap[0] = Obj::Dict(Vec::new());

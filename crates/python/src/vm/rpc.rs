@@ -1,6 +1,6 @@
 //! Remote procedure calls (RPCs): sending requests and collecting replies.
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::run::Flow;
 use super::{Caller, RuntimeResult, Timer, Vm, VmOutput, WaitState};
@@ -64,7 +64,7 @@ impl Vm<'_> {
     ) -> RuntimeResult<()> {
         self.memory.messages_sent += targets.len() as u32;
         if self.memory.messages_sent > MAX_MESSAGES {
-            return Err(say!("python.many_messages", most = MAX_MESSAGES));
+            return Err(msg!("python.many_messages", most = MAX_MESSAGES));
         }
         let payload = self.pack(args, targets.len())?;
         for to in targets.iter().copied().filter(|to| *to != self.me) {

@@ -1,6 +1,6 @@
 //! The interpreter loop, and the rules for when a coroutine blocks on replies.
 
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::{CallFrame, RuntimeResult, Vm, WaitState};
 use crate::ast::CompareOp;
@@ -47,7 +47,7 @@ impl Vm<'_> {
             match self.step(op, frame)? {
                 Flow::Continue => {}
                 Flow::Blocked(wait) => return Ok(RunOutcome::Blocked(wait)),
-                Flow::Enter(_) if depth >= MAX_CALL_DEPTH => return Err(say!("python.recursion")),
+                Flow::Enter(_) if depth >= MAX_CALL_DEPTH => return Err(msg!("python.recursion")),
                 Flow::Enter(callee) => frames.push(callee),
                 Flow::Return(val) => {
                     frames.pop();
@@ -66,17 +66,17 @@ impl Vm<'_> {
         let frame = match self.call_value(function.clone(), args, &[])? {
             Flow::Return(val) => return Ok(val),
             Flow::Enter(frame) => frame,
-            Flow::Continue | Flow::Blocked(_) => return Err(say!("python.cannot_wait")),
+            Flow::Continue | Flow::Blocked(_) => return Err(msg!("python.cannot_wait")),
         };
         if self.callback_depth >= MAX_CALLBACK_DEPTH {
-            return Err(say!("python.recursion"));
+            return Err(msg!("python.recursion"));
         }
         self.callback_depth += 1;
         let outcome = self.run(&mut vec![frame]);
         self.callback_depth -= 1;
         match outcome? {
             RunOutcome::Returned(val) => Ok(val),
-            RunOutcome::Blocked(_) => Err(say!("python.cannot_wait")),
+            RunOutcome::Blocked(_) => Err(msg!("python.cannot_wait")),
         }
     }
 

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::run::Flow;
 use super::{CallFrame, RuntimeResult, Timer, Vm, WaitState};
@@ -148,7 +148,7 @@ impl Vm<'_> {
                 let items = self.items(&frame.pop())?;
                 if items.len() != usize::from(count) {
                     let actual = items.len() as u32;
-                    return Err(say!(
+                    return Err(msg!(
                         "python.unpack",
                         want = u32::from(count),
                         have = actual
@@ -182,7 +182,7 @@ impl Vm<'_> {
         match object {
             Val::Node(node) if name == ID => Ok(Val::Int(i64::from(node) + 1)),
             Val::Node(node) if node != self.me => {
-                Err(say!("python.remote_attribute", name = name_str))
+                Err(msg!("python.remote_attribute", name = name_str))
             }
             Val::Node(_) if name == DISK => Ok(Val::Ref(0)),
             Val::Node(_) => {
@@ -192,7 +192,7 @@ impl Vm<'_> {
                 }
                 match self.program.method(name) {
                     Some(_) => Ok(Val::BoundMethod(Rc::new((object, name)))),
-                    None => Err(say!("python.not_set", name = name_str)),
+                    None => Err(msg!("python.not_set", name = name_str)),
                 }
             }
             Val::RpcTargets(..) => {
@@ -201,7 +201,7 @@ impl Vm<'_> {
             _ if has_method(self, &object, name) => {
                 self.check_nested_size(Val::BoundMethod(Rc::new((object, name))))
             }
-            _ => Err(say!(
+            _ => Err(msg!(
                 "python.no_attribute",
                 what = self.type_name(&object),
                 name = name_str
@@ -213,8 +213,8 @@ impl Vm<'_> {
         if *object != Val::Node(self.me) {
             let name = self.program.resolve(name);
             return Err(match object {
-                Val::Node(_) => say!("python.remote_attribute", name = name),
-                _ => say!("python.no_attributes", what = self.type_name(object)),
+                Val::Node(_) => msg!("python.remote_attribute", name = name),
+                _ => msg!("python.no_attributes", what = self.type_name(object)),
             });
         }
         let attributes = &mut self.memory.attributes;
@@ -237,7 +237,7 @@ impl Vm<'_> {
             .find(is_free)
             .expect("there are fewer coroutines than timer ids");
         if self.callback_depth > 0 {
-            return Err(say!("python.cannot_wait"));
+            return Err(msg!("python.cannot_wait"));
         }
         self.set_timer(Timer::Sleep(id), min_ms, max_ms);
         frame.push(Val::None);
@@ -254,14 +254,14 @@ impl Vm<'_> {
         if has_message {
             let message = self.stringify(&frame.pop(), false)?;
             self.assertion_failed = true;
-            return Ok(say!("python.assertion_message", what = message));
+            return Ok(msg!("python.assertion_message", what = message));
         }
         let rest = &self.program.source[self.offset.0 as usize..];
         let line = rest.lines().next().unwrap_or_default();
         let line = line.split('#').next().unwrap_or_default();
         let condition = line.trim_start_matches("assert").trim();
         self.assertion_failed = true;
-        Ok(say!("python.assertion_failed", what = condition))
+        Ok(msg!("python.assertion_failed", what = condition))
     }
 }
 
@@ -279,7 +279,7 @@ fn push_result(frame: &mut CallFrame, flow: Flow) -> Flow {
 /// Returns a variable's value, or an error if it is unbound.
 fn read_variable(val: &Val) -> RuntimeResult<Val> {
     match val {
-        Val::Unbound => Err(say!("python.no_value")),
+        Val::Unbound => Err(msg!("python.no_value")),
         _ => Ok(val.clone()),
     }
 }

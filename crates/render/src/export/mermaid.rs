@@ -4,7 +4,7 @@ use std::fmt::Write;
 
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_run::Run;
 use quorate_run::view_model::MarkerKind;
 
@@ -35,7 +35,7 @@ pub(crate) fn sequence_diagram(
     let stage = run.cluster_view();
     for client in 0..stage.clients.len() as u8 {
         let participant = Endpoint::Client(ClientId(client));
-        let name = render_capitalized(&say!("peer.client", who = ClientId(client)), lang);
+        let name = render_capitalized(&msg!("peer.client", who = ClientId(client)), lang);
         let _ = writeln!(
             out,
             "    actor {} as {}",
@@ -44,7 +44,7 @@ pub(crate) fn sequence_diagram(
         );
     }
     for node in 0..stage.nodes.len() as u8 {
-        let name = render_capitalized(&say!("peer.node", who = NodeId(node)), lang);
+        let name = render_capitalized(&msg!("peer.node", who = NodeId(node)), lang);
         let participant = participant_id(Endpoint::Node(NodeId(node)));
         let _ = writeln!(out, "    participant {participant} as {}", escape(&name));
     }
@@ -57,13 +57,13 @@ pub(crate) fn sequence_diagram(
                 let _ = writeln!(out, "    {text}");
             }
             Statement::Collapsed(count) => {
-                let text = render(&say!("export.folded", count = *count), lang);
+                let text = render(&msg!("export.folded", count = *count), lang);
                 note_over_all(&mut out, stage.nodes.len(), &text);
             }
         }
     }
     if omitted > 0 {
-        let text = render(&say!("export.left_out", count = omitted as u32), lang);
+        let text = render(&msg!("export.left_out", count = omitted as u32), lang);
         note_over_all(&mut out, stage.nodes.len(), &text);
     }
     out

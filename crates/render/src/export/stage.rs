@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::{Lang, format_duration, render};
 use quorate_core::ids::Micros;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_protocols::view_model::{ClusterSummary, StatusKind};
 use quorate_run::Run;
 use quorate_run::probe::Diagnosis;
@@ -142,8 +142,8 @@ fn hide_answer(summary: &mut ClusterSummary, is_asked: bool) {
     status.detail = None;
     if is_asked || matches!(status.kind, StatusKind::Blocked | StatusKind::Broken) {
         status.kind = StatusKind::Idle;
-        status.headline = say!("status.guess");
-        status.body = say!("status.guess.then");
+        status.headline = msg!("status.guess");
+        status.body = msg!("status.guess.then");
         summary.tally = None;
     }
 }

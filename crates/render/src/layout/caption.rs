@@ -1,7 +1,7 @@
 //! Chooses and positions the captions next to nodes.
 
 use quorate_core::i18n::{Lang, TextKey, render, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_protocols::view_model::{NodeStatus, SemanticColor};
 use quorate_run::view_model::{ClusterView, NodeDetail};
 
@@ -88,7 +88,7 @@ fn caption_texts(node: &NodeDetail, is_coordinator: bool, lang: Lang) -> Vec<(St
         NodeStatus::Down => Some(t(lang, down_label(node)).to_owned()),
         NodeStatus::Paused => Some(t(lang, key!("stage.paused")).to_owned()),
         NodeStatus::Up if !node.twins.is_empty() => Some(render(
-            &say!("stage.byzantine", role = node.view.role.clone()),
+            &msg!("stage.byzantine", role = node.view.role.clone()),
             lang,
         )),
         NodeStatus::Up => (is_coordinator || is_collecting || node.is_service).then(role),

@@ -65,7 +65,7 @@ mod tests {
         let coordinator = Some(NodeId(1));
         let layout = test_layout(Arrangement::Chart { coordinator });
         let tally = Tally {
-            title: quorate_core::say!("common.none"),
+            title: quorate_core::msg!("common.none"),
             members: NodeSet::all(5),
             yes: [NodeId(1), NodeId(3)].into_iter().collect(),
             no: NodeSet::EMPTY,

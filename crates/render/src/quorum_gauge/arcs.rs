@@ -75,7 +75,7 @@ mod tests {
             r: 30.0,
         };
         let tally = Tally {
-            title: quorate_core::say!("common.none"),
+            title: quorate_core::msg!("common.none"),
             members: NodeSet::all(n),
             yes: (0..yes).map(NodeId).collect(),
             no: NodeSet::EMPTY,

@@ -327,7 +327,7 @@ mod tests {
     fn tally(n: u8, yes: u8, no: u8, pending: u8, required: u8) -> Tally {
         let range = |from: u8, to: u8| (from..to).map(NodeId).collect::<NodeSet>();
         Tally {
-            title: quorate_core::say!("common.none"),
+            title: quorate_core::msg!("common.none"),
             members: NodeSet::all(n),
             yes: range(0, yes),
             no: range(yes, yes + no),

@@ -1,7 +1,7 @@
 //! Draws the backgrounds of the chart and log layouts.
 
 use quorate_core::i18n::{Lang, render, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_protocols::view_model::{ClusterSummary, StatusKind, Tally};
 use quorate_run::view_model::ClusterView;
 
@@ -99,7 +99,7 @@ fn draw_commit_box(rect: Rect, summary: &ClusterSummary, lang: Lang) -> ShapeGro
 
 /// Formats the votes received and required, such as "2 of 3 votes".
 pub fn tally_text(tally: &Tally, lang: Lang) -> String {
-    let message = say!(
+    let message = msg!(
         "stage.tally",
         have = tally.yes_weight(),
         need = tally.quorum_size

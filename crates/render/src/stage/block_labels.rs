@@ -2,7 +2,7 @@
 //! shortened or omitted.
 
 use quorate_core::i18n::{format_command, render, t};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_protocols::view_model::blocktree::BlockView;
 
 use super::blocktree::BlockTreePainter;
@@ -209,7 +209,7 @@ impl BlockTreePainter<'_> {
         }
         let tip_height = tips.into_iter().map(|tip| tip.height).max()?;
         let count = tip_height + 1 - block.height;
-        let full = render(&say!("blocks.confirmed", count = count), self.lang);
+        let full = render(&msg!("blocks.confirmed", count = count), self.lang);
         Some(vec![full, format!("{count}×")])
     }
 }

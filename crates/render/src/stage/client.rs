@@ -1,7 +1,7 @@
 //! Draws a client as a rounded box that shows its pending request or latest read result.
 
 use quorate_core::i18n::{Lang, format_command, render};
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_run::view_model::ClientDetail;
 
 use super::{GroupKind, GroupOwner, ShapeGroup};
@@ -33,7 +33,7 @@ fn draw_text(body: &mut ShapeGroup, client: &ClientDetail, bounds: Rect, lang: L
     let is_flat = bounds.h < 40.0;
     let max_width = bounds.w - 14.0;
     let letter = || client.id.letter().to_string();
-    let name = render(&say!("stage.client", client = client.id), lang);
+    let name = render(&msg!("stage.client", client = client.id), lang);
     let name = if text_width(&name, 14.0) > max_width
         || is_flat && (client.pending.is_some() || client.last_read.is_some())
     {

@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_protocols::view_model::SemanticColor;
 use quorate_run::view_model::{ClusterView, LinkFault, QuorumState};
 use quorate_sim::action::LinkOverride;
@@ -356,14 +356,14 @@ fn break_symbol(p: Point, tangent: Point) -> Outline {
 fn degradation_label(degradation: LinkOverride, lang: Lang) -> String {
     let slow = degradation.slow_percent.map(|percent| {
         let message = match percent % 100 {
-            0 => say!("stage.slow_times", times = percent / 100),
-            _ => say!("stage.slow", percent = percent),
+            0 => msg!("stage.slow_times", times = percent / 100),
+            _ => msg!("stage.slow", percent = percent),
         };
         render(&message, lang)
     });
     let lossy = degradation.loss_permille.map(|permille| {
         let percent = u32::from(permille).div_ceil(10);
-        render(&say!("stage.lossy", percent = percent), lang)
+        render(&msg!("stage.lossy", percent = percent), lang)
     });
     let parts: Vec<String> = slow.into_iter().chain(lossy).collect();
     parts.join(" · ")

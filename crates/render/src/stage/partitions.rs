@@ -5,7 +5,7 @@
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::NodeSet;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_run::view_model::cut_off_components;
 
 use super::{GroupKind, GroupOwner, NetworkView, ShapeGroup};
@@ -192,7 +192,7 @@ fn draw_availability_label(
         .fold(point(0.0, 0.0), |sum, disc| sum + disc.center);
     let center = sum * (1.0 / (discs.len() as f64).max(1.0));
     let (count, total) = (u32::from(up), layout.nodes.len() as u32);
-    let count = render(&say!("stage.side", count = count, of = total), lang);
+    let count = render(&msg!("stage.side", count = count, of = total), lang);
     let color = if is_available {
         ColorToken::Success
     } else {

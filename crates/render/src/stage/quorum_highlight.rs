@@ -8,7 +8,7 @@ use std::f64::consts::TAU;
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_run::view_model::{QuorumFormation, QuorumState};
 
 use super::DrawContext;
@@ -223,11 +223,11 @@ impl HighlightPainter<'_> {
         if !is_settled || !self.uses_hull() {
             return None;
         }
-        let count = say!("stage.side", count = u32::from(have), of = u32::from(total));
+        let count = msg!("stage.side", count = u32::from(have), of = u32::from(total));
         let status = match (state, self.formation.need.saturating_sub(have)) {
-            (QuorumState::Decided, _) => Some(say!("area.decided")),
-            (QuorumState::Unreachable, 1) => Some(say!("area.one_short")),
-            (QuorumState::Unreachable, missing) => Some(say!("area.short", n = u32::from(missing))),
+            (QuorumState::Decided, _) => Some(msg!("area.decided")),
+            (QuorumState::Unreachable, 1) => Some(msg!("area.one_short")),
+            (QuorumState::Unreachable, missing) => Some(msg!("area.short", n = u32::from(missing))),
             (QuorumState::Collecting | QuorumState::Reached, _) => None,
         };
         let count = render(&count, lang);

@@ -1,7 +1,7 @@
 //! Deleting branches and restoring the last deleted one.
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_sim::scenario::tree::MAX_BRANCHES;
 
 use crate::tree::Run;
@@ -16,7 +16,7 @@ impl Run {
             .get(index)
             .and_then(|branch| branch.fork_point)
         else {
-            return Err(say!("branches.first_stays"));
+            return Err(msg!("branches.first_stays"));
         };
         let is_child = |branch: &super::Branch| {
             branch
@@ -24,7 +24,7 @@ impl Run {
                 .is_some_and(|fork_point| fork_point.parent == index)
         };
         if self.branches.iter().any(is_child) {
-            return Err(say!("branches.others_left"));
+            return Err(msg!("branches.others_left"));
         }
         if self.current == index {
             self.switch_to(fork_point.parent);

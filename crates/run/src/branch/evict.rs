@@ -1,7 +1,7 @@
 //! Evicts branches abandoned by undo or redo when the branch limit is reached.
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_sim::scenario::tree::{ForkCause, ForkPoint, MAX_BRANCHES};
 
 use super::Branch;
@@ -29,7 +29,7 @@ impl Run {
                 return Ok(());
             }
         }
-        Err(say!("rejected.branches", most = MAX_BRANCHES as u32))
+        Err(msg!("rejected.branches", most = MAX_BRANCHES as u32))
     }
 
     /// Returns the fork points that reattach a branch's children to its parent, or `None` if the

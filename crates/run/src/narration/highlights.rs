@@ -3,8 +3,8 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{Command, RequestId, Response};
-use quorate_core::say;
 use quorate_protocols::ProtocolEvent;
 use quorate_protocols::inspect::Inspect;
 use quorate_sim::action::Action;
@@ -103,7 +103,7 @@ impl Run {
                 at: next
                     .saturating_sub(GROUPING_WINDOW)
                     .saturating_sub(GROUPING_WINDOW),
-                highlight: Highlight::Other(say!("narration.waits", who = who, what = what)),
+                highlight: Highlight::Other(msg!("narration.waits", who = who, what = what)),
             })
         });
         highlights.collect()
@@ -135,7 +135,7 @@ impl Run {
                 state.leader = Some(who);
                 is_new_leader.then(|| {
                     let role = self.protocol.info().leader_name();
-                    Highlight::Other(say!("narration.leads", who = who, role = role))
+                    Highlight::Other(msg!("narration.leads", who = who, role = role))
                 })
             }
             // A new leader's no-op only commits earlier entries, and reads are reported when
@@ -143,14 +143,14 @@ impl Run {
             MarkerEvent::Protocol(_, ProtocolEvent::Decided { decree: entry, .. }) => {
                 match entry.command {
                     Command::Noop | Command::Read { .. } => None,
-                    _ => report_once(say!(
+                    _ => report_once(msg!(
                         "narration.decided",
                         what = self.protocol.labels().decision_label(entry)
                     )),
                 }
             }
             MarkerEvent::Protocol(_, ProtocolEvent::WriteCommitted { command }) => {
-                report_once(say!("narration.wrote", what = command))
+                report_once(msg!("narration.wrote", what = command))
             }
             MarkerEvent::Protocol(
                 who,
@@ -171,7 +171,7 @@ impl Run {
             MarkerEvent::Protocol(who, ProtocolEvent::Discarded { decree: entry }) => {
                 let command = entry.command;
                 Some(match self.acknowledged_client(who, entry.request?) {
-                    Some(client) => Highlight::Other(say!(
+                    Some(client) => Highlight::Other(msg!(
                         "narration.lost",
                         who = who,
                         what = command,
@@ -193,25 +193,25 @@ impl Run {
                                 let found = as_write(what, value);
                                 match self.missed_write(operation, value) {
                                     Some(newer) => {
-                                        say!(
+                                        msg!(
                                             "narration.stale_read",
                                             who = who,
                                             what = found,
                                             newer = newer
                                         )
                                     }
-                                    None => say!("narration.reads", who = who, what = found),
+                                    None => msg!("narration.reads", who = who, what = found),
                                 }
                             }
-                            None => say!("narration.reads_nothing", who = who),
+                            None => msg!("narration.reads_nothing", who = who),
                         }))
                     }
-                    Response::Failed => Some(Highlight::Other(say!(
+                    Response::Failed => Some(Highlight::Other(msg!(
                         "narration.failed",
                         who = who,
                         what = what
                     ))),
-                    Response::Indeterminate => Some(Highlight::Other(say!(
+                    Response::Indeterminate => Some(Highlight::Other(msg!(
                         "narration.timed_out",
                         who = who,
                         what = what
@@ -271,12 +271,12 @@ fn action_highlight(action: &Action) -> Option<Highlight> {
         Action::Equivocate { node, .. } => on_node(node, NodeEvent::TurnedByzantine),
         Action::Isolate(node) => on_node(node, NodeEvent::Partitioned),
         Action::Partition(group) => Highlight::Nodes(group, NodeEvent::Partitioned),
-        Action::HealAll => Highlight::Other(say!("narration.healed")),
+        Action::HealAll => Highlight::Other(msg!("narration.healed")),
         Action::Degrade { a, b, settings }
             if settings.slow_percent.is_some_and(|slow| slow > 100) =>
         {
             let (from, on_node) = (timeline::peer(a), timeline::peer(b));
-            Highlight::Other(say!("narration.slow", from = from, to = on_node))
+            Highlight::Other(msg!("narration.slow", from = from, to = on_node))
         }
         // Only the consequences of these actions are narrated.
         Action::Request { .. } | Action::FireTimer { .. } => return None,
@@ -335,24 +335,24 @@ impl Highlight {
 
     pub(super) fn into_message(self) -> LocalizedMsg {
         match self {
-            Highlight::Nodes(nodes, NodeEvent::Crashed) => say!("narration.down", nodes = nodes),
+            Highlight::Nodes(nodes, NodeEvent::Crashed) => msg!("narration.down", nodes = nodes),
             Highlight::Nodes(nodes, NodeEvent::Restarted) => {
-                say!("narration.restarted", nodes = nodes)
+                msg!("narration.restarted", nodes = nodes)
             }
-            Highlight::Nodes(nodes, NodeEvent::Paused) => say!("narration.paused", nodes = nodes),
-            Highlight::Nodes(nodes, NodeEvent::Resumed) => say!("narration.resumed", nodes = nodes),
+            Highlight::Nodes(nodes, NodeEvent::Paused) => msg!("narration.paused", nodes = nodes),
+            Highlight::Nodes(nodes, NodeEvent::Resumed) => msg!("narration.resumed", nodes = nodes),
             Highlight::Nodes(nodes, NodeEvent::TurnedByzantine) => {
-                say!("narration.equivocates", nodes = nodes)
+                msg!("narration.equivocates", nodes = nodes)
             }
             Highlight::Nodes(nodes, NodeEvent::Partitioned) => {
-                say!("narration.partitioned", nodes = nodes)
+                msg!("narration.partitioned", nodes = nodes)
             }
             Highlight::Nodes(nodes, NodeEvent::RolledBack(what)) => {
-                say!("narration.undone", nodes = nodes, what = what)
+                msg!("narration.undone", nodes = nodes, what = what)
             }
-            Highlight::BlockMined(node) => say!("narration.block", who = node),
-            Highlight::Violation(name) => say!("narration.violation", promise = name),
-            Highlight::Action(what) => say!("narration.action", what = what),
+            Highlight::BlockMined(node) => msg!("narration.block", who = node),
+            Highlight::Violation(name) => msg!("narration.violation", promise = name),
+            Highlight::Action(what) => msg!("narration.action", what = what),
             Highlight::Routine(message) | Highlight::Other(message) => message,
         }
     }

@@ -6,7 +6,7 @@ use std::mem::discriminant;
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_protocols::Protocol as _;
 use quorate_sim::scenario::Scenario;
 
@@ -71,7 +71,7 @@ pub fn narrate(
         stops.push(group.into_stop(next_at));
     }
     if stops.last().is_none_or(|last| last.at < until) {
-        let captions = vec![say!("narration.end")];
+        let captions = vec![msg!("narration.end")];
         stops.push(NarrationStop {
             at: until,
             captions,

@@ -2,8 +2,8 @@
 
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::Command;
-use quorate_core::say;
 use serde::Serialize;
 
 /// Whether the cluster is available, which repairs would help, and which failures it tolerates.
@@ -94,28 +94,28 @@ impl Diagnosis {
         }
         if self.stranded {
             let others = if self.accepting.is_empty() {
-                say!("diagnosis.others")
+                msg!("diagnosis.others")
             } else {
                 self.describe_accepting()
             };
-            return say!(
+            return msg!(
                 "diagnosis.both",
                 one = self.describe_repairs(),
                 other = others
             );
         }
         let tolerance = match self.critical.is_empty() {
-            true if self.any_node_suffices => say!("diagnosis.alone"),
-            true if self.all_up && self.tolerated_failures == 1 => say!("diagnosis.one_can_fail"),
-            true if self.all_up => say!("diagnosis.can_fail", spare = self.tolerated_failures),
-            true if self.tolerated_failures == 1 => say!("diagnosis.one_spare"),
-            true => say!("diagnosis.spare", spare = self.tolerated_failures),
-            false => say!("diagnosis.vital", vital = self.critical),
+            true if self.any_node_suffices => msg!("diagnosis.alone"),
+            true if self.all_up && self.tolerated_failures == 1 => msg!("diagnosis.one_can_fail"),
+            true if self.all_up => msg!("diagnosis.can_fail", spare = self.tolerated_failures),
+            true if self.tolerated_failures == 1 => msg!("diagnosis.one_spare"),
+            true => msg!("diagnosis.spare", spare = self.tolerated_failures),
+            false => msg!("diagnosis.vital", vital = self.critical),
         };
         if self.accepting.is_empty() {
             tolerance
         } else {
-            say!(
+            msg!(
                 "diagnosis.both",
                 one = self.describe_accepting(),
                 other = tolerance
@@ -125,27 +125,27 @@ impl Diagnosis {
 
     fn describe_accepting(&self) -> LocalizedMsg {
         match self.leader_role.clone() {
-            Some(role) => say!("diagnosis.able_led", able = self.accepting, role = role),
-            None => say!("diagnosis.able", able = self.accepting),
+            Some(role) => msg!("diagnosis.able_led", able = self.accepting, role = role),
+            None => msg!("diagnosis.able", able = self.accepting),
         }
     }
 
     fn describe_repairs(&self) -> LocalizedMsg {
         let subject = match self.request {
-            Some(request) => say!("diagnosis.request", what = request),
-            None => say!("diagnosis.any_request"),
+            Some(request) => msg!("diagnosis.request", what = request),
+            None => msg!("diagnosis.any_request"),
         };
         let help = self.repair_phrases().into_iter();
-        let help = help.reduce(|first, second| say!("diagnosis.or", one = first, other = second));
+        let help = help.reduce(|first, second| msg!("diagnosis.or", one = first, other = second));
         let help = help.or(self.combined_repair.map(CombinedRepair::to_message));
         let blocked = match help {
-            Some(help) => say!("diagnosis.blocked", what = subject, help = help),
-            None => say!("diagnosis.hopeless", what = subject),
+            Some(help) => msg!("diagnosis.blocked", what = subject, help = help),
+            None => msg!("diagnosis.hopeless", what = subject),
         };
         match self.blocker {
             Some(Blocker { node, heard_by }) => {
-                let reason = say!("diagnosis.held_up", who = node, heard_by = heard_by);
-                say!("diagnosis.both", one = reason, other = blocked)
+                let reason = msg!("diagnosis.held_up", who = node, heard_by = heard_by);
+                msg!("diagnosis.both", one = reason, other = blocked)
             }
             None => blocked,
         }
@@ -175,17 +175,17 @@ impl Diagnosis {
         let heals_all = self.repairs.contains(&Repair::HealAll);
         let names_links = (1..=MAX_NAMED_NODES).contains(&healed.len());
         let phrases = [
-            (!restarted.is_empty()).then(|| say!("diagnosis.restart", nodes = restarted)),
-            (!resumed.is_empty()).then(|| say!("diagnosis.resume", nodes = resumed)),
-            (!killed.is_empty()).then(|| say!("diagnosis.kill", nodes = killed)),
+            (!restarted.is_empty()).then(|| msg!("diagnosis.restart", nodes = restarted)),
+            (!resumed.is_empty()).then(|| msg!("diagnosis.resume", nodes = resumed)),
+            (!killed.is_empty()).then(|| msg!("diagnosis.kill", nodes = killed)),
             names_links.then(|| {
                 if healed == killed {
-                    say!("diagnosis.heal_its_links")
+                    msg!("diagnosis.heal_its_links")
                 } else {
-                    say!("diagnosis.heal", nodes = healed)
+                    msg!("diagnosis.heal", nodes = healed)
                 }
             }),
-            (heals_all && !names_links).then(|| say!("diagnosis.heal_all")),
+            (heals_all && !names_links).then(|| msg!("diagnosis.heal_all")),
         ];
         phrases.into_iter().flatten().collect()
     }
@@ -195,15 +195,15 @@ impl CombinedRepair {
     fn to_message(self) -> LocalizedMsg {
         let (count, nodes) = (self.count, self.candidates);
         let revival = match (self.paused, count == nodes.len()) {
-            (false, true) => say!("diagnosis.restart_all", nodes = nodes),
-            (false, false) => say!("diagnosis.restart_any", count = count, nodes = nodes),
-            (true, true) => say!("diagnosis.recover", nodes = nodes),
-            (true, false) => say!("diagnosis.recover_any", count = count, nodes = nodes),
+            (false, true) => msg!("diagnosis.restart_all", nodes = nodes),
+            (false, false) => msg!("diagnosis.restart_any", count = count, nodes = nodes),
+            (true, true) => msg!("diagnosis.recover", nodes = nodes),
+            (true, false) => msg!("diagnosis.recover_any", count = count, nodes = nodes),
         };
         if self.heal {
-            say!(
+            msg!(
                 "diagnosis.and",
-                one = say!("diagnosis.heal_all"),
+                one = msg!("diagnosis.heal_all"),
                 other = revival
             )
         } else {

@@ -8,8 +8,8 @@ use quorate_check::cluster::{Cluster, Step};
 use quorate_check::model_checker::search::{self, ModelChecker};
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{Command, Key};
-use quorate_core::say;
 use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::{MessageBody, PropertyId, PropertyKind};
 use quorate_sim::action::{Action, TimedAction};
@@ -71,7 +71,7 @@ impl Counterexample {
         Some(Symptom {
             at: position.at,
             reason: match describe_divergence(&run) {
-                Some((first_side, second_side)) => say!(
+                Some((first_side, second_side)) => msg!(
                     "violation.on_disks",
                     why = violated.reason,
                     this = first_side,
@@ -100,12 +100,12 @@ fn describe_divergence(run: &Run) -> Option<(LocalizedMsg, LocalizedMsg)> {
     });
     let (key, first_side, second_side) = differing?;
     let describe = |(who, value): (NodeSet, Option<u32>)| match value {
-        Some(value) => say!(
+        Some(value) => msg!(
             "violation.has",
             who = who,
             what = Command::Write { key, value }
         ),
-        None => say!(
+        None => msg!(
             "violation.has_none",
             who = who,
             key = key.letter().to_string().as_str()
@@ -166,40 +166,40 @@ impl TraceStep {
 
     pub fn to_message(self) -> LocalizedMsg {
         let peer = |peer: Endpoint| match peer {
-            Endpoint::Node(node) => say!("peer.node", who = node),
-            Endpoint::Client(client) => say!("peer.client", who = client),
+            Endpoint::Node(node) => msg!("peer.node", who = node),
+            Endpoint::Client(client) => msg!("peer.client", who = client),
         };
         match self {
             TraceStep::Delivered(from, to) => {
-                say!("search.step.delivered", from = peer(from), to = peer(to))
+                msg!("search.step.delivered", from = peer(from), to = peer(to))
             }
             TraceStep::Dropped(from, to) => {
-                say!("search.step.lost", from = peer(from), to = peer(to))
+                msg!("search.step.lost", from = peer(from), to = peer(to))
             }
             TraceStep::Duplicated(from, to) => {
-                say!("search.step.duplicated", from = peer(from), to = peer(to))
+                msg!("search.step.duplicated", from = peer(from), to = peer(to))
             }
-            TraceStep::TimerFired(node) => say!("search.step.timer_fired", who = node),
-            TraceStep::Killed(node) => say!("search.step.killed", who = node),
-            TraceStep::Restarted(node) => say!("search.step.restarted", who = node),
-            TraceStep::LostDisk(node) => say!("action.lose_disk", who = node),
-            TraceStep::Paused(node) => say!("search.step.paused", who = node),
-            TraceStep::Resumed(node) => say!("search.step.resumed", who = node),
-            TraceStep::Requested(client) => say!("search.step.request", who = client),
-            TraceStep::Retried(client) => say!("search.step.retry", who = client),
-            TraceStep::Cut(from, to) => say!("search.step.cut", from = from, to = to),
-            TraceStep::AdminCommand(node) => say!("search.step.admin_command", who = node),
+            TraceStep::TimerFired(node) => msg!("search.step.timer_fired", who = node),
+            TraceStep::Killed(node) => msg!("search.step.killed", who = node),
+            TraceStep::Restarted(node) => msg!("search.step.restarted", who = node),
+            TraceStep::LostDisk(node) => msg!("action.lose_disk", who = node),
+            TraceStep::Paused(node) => msg!("search.step.paused", who = node),
+            TraceStep::Resumed(node) => msg!("search.step.resumed", who = node),
+            TraceStep::Requested(client) => msg!("search.step.request", who = client),
+            TraceStep::Retried(client) => msg!("search.step.retry", who = client),
+            TraceStep::Cut(from, to) => msg!("search.step.cut", from = from, to = to),
+            TraceStep::AdminCommand(node) => msg!("search.step.admin_command", who = node),
             TraceStep::Equivocated(node, to) => {
-                say!("search.step.equivocated", who = node, to = to)
+                msg!("search.step.equivocated", who = node, to = to)
             }
-            TraceStep::TimePassed(None) => say!("search.step.time"),
-            TraceStep::TimePassed(Some(node)) => say!("search.step.time_late", who = node),
+            TraceStep::TimePassed(None) => msg!("search.step.time"),
+            TraceStep::TimePassed(Some(node)) => msg!("search.step.time_late", who = node),
             TraceStep::ClockSkewed(node, permille) => {
                 let percent = u32::from(permille.unsigned_abs()) / 10;
                 if permille > 0 {
-                    say!("search.step.clock_slow", who = node, percent = percent)
+                    msg!("search.step.clock_slow", who = node, percent = percent)
                 } else {
-                    say!("search.step.clock_fast", who = node, percent = percent)
+                    msg!("search.step.clock_fast", who = node, percent = percent)
                 }
             }
         }

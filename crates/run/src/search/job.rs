@@ -4,8 +4,8 @@ use quorate_check::cluster::budgets::{BudgetKind, Budgets};
 use quorate_check::cluster::scenario::default_budgets;
 use quorate_core::ids::{ClientId, Micros};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{Command, Key};
-use quorate_core::say;
 use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::inspect::Inspect;
 use quorate_protocols::{PropertyId, Protocol};
@@ -63,7 +63,7 @@ impl SearchJob {
         let protocol = build_protocol(scenario)?;
         let link = permalink::encode(scenario);
         if link.len() > MAX_LINK_BYTES {
-            return Err(say!("search.too_long"));
+            return Err(msg!("search.too_long"));
         }
         let mut job = SearchJob {
             link,

@@ -1,8 +1,8 @@
 //! Queries on the trace: events, messages, client history and time ranges.
 
 use quorate_core::ids::{Micros, NodeId};
+use quorate_core::msg;
 use quorate_core::op::RequestId;
-use quorate_core::say;
 use quorate_protocols::inspect::Inspect;
 use quorate_protocols::{MessageBody, Protocol, ProtocolEvent};
 use quorate_sim::observer::SimEvent;
@@ -22,7 +22,7 @@ impl Run {
                 step,
                 at: Micros::ZERO,
                 kind: EventKind::Other,
-                description: say!("event.thinned"),
+                description: msg!("event.thinned"),
             };
         };
         let is_delivered =
@@ -35,7 +35,7 @@ impl Run {
             _ => EventKind::Other,
         };
         let description = match event.kind {
-            SimEvent::Started => say!("event.started"),
+            SimEvent::Started => msg!("event.started"),
             SimEvent::Arrived(id) => match trace.message(id) {
                 Some(message) => {
                     let (from, to) = (
@@ -44,21 +44,21 @@ impl Run {
                     );
                     let description = self.message_view(message).label;
                     if is_delivered(message) {
-                        say!("event.arrived", what = description, from = from, to = to)
+                        msg!("event.arrived", what = description, from = from, to = to)
                     } else {
-                        say!("event.lost", what = description, from = from, to = to)
+                        msg!("event.lost", what = description, from = from, to = to)
                     }
                 }
-                None => say!("event.thinned"),
+                None => msg!("event.thinned"),
             },
             SimEvent::TimerFired(node, timer) => {
-                say!(
+                msg!(
                     "event.timer_fired",
                     who = node,
                     what = self.protocol.timer_label(timer)
                 )
             }
-            SimEvent::ClientRequest(client) => say!("event.request", who = client),
+            SimEvent::ClientRequest(client) => msg!("event.request", who = client),
             SimEvent::Action(action) => timeline::describe_action(&action),
         };
         EventSummary {

@@ -4,8 +4,8 @@ use quorate_check::consistency::Consistency;
 use quorate_check::monitor::Violation;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::Command;
-use quorate_core::say;
 use quorate_protocols::inspect::Inspect;
 use quorate_protocols::view_model::{NodeStatus, PropertyInfo};
 use quorate_protocols::{PropertyId, Protocol};
@@ -34,22 +34,22 @@ impl Run {
             PropertyId::Final => invariant_status(&monitor.revoked, holds_message(monitor.commits)),
             PropertyId::OneLeader => invariant_status(
                 &monitor.election_safety,
-                say!("property.held_leaders", count = monitor.terms_with_leader),
+                msg!("property.held_leaders", count = monitor.terms_with_leader),
             ),
             PropertyId::Linearizable => self.linearizability_status(),
             PropertyId::Sequential => self.sequential_consistency_status(),
             PropertyId::Converges => self.convergence_status(),
             PropertyId::Commits if monitor.commits > 0 => (
                 PropertyStatus::Reached,
-                say!("property.commits", count = monitor.commits),
+                msg!("property.commits", count = monitor.commits),
                 None,
             ),
             PropertyId::Commits if monitor.writes > 0 => (
                 PropertyStatus::Reached,
-                say!("property.writes", count = monitor.writes),
+                msg!("property.writes", count = monitor.writes),
                 None,
             ),
-            PropertyId::Commits => (PropertyStatus::Pending, say!("property.not_yet"), None),
+            PropertyId::Commits => (PropertyStatus::Pending, msg!("property.not_yet"), None),
             PropertyId::Answered => self.response_status(),
             PropertyId::ValueSeen
             | PropertyId::Steady
@@ -69,7 +69,7 @@ impl Run {
             .map(|position: RunPosition| monitor.lost_disks(position.at));
         let reason = match lost_disks {
             Some(lost_disks) if !lost_disks.is_empty() => {
-                say!("violation.disk", why = reason, who = lost_disks)
+                msg!("violation.disk", why = reason, who = lost_disks)
             }
             _ => reason,
         };
@@ -79,7 +79,7 @@ impl Run {
             (false, PropertyStatus::Violated) => (PropertyStatus::NotGuaranteed, reason),
             (false, _) => (
                 PropertyStatus::NotGuaranteed,
-                say!("property.not_guaranteed"),
+                msg!("property.not_guaranteed"),
             ),
             _ => (status, reason),
         };
@@ -93,7 +93,7 @@ impl Run {
 
     fn linearizability_status(&self) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
         let Some(monitor) = &self.branch().trace.consistency else {
-            return (PropertyStatus::Pending, say!("property.not_yet"), None);
+            return (PropertyStatus::Pending, msg!("property.not_yet"), None);
         };
         match monitor.violation() {
             Some(violation) if violation.step <= self.cursor.world.steps() => {
@@ -109,7 +109,7 @@ impl Run {
             }
             None if monitor.verdict() == Consistency::Unknown => (
                 PropertyStatus::Pending,
-                say!("property.too_concurrent"),
+                msg!("property.too_concurrent"),
                 None,
             ),
             _ => (
@@ -122,11 +122,11 @@ impl Run {
 
     fn sequential_consistency_status(&self) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
         let Some(monitor) = &self.branch().trace.consistency else {
-            return (PropertyStatus::Pending, say!("property.not_yet"), None);
+            return (PropertyStatus::Pending, msg!("property.not_yet"), None);
         };
         match monitor.sequential() {
             (Consistency::Violated, Some((step, at))) if step <= self.cursor.world.steps() => {
-                let reason = say!("property.not_sequential");
+                let reason = msg!("property.not_sequential");
                 (
                     PropertyStatus::Violated,
                     reason,
@@ -135,7 +135,7 @@ impl Run {
             }
             (Consistency::Unknown, _) => (
                 PropertyStatus::Pending,
-                say!("property.too_concurrent"),
+                msg!("property.too_concurrent"),
                 None,
             ),
             _ => (
@@ -149,7 +149,7 @@ impl Run {
     fn consistent_responses_message(&self) -> LocalizedMsg {
         let trace = &self.branch().trace;
         if let (true, Some(monitor)) = (self.is_at_tip(), &trace.consistency) {
-            return say!(
+            return msg!(
                 "property.linearizable_count",
                 count = monitor.response_count()
             );
@@ -158,7 +158,7 @@ impl Run {
         let operations = trace.operations.iter();
         let answered = operations.filter(|operation| operation.answered_by(steps).is_some());
         let count = answered.count() as u32;
-        say!("property.linearizable_count", count = count)
+        msg!("property.linearizable_count", count = count)
     }
 
     /// Checks that the replicas agree within a deadline after the last response or fault. The
@@ -166,7 +166,7 @@ impl Run {
     fn convergence_status(&self) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
         let Cursor { world, monitor, .. } = &self.cursor;
         let Some((key, node_a, node_b)) = monitor.find_divergence(world) else {
-            return (PropertyStatus::Holds, say!("property.same"), None);
+            return (PropertyStatus::Holds, msg!("property.same"), None);
         };
         let describe = |node: NodeId| {
             let slot = &world.nodes[node.index()];
@@ -174,12 +174,12 @@ impl Run {
                 .protocol
                 .local_value(&slot.durable, &slot.volatile, key)
             {
-                Some(value) => say!("anomaly.value", what = Command::Write { key, value }),
-                None => say!("anomaly.nothing", key = &*key.letter().to_string()),
+                Some(value) => msg!("anomaly.value", what = Command::Write { key, value }),
+                None => msg!("anomaly.nothing", key = &*key.letter().to_string()),
             }
         };
         let (value_a, value_b) = (describe(node_a), describe(node_b));
-        let reason = say!(
+        let reason = msg!(
             "property.differ",
             one = node_a,
             this = value_a,
@@ -226,15 +226,15 @@ impl Run {
         let waiting = world.clients.iter().filter_map(|slot| slot.client.pending);
         let pending = waiting.count() as u32;
         if pending == 0 {
-            return (PropertyStatus::Holds, say!("property.none_pending"), None);
+            return (PropertyStatus::Holds, msg!("property.none_pending"), None);
         }
         let reason = match self.prognosis() {
             Prognosis::Answered => None,
-            Prognosis::NoQuorum => Some(say!("property.no_quorum", open = pending)),
+            Prognosis::NoQuorum => Some(msg!("property.no_quorum", open = pending)),
             Prognosis::BlockedBy(node) => {
-                Some(say!("property.one_way", open = pending, who = node))
+                Some(msg!("property.one_way", open = pending, who = node))
             }
-            Prognosis::Partitioned => Some(say!("property.links_cut", open = pending)),
+            Prognosis::Partitioned => Some(msg!("property.links_cut", open = pending)),
         };
         if let Some(reason) = reason {
             return (PropertyStatus::Blocked, reason, None);
@@ -253,7 +253,7 @@ impl Run {
         let overdue = unanswered.find(|operation| due(operation.invoked_at) <= self.cursor.at);
         match overdue {
             Some(operation) => {
-                let reason = say!(
+                let reason = msg!(
                     "property.overdue",
                     what = operation.command,
                     within = timeout
@@ -267,7 +267,7 @@ impl Run {
             }
             None => (
                 PropertyStatus::Pending,
-                say!("property.open", open = pending),
+                msg!("property.open", open = pending),
                 None,
             ),
         }
@@ -316,7 +316,7 @@ pub fn first_new_violation<'a>(
 }
 
 fn holds_message(commits: u64) -> LocalizedMsg {
-    say!("property.held", count = commits)
+    msg!("property.held", count = commits)
 }
 
 fn invariant_status(

@@ -1,6 +1,6 @@
 //! Builds the status line from the protocol's summary, the probe's diagnosis and any violations.
 
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_protocols::view_model::{ClusterSummary, StatusKind, StatusLine};
 
 use super::{PropertyState, PropertyStatus};
@@ -27,9 +27,9 @@ fn with_violation(summary: &ClusterSummary, properties: &[PropertyState]) -> Clu
         let previous = &summary.status;
         summary.status = StatusLine {
             kind: StatusKind::Broken,
-            headline: say!("status.broken"),
+            headline: msg!("status.broken"),
             body: state.reason.clone(),
-            detail: Some(say!(
+            detail: Some(msg!(
                 "status.broken.more",
                 head = previous.headline.clone(),
                 body = previous.body.clone()
@@ -56,21 +56,21 @@ fn with_diagnosis(summary: &ClusterSummary, diagnosis: Option<&Diagnosis>) -> Cl
         (true, previous, _) => {
             // A blocked tally explains the problem; any other status is out of date.
             if previous != StatusKind::Blocked {
-                status.body = say!("diagnosis.stuck");
+                status.body = msg!("diagnosis.stuck");
                 *tally = None;
             }
             status.kind = StatusKind::Blocked;
-            status.headline = say!("status.blocked");
+            status.headline = msg!("status.blocked");
         }
         // The request will be answered by another route, but the tally is still accurate.
         (false, StatusKind::Blocked, Some(_)) => {
             status.kind = StatusKind::Working;
-            status.headline = say!("status.waiting");
+            status.headline = msg!("status.waiting");
         }
         (false, StatusKind::Blocked, None) => {
             status.kind = StatusKind::Idle;
-            status.headline = say!("status.idle");
-            status.body = say!("diagnosis.available");
+            status.headline = msg!("status.idle");
+            status.body = msg!("diagnosis.available");
         }
         _ => {}
     }

@@ -2,8 +2,8 @@
 
 use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::AdminCommand;
-use quorate_core::say;
 use quorate_protocols::ProtocolEvent;
 use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::inspect::Inspect;
@@ -15,72 +15,72 @@ use crate::record::{MarkerEvent, TraceMarker};
 /// Returns the display name of an endpoint.
 pub(crate) fn peer(peer: Endpoint) -> LocalizedMsg {
     match peer {
-        Endpoint::Node(node) => say!("peer.node", who = node),
-        Endpoint::Client(client) => say!("peer.client", who = client),
+        Endpoint::Node(node) => msg!("peer.node", who = node),
+        Endpoint::Client(client) => msg!("peer.client", who = client),
     }
 }
 
 /// Describes an admin command.
 pub(crate) fn describe_command(command: AdminCommand) -> LocalizedMsg {
     match command {
-        AdminCommand::TransferLeadership(to) => say!("admin.transfer_leadership", who = to),
-        AdminCommand::AddLearner(node) => say!("admin.add_learner", who = node),
-        AdminCommand::AddVoter(node) => say!("admin.add_voter", who = node),
-        AdminCommand::Remove(node) => say!("admin.remove", who = node),
-        AdminCommand::SetVoters(nodes) => say!("admin.voters", nodes = nodes),
+        AdminCommand::TransferLeadership(to) => msg!("admin.transfer_leadership", who = to),
+        AdminCommand::AddLearner(node) => msg!("admin.add_learner", who = node),
+        AdminCommand::AddVoter(node) => msg!("admin.add_voter", who = node),
+        AdminCommand::Remove(node) => msg!("admin.remove", who = node),
+        AdminCommand::SetVoters(nodes) => msg!("admin.voters", nodes = nodes),
     }
 }
 
 /// Describes an action that has been performed.
 pub fn describe_action(action: &Action) -> LocalizedMsg {
     match *action {
-        Action::Kill(node) => say!("action.kill", who = node),
-        Action::Restart(node) => say!("action.restart", who = node),
-        Action::Pause(node) => say!("action.pause", who = node),
-        Action::Resume(node) => say!("action.resume", who = node),
-        Action::Skew { node, .. } => say!("action.skew", who = node),
+        Action::Kill(node) => msg!("action.kill", who = node),
+        Action::Restart(node) => msg!("action.restart", who = node),
+        Action::Pause(node) => msg!("action.pause", who = node),
+        Action::Resume(node) => msg!("action.resume", who = node),
+        Action::Skew { node, .. } => msg!("action.skew", who = node),
         Action::Cut {
             from,
             to,
             both: true,
-        } => say!("action.cut", from = peer(from), to = peer(to)),
+        } => msg!("action.cut", from = peer(from), to = peer(to)),
         Action::Cut {
             from,
             to,
             both: false,
         } => {
-            say!("action.cut_one_way", from = peer(from), to = peer(to))
+            msg!("action.cut_one_way", from = peer(from), to = peer(to))
         }
-        Action::Heal { from, to, .. } => say!("action.heal", from = peer(from), to = peer(to)),
-        Action::Partition(group) => say!("action.partition", group = group),
-        Action::Isolate(node) => say!("action.isolate", who = node),
-        Action::HealAll => say!("action.heal_all"),
-        Action::Degrade { a, b, .. } => say!("action.degrade_link", from = peer(a), to = peer(b)),
-        Action::Drop(key) => say!("action.drop", from = peer(key.from), to = peer(key.to)),
+        Action::Heal { from, to, .. } => msg!("action.heal", from = peer(from), to = peer(to)),
+        Action::Partition(group) => msg!("action.partition", group = group),
+        Action::Isolate(node) => msg!("action.isolate", who = node),
+        Action::HealAll => msg!("action.heal_all"),
+        Action::Degrade { a, b, .. } => msg!("action.degrade_link", from = peer(a), to = peer(b)),
+        Action::Drop(key) => msg!("action.drop", from = peer(key.from), to = peer(key.to)),
         Action::Duplicate(key) => {
-            say!("action.duplicate", from = peer(key.from), to = peer(key.to))
+            msg!("action.duplicate", from = peer(key.from), to = peer(key.to))
         }
         Action::Delay { message, .. } => {
-            say!(
+            msg!(
                 "action.delay",
                 from = peer(message.from),
                 to = peer(message.to)
             )
         }
-        Action::DeliverNow(key) => say!("action.deliver", from = peer(key.from), to = peer(key.to)),
+        Action::DeliverNow(key) => msg!("action.deliver", from = peer(key.from), to = peer(key.to)),
         Action::Request {
             client, command, ..
         } => {
-            say!("action.request", who = client, what = command)
+            msg!("action.request", who = client, what = command)
         }
-        Action::FireTimer { node, .. } => say!("action.fire_timer", who = node),
-        Action::Equivocate { node, .. } => say!("action.equivocate", who = node),
-        Action::Admin { node, command } => say!(
+        Action::FireTimer { node, .. } => msg!("action.fire_timer", who = node),
+        Action::Equivocate { node, .. } => msg!("action.equivocate", who = node),
+        Action::Admin { node, command } => msg!(
             "action.admin_command",
             who = node,
             what = self::describe_command(command)
         ),
-        Action::LoseDisk(node) => say!("action.lose_disk", who = node),
+        Action::LoseDisk(node) => msg!("action.lose_disk", who = node),
     }
 }
 
@@ -119,7 +119,7 @@ pub(crate) fn timeline_marker(
                 decree: entry,
             },
         ) => {
-            let description = say!(
+            let description = msg!(
                 "marker.decided",
                 who = n,
                 what = protocol.labels().decision_label(entry),
@@ -130,12 +130,12 @@ pub(crate) fn timeline_marker(
         MarkerEvent::Protocol(n, ProtocolEvent::WriteCommitted { command }) => (
             node(n),
             MarkerKind::Decided,
-            say!("marker.wrote", who = n, what = command),
+            msg!("marker.wrote", who = n, what = command),
         ),
         MarkerEvent::Protocol(n, ProtocolEvent::BecameLeader { term }) => (
             node(n),
             MarkerKind::Elected,
-            say!("marker.leads", who = n, term = term),
+            msg!("marker.leads", who = n, term = term),
         ),
         MarkerEvent::Protocol(
             n,
@@ -147,7 +147,7 @@ pub(crate) fn timeline_marker(
         ) if lost => (
             node(n),
             MarkerKind::GaveUp,
-            say!(
+            msg!(
                 "marker.rolled_back",
                 who = n,
                 what = entry.command,
@@ -157,12 +157,12 @@ pub(crate) fn timeline_marker(
         MarkerEvent::Protocol(n, ProtocolEvent::Discarded { decree: entry }) => (
             node(n),
             MarkerKind::GaveUp,
-            say!("marker.dropped", who = n, what = entry.command),
+            msg!("marker.dropped", who = n, what = entry.command),
         ),
         MarkerEvent::Protocol(n, ProtocolEvent::Abandoned { slot }) => (
             node(n),
             MarkerKind::GaveUp,
-            say!(
+            msg!(
                 "marker.gave_up",
                 who = n,
                 place = protocol.labels().slot_label(slot)
@@ -179,12 +179,12 @@ pub(crate) fn timeline_marker(
         MarkerEvent::Invoked(id, command) => (
             Some(Endpoint::Client(id.client)),
             MarkerKind::Requested,
-            say!("marker.asked", who = id.client, what = command),
+            msg!("marker.asked", who = id.client, what = command),
         ),
         MarkerEvent::Completed(id) => (
             Some(Endpoint::Client(id.client)),
             MarkerKind::Answered,
-            say!("marker.answered", who = id.client),
+            msg!("marker.answered", who = id.client),
         ),
     };
     Some(TimelineMarker {

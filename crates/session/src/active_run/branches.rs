@@ -1,7 +1,7 @@
 //! The branches dialog: renaming, deleting and restoring branches.
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_run::Run;
 use quorate_run::view_model::BranchId;
 
@@ -48,7 +48,7 @@ impl BranchDialogState {
             BranchIntent::Restore => {
                 self.deleted = false;
                 if !run.restore_branch() {
-                    return Err(say!("branches.restore_failed"));
+                    return Err(msg!("branches.restore_failed"));
                 }
                 comparison.close_if_branch();
             }

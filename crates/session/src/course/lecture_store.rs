@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, t};
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_course::lecture::{self, Lecture, MAX_SLIDES, MAX_TAKEAWAYS, Slide};
 use quorate_course::lesson::validate::MAX_LINE_LEN;
 use serde_json::Value;
@@ -151,7 +151,7 @@ impl LectureStore {
         let before = self.lectures.clone();
         let lecture = self.selected_mut();
         if lecture.slides.len() >= MAX_SLIDES {
-            return Err(say!("error.too_many", most = MAX_SLIDES as u32));
+            return Err(msg!("error.too_many", most = MAX_SLIDES as u32));
         }
         lecture.slides.push(slide);
         self.selected_slide = lecture.slides.len() - 1;

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use quorate_core::i18n::{Lang, render, t, with_fallback};
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedString;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_course::lecture::SlideContent;
 use quorate_course::lesson::LessonStep;
 use quorate_sim::scenario::Scenario;
@@ -193,7 +193,7 @@ impl<'a> LessonState<'a> {
         };
         let system = stage.system.map(|name| name.in_lang(lang));
         match system.filter(|name| !title.contains(name)) {
-            Some(name) => render(&say!("run.of", system = name, title = title), lang),
+            Some(name) => render(&msg!("run.of", system = name, title = title), lang),
             None => title.to_owned(),
         }
     }

@@ -4,8 +4,8 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
+use quorate_core::msg;
 use quorate_core::op::{Command, Key};
-use quorate_core::say;
 use quorate_course::lesson::{Lesson, LessonStep, QuizOption};
 use quorate_protocols::common::quorum::majority;
 use quorate_sim::action::{Action, TimedAction};
@@ -23,7 +23,7 @@ pub fn generate(number: u8, seed: u32) -> Lesson {
     // The second question has its own cluster size, and both sides of its partition are non-empty.
     let partition_nodes = 4 + (seed / 7 + 1) as u8 % 5;
     let split_off = 1 + (seed / 11) as u8 % (partition_nodes - 1);
-    let title = localize(&say!("review.title"));
+    let title = localize(&msg!("review.title"));
     Lesson {
         version: VERSION,
         id: "again".to_owned(),
@@ -94,7 +94,7 @@ fn question_step(
         prompt: LocalizedString::default(),
         options: options.iter().map(choice).collect(),
         outcome: LocalizedString::default(),
-        explanation: localize(&say!(
+        explanation: localize(&msg!(
             "review.why",
             nodes = u32::from(nodes),
             need = quorum_size
@@ -110,21 +110,21 @@ fn crash_question(nodes: u8, down: u8) -> LessonStep {
     let has_quorum = nodes - down >= majority(nodes);
     let crashes = (nodes - down..nodes).map(|node| Action::Kill(NodeId(node)));
     let options = [
-        (say!("review.yes"), has_quorum),
-        (say!("review.no"), !has_quorum),
+        (msg!("review.yes"), has_quorum),
+        (msg!("review.no"), !has_quorum),
     ];
     let outcome = if has_quorum {
-        say!("review.answered")
+        msg!("review.answered")
     } else {
-        say!("review.blocked")
+        msg!("review.blocked")
     };
     LessonStep {
-        card: localize(&say!(
+        card: localize(&msg!(
             "review.kills",
             nodes = u32::from(nodes),
             down = u32::from(down)
         )),
-        prompt: localize(&say!("review.kills.ask")),
+        prompt: localize(&msg!("review.kills.ask")),
         outcome: localize(&outcome),
         ..question_step(nodes, crashes.collect(), vec![request(0, 0, 7)], &options)
     }
@@ -134,30 +134,30 @@ fn crash_question(nodes: u8, down: u8) -> LessonStep {
 fn partition_question(nodes: u8, split_off: u8) -> LessonStep {
     let (rest, quorum_size) = (nodes - split_off, majority(nodes));
     let split_off_nodes: NodeSet = (rest..nodes).map(NodeId).collect();
-    let side = |size: u8| say!("review.side", size = u32::from(size));
+    let side = |size: u8| msg!("review.side", size = u32::from(size));
     let mut options = vec![(side(rest), rest >= quorum_size)];
     if split_off != rest {
         options.push((side(split_off), split_off >= quorum_size));
     }
     options.push((
-        say!("review.neither"),
+        msg!("review.neither"),
         rest < quorum_size && split_off < quorum_size,
     ));
     let outcome = match rest.max(split_off) {
         larger_side if larger_side >= quorum_size => {
-            say!("review.decided", size = u32::from(larger_side))
+            msg!("review.decided", size = u32::from(larger_side))
         }
-        _ => say!("review.undecided"),
+        _ => msg!("review.undecided"),
     };
     let requests = vec![request(0, 0, 7), request(1, nodes - 1, 9)];
     LessonStep {
-        card: localize(&say!(
+        card: localize(&msg!(
             "review.split",
             nodes = u32::from(nodes),
             one = u32::from(rest),
             other = u32::from(split_off)
         )),
-        prompt: localize(&say!("review.split.ask")),
+        prompt: localize(&msg!("review.split.ask")),
         outcome: localize(&outcome),
         ..question_step(
             nodes,

@@ -2,8 +2,8 @@
 
 use quorate_core::ids::{ClientId, Endpoint, NodeId};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{Command, Key};
-use quorate_core::say;
 use quorate_protocols::view_model::NodeStatus;
 use quorate_run::view_model::ClusterView;
 use quorate_sim::action::Action;
@@ -60,7 +60,7 @@ pub(crate) fn partition(
 ) -> Result<Action, LocalizedMsg> {
     let nodes = selection.nodes();
     if nodes.is_empty() || usize::from(nodes.len()) >= cluster.nodes.len() {
-        return Err(say!("toast.choose_some"));
+        return Err(msg!("toast.choose_some"));
     }
     Ok(Action::Partition(nodes))
 }

@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_run::Run;
 use quorate_run::view_model::ClusterView;
 
@@ -22,7 +22,7 @@ pub(crate) fn next_link(
     };
     let nodes = (0..cluster.nodes.len() as u8).map(|id| Endpoint::Node(NodeId(id)));
     let peers: Vec<Endpoint> = nodes.filter(|peer| *peer != from).collect();
-    let to = cycle(&peers, current, back).ok_or_else(|| say!("toast.no_link"))?;
+    let to = cycle(&peers, current, back).ok_or_else(|| msg!("toast.no_link"))?;
     Ok(Selection::Link(from, to))
 }
 
@@ -45,7 +45,7 @@ pub(crate) fn next_message(
         Selection::Message(number) => Some(number),
         _ => None,
     };
-    let next = cycle(&messages, current, back).ok_or_else(|| say!("toast.no_message"))?;
+    let next = cycle(&messages, current, back).ok_or_else(|| msg!("toast.no_message"))?;
     Ok(Selection::Message(next))
 }
 

@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::NodeId;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_sim::action::Action;
 
 use super::commands;
@@ -142,5 +142,5 @@ fn digit_binding(key: &str, lesson: LessonState) -> Option<Intent> {
 }
 
 fn act_on_node(action: Option<Action>) -> Intent {
-    action.map_or_else(|| Intent::ShowError(say!("toast.choose_node")), Intent::Act)
+    action.map_or_else(|| Intent::ShowError(msg!("toast.choose_node")), Intent::Act)
 }

@@ -2,8 +2,8 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::{LocalizedMsg, MsgArg};
+use quorate_core::msg;
 use quorate_core::op::{Command, Key};
-use quorate_core::say;
 use quorate_protocols::common::quorum::Quorum;
 
 use super::trial::TrialOutcome;
@@ -40,13 +40,13 @@ impl QuorumPicker {
     pub fn card_text(&self) -> CardText {
         let [is_first_complete, _] = self.completeness();
         let heading = match (self.step, self.run_rule) {
-            (TutorialStep::ThreeOfFive, _) if self.is_done() => say!("intersection.three.none"),
-            (TutorialStep::ThreeOfFive, _) => say!("intersection.three.head"),
-            (TutorialStep::TwoOfFive, _) => say!("intersection.two.head"),
-            (TutorialStep::CustomRule, None) => say!("intersection.rules.head"),
-            (TutorialStep::CustomRule, Some(_)) => say!("intersection.rules.run"),
-            (TutorialStep::Read, _) => say!("intersection.read"),
-            (TutorialStep::Vote, _) => say!("intersection.vote"),
+            (TutorialStep::ThreeOfFive, _) if self.is_done() => msg!("intersection.three.none"),
+            (TutorialStep::ThreeOfFive, _) => msg!("intersection.three.head"),
+            (TutorialStep::TwoOfFive, _) => msg!("intersection.two.head"),
+            (TutorialStep::CustomRule, None) => msg!("intersection.rules.head"),
+            (TutorialStep::CustomRule, Some(_)) => msg!("intersection.rules.run"),
+            (TutorialStep::Read, _) => msg!("intersection.read"),
+            (TutorialStep::Vote, _) => msg!("intersection.vote"),
         };
         let prompt = |body, caption| CardText {
             heading: heading.clone(),
@@ -58,36 +58,36 @@ impl QuorumPicker {
         if !self.is_revealed() {
             return match (self.step, is_first_complete) {
                 (TutorialStep::ThreeOfFive, false) => prompt(
-                    say!("intersection.three.first"),
-                    say!("intersection.three.first.say"),
+                    msg!("intersection.three.first"),
+                    msg!("intersection.three.first.say"),
                 ),
                 (TutorialStep::ThreeOfFive, true) => prompt(
-                    say!("intersection.three.second"),
-                    say!("intersection.three.second.say"),
+                    msg!("intersection.three.second"),
+                    msg!("intersection.three.second.say"),
                 ),
                 (TutorialStep::TwoOfFive, false) => prompt(
-                    say!("intersection.two.first"),
-                    say!("intersection.two.first.say"),
+                    msg!("intersection.two.first"),
+                    msg!("intersection.two.first.say"),
                 ),
                 (TutorialStep::TwoOfFive, true) => prompt(
-                    say!("intersection.two.second"),
-                    say!("intersection.two.second.say"),
+                    msg!("intersection.two.second"),
+                    msg!("intersection.two.second.say"),
                 ),
                 (TutorialStep::CustomRule, false) => prompt(
-                    say!("intersection.rules.hint"),
-                    say!("intersection.rules.first"),
+                    msg!("intersection.rules.hint"),
+                    msg!("intersection.rules.first"),
                 ),
                 (TutorialStep::CustomRule, true) => prompt(
-                    say!("intersection.rules.hint"),
-                    say!("intersection.rules.second"),
+                    msg!("intersection.rules.hint"),
+                    msg!("intersection.rules.second"),
                 ),
                 (TutorialStep::Read, _) => prompt(
-                    say!("intersection.read.ask"),
-                    say!("intersection.read.ask.say"),
+                    msg!("intersection.read.ask"),
+                    msg!("intersection.read.ask.say"),
                 ),
                 (TutorialStep::Vote, _) => prompt(
-                    say!("intersection.vote.ask"),
-                    say!("intersection.vote.ask.say"),
+                    msg!("intersection.vote.ask"),
+                    msg!("intersection.vote.ask.say"),
                 ),
             };
         }
@@ -99,25 +99,25 @@ impl QuorumPicker {
         };
         match self.step {
             TutorialStep::ThreeOfFive if self.is_done() => CardText {
-                detail: Some(say!("intersection.three.letters")),
+                detail: Some(msg!("intersection.three.letters")),
                 ..result(
-                    say!("intersection.three.why"),
-                    say!("intersection.three.always"),
+                    msg!("intersection.three.why"),
+                    msg!("intersection.three.always"),
                     Some(true),
                 )
             },
             TutorialStep::ThreeOfFive => result(
-                say!("intersection.three.again"),
+                msg!("intersection.three.again"),
                 self.describe_intersection(),
                 None,
             ),
             TutorialStep::TwoOfFive if is_disjoint => result(
-                say!("intersection.two.split"),
-                say!("intersection.two.apart"),
+                msg!("intersection.two.split"),
+                msg!("intersection.two.apart"),
                 Some(false),
             ),
             TutorialStep::TwoOfFive => result(
-                say!("intersection.two.again"),
+                msg!("intersection.two.again"),
                 self.describe_intersection(),
                 None,
             ),
@@ -126,26 +126,26 @@ impl QuorumPicker {
                 match self.trial.as_ref().map(|trial| trial.outcome) {
                     Some(TrialOutcome::Read(Some(value))) => {
                         let write = Command::Write { key: Key(0), value };
-                        let read = say!("intersection.read.result", what = write);
+                        let read = msg!("intersection.read.result", what = write);
                         result(
-                            say!("intersection.read.why", nodes = nodes),
+                            msg!("intersection.read.why", nodes = nodes),
                             read,
                             Some(true),
                         )
                     }
                     Some(TrialOutcome::Votes { yes, need }) if yes.len() < need => {
-                        let votes = say!("intersection.vote.result", yes = yes.len(), need = need);
-                        result(say!("intersection.vote.why", nodes = nodes), votes, None)
+                        let votes = msg!("intersection.vote.result", yes = yes.len(), need = need);
+                        result(msg!("intersection.vote.why", nodes = nodes), votes, None)
                     }
                     _ => result(
-                        say!("intersection.vote.again"),
-                        say!("intersection.vote.all"),
+                        msg!("intersection.vote.again"),
+                        msg!("intersection.vote.all"),
                         None,
                     ),
                 }
             }
             TutorialStep::CustomRule => {
-                let body = say!("intersection.rules.hint");
+                let body = msg!("intersection.rules.hint");
                 let is_safe = Some(self.rule.is_guaranteed());
                 let is_user_picked = !self.tried.is_empty();
                 if is_user_picked {
@@ -171,9 +171,9 @@ impl QuorumPicker {
     fn describe_intersection(&self) -> LocalizedMsg {
         let shared = self.shared();
         match shared {
-            _ if shared.is_empty() => say!("intersection.shares_none"),
-            _ if self.first == self.second => say!("intersection.same"),
-            _ => say!("intersection.shares", nodes = self.node_labels(shared)),
+            _ if shared.is_empty() => msg!("intersection.shares_none"),
+            _ if self.first == self.second => msg!("intersection.same"),
+            _ => msg!("intersection.shares", nodes = self.node_labels(shared)),
         }
     }
 
@@ -184,18 +184,18 @@ impl QuorumPicker {
         let (min_shared, f) = (rule.min_intersection().len(), rule.max_byzantine);
         match self.kind() {
             _ if f > 0 && always_intersects => {
-                say!("intersection.byzantine", count = min_shared, f = f)
+                msg!("intersection.byzantine", count = min_shared, f = f)
             }
-            _ if f > 0 => say!("intersection.byzantine.few", count = min_shared, f = f),
+            _ if f > 0 => msg!("intersection.byzantine.few", count = min_shared, f = f),
             QuorumSystemKind::Sizes if always_intersects => {
-                say!("intersection.more", a = a, b = b, n = n)
+                msg!("intersection.more", a = a, b = b, n = n)
             }
-            QuorumSystemKind::Sizes if a + b == n => say!("intersection.just", a = a, b = b, n = n),
-            QuorumSystemKind::Sizes => say!("intersection.less", a = a, b = b, n = n),
+            QuorumSystemKind::Sizes if a + b == n => msg!("intersection.just", a = a, b = b, n = n),
+            QuorumSystemKind::Sizes => msg!("intersection.less", a = a, b = b, n = n),
             QuorumSystemKind::Weights | QuorumSystemKind::Grid if always_intersects => {
-                say!("intersection.must")
+                msg!("intersection.must")
             }
-            QuorumSystemKind::Weights | QuorumSystemKind::Grid => say!("intersection.need_not"),
+            QuorumSystemKind::Weights | QuorumSystemKind::Grid => msg!("intersection.need_not"),
         }
     }
 
@@ -211,16 +211,16 @@ impl QuorumPicker {
             false if n > 9 => return None,
             false => {
                 let disjoint_pairs = binomial(n, a) * binomial(n - a, b);
-                say!(
+                msg!(
                     "intersection.pairs",
                     apart = disjoint_pairs,
                     all = binomial(n, a) * binomial(n, b)
                 )
             }
-            true if a + b > n + 1 && self.run_rule.is_none() => say!("intersection.smaller"),
-            true if a.abs_diff(b) > 1 => say!("intersection.without_each", f = n - a, g = n - b),
+            true if a + b > n + 1 && self.run_rule.is_none() => msg!("intersection.smaller"),
+            true if a.abs_diff(b) > 1 => msg!("intersection.without_each", f = n - a, g = n - b),
             true if n > 2 && n.is_multiple_of(2) => {
-                say!(
+                msg!(
                     "intersection.without_too",
                     n = n,
                     f = tolerated_failures,
@@ -228,9 +228,9 @@ impl QuorumPicker {
                 )
             }
             true if self.run_rule.is_none() => {
-                say!("intersection.one_more", n = n, f = tolerated_failures)
+                msg!("intersection.one_more", n = n, f = tolerated_failures)
             }
-            true => say!("intersection.without", n = n, f = tolerated_failures),
+            true => msg!("intersection.without", n = n, f = tolerated_failures),
         })
     }
 
@@ -239,11 +239,11 @@ impl QuorumPicker {
         let trial = self.trial.as_ref()?;
         let caption = trial.node_states.get(node.index())?.as_ref();
         let arg = |name| caption?.args.iter().find(|(arg_name, _)| *arg_name == name);
-        let value_label = arg("what").map(|(_, arg)| say!("intersection.has", what = arg.clone()));
-        let version = arg("version").map(|(_, arg)| say!("intersection.has", what = arg.clone()));
+        let value_label = arg("what").map(|(_, arg)| msg!("intersection.has", what = arg.clone()));
+        let version = arg("version").map(|(_, arg)| msg!("intersection.has", what = arg.clone()));
         let voted = match trial.outcome {
             TrialOutcome::Votes { yes, .. } if self.is_revealed() && yes.contains(node) => {
-                Some(say!(
+                Some(msg!(
                     "intersection.has",
                     what = Command::Write {
                         key: Key(0),
@@ -260,8 +260,8 @@ impl QuorumPicker {
     pub fn reply_label(&self, node: NodeId) -> Option<LocalizedMsg> {
         let trial = self.trial.as_ref()?;
         Some(match trial.outcome {
-            TrialOutcome::Votes { yes, .. } if yes.contains(node) => say!("intersection.yes"),
-            TrialOutcome::Votes { .. } => say!("intersection.no"),
+            TrialOutcome::Votes { yes, .. } if yes.contains(node) => msg!("intersection.yes"),
+            TrialOutcome::Votes { .. } => msg!("intersection.no"),
             TrialOutcome::Read(_) => self.stored_labels(node)?.first()?.clone(),
         })
     }
@@ -276,13 +276,13 @@ impl QuorumPicker {
         Some(match trial.outcome {
             TrialOutcome::Read(Some(value)) if self.is_revealed() => {
                 let read = Command::Write { key: Key(0), value };
-                say!("intersection.has", what = read)
+                msg!("intersection.has", what = read)
             }
-            TrialOutcome::Read(_) => say!("intersection.has", what = "x = ?"),
+            TrialOutcome::Read(_) => msg!("intersection.has", what = "x = ?"),
             TrialOutcome::Votes { yes, need } if self.is_revealed() => {
-                say!("intersection.votes_of", yes = yes.len(), need = need)
+                msg!("intersection.votes_of", yes = yes.len(), need = need)
             }
-            TrialOutcome::Votes { .. } => say!("intersection.has", what = conflicting_write),
+            TrialOutcome::Votes { .. } => msg!("intersection.has", what = conflicting_write),
         })
     }
 
@@ -302,7 +302,7 @@ impl QuorumPicker {
                     required,
                     weight: 1,
                 } => {
-                    say!(
+                    msg!(
                         "intersection.need",
                         name = name,
                         need = *required,
@@ -310,15 +310,15 @@ impl QuorumPicker {
                     )
                 }
                 Quorum::Votes { required, weight } => {
-                    say!(
+                    msg!(
                         "intersection.need.votes",
                         name = name,
                         need = *required,
                         of = rule.nodes - 1 + weight
                     )
                 }
-                Quorum::Sets(lines) if is_row(lines) => say!("intersection.need.row", name = name),
-                Quorum::Sets(_) => say!("intersection.need.column", name = name),
+                Quorum::Sets(lines) if is_row(lines) => msg!("intersection.need.row", name = name),
+                Quorum::Sets(_) => msg!("intersection.need.column", name = name),
             }
         })
     }

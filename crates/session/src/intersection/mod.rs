@@ -11,7 +11,7 @@ use std::rc::Rc;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_protocols::view_model::ProtocolInfo;
 use quorate_sim::scenario::Scenario;
 
@@ -78,7 +78,7 @@ impl IntersectionOverlay {
         rule: usize,
     ) -> Result<IntersectionOverlay, LocalizedMsg> {
         let groups = QuorumPicker::from_protocol(spec, rule)
-            .ok_or_else(|| say!("intersection.no_quorums"))?;
+            .ok_or_else(|| msg!("intersection.no_quorums"))?;
         Ok(IntersectionOverlay::new(groups))
     }
 

@@ -3,7 +3,7 @@
 use quorate_check::cluster::budgets::{BudgetKind, Budgets};
 use quorate_core::i18n::{Lang, TextKey, render, render_capitalized, t};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_protocols::PropertyId;
 use quorate_protocols::view_model::ProtocolInfo;
 use quorate_run::search::{PassReport, PassStrategy, PropertyGroup, StopReason};
@@ -79,9 +79,9 @@ pub fn coverage_summary(pass: &PassReport, lang: Lang) -> String {
     let group = t(lang, property_group_label(pass.group));
     let stop_reason = t(lang, stop_reason_label(pass.stop_reason));
     if pass.states == 0 {
-        return render_capitalized(&say!("search.covered.none", topic = group), lang);
+        return render_capitalized(&msg!("search.covered.none", topic = group), lang);
     }
-    let message = say!(
+    let message = msg!(
         "search.covered.line",
         topic = group,
         way = t(lang, strategy_label(pass.strategy)),
@@ -98,7 +98,7 @@ pub fn format_budgets(budgets: &Budgets, applicable: &[BudgetKind], lang: Lang) 
     let items = kinds.filter(|kind| applicable.contains(kind)).map(|kind| {
         let label = t(lang, budget_label(*kind));
         let count = u32::from(budgets.get(*kind));
-        render(&say!("search.limit", what = label, count = count), lang)
+        render(&msg!("search.limit", what = label, count = count), lang)
     });
     join_list(&items.collect::<Vec<_>>(), lang)
 }

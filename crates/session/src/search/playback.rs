@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_run::Run;
 use quorate_run::search::{Counterexample, Schedule, TraceStep};
 use quorate_run::view_model::{BranchSummary, EventKind, EventSummary, RunPosition};
@@ -41,7 +41,7 @@ impl CounterexampleReplay {
         lang: Lang,
     ) -> Result<CounterexampleReplay, LocalizedMsg> {
         let property = labels::property_name(&subject.spec, counterexample.property);
-        let branch_name = render(&say!("search.branch", promise = property), lang);
+        let branch_name = render(&msg!("search.branch", promise = property), lang);
         run.graft(
             (subject.job.from, schedule.until),
             &schedule.plan,
@@ -121,9 +121,9 @@ impl CounterexampleReplay {
         let count = self.captions.len() as u32;
         let done = self.captions.partition_point(|(time, _)| *time <= at);
         match done.checked_sub(1).and_then(|last| self.captions.get(last)) {
-            None => (say!("search.caption.begin", count = count), None),
+            None => (msg!("search.caption.begin", count = count), None),
             Some((_, description)) => (
-                say!("search.caption", n = done as u32, count = count),
+                msg!("search.caption", n = done as u32, count = count),
                 Some(description.clone()),
             ),
         }

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_protocols::view_model::ProtocolInfo;
 use quorate_run::search::{Counterexample, Coverage, MEGABYTE, SearchJob, SearchProgress};
 use quorate_run::view_model::BranchId;
@@ -225,11 +225,11 @@ impl SearchState {
                     labels::property_name(&self.target.as_ref()?.spec, counterexample.property);
                 Some((
                     ToastKind::Violation,
-                    say!("search.found.announce", promise = property),
+                    msg!("search.found.announce", promise = property),
                 ))
             }
-            FromWorker::Done(_) => Some((ToastKind::Info, say!("search.done.announce"))),
-            FromWorker::Failed(_) => Some((ToastKind::Error, say!("search.failed"))),
+            FromWorker::Done(_) => Some((ToastKind::Info, msg!("search.done.announce"))),
+            FromWorker::Failed(_) => Some((ToastKind::Error, msg!("search.failed"))),
             FromWorker::Ready | FromWorker::Progress(..) | FromWorker::SweepProgress(..) => None,
         }
     }

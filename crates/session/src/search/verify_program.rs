@@ -2,7 +2,7 @@
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_course::exercise::coding::Grade;
 use quorate_run::search::{Counterexample, SearchJob, Symptom};
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
@@ -154,14 +154,14 @@ impl Verification {
         Some(match &self.phase {
             Phase::Idle => return None,
             Phase::FailedRun(outcome) => outcome.reason()?,
-            Phase::Searching => say!("editor.searching", states = states),
+            Phase::Searching => msg!("editor.searching", states = states),
             Phase::Refuted(_) => match self.symptom(active.panels.moment.at) {
                 Some(symptom) => symptom.reason.clone(),
-                None => say!("editor.found"),
+                None => msg!("editor.found"),
             },
-            Phase::NothingFound if self.incomplete => say!("editor.incomplete", states = states),
-            Phase::NothingFound if active.mode.exercise().is_some() => say!("editor.task.solved"),
-            Phase::NothingFound => say!("editor.not_found", states = states),
+            Phase::NothingFound if self.incomplete => msg!("editor.incomplete", states = states),
+            Phase::NothingFound if active.mode.exercise().is_some() => msg!("editor.task.solved"),
+            Phase::NothingFound => msg!("editor.not_found", states = states),
         })
     }
 }

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_course::lecture::Lecture;
 use quorate_course::lesson;
 use quorate_run::Run;
@@ -72,7 +72,7 @@ impl Session {
             LearnIntent::Next if self.lesson().is_last_slide() => {
                 self.presentation
                     .set_closing(position.lecture_position.is_some());
-                self.offer_to_end(say!("presentation.last_slide"));
+                self.offer_to_end(msg!("presentation.last_slide"));
             }
             LearnIntent::Next => self.go_to_step(position.next()),
             LearnIntent::Forward => self.click_forward(),
@@ -104,7 +104,7 @@ impl Session {
             LearnIntent::ShowExitHint => {
                 self.presentation.set_blacked_out(false);
                 self.active_run.pointer.disarm();
-                self.offer_to_end(say!("presentation.exit_hint"));
+                self.offer_to_end(msg!("presentation.exit_hint"));
             }
             LearnIntent::OpenSpeakerWindow => self.effects.push(BrowserEffect::OpenSpeakerWindow),
             LearnIntent::SlideList(open) => self.modal.set_open(Modal::SlideList, open),
@@ -193,7 +193,7 @@ impl Session {
                 self.seek(|run| run.seek_to_time(at));
             }
             ClickerStop::LeaveDetour => self.restore_previous_run(),
-            ClickerStop::End => self.offer_to_end(say!("presentation.last_slide")),
+            ClickerStop::End => self.offer_to_end(msg!("presentation.last_slide")),
             ClickerStop::Event if forward => self.seek(Run::step_forward),
             ClickerStop::Event => self.seek(Run::step_back),
         }
@@ -341,9 +341,9 @@ impl Session {
         if self.lectures.is_unsaved() {
             let save = Some((key!("lecture.save"), Intent::Lecture(LectureIntent::Save)));
             self.toasts
-                .add(ToastKind::Error, say!("lecture.not_saved"), save);
+                .add(ToastKind::Error, msg!("lecture.not_saved"), save);
         } else if self.modal != Modal::LectureEditor {
-            let text = say!("lecture.added", n = (self.lectures.slide() + 1) as u32);
+            let text = msg!("lecture.added", n = (self.lectures.slide() + 1) as u32);
             let open = Some((
                 key!("lecture.see"),
                 Intent::Lecture(LectureIntent::Open(true)),

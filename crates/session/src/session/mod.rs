@@ -11,7 +11,7 @@ mod update;
 use std::rc::Rc;
 
 use quorate_core::i18n::Lang;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_course::lecture::Lecture;
 
 use crate::active_run::history::RunHistory;
@@ -174,7 +174,7 @@ impl Session {
         }
         if has_branched {
             let undo = Some((key!("playback.undo"), Intent::Undo));
-            self.toasts.add(ToastKind::Info, say!("toast.branch"), undo);
+            self.toasts.add(ToastKind::Info, msg!("toast.branch"), undo);
         }
         true
     }

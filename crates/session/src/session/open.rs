@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_course::exercise::coding;
 use quorate_course::lecture::Lecture;
 use quorate_sim::scenario::permalink;
@@ -108,7 +108,7 @@ impl Session {
     }
 
     fn reject_link(&mut self, error: LocalizedMsg) {
-        self.toasts.error(say!("toast.bad_link", why = error));
+        self.toasts.error(msg!("toast.bad_link", why = error));
     }
 
     /// Opens the comparison and the exercise that a link names.
@@ -140,7 +140,7 @@ impl Session {
         }
         if info.truncated {
             self.toasts
-                .add(ToastKind::Info, say!("sheet.cut_short"), None);
+                .add(ToastKind::Info, msg!("sheet.cut_short"), None);
         }
     }
 
@@ -205,16 +205,16 @@ impl Session {
             FilesIntent::Dragging(is_dragging) => self.files.set_dragging(is_dragging),
             FilesIntent::Save => self.effects.push(files::save_scenario(&self.active_run)),
             FilesIntent::Saved(name, true) => {
-                let text = say!("export.saved", name = name);
+                let text = msg!("export.saved", name = name);
                 self.toasts.add(ToastKind::Info, text, None);
             }
-            FilesIntent::Saved(_, false) => self.report_file_error(say!("file.unsaved")),
+            FilesIntent::Saved(_, false) => self.report_file_error(msg!("file.unsaved")),
             FilesIntent::Copied(true) => {
                 self.modal.close(Modal::Files);
                 self.toasts
-                    .add(ToastKind::Info, say!("export.copied"), None);
+                    .add(ToastKind::Info, msg!("export.copied"), None);
             }
-            FilesIntent::Copied(false) => self.files.set_error(Some(say!("export.not_copied"))),
+            FilesIntent::Copied(false) => self.files.set_error(Some(msg!("export.not_copied"))),
         }
     }
 
@@ -226,7 +226,7 @@ impl Session {
         self.files.set_error(Some(error.clone()));
         if self.modal != Modal::Files {
             self.toasts
-                .add_persistent(say!("file.rejected", why = error));
+                .add_persistent(msg!("file.rejected", why = error));
         }
     }
 
@@ -249,7 +249,7 @@ impl Session {
                 }
                 self.active_run.source_file = Some(opened);
                 self.toasts.clear();
-                self.toasts.offer_previous_run(say!("file.opened"));
+                self.toasts.offer_previous_run(msg!("file.opened"));
             }
             Document::Lesson { start, warning } => {
                 self.go_to_step(start);

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_run::Run;
 use quorate_run::search::verification_jobs;
 use quorate_sim::scenario::file::ScenarioFile;
@@ -56,7 +56,7 @@ impl Session {
             self.effects.push(BrowserEffect::Announce(announcement));
         } else {
             let next = self.history.take_next();
-            self.load(next.ok_or_else(|| say!("toast.nothing_to_redo"))?);
+            self.load(next.ok_or_else(|| msg!("toast.nothing_to_redo"))?);
         }
         Ok(())
     }
@@ -104,9 +104,9 @@ impl Session {
             self.enter_view(View::Explore);
         }
         self.toasts.offer_previous_run(if is_from_library {
-            say!("toast.other_run")
+            msg!("toast.other_run")
         } else {
-            say!("toast.restarted")
+            msg!("toast.restarted")
         });
     }
 
@@ -355,7 +355,7 @@ impl Session {
             next.mode = self.active_run.mode.continue_exercise();
         }
         self.load(next);
-        self.toasts.offer_previous_run(say!("search.at_origin"));
+        self.toasts.offer_previous_run(msg!("search.at_origin"));
         Ok(())
     }
 }

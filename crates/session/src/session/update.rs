@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::ClientId;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 use quorate_run::Run;
 use quorate_sim::action::Action;
 
@@ -88,7 +88,7 @@ impl Session {
             Intent::TogglePlay | Intent::Play(true) | Intent::StepForward | Intent::GoToEnd
         );
         if plays && self.lesson().is_asking() {
-            return self.apply(Intent::ShowError(say!("learn.first")));
+            return self.apply(Intent::ShowError(msg!("learn.first")));
         }
         if self.panel == Some(Panel::Menu) && !matches!(intent, Intent::CloseToast(_)) {
             self.panel = None;
@@ -180,7 +180,7 @@ impl Session {
             Intent::UpdateAvailable => {
                 let reload = Some((key!("toast.apply_update"), Intent::InstallUpdate));
                 self.toasts
-                    .add(ToastKind::Info, say!("toast.update"), reload);
+                    .add(ToastKind::Info, msg!("toast.update"), reload);
             }
             // The link brings the new version back to the current position.
             Intent::InstallUpdate => self.effects.extend([
@@ -307,7 +307,7 @@ impl Session {
         } else if self.view == View::Learn {
             // This view has no toolbar to show that a tool is armed.
             active.pointer.disarm();
-            self.toasts.error(say!("toast.choose_node"));
+            self.toasts.error(msg!("toast.choose_node"));
         } else {
             if active.pointer.is_partitioning() {
                 active.set_partitioning(false);
@@ -315,7 +315,7 @@ impl Session {
             active.pointer = PointerMode::Armed(tool);
             if self.view == View::Present {
                 self.toasts
-                    .add(ToastKind::Info, say!("presentation.select_node"), None);
+                    .add(ToastKind::Info, msg!("presentation.select_node"), None);
             }
         }
     }
@@ -366,7 +366,7 @@ impl Session {
         let run = self.active_run.focused().run();
         let message = run.response_message(client, request);
         let found = message.and_then(|message| Some((message, run.message(message)?.due)));
-        let (message, due) = found.ok_or_else(|| say!("toast.no_answer_kept"))?;
+        let (message, due) = found.ok_or_else(|| msg!("toast.no_answer_kept"))?;
         self.seek(|run| run.seek_to_time(due));
         self.select(Selection::Message(message));
         Ok(())

@@ -4,7 +4,7 @@
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_run::view_model::{BranchId, BranchSummary, RunPosition};
 use quorate_sim::scenario::tree::MAX_STEPS;
 use quorate_sim::scenario::validate::MAX_TIME;
@@ -45,7 +45,7 @@ pub fn parse_command(
     let integer_field = |field: &'static str, max: u64| {
         let value = number_field(field).filter(|value| (0.0..=max as f64).contains(value));
         let value = value.map(|value| value as u64);
-        value.ok_or_else(|| say!("embed.number", field = field, most = max))
+        value.ok_or_else(|| msg!("embed.number", field = field, most = max))
     };
     Ok(match name {
         "play" => EmbedCommand::Play(true),
@@ -79,13 +79,13 @@ pub fn parse_command(
             let lang = Lang::ALL
                 .into_iter()
                 .find(|lang| tag.as_deref() == Some(lang.file_stem()));
-            EmbedCommand::SetLanguage(lang.ok_or_else(|| say!("embed.lang"))?)
+            EmbedCommand::SetLanguage(lang.ok_or_else(|| msg!("embed.lang"))?)
         }
         "open" => {
             let fragment = string_field("run").and_then(|run| UrlFragment::parse(&run));
-            EmbedCommand::Open(Box::new(fragment.ok_or_else(|| say!("embed.run"))?))
+            EmbedCommand::Open(Box::new(fragment.ok_or_else(|| msg!("embed.run"))?))
         }
-        _ => return Err(say!("embed.unknown")),
+        _ => return Err(msg!("embed.unknown")),
     })
 }
 
@@ -105,7 +105,7 @@ pub(crate) fn check_branch(
         return Ok(branch);
     }
     let max = branches.len().saturating_sub(1) as u32;
-    Err(say!("embed.number", field = "lane", most = max))
+    Err(msg!("embed.number", field = "lane", most = max))
 }
 
 /// Returns what a key does in an embedded page, given that it would mean `intent` elsewhere. Clicker keys

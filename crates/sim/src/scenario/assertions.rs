@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::Key;
-use quorate_core::say;
 use quorate_protocols::view_model::StatusKind;
 use serde::{Deserialize, Serialize};
 
@@ -167,7 +167,7 @@ pub(super) fn validate_statuses(
         ensure_field(
             &field_path,
             PROPERTY_STATUSES.contains(&status.as_str()),
-            || say!("file.one_of", known = PROPERTY_STATUSES.join(", ").as_str()),
+            || msg!("file.one_of", known = PROPERTY_STATUSES.join(", ").as_str()),
         )?;
     }
     Ok(())
@@ -180,7 +180,7 @@ pub fn validate_assertions(
     until: Micros,
 ) -> Result<(), LocalizedMsg> {
     ensure_field(path, assertions.len() <= MAX_ASSERTIONS, || {
-        say!("error.too_many", most = MAX_ASSERTIONS as u32)
+        msg!("error.too_many", most = MAX_ASSERTIONS as u32)
     })?;
     let mut numbered = assertions.iter().enumerate();
     numbered

@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::localized::LocalizedString;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_protocols::params::Params;
 use serde::{Deserialize, Serialize};
 
@@ -218,7 +218,7 @@ impl ScenarioFile {
         }
         let check_count = |name, count, max| {
             ensure_field(name, count <= max, || {
-                say!("error.too_many", most = max as u32)
+                msg!("error.too_many", most = max as u32)
             })
         };
         check_count("/params", self.params.len(), MAX_NAMES)?;
@@ -227,12 +227,12 @@ impl ScenarioFile {
         ensure_field(
             "/compare_with",
             self.compare_with.as_ref().is_none_or(is_known),
-            || say!("file.no_run"),
+            || msg!("file.no_run"),
         )?;
         validate_captions(&self.captions)?;
         if let Some(question) = &self.question {
             // The quiz card displays the title.
-            ensure_field("/title", self.title.is_some(), || say!("file.missing"))?;
+            ensure_field("/title", self.title.is_some(), || msg!("file.missing"))?;
             question.validate()?;
         }
         self.expect.as_ref().map_or(Ok(()), Expectations::validate)
@@ -244,7 +244,7 @@ impl Expectations {
         ensure_time_in_range("/expect/until", self.until, Micros::ZERO, MAX_TIME)?;
         let within_limit = self.properties.len() <= MAX_NAMES;
         ensure_field("/expect/properties", within_limit, || {
-            say!("error.too_many", most = MAX_NAMES as u32)
+            msg!("error.too_many", most = MAX_NAMES as u32)
         })?;
         validate_statuses("/expect/properties", &self.properties)?;
         validate_assertions("/expect/assertions", &self.assertions, self.until)?;
@@ -254,7 +254,7 @@ impl Expectations {
         ensure_field(
             "/expect/hash",
             self.hash.as_ref().is_none_or(is_hash),
-            || say!("file.invalid_hash"),
+            || msg!("file.invalid_hash"),
         )
     }
 }
@@ -262,12 +262,12 @@ impl Expectations {
 /// Checks that the captions are sorted by time and have valid text.
 pub fn validate_captions(captions: &[Caption]) -> Result<(), LocalizedMsg> {
     ensure_field("/captions", captions.len() <= MAX_CAPTIONS, || {
-        say!("error.too_many", most = MAX_CAPTIONS as u32)
+        msg!("error.too_many", most = MAX_CAPTIONS as u32)
     })?;
     let unsorted = captions.windows(2).position(|pair| pair[0].at > pair[1].at);
     if let Some(unsorted) = unsorted {
         return ensure_field(&format!("/captions/{}/at", unsorted + 1), false, || {
-            say!("error.not_sorted")
+            msg!("error.not_sorted")
         });
     }
     for (index, caption) in captions.iter().enumerate() {
@@ -282,19 +282,19 @@ pub fn validate_captions(captions: &[Caption]) -> Result<(), LocalizedMsg> {
 /// characters.
 pub fn validate_text(path: &str, en: &str, zh: &str, max: usize) -> Result<(), LocalizedMsg> {
     ensure_field(path, !(en.is_empty() && zh.is_empty()), || {
-        say!("file.missing_translation")
+        msg!("file.missing_translation")
     })?;
     for text in [en, zh] {
         let length = text.chars().count();
         ensure_field(path, length <= max, || {
-            say!(
+            msg!(
                 "file.text_too_long",
                 most = max as u32,
                 found = length as u32
             )
         })?;
         ensure_field(path, text.chars().all(|c| !c.is_control()), || {
-            say!("file.control")
+            msg!("file.control")
         })?;
     }
     Ok(())

@@ -3,7 +3,7 @@
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
-use quorate_core::say;
+use quorate_core::msg;
 use serde::{Deserialize, Serialize};
 
 use super::Scenario;
@@ -68,7 +68,7 @@ impl Quiz {
     pub(super) fn validate(&self) -> Result<(), LocalizedMsg> {
         ensure_time_in_range("/question/until", self.until, Micros::ZERO, MAX_TIME)?;
         ensure_field("/question/ask_at", self.ask_at < self.until, || {
-            say!("lesson.quiz_too_late")
+            msg!("lesson.quiz_too_late")
         })?;
         let text = |name: &str, text: &LocalizedString, max| {
             validate_text(&format!("/question/{name}"), &text.en, &text.zh, max)
@@ -95,7 +95,7 @@ impl Quiz {
 pub fn validate_options(path: &str, options: &[QuizOption]) -> Result<(), LocalizedMsg> {
     let correct = options.iter().filter(|option| option.correct).count();
     let is_valid = (2..=MAX_OPTIONS).contains(&options.len()) && correct == 1;
-    ensure_field(path, is_valid, || say!("lesson.options"))
+    ensure_field(path, is_valid, || msg!("lesson.options"))
 }
 
 /// The texts of a scenario file, as a permalink carries them.

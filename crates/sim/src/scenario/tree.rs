@@ -3,7 +3,7 @@
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 
 use super::Scenario;
 use super::validate::{MAX_ACTIONS, MAX_TIME, ensure_field, ensure_time_in_range};
@@ -153,15 +153,15 @@ impl BranchTree {
         let max = MAX_BRANCHES as u32;
         let count = self.branches.len();
         ensure_field("/branches", (1..=MAX_BRANCHES).contains(&count), || {
-            say!("field.range", min = 1u32, max = max)
+            msg!("field.range", min = 1u32, max = max)
         })?;
         let last = count as u32 - 1;
         ensure_field("/shown", self.active < count, || {
-            say!("field.range", min = 0u32, max = last)
+            msg!("field.range", min = 0u32, max = last)
         })?;
         for (index, branch) in self.branches.iter().enumerate() {
             ensure_field("/branches/plan", branch.plan.len() <= MAX_ACTIONS, || {
-                say!("error.too_many", most = MAX_ACTIONS as u32)
+                msg!("error.too_many", most = MAX_ACTIONS as u32)
             })?;
             let mut last = false;
             for entry in &branch.plan {
@@ -200,13 +200,13 @@ impl BranchTree {
 }
 
 fn invalid_link_error() -> LocalizedMsg {
-    say!("error.link_broken")
+    msg!("error.link_broken")
 }
 
 fn validate_position(path: &'static str, position: RunPosition) -> Result<(), LocalizedMsg> {
     ensure_time_in_range(path, position.at, Micros::ZERO, MAX_TIME)?;
     ensure_field(path, position.step <= MAX_STEPS, || {
-        say!("field.range", min = 0u32, max = MAX_STEPS)
+        msg!("field.range", min = 0u32, max = MAX_STEPS)
     })
 }
 
@@ -217,6 +217,6 @@ pub fn validate_branch_name(name: &str) -> Result<(), LocalizedMsg> {
     ensure_field(
         "/branches/name",
         is_valid && !name.trim().is_empty(),
-        || say!("sheet.name_long", most = MAX_BRANCH_NAME_CHARS as u32),
+        || msg!("sheet.name_long", most = MAX_BRANCH_NAME_CHARS as u32),
     )
 }

@@ -3,8 +3,8 @@
 
 use quorate_core::ids::{MAX_CLIENTS, Micros};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::{Command, Key};
-use quorate_core::say;
 use quorate_protocols::params::ParamValue;
 
 use super::{Scenario, VERSION};
@@ -66,12 +66,12 @@ impl Scenario {
         ensure_in_range("/clients/keys", keys, 1, Key::COUNT.into())?;
         self.validate_delay()?;
         ensure_field("/plan", self.plan.len() <= MAX_ACTIONS, || {
-            say!("error.too_many", most = MAX_ACTIONS as u32)
+            msg!("error.too_many", most = MAX_ACTIONS as u32)
         })?;
         ensure_field(
             "/plan",
             self.plan.is_sorted_by_key(|timed_action| timed_action.at),
-            || say!("error.not_sorted"),
+            || msg!("error.not_sorted"),
         )?;
         self.plan.iter().try_for_each(validate_timed_action)
     }
@@ -82,7 +82,7 @@ impl Scenario {
         let check_id = |path: &'static str, word: &str| {
             let is_valid = word.len() <= MAX_ID_LEN && !word.chars().any(char::is_control);
             ensure_field(path, is_valid, || {
-                say!("sheet.name_long", most = MAX_ID_LEN as u32)
+                msg!("sheet.name_long", most = MAX_ID_LEN as u32)
             })
         };
         check_id("/protocol", &self.protocol)?;
@@ -92,7 +92,7 @@ impl Scenario {
             ("/disabled_rules", self.disabled_rules.len()),
         ] {
             ensure_field(path, count <= MAX_ID_LEN, || {
-                say!("error.too_many", most = max)
+                msg!("error.too_many", most = max)
             })?;
         }
         for (id, value) in self.params.iter() {
@@ -117,7 +117,7 @@ impl Scenario {
             Delay::Uniform { min, max } => {
                 within(min)?;
                 within(max)?;
-                ensure_field("/network/delay", min <= max, || say!("error.min_max"))
+                ensure_field("/network/delay", min <= max, || msg!("error.min_max"))
             }
             Delay::Exponential { min, mean } => {
                 within(min)?;
@@ -137,7 +137,7 @@ impl Scenario {
 /// Checks that this program supports the format version of a scenario or lesson.
 pub fn validate_version(version: u16) -> Result<(), LocalizedMsg> {
     ensure_field("/version", (1..=VERSION).contains(&version), || {
-        say!("error.version", known = u32::from(VERSION))
+        msg!("error.version", known = u32::from(VERSION))
     })
 }
 
@@ -159,10 +159,10 @@ pub(super) fn validate_timed_action(timed_action: &TimedAction) -> Result<(), Lo
                 0,
                 u32::from(Key::COUNT) - 1,
             ),
-            None => Err(say!(
+            None => Err(msg!(
                 "error.param",
                 field = "/plan/action/request/command",
-                why = say!("error.choice")
+                why = msg!("error.choice")
             )),
         },
         Action::Delay { by, .. } => {
@@ -197,13 +197,13 @@ pub fn ensure_field(
     if condition {
         Ok(())
     } else {
-        Err(say!("error.param", field = path, why = reason()))
+        Err(msg!("error.param", field = path, why = reason()))
     }
 }
 
 fn ensure_in_range(path: &str, value: u32, min: u32, max: u32) -> Result<(), LocalizedMsg> {
     ensure_field(path, (min..=max).contains(&value), || {
-        say!("field.range", min = min, max = max)
+        msg!("field.range", min = min, max = max)
     })
 }
 
@@ -215,7 +215,7 @@ pub fn ensure_time_in_range(
     max: Micros,
 ) -> Result<(), LocalizedMsg> {
     ensure_field(path, value >= min && value <= max, || {
-        say!("error.span", min = min, max = max)
+        msg!("error.span", min = min, max = max)
     })
 }
 

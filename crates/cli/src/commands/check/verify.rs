@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_course::exercise::coding;
 use quorate_course::lecture;
 use quorate_course::lesson::{self, FileKind, Lesson};
@@ -79,8 +79,8 @@ fn missing_next_lesson(lesson: &Lesson, path: &Path) -> Option<LocalizedMsg> {
     if lesson::is_built_in(next) || next.starts_with('/') || path.with_file_name(next).is_file() {
         return None;
     }
-    let reason = say!("file.not_found", name = next.as_str());
-    Some(say!("error.param", field = "/next", why = reason))
+    let reason = msg!("file.not_found", name = next.as_str());
+    Some(msg!("error.param", field = "/next", why = reason))
 }
 
 fn verify_lecture(bytes: &[u8]) -> Result<Verification, LocalizedMsg> {

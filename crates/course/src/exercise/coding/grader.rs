@@ -2,7 +2,7 @@
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
 use quorate_python::bytecode::line_column;
@@ -99,14 +99,14 @@ impl CodingTask {
             .contains_key(PropertyId::Agreement.as_str())
             && !compiled.uses_builtin("decide")
         {
-            return Some(failure(say!("exercise.undecided")));
+            return Some(failure(msg!("exercise.undecided")));
         }
         let mut run = match open(&self.scenario(program)) {
             Ok(run) => run,
             Err(reason) => return Some(Grade::Invalid { line: 1, reason }),
         };
         if !run.advance_bounded(self.expect.until) {
-            return Some(failure(say!("exercise.too_many")));
+            return Some(failure(msg!("exercise.too_many")));
         }
         let unmet = check_expectations(&mut run, &self.expect)
             .into_iter()
@@ -141,7 +141,7 @@ impl CodingTask {
             .any(|op| op.answered.is_some());
         (!is_answered).then(|| Grade::ScenarioFailed {
             property: None,
-            reason: say!("exercise.slower", delay = delay),
+            reason: msg!("exercise.slower", delay = delay),
             line: None,
             delay: Some(delay),
         })
@@ -186,11 +186,11 @@ impl CodingTask {
             }
             let is_solution = expected == "solved";
             errors.push(match grade.reason() {
-                None => say!("error.param", field = path, why = say!("exercise.already")),
+                None => msg!("error.param", field = path, why = msg!("exercise.already")),
                 Some(reason) if is_solution || matches!(grade, Grade::Invalid { .. }) => {
-                    say!("error.param", field = path, why = reason)
+                    msg!("error.param", field = path, why = reason)
                 }
-                Some(_) => say!(
+                Some(_) => msg!(
                     "file.unmet.other",
                     what = path,
                     expected = expected,
@@ -250,7 +250,7 @@ impl Grade {
     pub fn reason(&self) -> Option<LocalizedMsg> {
         match self {
             Grade::Solved => None,
-            Grade::Invalid { line, reason } => Some(say!(
+            Grade::Invalid { line, reason } => Some(msg!(
                 "editor.runtime_error",
                 line = *line,
                 why = reason.clone()
@@ -299,7 +299,7 @@ fn find_counterexample(
             let violation = counterexample.replay(scenario);
             let reason = violation.map_or_else(
                 || {
-                    say!(
+                    msg!(
                         "search.found.announce",
                         promise = counterexample.property.as_str()
                     )

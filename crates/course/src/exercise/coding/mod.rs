@@ -12,7 +12,7 @@ use std::sync::LazyLock;
 
 use quorate_check::cluster::budgets::{BudgetKind, Budgets};
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_protocols::params::ParamValue;
 use quorate_run::protocol_info;
 use quorate_run::search::PassStrategy;
@@ -226,7 +226,7 @@ impl CodingTask {
             &self.solution
         };
         let spec = protocol_info(&self.scenario(reference)).map_err(|error| match &*error.id {
-            PROGRAM_PARAM => say!("error.param", field = "/solution", why = error.reason),
+            PROGRAM_PARAM => msg!("error.param", field = "/solution", why = error.reason),
             _ => prefix_path(error.into_message(), "/run"),
         })?;
         let known: Vec<&str> = spec
@@ -270,7 +270,7 @@ impl SearchSpec {
         let budgets: Vec<&String> = self.budgets.keys().collect();
         check_known_names("/budgets", &budgets, &budget_names)?;
         ensure_field("/properties", !self.properties.is_empty(), || {
-            say!("file.missing")
+            msg!("file.missing")
         })?;
         let properties: Vec<&String> = self.properties.iter().collect();
         promises.map_or(Ok(()), |known| {
@@ -286,8 +286,8 @@ fn check_known_names(path: &str, names: &[&String], known: &[&str]) -> Result<()
         return Ok(());
     };
     let (found, known) = (parse::sanitize(unknown), known.join(", "));
-    let error = say!("file.unknown_variant", found = found, known = known);
-    Err(say!("error.param", field = path, why = error))
+    let error = msg!("file.unknown_variant", found = found, known = known);
+    Err(msg!("error.param", field = path, why = error))
 }
 
 fn validate_failing_program(
@@ -300,6 +300,6 @@ fn validate_failing_program(
         .is_none_or(|search| (1..=search_count).contains(&search));
     let max = search_count as u32;
     ensure_field("/search", in_range, || {
-        say!("field.range", min = 1_u32, max = max)
+        msg!("field.range", min = 1_u32, max = max)
     })
 }

@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 
 use super::{Durable, Message, MultiPaxos, Timer, Volatile};
 use crate::inspect::{
@@ -49,14 +49,14 @@ impl Inspect for MultiPaxos {
         volatile: &Volatile,
     ) -> NodeReport<PaxosVote> {
         let mut fields = vec![InspectorField {
-            name: say!("paxos.field.promised"),
+            name: msg!("paxos.field.promised"),
             value: durable.promised.label(),
         }];
         let mut counts = Vec::new();
         let (role, tone, ballot) = match volatile {
             Volatile::Follower { leader } => {
-                fields.extend(leader.map(|node| node_field(say!("field.primary"), node)));
-                (say!("paxos.role.acceptor"), SemanticColor::Neutral, None)
+                fields.extend(leader.map(|node| node_field(msg!("field.primary"), node)));
+                (msg!("paxos.role.acceptor"), SemanticColor::Neutral, None)
             }
             Volatile::Candidate {
                 ballot,
@@ -69,7 +69,7 @@ impl Inspect for MultiPaxos {
                     self.0
                         .vote_count(subject, None, None, (*promised_by, *rejected_by)),
                 );
-                (say!("role.candidate"), SemanticColor::Wait, Some(*ballot))
+                (msg!("role.candidate"), SemanticColor::Wait, Some(*ballot))
             }
             Volatile::Leader {
                 ballot, proposals, ..
@@ -83,7 +83,7 @@ impl Inspect for MultiPaxos {
                         .vote_count(subject, Some(decree), decree.request, votes)
                 }));
                 (
-                    say!("raft.role.leader"),
+                    msg!("raft.role.leader"),
                     SemanticColor::Accent,
                     Some(*ballot),
                 )
@@ -92,7 +92,7 @@ impl Inspect for MultiPaxos {
         NodeReport {
             role,
             tone,
-            caption: ballot.map(|ballot| say!("paxos.caption.ballot", ballot = ballot.label())),
+            caption: ballot.map(|ballot| msg!("paxos.caption.ballot", ballot = ballot.label())),
             counts,
             fields,
         }
@@ -101,23 +101,23 @@ impl Inspect for MultiPaxos {
     fn log_view(&self, durable: &Durable, _: &Volatile) -> Option<LogView> {
         Some(durable.log.to_view(
             |ballot| ballot.round,
-            |round| say!("log.ballot", round = round),
+            |round| msg!("log.ballot", round = round),
         ))
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let slot_field = |slot: &Slot| vec![number_field(say!("field.slot"), slot + 1)];
+        let slot_field = |slot: &Slot| vec![number_field(msg!("field.slot"), slot + 1)];
         let (text, tone, phase, fields) = match message {
             Message::Prepare { ballot, .. } => {
-                let text = say!("paxos.message.prepare", ballot = ballot.label());
+                let text = msg!("paxos.message.prepare", ballot = ballot.label());
                 (text, SemanticColor::Wait, Some(ELECT), Vec::new())
             }
             Message::Promise {
                 ballot, entries, ..
             } => {
-                let text = say!("paxos.message.promise", ballot = ballot.label());
+                let text = msg!("paxos.message.promise", ballot = ballot.label());
                 let entries = entries.iter().take(3).map(|(slot, entry)| InspectorField {
-                    name: say!("paxos.field.slot", slot = slot + 1),
+                    name: msg!("paxos.field.slot", slot = slot + 1),
                     value: accepted_label((entry.ballot, entry.decree)),
                 });
                 (text, SemanticColor::Yes, Some(ELECT), entries.collect())
@@ -128,35 +128,35 @@ impl Inspect for MultiPaxos {
                 decree,
             } => {
                 let label = accepted_label((*ballot, *decree));
-                let text = say!("paxos.message.accept", what = label);
+                let text = msg!("paxos.message.accept", what = label);
                 (text, SemanticColor::Accent, Some(ACCEPT), slot_field(slot))
             }
             Message::Accepted { ballot, slot } => {
-                let text = say!("paxos.message.accepted", ballot = ballot.label());
+                let text = msg!("paxos.message.accepted", ballot = ballot.label());
                 (text, SemanticColor::Yes, Some(ACCEPT), slot_field(slot))
             }
             Message::Rejected { promised, .. } => {
-                let text = say!("paxos.message.rejected", promised = promised.label());
+                let text = msg!("paxos.message.rejected", promised = promised.label());
                 (text, SemanticColor::No, Some(ELECT), Vec::new())
             }
             Message::Chosen { slot, .. } => {
-                let text = say!("paxos.message.chosen_slot", slot = slot + 1);
+                let text = msg!("paxos.message.chosen_slot", slot = slot + 1);
                 (text, SemanticColor::Neutral, Some(CHOSEN), Vec::new())
             }
             Message::Heartbeat { .. } => (
-                say!("message.heartbeat"),
+                msg!("message.heartbeat"),
                 SemanticColor::Neutral,
                 None,
                 Vec::new(),
             ),
             Message::CatchUp { from_slot } => (
-                say!("message.catch_up"),
+                msg!("message.catch_up"),
                 SemanticColor::Neutral,
                 None,
                 slot_field(from_slot),
             ),
             Message::Decided { .. } => (
-                say!("message.decided"),
+                msg!("message.decided"),
                 SemanticColor::Neutral,
                 Some(CHOSEN),
                 Vec::new(),
@@ -186,9 +186,9 @@ impl Inspect for MultiPaxos {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Election => say!("paxos.timer.silence"),
-            Timer::Heartbeat => say!("timer.heartbeat"),
-            Timer::Retransmit => say!("paxos.timer.again"),
+            Timer::Election => msg!("paxos.timer.silence"),
+            Timer::Heartbeat => msg!("timer.heartbeat"),
+            Timer::Retransmit => msg!("paxos.timer.again"),
         }
     }
 

@@ -3,7 +3,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Key;
-use quorate_core::{key, say};
+use quorate_core::{key, msg};
 
 use super::{Durable, Message, ProposerPhase, SinglePaxos, Timer, Volatile};
 use crate::extensions::DecisionLabels;
@@ -70,25 +70,25 @@ impl Inspect for SinglePaxos {
         let accepted = latest.and_then(|instance| instance.accepted);
         let caption = latest.map(|instance| match accepted {
             Some(accepted) => accepted_label(accepted),
-            None => say!("paxos.caption.promised", ballot = instance.promised.label()),
+            None => msg!("paxos.caption.promised", ballot = instance.promised.label()),
         });
         let (role, tone) = match accepted {
-            _ if !counts.is_empty() => (say!("role.proposer"), SemanticColor::Accent),
+            _ if !counts.is_empty() => (msg!("role.proposer"), SemanticColor::Accent),
             _ if !volatile.proposals.is_empty() => {
-                (say!("paxos.role.backs_off"), SemanticColor::Wait)
+                (msg!("paxos.role.backs_off"), SemanticColor::Wait)
             }
-            Some(_) => (say!("paxos.role.acceptor"), SemanticColor::Yes),
-            None => (say!("paxos.role.acceptor"), SemanticColor::Neutral),
+            Some(_) => (msg!("paxos.role.acceptor"), SemanticColor::Yes),
+            None => (msg!("paxos.role.acceptor"), SemanticColor::Neutral),
         };
         let mut fields = Vec::new();
         for (key, instance) in (0..).map(Key).zip(&durable.instances) {
             if instance.promised > Ballot::NONE {
-                let name = say!("paxos.field.promised_for", key = key_name(key).as_str());
+                let name = msg!("paxos.field.promised_for", key = key_name(key).as_str());
                 let value = instance.promised.label();
                 fields.push(InspectorField { name, value });
             }
             fields.extend(instance.accepted.map(|accepted| InspectorField {
-                name: say!("paxos.field.accepted"),
+                name: msg!("paxos.field.accepted"),
                 value: accepted_label(accepted),
             }));
         }
@@ -104,7 +104,7 @@ impl Inspect for SinglePaxos {
     fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase, key) = match *message {
             Message::Prepare { key, ballot } => {
-                let text = say!("paxos.message.prepare", ballot = ballot.label());
+                let text = msg!("paxos.message.prepare", ballot = ballot.label());
                 (text, SemanticColor::Wait, PREPARE, key)
             }
             Message::Promise {
@@ -113,8 +113,8 @@ impl Inspect for SinglePaxos {
                 accepted,
             } => {
                 let text = match accepted {
-                    None => say!("paxos.message.promise", ballot = ballot.label()),
-                    Some(accepted) => say!(
+                    None => msg!("paxos.message.promise", ballot = ballot.label()),
+                    Some(accepted) => msg!(
                         "paxos.message.promise_but",
                         ballot = ballot.label(),
                         accepted = accepted_label(accepted)
@@ -128,24 +128,24 @@ impl Inspect for SinglePaxos {
                 decree,
             } => {
                 let label = accepted_label((ballot, decree));
-                let text = say!("paxos.message.accept", what = label);
+                let text = msg!("paxos.message.accept", what = label);
                 (text, SemanticColor::Accent, ACCEPT, key)
             }
             Message::Accepted { key, ballot } => {
-                let text = say!("paxos.message.accepted", ballot = ballot.label());
+                let text = msg!("paxos.message.accepted", ballot = ballot.label());
                 (text, SemanticColor::Yes, ACCEPT, key)
             }
             Message::Rejected { key, promised, .. } => {
-                let text = say!("paxos.message.rejected", promised = promised.label());
+                let text = msg!("paxos.message.rejected", promised = promised.label());
                 (text, SemanticColor::No, PREPARE, key)
             }
             Message::Chosen { key, decree } => {
-                let text = say!("paxos.message.chosen", what = decree.command);
+                let text = msg!("paxos.message.chosen", what = decree.command);
                 (text, SemanticColor::Neutral, CHOSEN, key)
             }
         };
-        let name = say!("paxos.field.key");
-        let value = say!("paxos.field.key.value", key = key_name(key).as_str());
+        let name = msg!("paxos.field.key");
+        let value = msg!("paxos.field.key.value", key = key_name(key).as_str());
         MessageReport {
             text,
             tone,
@@ -174,14 +174,14 @@ impl Inspect for SinglePaxos {
     }
 
     fn timer_label(&self, _: Timer) -> LocalizedMsg {
-        say!("paxos.timer.again")
+        msg!("paxos.timer.again")
     }
 }
 
 impl DecisionLabels for SinglePaxos {
     fn slot_label(&self, slot: Slot) -> LocalizedMsg {
         let key = Key(u8::try_from(slot).unwrap_or(u8::MAX) % Key::COUNT);
-        say!("paxos.place.key", key = key.letter().to_string().as_str())
+        msg!("paxos.place.key", key = key.letter().to_string().as_str())
     }
 }
 

@@ -2,8 +2,8 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::LogCommand;
-use quorate_core::say;
 
 use super::{BallotlessVote, Durable, Message, Timer, Volatile};
 use crate::Slot;
@@ -31,13 +31,13 @@ impl Inspect for BallotlessVote {
     ) -> NodeReport<(Slot, LogCommand)> {
         let last = ledger.entries_from(ledger.first_slot()).last();
         let undecided = last.filter(|(_, entry)| !entry.decided);
-        let mut report = voter_report(say!("role.peer"), undecided.map(|(_, entry)| entry.decree));
+        let mut report = voter_report(msg!("role.peer"), undecided.map(|(_, entry)| entry.decree));
         if !volatile.proposals.is_empty() {
             report.tone = SemanticColor::Accent;
             report.role = if self.is_peer_mode() {
-                say!("role.proposer")
+                msg!("role.proposer")
             } else {
-                say!("role.coordinator")
+                msg!("role.coordinator")
             };
         }
         let mut add_count = |slot, decree, voters: (NodeSet, NodeSet)| {
@@ -72,7 +72,7 @@ impl Inspect for BallotlessVote {
         let entries = ledger.entries_from(ledger.first_slot());
         let decided = entries.filter(|(_, entry)| entry.decided).count() as u32;
         report.fields.push(number_field(
-            say!("field.decided"),
+            msg!("field.decided"),
             ledger.first_slot() + decided,
         ));
         report
@@ -86,43 +86,43 @@ impl Inspect for BallotlessVote {
         };
         let (text, tone, phase, slot) = match message {
             Message::Join => (
-                say!("message.join"),
+                msg!("message.join"),
                 SemanticColor::Neutral,
                 Some(JOIN),
                 None,
             ),
             Message::Propose { slot, decree } => {
-                let text = say!("message.propose", what = decree.command);
+                let text = msg!("message.propose", what = decree.command);
                 (text, SemanticColor::Accent, Some(propose_phase), Some(slot))
             }
             Message::Confirm { slot, decree } => {
-                let text = say!("message.confirm", what = decree.command);
+                let text = msg!("message.confirm", what = decree.command);
                 (text, SemanticColor::Yes, Some(vote_phase), Some(slot))
             }
             Message::Closed { slot } => (
-                say!("message.closed"),
+                msg!("message.closed"),
                 SemanticColor::No,
                 Some(vote_phase),
                 Some(slot),
             ),
             Message::Decided { slot, decree } => {
-                let text = say!("message.is_decided", what = decree.command);
+                let text = msg!("message.is_decided", what = decree.command);
                 (text, SemanticColor::Neutral, Some(decide_phase), Some(slot))
             }
             Message::SyncRequest(_) => (
-                say!("vote.message.compare"),
+                msg!("vote.message.compare"),
                 SemanticColor::Neutral,
                 None,
                 None,
             ),
             Message::SyncResponse(_) => (
-                say!("vote.message.known"),
+                msg!("vote.message.known"),
                 SemanticColor::Neutral,
                 None,
                 None,
             ),
         };
-        let slot = slot.map(|slot| number_field(say!("field.slot"), slot + 1));
+        let slot = slot.map(|slot| number_field(msg!("field.slot"), slot + 1));
         MessageReport {
             text,
             tone,
@@ -147,9 +147,9 @@ impl Inspect for BallotlessVote {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Retransmit => say!("timer.votes"),
-            Timer::Repropose => say!("timer.again"),
-            Timer::Sync => say!("timer.compare"),
+            Timer::Retransmit => msg!("timer.votes"),
+            Timer::Repropose => msg!("timer.again"),
+            Timer::Sync => msg!("timer.compare"),
         }
     }
 }

@@ -2,8 +2,8 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_core::op::LogCommand;
-use quorate_core::say;
 
 use super::{CoordinatorVote, Durable, Message, Timer, Volatile};
 use crate::Slot;
@@ -42,17 +42,17 @@ impl Inspect for CoordinatorVote {
         let last = log.entries_from(log.first_slot()).last();
         let undecided = last.filter(|(_, entry)| !entry.decided);
         let mut report = voter_report(
-            say!("role.backup"),
+            msg!("role.backup"),
             undecided.map(|(_, entry)| entry.decree),
         );
-        report.fields.push(number_field(say!("field.term"), term));
+        report.fields.push(number_field(msg!("field.term"), term));
         match volatile {
             Volatile::Backup { primary } => {
-                let primary = primary.map(|node| node_field(say!("field.primary"), node));
+                let primary = primary.map(|node| node_field(msg!("field.primary"), node));
                 report.fields.extend(primary);
             }
             Volatile::Primary { proposals } => {
-                (report.role, report.tone) = (say!("role.coordinator"), SemanticColor::Accent);
+                (report.role, report.tone) = (msg!("role.coordinator"), SemanticColor::Accent);
                 for proposal in proposals {
                     let (slot, yes) = (proposal.slot, proposal.voters);
                     let decree = log.get(slot).map_or(LogCommand::NOOP, |entry| entry.decree);
@@ -69,22 +69,22 @@ impl Inspect for CoordinatorVote {
                 rejected_by,
                 ..
             } => {
-                (report.role, report.tone) = (say!("role.candidate"), SemanticColor::Wait);
-                report.caption = Some(say!("caption.candidate", term = term));
+                (report.role, report.tone) = (msg!("role.candidate"), SemanticColor::Wait);
+                report.caption = Some(msg!("caption.candidate", term = term));
                 let subject = CoordinatorSubject::Election(term);
                 let voters = (*supporters, *rejected_by);
                 report.counts.push(VoteCount {
-                    title: say!("raft.counts.votes", who = me, term = term),
+                    title: msg!("raft.counts.votes", who = me, term = term),
                     term: term.into(),
                     quorum_size: majority(self.0.nodes),
                     ..vote_count(&self.0, subject, LogCommand::NOOP, COLLECT, voters)
                 });
             }
             Volatile::Polling { claims } => {
-                (report.role, report.tone) = (say!("role.polling"), SemanticColor::Wait);
+                (report.role, report.tone) = (msg!("role.polling"), SemanticColor::Wait);
                 report.fields.push(InspectorField {
-                    name: say!("field.claims"),
-                    value: say!("plain.nodes", nodes = *claims),
+                    name: msg!("field.claims"),
+                    value: msg!("plain.nodes", nodes = *claims),
                 });
             }
         }
@@ -95,40 +95,40 @@ impl Inspect for CoordinatorVote {
         Some(
             durable
                 .log
-                .to_view(|term| term, |term| say!("log.term", term = term)),
+                .to_view(|term| term, |term| msg!("log.term", term = term)),
         )
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
             Message::Propose { decree, .. } => {
-                let text = say!("message.ask", what = decree.command);
+                let text = msg!("message.ask", what = decree.command);
                 (text, SemanticColor::Accent, Some(COLLECT))
             }
-            Message::Vote { .. } => (say!("message.yes"), SemanticColor::Yes, Some(COLLECT)),
-            Message::Reject { .. } => (say!("message.refuse"), SemanticColor::No, Some(COLLECT)),
+            Message::Vote { .. } => (msg!("message.yes"), SemanticColor::Yes, Some(COLLECT)),
+            Message::Reject { .. } => (msg!("message.refuse"), SemanticColor::No, Some(COLLECT)),
             Message::Commit { .. } => {
-                (say!("message.commit"), SemanticColor::Neutral, Some(COMMIT))
+                (msg!("message.commit"), SemanticColor::Neutral, Some(COMMIT))
             }
-            Message::Heartbeat { .. } => (say!("message.heartbeat"), SemanticColor::Neutral, None),
-            Message::CatchUp { .. } => (say!("message.catch_up"), SemanticColor::Neutral, None),
+            Message::Heartbeat { .. } => (msg!("message.heartbeat"), SemanticColor::Neutral, None),
+            Message::CatchUp { .. } => (msg!("message.catch_up"), SemanticColor::Neutral, None),
             Message::Decided { .. } => (
-                say!("message.decided"),
+                msg!("message.decided"),
                 SemanticColor::Neutral,
                 Some(COMMIT),
             ),
             Message::RequestSupport { term, .. } => {
-                let text = say!("message.elect", term = *term);
+                let text = msg!("message.elect", term = *term);
                 (text, SemanticColor::Wait, Some(COLLECT))
             }
-            Message::Support { .. } => (say!("message.support"), SemanticColor::Yes, Some(COLLECT)),
+            Message::Support { .. } => (msg!("message.support"), SemanticColor::Yes, Some(COLLECT)),
             Message::LeaderQuery => (
-                say!("message.who_leads"),
+                msg!("message.who_leads"),
                 SemanticColor::Wait,
                 Some(COLLECT),
             ),
             Message::LeaderClaim { term } => {
-                let text = say!("message.i_lead", term = *term);
+                let text = msg!("message.i_lead", term = *term);
                 (text, SemanticColor::Wait, Some(COLLECT))
             }
         };
@@ -144,8 +144,8 @@ impl Inspect for CoordinatorVote {
             Message::CatchUp { from_slot } => (None, Some(from_slot)),
             Message::Decided { .. } | Message::LeaderQuery => (None, None),
         };
-        let term = term.map(|term| number_field(say!("field.term"), term));
-        let slot = slot.map(|slot| number_field(say!("field.slot"), slot + 1));
+        let term = term.map(|term| number_field(msg!("field.term"), term));
+        let slot = slot.map(|slot| number_field(msg!("field.slot"), slot + 1));
         MessageReport {
             text,
             tone,
@@ -170,10 +170,10 @@ impl Inspect for CoordinatorVote {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Election => say!("timer.election"),
-            Timer::Heartbeat => say!("timer.heartbeat"),
-            Timer::Retransmit => say!("timer.votes"),
-            Timer::Poll => say!("timer.poll"),
+            Timer::Election => msg!("timer.election"),
+            Timer::Heartbeat => msg!("timer.heartbeat"),
+            Timer::Retransmit => msg!("timer.votes"),
+            Timer::Poll => msg!("timer.poll"),
         }
     }
 

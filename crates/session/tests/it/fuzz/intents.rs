@@ -6,7 +6,7 @@
 use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::NodeId;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_course::exercise::coding;
 use quorate_course::experiments::EXPERIMENTS;
 use quorate_course::real_systems::SYSTEMS;
@@ -86,7 +86,7 @@ impl Generator<'_> {
             1 => UpdateAvailable,
             1 => InstallUpdate,
             3 => CloseToast(session.toasts().latest().map_or(0, |toast| toast.id)),
-            1 => ShowError(say!("toast.choose_node")),
+            1 => ShowError(msg!("toast.choose_node")),
             24 => Learn(self.learn_intent(session)),
             14 => Lecture(self.lecture_intent(session)),
             12 => Search(self.search_intent(session)),
@@ -149,7 +149,7 @@ impl Generator<'_> {
             1 => Browse,
             // Valid files are a step of their own, which prints the path instead of the bytes.
             1 => Read(self.truncated_file()),
-            1 => Failed(say!("file.unsaved")),
+            1 => Failed(msg!("file.unsaved")),
             1 => Dragging(self.bool()),
             1 => Save,
             1 => Saved(self.text(), self.bool()),

@@ -1,7 +1,7 @@
 //! A serde `Deserializer` over parsed JSON that reports unknown, missing and mistyped fields with
 //! their path.
 
-use quorate_core::say;
+use quorate_core::msg;
 use serde::de::value::BorrowedStrDeserializer;
 use serde::de::{
     DeserializeSeed, Deserializer, EnumAccess, Error as _, MapAccess, SeqAccess, VariantAccess,
@@ -23,7 +23,7 @@ macro_rules! whole_numbers {
             };
             let Some(number) = number else {
                 let (min, max) = (<$kind>::MIN.to_string(), <$kind>::MAX.to_string());
-                let wanted = say!("file.expected_integer", min = min.as_str(), max = max.as_str());
+                let wanted = msg!("file.expected_integer", min = min.as_str(), max = max.as_str());
                 return Err(ParseError::new(wanted));
             };
             visitor.$visit(number)
@@ -61,21 +61,21 @@ impl<'de> Deserializer<'de> for &'de Value {
     fn deserialize_bool<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
         match self {
             Value::Bool(value) => visitor.visit_bool(*value),
-            _ => Err(ParseError::new(say!("file.expected_bool"))),
+            _ => Err(ParseError::new(msg!("file.expected_bool"))),
         }
     }
 
     fn deserialize_char<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
         match self {
             Value::String(text) if text.chars().count() == 1 => visitor.visit_str(text),
-            _ => Err(ParseError::new(say!("file.expected_char"))),
+            _ => Err(ParseError::new(msg!("file.expected_char"))),
         }
     }
 
     fn deserialize_str<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
         match self {
             Value::String(text) => visitor.visit_borrowed_str(text),
-            _ => Err(ParseError::new(say!("file.expected_string"))),
+            _ => Err(ParseError::new(msg!("file.expected_string"))),
         }
     }
 
@@ -101,14 +101,14 @@ impl<'de> Deserializer<'de> for &'de Value {
     fn deserialize_seq<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
         match self {
             Value::Array(items) => visitor.visit_seq(SeqAccessor { items, next: 0 }),
-            _ => Err(ParseError::new(say!("file.expected_list"))),
+            _ => Err(ParseError::new(msg!("file.expected_list"))),
         }
     }
 
     fn deserialize_map<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
         match self {
             Value::Object(fields) => visitor.visit_map(MapAccessor { fields, next: 0 }),
-            _ => Err(ParseError::new(say!("file.expected_object"))),
+            _ => Err(ParseError::new(msg!("file.expected_object"))),
         }
     }
 
@@ -140,7 +140,7 @@ impl<'de> Deserializer<'de> for &'de Value {
             Value::String(name) => (name, None),
             Value::Object(fields) if fields.len() == 1 => (&fields[0].0, Some(&fields[0].1)),
             _ => {
-                return Err(ParseError::new(say!(
+                return Err(ParseError::new(msg!(
                     "file.one_of",
                     known = join_names(known).as_str()
                 )));
@@ -171,7 +171,7 @@ impl Value {
         let name = if is_chinese { "zh" } else { name };
         let found = format!("\"{}\"", sanitize(text));
         let suggestion = format!("{{ \"{name}\": {found} }}");
-        Err(ParseError::new(say!(
+        Err(ParseError::new(msg!(
             "file.instead",
             plain = suggestion.as_str(),
             found = found.as_str()
@@ -249,7 +249,7 @@ impl<'de> EnumAccessor<'de> {
 
     fn payload(&self) -> Result<&'de Value, ParseError> {
         self.payload
-            .ok_or_else(|| self.add_context(ParseError::new(say!("file.variant_needs_value"))))
+            .ok_or_else(|| self.add_context(ParseError::new(msg!("file.variant_needs_value"))))
     }
 }
 
@@ -272,7 +272,7 @@ impl<'de> VariantAccess<'de> for EnumAccessor<'de> {
     fn unit_variant(self) -> Result<(), ParseError> {
         match self.payload {
             None | Some(Value::Null) => Ok(()),
-            Some(_) => Err(self.add_context(ParseError::new(say!("file.variant_takes_no_value")))),
+            Some(_) => Err(self.add_context(ParseError::new(msg!("file.variant_takes_no_value")))),
         }
     }
 

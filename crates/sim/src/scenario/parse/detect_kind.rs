@@ -1,7 +1,7 @@
 //! Helpers for guessing a file's kind from its top-level field names. Matching is fuzzy, so that
 //! one misspelled field does not make a lesson parse as a scenario and produce misleading errors.
 
-use quorate_core::say;
+use quorate_core::msg;
 use serde::de::{DeserializeOwned, Deserializer, Visitor};
 use serde::forward_to_deserialize_any;
 
@@ -53,7 +53,7 @@ impl<'de> Deserializer<'de> for FieldNameCollector<'_> {
     }
 
     fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, ParseError> {
-        Err(ParseError::new(say!("file.missing")))
+        Err(ParseError::new(msg!("file.missing")))
     }
 
     forward_to_deserialize_any! {

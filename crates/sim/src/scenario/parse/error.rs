@@ -4,7 +4,7 @@ use std::fmt;
 
 use quorate_core::expected::ExpectedValue;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use serde::de::{self, Expected, Unexpected};
 
 use super::aliases::join_names;
@@ -40,7 +40,7 @@ impl ParseError {
         if self.path.is_empty() {
             return self.message;
         }
-        say!(
+        msg!(
             "error.param",
             field = self.path.as_str(),
             why = self.message
@@ -81,7 +81,7 @@ impl std::error::Error for ParseError {}
 impl de::Error for ParseError {
     fn custom<T: fmt::Display>(description: T) -> ParseError {
         let description = description.to_string();
-        ParseError::new(say!(
+        ParseError::new(msg!(
             "file.invalid_value",
             found = sanitize(&description).as_str()
         ))
@@ -97,7 +97,7 @@ impl de::Error for ParseError {
 
     fn unknown_variant(found: &str, known: &'static [&'static str]) -> ParseError {
         let (found, known) = (sanitize(found), join_names(known));
-        ParseError::new(say!(
+        ParseError::new(msg!(
             "file.unknown_variant",
             found = found.as_str(),
             known = known.as_str()
@@ -106,11 +106,11 @@ impl de::Error for ParseError {
 
     fn unknown_field(found: &str, known: &'static [&'static str]) -> ParseError {
         let known = join_names(known);
-        ParseError::new(say!("file.unknown_field", known = known.as_str())).in_field(found)
+        ParseError::new(msg!("file.unknown_field", known = known.as_str())).in_field(found)
     }
 
     fn missing_field(name: &'static str) -> ParseError {
-        ParseError::new(say!("file.missing")).in_field(name)
+        ParseError::new(msg!("file.missing")).in_field(name)
     }
 }
 
@@ -118,6 +118,6 @@ fn expected_message(expected: &dyn Expected) -> LocalizedMsg {
     let description = expected.to_string();
     match ExpectedValue::from_description(&description) {
         Some(expected) => expected.message(),
-        None => say!("file.invalid_value", found = sanitize(&description)),
+        None => msg!("file.invalid_value", found = sanitize(&description)),
     }
 }

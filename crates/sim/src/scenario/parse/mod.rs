@@ -11,7 +11,7 @@ pub mod json;
 mod lints;
 
 use quorate_core::localized::{LocalizedMsg, MsgArg};
-use quorate_core::say;
+use quorate_core::msg;
 use serde::de::DeserializeOwned;
 
 use super::file::ScenarioFile;
@@ -44,9 +44,9 @@ pub fn deserialize<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, LocalizedMsg>
 fn parse_json(bytes: &[u8]) -> Result<Value, LocalizedMsg> {
     if bytes.len() > MAX_FILE_BYTES {
         let max = (MAX_FILE_BYTES >> 20) as u32;
-        return Err(say!("file.too_large", most = max));
+        return Err(msg!("file.too_large", most = max));
     }
-    let text = std::str::from_utf8(bytes).map_err(|_| say!("file.not_text"))?;
+    let text = std::str::from_utf8(bytes).map_err(|_| msg!("file.not_text"))?;
     // Some editors prepend a byte order mark.
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
     json::parse(text).map_err(ParseError::into_message)

@@ -3,7 +3,7 @@
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use serde::{Deserialize, Serialize};
 
 use super::{
@@ -278,10 +278,10 @@ fn unpack_tree(
 ) -> Result<BranchTree, LocalizedMsg> {
     // Check this before allocating, since each branch copies its parent's actions.
     if packed.branches.len() >= MAX_BRANCHES {
-        return Err(say!(
+        return Err(msg!(
             "error.param",
             field = "/branches",
-            why = say!("error.too_many", most = MAX_BRANCHES as u32)
+            why = msg!("error.too_many", most = MAX_BRANCHES as u32)
         ));
     }
     let mut tree = BranchTree::from_scenario(trunk);

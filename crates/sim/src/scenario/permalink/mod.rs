@@ -9,7 +9,7 @@ use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use quorate_protocols::params::{ParamValue, Params};
 use serde::{Deserialize, Serialize};
 
@@ -141,13 +141,13 @@ fn packed(scenario: &Scenario) -> (PackedScenario, PackedMix) {
 }
 
 fn invalid_link_error() -> LocalizedMsg {
-    say!("error.link_broken")
+    msg!("error.link_broken")
 }
 
 /// Decodes base64 after checking the length limit.
 fn decode_base64(text: &str) -> Result<Vec<u8>, LocalizedMsg> {
     if text.len() > MAX_LINK_BYTES {
-        return Err(say!("error.link_long"));
+        return Err(msg!("error.link_long"));
     }
     URL_SAFE_NO_PAD
         .decode(text.trim())
@@ -159,7 +159,7 @@ pub fn decode(text: &str) -> Result<Scenario, LocalizedMsg> {
     let bytes = decode_base64(text)?;
     let (format_byte, rest) = bytes.split_first().ok_or_else(invalid_link_error)?;
     if !matches!(*format_byte, FORMAT_BASIC | FORMAT_WITH_MIX) {
-        return Err(say!("error.link_newer"));
+        return Err(msg!("error.link_newer"));
     }
     let (packed, trailing): (PackedScenario, _) =
         postcard::take_from_bytes(rest).map_err(|_| invalid_link_error())?;

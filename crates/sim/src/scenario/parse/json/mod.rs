@@ -7,7 +7,7 @@ mod tests;
 use std::fmt;
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::say;
+use quorate_core::msg;
 use serde::de::{DeserializeSeed, Deserializer, Error, MapAccess, SeqAccess, Visitor};
 
 use super::error::{ParseError, sanitize};
@@ -77,11 +77,11 @@ fn syntax_error(text: &str, error: &serde_json::Error) -> LocalizedMsg {
     let next = rest.chars().next().unwrap_or_default();
     let (before, reason) = match next {
         // Web servers often return an HTML page for a directory or a missing file.
-        '<' if before.trim().is_empty() => return say!("file.web_page"),
-        _ if error.is_eof() => (before, say!("file.unexpected_end")),
-        '}' | ']' if last.ends_with(',') => (&last[..last.len() - 1], say!("file.trailing_comma")),
-        '"' | '{' | '[' if expects_comma => (last, say!("file.comma_missing")),
-        _ if next.is_control() => (before, say!("file.line_break")),
+        '<' if before.trim().is_empty() => return msg!("file.web_page"),
+        _ if error.is_eof() => (before, msg!("file.unexpected_end")),
+        '}' | ']' if last.ends_with(',') => (&last[..last.len() - 1], msg!("file.trailing_comma")),
+        '"' | '{' | '[' if expects_comma => (last, msg!("file.comma_missing")),
+        _ if next.is_control() => (before, msg!("file.line_break")),
         _ => (
             before,
             unexpected_token(next, rest, expects_comma && last.ends_with('"')),
@@ -89,7 +89,7 @@ fn syntax_error(text: &str, error: &serde_json::Error) -> LocalizedMsg {
     };
     let line = before.matches('\n').count() + 1;
     let column = before.chars().rev().take_while(|c| *c != '\n').count() + 1;
-    say!(
+    msg!(
         "file.invalid_json",
         line = line as u32,
         column = column as u32,
@@ -108,15 +108,15 @@ fn unexpected_token(next: char, rest: &str, after_string: bool) -> LocalizedMsg 
         '｝' => "}",
         '［' | '【' => "[",
         '］' | '】' => "]",
-        '/' | '#' => return say!("file.no_comments"),
-        _ if after_string && next.is_alphanumeric() => return say!("file.unescaped_quote"),
+        '/' | '#' => return msg!("file.no_comments"),
+        _ if after_string && next.is_alphanumeric() => return msg!("file.unescaped_quote"),
         _ => "",
     };
     let token_end = rest.find(|c: char| !c.is_ascii_alphanumeric());
     let found = sanitize(&rest[..token_end.unwrap_or(rest.len()).max(next.len_utf8())]);
     match replacement {
-        "" => say!("file.unexpected", found = found.as_str()),
-        _ => say!("file.instead", found = found.as_str(), plain = replacement),
+        "" => msg!("file.unexpected", found = found.as_str()),
+        _ => msg!("file.instead", found = found.as_str(), plain = replacement),
     }
 }
 
@@ -158,10 +158,10 @@ impl<'de> DeserializeSeed<'de> for ValueParser<'_> {
     fn deserialize<D: Deserializer<'de>>(mut self, input: D) -> Result<Value, D::Error> {
         self.state.values += 1;
         if self.state.values > MAX_VALUES {
-            return self.fail(say!("file.too_many", most = MAX_VALUES as u32));
+            return self.fail(msg!("file.too_many", most = MAX_VALUES as u32));
         }
         if self.remaining_depth == 0 {
-            return self.fail(say!("file.too_deep", most = MAX_DEPTH as u32));
+            return self.fail(msg!("file.too_deep", most = MAX_DEPTH as u32));
         }
         input.deserialize_any(self)
     }
@@ -196,7 +196,7 @@ impl<'de> Visitor<'de> for ValueParser<'_> {
 
     fn visit_str<E: Error>(mut self, text: &str) -> Result<Value, E> {
         if text.len() > MAX_STRING_BYTES {
-            self.fail(say!("file.long_text", most = MAX_STRING_BYTES as u32))
+            self.fail(msg!("file.long_text", most = MAX_STRING_BYTES as u32))
         } else {
             Ok(Value::String(text.to_owned()))
         }
@@ -221,10 +221,10 @@ impl<'de> Visitor<'de> for ValueParser<'_> {
         while let Some(name) = input.next_key::<String>()? {
             // This limit also bounds the quadratic search for duplicates.
             if fields.len() >= MAX_FIELDS {
-                return self.fail(say!("file.too_many", most = MAX_FIELDS as u32));
+                return self.fail(msg!("file.too_many", most = MAX_FIELDS as u32));
             }
             let value = if fields.iter().any(|(existing, _)| *existing == name) {
-                self.fail(say!("file.duplicate"))
+                self.fail(msg!("file.duplicate"))
             } else {
                 input.next_value_seed(self.child())
             };
