@@ -12,18 +12,18 @@
 //! depend on the language. A `context::Button` uses its `id`. The main ones are:
 //!
 //! - `run`: the root. Has `data-view`, `data-hash` (equal for equal runs), `data-step` and
-//!   `data-at` (the cursor), `data-end` (the last simulated step), `data-in-flight` and
+//!   `data-time-us` (the cursor), `data-end-step` (the last simulated step), `data-in-flight` and
 //!   `data-playing`.
-//! - `stage`: has `data-islands` (partition components, such as `1 2 3|4 5`) and `data-faults`.
-//!   Contains `client-A`… and `node-1`…, whose `data-condition` is `up`, `paused` or `down`.
-//! - `verdict`: the status line. `data-kind` is `idle`, `working`, `committed`, `blocked`,
-//!   `broken`, or `asked` while a quiz question is open.
-//! - `play`, `step-on`, `step-back`, `speed` and `timeline` (a slider in milliseconds).
-//! - `card`, with `data-lesson` and `data-beat`; `option-1`…, `learn-skip` and `learn-next`.
+//! - `stage`: has `data-components` (partition components, such as `1 2 3|4 5`) and `data-faults`.
+//!   Contains `client-A`… and `node-1`…, whose `data-status` is `up`, `paused` or `down`.
+//! - `status-line`: the status line. `data-kind` is `idle`, `working`, `committed`, `blocked`,
+//!   `broken`, or `quiz` while a quiz question is open.
+//! - `play`, `step-forward`, `step-back`, `speed` and `timeline` (a slider in milliseconds).
+//! - `card`, with `data-lesson` and `data-step`; `option-1`…, `learn-skip` and `learn-next`.
 //! - `learn`, `explore`, `present`, `library`, and `menu`, which contains `share`, `files` and
 //!   `language`.
-//! - `promises`: the property list. Rows have `data-promise` and `data-standing`.
-//! - `hunt`: the counterexample search, with `data-stand`.
+//! - `properties`: the property list. Rows have `data-property` and `data-status`.
+//! - `search`: the counterexample search, with `data-status`.
 
 pub mod app;
 pub mod browser;

@@ -266,8 +266,8 @@ impl SpeakerWindow {
         html! {
             <main class="speaker" data-testid="speaker">
                 <header>
-                    <b data-testid="time-gone">{ elapsed_text(state) }</b><span>{ schedule_status(position, state) }</span>
-                    <span class="push" /><span data-testid="speaker-moment">{ render(&progress, lang) }</span>
+                    <b data-testid="elapsed-time">{ elapsed_text(state) }</b><span>{ schedule_status(position, state) }</span>
+                    <span class="spacer" /><span data-testid="speaker-slide">{ render(&progress, lang) }</span>
                 </header>
                 <section class="speaker-notes">{ position.step().map(|step| notes(step, position, state)) }</section>
                 <aside>
@@ -279,7 +279,7 @@ impl SpeakerWindow {
                 <footer>
                     { self.button("PageUp", key!("speaker.back"), "outline") }
                     { self.button("PageDown", key!("speaker.forward"), "primary") }
-                    <span class="push" />
+                    <span class="spacer" />
                     { self.button("b", key!("speaker.toggle_black"), "quiet") }
                 </footer>
             </main>
@@ -348,7 +348,7 @@ fn notes(step: &LessonStep, position: &CoursePosition, state: &PresentationState
     };
     let if_asked_section = if_asked.and_then(paragraph).map(|text| {
         html! {
-            <div data-testid="speaker-asked"><h2>{ t(lang, key!("lecture.if_asked")) }</h2>{ text }</div>
+            <div data-testid="speaker-if-asked"><h2>{ t(lang, key!("lecture.if_asked")) }</h2>{ text }</div>
         }
     });
     if let Some([heading, ..]) = state.replacement_text.as_deref() {
@@ -372,7 +372,7 @@ fn notes(step: &LessonStep, position: &CoursePosition, state: &PresentationState
             }) }
             { paragraph(&step.outcome) }
             { paragraph(&step.explanation) }
-            if position.answer_shown && step.has_question() { <p class="soft">{ t(lang, key!("speaker.seen")) }</p> }
+            if position.answer_shown && step.has_question() { <p class="muted">{ t(lang, key!("speaker.seen")) }</p> }
             { if_asked_section }
         </>
     }

@@ -147,7 +147,7 @@ async fn animation_stops_when_app_is_destroyed() {
         let run = document()
             .query_selector("[data-testid=run]")
             .expect("the selector is valid");
-        run.and_then(|run| run.get_attribute("data-at"))
+        run.and_then(|run| run.get_attribute("data-time-us"))
     };
     sleep(std::time::Duration::from_millis(100)).await;
     let start = clock().expect("the app is mounted");

@@ -133,7 +133,7 @@ impl App {
         };
         let (heading, detail) = playback.caption(session.active_run().panels.moment.at);
         html! {
-            <p class="files-caption search-caption" data-testid="hunt-caption">
+            <p class="stage-caption search-caption" data-testid="search-caption">
                 <b>{ render(&heading, session.lang()) }</b>
                 <span>{ detail.map(|detail| render_capitalized(&detail, session.lang())) }</span>
             </p>
@@ -158,9 +158,9 @@ impl App {
             _ => return html! { <p hidden={true} /> },
         };
         html! {
-            <p class="files-caption search-caption" data-testid="hunt-going-on" hidden={*session.modal() == Modal::Search || session.search().verification().is_running()}>
+            <p class="stage-caption search-caption" data-testid="search-running" hidden={*session.modal() == Modal::Search || session.search().verification().is_running()}>
                 <span>{ render(&text, lang) }</span>
-                <Button id="hunt-look" class="small" intent={Intent::Search(SearchIntent::Open)}>{ t(lang, key!("search.show")) }</Button>
+                <Button id="search-show" class="small" intent={Intent::Search(SearchIntent::Open)}>{ t(lang, key!("search.show")) }</Button>
             </p>
         }
     }

@@ -287,8 +287,8 @@ impl App {
         let (run, session) = (self.run_attributes(), &self.session);
         let has_quiz = session.view() != View::Explore && session.lesson().is_run_unchanged();
         html! {
-            <div class="app embedded" data-testid="run" data-hash={run.hash} data-step={run.step} data-at={run.at}
-                data-end={run.end} data-in-flight={run.in_flight} data-playing={if session.active_run().playing { "yes" } else { "no" }}>
+            <div class="app embedded" data-testid="run" data-hash={run.hash} data-step={run.step} data-time-us={run.at}
+                data-end-step={run.end} data-in-flight={run.in_flight} data-playing={session.active_run().playing.to_string()}>
                 <header class="sr-only"><h1>{ "Quorate" }</h1></header>
                 <main class="workspace" id="stage-area" tabindex="-1">
                     <div class="captions">
@@ -305,7 +305,7 @@ impl App {
                         { t(session.lang(), key!("embed.open")) }
                     </a>
                 </footer>
-                <p class="sr-only" aria-live="polite" data-testid="spoken">{ &self.live_status.text }</p>
+                <p class="sr-only" aria-live="polite" data-testid="live-status">{ &self.live_status.text }</p>
             </div>
         }
     }

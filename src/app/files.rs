@@ -48,7 +48,7 @@ impl App {
             <>
                 <FilesDialog key={request} export={self.exporter.current()} on_options={self.on_export_options.clone()}
                     error={session.files().error().cloned()} />
-                <div class="files-drop-overlay" data-testid="drop-here" hidden={!session.files().is_dragging()}>
+                <div class="files-drop-overlay" data-testid="drop-overlay" hidden={!session.files().is_dragging()}>
                     <p>{ t(session.lang(), key!("export.drop_here")) }</p>
                 </div>
             </>
@@ -64,7 +64,7 @@ impl App {
         };
         let (text, lang) = with_fallback(session.lang(), &caption.en, &caption.zh);
         html! {
-            <p class="files-caption" dir="auto" aria-live="polite" data-testid="caption" lang={lang.tag()}>{ text }</p>
+            <p class="stage-caption" dir="auto" aria-live="polite" data-testid="caption" lang={lang.tag()}>{ text }</p>
         }
     }
 
@@ -123,7 +123,7 @@ pub(super) fn lint_warnings(heading: TextKey, messages: &[LocalizedMsg], lang: L
         return Html::default();
     }
     html! {
-        <details class="fold" data-testid="idle">
+        <details class="collapsible" data-testid="lint-warnings">
             <summary>{ t(lang, heading) }</summary>
             { message_list(messages, lang) }
         </details>
@@ -138,11 +138,11 @@ fn message_list(messages: &[LocalizedMsg], lang: Lang) -> Html {
 /// Reports whether the file's assertions hold, and lists those that fail.
 fn assertion_results(unmet: &[LocalizedMsg], lang: Lang) -> Html {
     let (all_met, heading) = match unmet {
-        [] => ("yes", key!("file.as_expected")),
-        _ => ("no", key!("file.not_as_expected")),
+        [] => ("true", key!("file.as_expected")),
+        _ => ("false", key!("file.not_as_expected")),
     };
     html! {
-        <div class="files-unmet" data-testid="as-expected" data-met={all_met}>
+        <div class="assertion-results" data-testid="assertion-results" data-passed={all_met}>
             <p>{ t(lang, heading) }</p>
             { message_list(unmet, lang) }
         </div>

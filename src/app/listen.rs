@@ -95,7 +95,7 @@ pub(super) fn notify_boot_script(event: &str) {
 /// their attributes, so a rejected or undone change would stay visible.
 pub(super) fn sync_form_controls() {
     sync_switches();
-    let Ok(selects) = document().query_selector_all("select[data-at]") else {
+    let Ok(selects) = document().query_selector_all("select[data-selected-index]") else {
         return;
     };
     for i in 0..selects.length() {
@@ -103,7 +103,9 @@ pub(super) fn sync_form_controls() {
             .get(i)
             .and_then(|node| node.dyn_into::<HtmlSelectElement>().ok());
         if let Some(select) = select
-            && let Some(index) = select.get_attribute("data-at").and_then(|i| i.parse().ok())
+            && let Some(index) = select
+                .get_attribute("data-selected-index")
+                .and_then(|i| i.parse().ok())
             && select.selected_index() != index
         {
             select.set_selected_index(index);
@@ -112,13 +114,13 @@ pub(super) fn sync_form_controls() {
 }
 
 fn sync_switches() {
-    let Ok(switches) = document().query_selector_all("input[data-on]") else {
+    let Ok(switches) = document().query_selector_all("input[data-checked]") else {
         return;
     };
     for i in 0..switches.length() {
         let switch = switches.get(i);
         if let Some(switch) = switch.and_then(|node| node.dyn_into::<HtmlInputElement>().ok()) {
-            switch.set_checked(switch.get_attribute("data-on").as_deref() == Some("true"));
+            switch.set_checked(switch.get_attribute("data-checked").as_deref() == Some("true"));
         }
     }
 }

@@ -55,7 +55,7 @@ impl App {
         let welcome = session.intro_prompt();
         let class = classes!(
             "app",
-            self.is_timeline_expanded().then_some("tall"),
+            self.is_timeline_expanded().then_some("timeline-expanded"),
             session
                 .active_run()
                 .comparison
@@ -66,26 +66,29 @@ impl App {
             self.presentation
                 .controls_visible
                 .then_some("pointer-active"),
-            session.presentation().is_blacked_out().then_some("black"),
+            session
+                .presentation()
+                .is_blacked_out()
+                .then_some("blacked-out"),
             session
                 .active_run()
                 .intersection
                 .is_some()
-                .then_some("overlapping"),
-            self.editor().is_some().then_some("writing"),
-            welcome.is_some().then_some("welcoming"),
+                .then_some("with-intersection"),
+            self.editor().is_some().then_some("with-editor"),
+            welcome.is_some().then_some("with-intro"),
             welcome
                 .as_ref()
                 .is_some_and(|prompt| prompt.shows_click_hint)
-                .then_some("touch"),
+                .then_some("click-hint"),
             welcome
                 .as_ref()
                 .is_some_and(|prompt| prompt.shows_partition_hint)
-                .then_some("draw"),
+                .then_some("partition-hint"),
         );
         html! {
             <div {class} data-view={view.id()} data-testid="run" data-hash={run.hash} data-step={run.step}
-                data-at={run.at} data-end={run.end} data-in-flight={run.in_flight} data-playing={if session.active_run().playing { "yes" } else { "no" }}>
+                data-time-us={run.at} data-end-step={run.end} data-in-flight={run.in_flight} data-playing={session.active_run().playing.to_string()}>
                 if view == View::Present {
                     { presentation_header(session, &self.page()) }
                 } else {
@@ -107,8 +110,8 @@ impl App {
                     { self.status_lines() }
                     { self.timeline_footer() }
                 }
-                <p class="sr-only" aria-live="polite" data-testid="spoken">{ &self.live_status.text }</p>
-                <p class="sr-only" aria-live="polite" data-testid="told">{ &self.announcement }</p>
+                <p class="sr-only" aria-live="polite" data-testid="live-status">{ &self.live_status.text }</p>
+                <p class="sr-only" aria-live="polite" data-testid="announcement">{ &self.announcement }</p>
                 if let Some(lecture) = session.closing_lecture() {
                     { closing_slide(lecture, session.public_page(), &self.page()) }
                 }
@@ -170,7 +173,7 @@ impl App {
         };
         html! {
             <div class="sides">
-                <p class="fork-note" data-testid="parting" hidden={second.fork.is_none()}>{ self.fork_summary() }</p>
+                <p class="fork-note" data-testid="fork-summary" hidden={second.fork.is_none()}>{ self.fork_summary() }</p>
                 { column(Side::First, &session.active_run().panels, &second.active.panels, &self.stage) }
                 { column(Side::Second, &second.active.panels, &session.active_run().panels, &self.second_stage) }
             </div>
@@ -199,7 +202,7 @@ impl App {
         let is_mounted = is_visible || session.active_run().position.step().is_none();
         html! {
             <>
-                <aside class="lesson-card float left" hidden={!is_visible} aria-label={t(session.lang(), key!("bar.learn"))}>
+                <aside class="lesson-card floating left" hidden={!is_visible} aria-label={t(session.lang(), key!("bar.learn"))}>
                     if is_mounted { { self.lesson_card() } }
                 </aside>
                 { self.editor().unwrap_or_default() }
@@ -255,7 +258,7 @@ impl App {
                         if session.active_run().panels.cluster.blocktree.is_none() {
                             { layout_switcher(session.active_run().layout, session.active_run().panels.cluster.has_logs(), session.lang()) }
                         }
-                        <div class="faults-here" data-testid="faults-here">
+                        <div class="fault-area" data-testid="fault-area">
                             <FaultSummary stage={stage.panels.cluster.clone()} pointer={stage.pointer} selected_nodes={stage.selection.nodes()} />
                         </div>
                     </>
@@ -298,27 +301,27 @@ impl App {
                 return html! { <aside hidden={true} /> };
             }
             return html! {
-                <aside class="panel float right" data-panel="heard" aria-label={t(lang, key!("received.title"))}>
+                <aside class="panel floating right" data-panel="received-values" aria-label={t(lang, key!("received.title"))}>
                     <ReceivedMatrix rows={received.clone()} />
                 </aside>
             };
         }
         let (content, id) = match panel {
-            None => (self.inspector(), "inspect"),
+            None => (self.inspector(), "inspector"),
             Some(Panel::Settings) => (self.settings(), "settings"),
             Some(Panel::About) => (self.about(), "about"),
             Some(Panel::Experiments(about)) => (
                 experiments_panel(about, self.is_dark(), self.page()),
-                "numbers",
+                "experiments",
             ),
-            Some(_) => (self.properties_panel(), "promises"),
+            Some(_) => (self.properties_panel(), "properties"),
         };
         let close = match panel {
             None => Intent::Select(Selection::Nothing),
             Some(_) => Intent::Panel(None),
         };
         html! {
-            <aside class="panel float right" data-panel={id} data-testid="panel" aria-label={t(lang, key!("panel.right"))}>
+            <aside class="panel floating right" data-panel={id} data-testid="panel" aria-label={t(lang, key!("panel.right"))}>
                 <Button id="panel-close" class="quiet square close" intent={close} label={t(lang, key!("dialog.close"))}>
                     { outline_icon(Icon::Close) }
                 </Button>
@@ -396,13 +399,13 @@ impl App {
             },
         };
         let class = classes!(
-            "verdicts",
+            "status-bar",
             session
                 .active_run()
                 .comparison
                 .second()
                 .is_some()
-                .then_some("two")
+                .then_some("side-by-side")
         );
         html! { <section {class} aria-label={t(session.lang(), key!("status.label"))}>{ lines }</section> }
     }
@@ -417,13 +420,13 @@ impl App {
             (Icon::Up, key!("time.more"))
         };
         html! {
-            <footer class="time" aria-label={t(lang, key!("panel.time"))}>
+            <footer class="timeline-bar" aria-label={t(lang, key!("panel.time"))}>
                 <span class="clock" data-testid="clock" ref={self.clock.clone()} />
                 { if expanded { self.timeline_header() } else { html! { <div hidden={true} /> } } }
                 <TimelineView handle={self.timeline.clone()} nodes={session.active_run().panels.cluster.nodes.len()}
                     clients={session.active_run().panels.cluster.clients.len()} now={session.active_run().panels.moment.at} end={session.active_run().panels.end.at}
                     collapsed={!expanded} />
-                <Button id="pull" class="quiet square" intent={Intent::ExpandTimeline(!expanded)} label={t(lang, label)} pressed={expanded}>
+                <Button id="timeline-toggle" class="quiet square" intent={Intent::ExpandTimeline(!expanded)} label={t(lang, label)} pressed={expanded}>
                     { outline_icon(icon) }
                 </Button>
             </footer>
@@ -441,7 +444,7 @@ impl App {
             .as_ref()
             .map(|event| render_capitalized(&event.description, lang));
         html! {
-            <div class="last">
+            <div class="timeline-header">
                 <span class="event-count" data-testid="event-count">{ render(&count, lang) }</span>
                 <span class="last-event" data-testid="last-event">{ last }</span>
                 <Button id="undo" class="quiet small" intent={Intent::Undo}>{ outline_icon(Icon::Undo) }{ t(lang, key!("playback.undo")) }</Button>

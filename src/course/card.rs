@@ -37,10 +37,10 @@ pub(crate) fn LessonCard(props: &LessonCardProps) -> Html {
         None => html! { <LessonEnd key={lesson.id.clone()} learning={position.clone()} /> },
     };
     html! {
-        <article data-testid="card" data-lesson={lesson.id.clone()} data-beat={(position.step_index + 1).to_string()}>
+        <article data-testid="card" data-lesson={lesson.id.clone()} data-step={(position.step_index + 1).to_string()}>
             // A quiz from a link is not part of the course.
             if lesson.number > 0 {
-                <div class="where">
+                <div class="lesson-progress">
                     // User-defined lessons have no course number.
                     if lesson.built_in_index().is_some() {
                         <span class="eyebrow">{ render(&msg!("learn.where", n = u32::from(lesson.number), of = super::lesson_count()), page.lang) }</span>
@@ -58,7 +58,7 @@ fn progress_dots(lesson: &Lesson, current: usize) -> Html {
     let step = |index: usize| {
         let class = match index {
             _ if index < current => "done",
-            _ if index == current => "here",
+            _ if index == current => "current",
             _ => "",
         };
         html! { <i key={index} {class} /> }
@@ -70,7 +70,7 @@ fn question(step: &LessonStep, answer: Option<Answer>, asking: bool, page: &AppC
     let lang = page.lang;
     let aside = match answer {
         None if asking => {
-            html! { <>{ page.t(key!("learn.waits")) }{ " " }{ link("learn-tell", LearnIntent::Reveal, page.t(key!("learn.tell"))) }</> }
+            html! { <>{ page.t(key!("learn.waits")) }{ " " }{ link("learn-reveal", LearnIntent::Reveal, page.t(key!("learn.tell"))) }</> }
         }
         None => {
             html! { <>{ page.t(key!("learn.watch")) }{ " " }{ link("learn-skip", LearnIntent::Skip, page.t(key!("learn.skip"))) }</> }
@@ -82,7 +82,7 @@ fn question(step: &LessonStep, answer: Option<Answer>, asking: bool, page: &AppC
     html! {
         <>
             <p data-testid="lesson-card">{ inline_markup(step.card.in_lang(lang)) }</p>
-            <h2 class="ask" data-testid="lesson-ask">{ non_breaking(step.prompt.in_lang(lang)) }</h2>
+            <h2 class="question" data-testid="lesson-question">{ non_breaking(step.prompt.in_lang(lang)) }</h2>
             { options(step, answer, lang) }
             <p class="aside">{ aside }</p>
         </>
@@ -121,17 +121,17 @@ fn explanation(
     };
     html! {
         <>
-            <h2 class="ask">{ non_breaking(step.prompt.in_lang(lang)) }</h2>
+            <h2 class="question">{ non_breaking(step.prompt.in_lang(lang)) }</h2>
             { outcome(step, position.answer, page) }
-            <div class="happened">
+            <div class="outcome">
                 <h3>{ page.t(key!("learn.happened")) }</h3>
-                <p data-testid="lesson-happened">{ inline_markup(step.outcome.in_lang(lang)) }</p>
+                <p data-testid="lesson-outcome">{ inline_markup(step.outcome.in_lang(lang)) }</p>
             </div>
             <div>
                 <h3>{ page.t(key!("learn.why")) }</h3>
                 <p>{ inline_markup(step.explanation.in_lang(lang)) }</p>
                 { step.experiment().map(|about| html! {
-                    <Button id="learn-numbers" class="link" intent={Intent::Panel(Some(Panel::Experiments(about)))}>{ page.t(key!("learn.numbers")) }</Button>
+                    <Button id="learn-experiment" class="link" intent={Intent::Panel(Some(Panel::Experiments(about)))}>{ page.t(key!("learn.numbers")) }</Button>
                 }) }
             </div>
             <Button id="learn-next" class="primary large" intent={Intent::Learn(LearnIntent::Next)}>{ page.t(next) }</Button>
@@ -158,10 +158,10 @@ pub(crate) fn outcome(step: &LessonStep, answer: Option<Answer>, page: &AppConte
     html! {
         <>
             { wrong_guess.map(|wrong_guess| html! {
-                <p class="missed">{ page.t(key!("learn.yours")) }{ " " }{ non_breaking(wrong_guess.text.in_lang(lang)) }</p>
+                <p class="wrong-guess">{ page.t(key!("learn.yours")) }{ " " }{ non_breaking(wrong_guess.text.in_lang(lang)) }</p>
             }) }
             { correct.map(|correct| html! {
-                <p class="option right" data-testid="lesson-answer">
+                <p class="option correct" data-testid="lesson-answer">
                     { outline_icon(Icon::Check) }<span>{ non_breaking(correct.text.in_lang(lang)) }</span>
                     <small>{ if guess.is_some() && wrong_guess.is_none() { page.t(key!("learn.right")) } else { "" } }</small>
                 </p>
@@ -208,7 +208,7 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
     }
     let task = |text: &LocalizedString, start_button: Html| {
         html! {
-            <div class="task">
+            <div class="exercise-intro">
                 <h3>{ page.t(key!("exercise.title")) }</h3>
                 <p>{ text.in_lang(lang) }</p>
                 { start_button }
@@ -216,12 +216,12 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
         }
     };
     let start_challenge = html! {
-        <Button id="task-begin" class="outline" intent={Intent::Learn(LearnIntent::StartChallenge(0))}>{ page.t(key!("exercise.begin")) }</Button>
+        <Button id="exercise-start" class="outline" intent={Intent::Learn(LearnIntent::StartChallenge(0))}>{ page.t(key!("exercise.begin")) }</Button>
     };
     let start_exercise = || {
         let exercise_open = exercise_open.clone();
         let onclick = move |_: MouseEvent| exercise_open.set(true);
-        html! { <button type="button" class="outline" data-testid="task-begin" {onclick}>{ page.t(key!("exercise.begin")) }</button> }
+        html! { <button type="button" class="outline" data-testid="exercise-start" {onclick}>{ page.t(key!("exercise.begin")) }</button> }
     };
     html! {
         <>
@@ -233,13 +233,13 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
                 <><h3>{ page.t(key!("learn.seen_in")) }</h3><p>{ inline_markup(systems.in_lang(lang)) }</p></>
             }) }
             if lesson.id == "majority" {
-                <Button id="learn-overlap" class="outline" intent={Intent::Intersection(IntersectionIntent::OpenTutorial)}>{ page.t(key!("intersection.why_three")) }</Button>
+                <Button id="learn-intersection" class="outline" intent={Intent::Intersection(IntersectionIntent::OpenTutorial)}>{ page.t(key!("intersection.why_three")) }</Button>
             }
             { next_button }
             // The review quiz covers majorities and partitions, so it needs the first lessons.
             if lesson.id != "again" && lesson.number >= 3 {
                 <p class="aside middle">
-                    <Button id="learn-again" class="link" intent={Intent::Learn(LearnIntent::ReviewQuiz)}>{ page.t(key!("review.begin")) }</Button>
+                    <Button id="learn-review" class="link" intent={Intent::Learn(LearnIntent::ReviewQuiz)}>{ page.t(key!("review.begin")) }</Button>
                 </p>
             }
             <p class="aside middle">

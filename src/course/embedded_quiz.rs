@@ -15,7 +15,7 @@ pub(crate) fn embedded_quiz(position: &CoursePosition, page: &AppContext) -> Htm
         html! {
             <>
                 { card::outcome(step, position.answer, page) }
-                <p data-testid="lesson-happened">{ inline_markup(step.outcome.in_lang(page.lang)) }</p>
+                <p data-testid="lesson-outcome">{ inline_markup(step.outcome.in_lang(page.lang)) }</p>
                 <p>{ inline_markup(step.explanation.in_lang(page.lang)) }</p>
             </>
         }
@@ -23,8 +23,8 @@ pub(crate) fn embedded_quiz(position: &CoursePosition, page: &AppContext) -> Htm
         card::options(step, position.answer, page.lang)
     };
     html! {
-        <section class="framed" data-testid="framed">
-            <h2 class="ask" data-testid="lesson-ask">{ step.prompt.in_lang(page.lang) }</h2>
+        <section class="embedded-quiz" data-testid="embedded-quiz">
+            <h2 class="question" data-testid="lesson-question">{ step.prompt.in_lang(page.lang) }</h2>
             { content }
         </section>
     }

@@ -62,9 +62,9 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
             render(&msg!("exercise.up", share = percent.as_str()), lang)
         });
         let (class, icon) = if results.passed {
-            ("yes", Icon::Check)
+            ("success", Icon::Check)
         } else {
-            ("no", Icon::Close)
+            ("danger", Icon::Close)
         };
         html! {
             <li {class}>
@@ -85,12 +85,12 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
         <div class="exercise" data-testid="exercise">
             <p>{ choose.text.in_lang(lang) }</p>
             { for choose.settings.iter().enumerate().map(setting) }
-            <button type="button" class="outline" data-testid="exercise-try" aria-disabled={(!ready).then_some("true")} {onclick}>
+            <button type="button" class="outline" data-testid="exercise-check" aria-disabled={(!ready).then_some("true")} {onclick}>
                 { page.t(key!("exercise.begin")) }
             </button>
             <div role="status">
                 <ul class="trials">{ for choose.trials.iter().zip(results.iter()).map(result) }</ul>
-                <p data-testid="exercise-said" class={passed.then_some("yes")}>{ feedback }</p>
+                <p data-testid="exercise-feedback" class={passed.then_some("success")}>{ feedback }</p>
             </div>
         </div>
     }
@@ -119,12 +119,12 @@ pub(crate) fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
         .zip(sort.items.get(answers.len().wrapping_sub(1)));
     let previous = previous.map(|(answer, item)| {
         let (class, icon) = if *answer == item.kind {
-            ("yes", Icon::Check)
+            ("success", Icon::Check)
         } else {
-            ("no", Icon::Close)
+            ("danger", Icon::Close)
         };
         let category = sort.kinds[item.kind - 1].in_lang(lang);
-        html! { <p class={classes!("before", class)}>{ outline_icon(icon) }<b>{ item.name.in_lang(lang) }</b><span>{ category }</span></p> }
+        html! { <p class={classes!("previous-answer", class)}>{ outline_icon(icon) }<b>{ item.name.in_lang(lang) }</b><span>{ category }</span></p> }
     });
     let current = match sort.items.get(answers.len()) {
         Some(item) => {
@@ -135,11 +135,11 @@ pub(crate) fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
                     updated.push(index + 1);
                     answers.set(updated);
                 };
-                html! { <button type="button" key={index} class="option" data-testid={format!("kind-{}", index + 1)} {onclick}>{ category.in_lang(lang) }</button> }
+                html! { <button type="button" key={index} class="option" data-testid={format!("category-{}", index + 1)} {onclick}>{ category.in_lang(lang) }</button> }
             };
             html! {
                 <>
-                    <h2 class="ask" data-testid="sort-thing">{ item.name.in_lang(lang) }</h2>
+                    <h2 class="question" data-testid="classify-item">{ item.name.in_lang(lang) }</h2>
                     <div class="options">{ for sort.kinds.iter().enumerate().map(category) }</div>
                 </>
             }
@@ -150,14 +150,14 @@ pub(crate) fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
             let feedback = render(&msg!("exercise.sorted", count = correct, of = total), lang);
             html! {
                 <>
-                    <p data-testid="exercise-said">{ feedback }</p>
-                    <button type="button" class="outline" data-testid="sort-again" {onclick}>{ page.t(key!("exercise.again")) }</button>
+                    <p data-testid="exercise-feedback">{ feedback }</p>
+                    <button type="button" class="outline" data-testid="classify-again" {onclick}>{ page.t(key!("exercise.again")) }</button>
                 </>
             }
         }
     };
     html! {
-        <div class="exercise sorting" data-testid="exercise">
+        <div class="exercise classify" data-testid="exercise">
             <p>{ sort.text.in_lang(lang) }</p>
             <div role="status">{ previous }</div>
             { current }

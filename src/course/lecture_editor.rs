@@ -43,26 +43,26 @@ pub(crate) fn LectureEditor(props: &LectureEditorProps) -> Html {
     let lecture = props.lecture.as_ref().filter(|_| open);
     let slide_count = lecture.map_or(0, |lecture| lecture.slides.len());
     html! {
-        <Dialog id="lecture-sheet" {open} title={page.t(key!("lecture.title"))} close_intent={Intent::Lecture(LectureIntent::Open(false))}>
+        <Dialog id="lecture-dialog" {open} title={page.t(key!("lecture.title"))} close_intent={Intent::Lecture(LectureIntent::Open(false))}>
             if open {
                 <div class="lecture-editor">
                     { lecture.filter(|_| slide_count > 0).map(|lecture| editor_body(lecture, props.slide.min(slide_count - 1), page)) }
                     if slide_count == 0 {
                         <div class="lecture-empty" data-testid="lecture-empty">
                             <p>{ inline_markup(page.t(key!("lecture.empty"))) }</p>
-                            { button(page, "lecture-keep", key!("lecture.add_current"), LectureIntent::AddSlide, "primary large") }
-                            { button(page, "lecture-ready-made", key!("lecture.built_in"), LectureIntent::Edit(LectureEdit::AppendBuiltIn), "large") }
+                            { button(page, "lecture-add-slide", key!("lecture.add_current"), LectureIntent::AddSlide, "primary large") }
+                            { button(page, "lecture-add-built-in", key!("lecture.built_in"), LectureIntent::Edit(LectureEdit::AppendBuiltIn), "large") }
                         </div>
                     }
                     { props.error.as_ref().map(|reason| html! {
-                        <p class="files-error" role="alert" data-testid="lecture-refused">{ render(&msg!("file.rejected", why = reason.clone()), page.lang) }</p>
+                        <p class="files-error" role="alert" data-testid="lecture-error">{ render(&msg!("file.rejected", why = reason.clone()), page.lang) }</p>
                     }) }
                     <footer>
                         if props.can_undo {
                             { button(page, "lecture-undo", key!("playback.undo"), LectureIntent::Edit(LectureEdit::Undo), "") }
                         }
-                        <span class="soft" role="status">{ page.t(if props.unsaved { key!("lecture.not_saved") } else { key!("lecture.saved") }) }</span>
-                        <span class="push" />
+                        <span class="muted" role="status">{ page.t(if props.unsaved { key!("lecture.not_saved") } else { key!("lecture.saved") }) }</span>
+                        <span class="spacer" />
                         <Button id="lecture-open-file" intent={Intent::Files(FilesIntent::Browse)}>{ page.t(key!("lecture.open_file")) }</Button>
                         if slide_count > 0 {
                             { button(page, "lecture-save", key!("lecture.save"), LectureIntent::Save, "") }
@@ -113,14 +113,14 @@ fn editor_body(lecture: &Rc<Lecture>, selected: usize, page: &AppContext) -> Htm
         let name = slide_title(slide, lang);
         let is_selected = index == selected;
         html! {
-            <li key={index} class={is_selected.then_some("here")}>
-                <Button id={format!("own-{}", index + 1)} class="lesson" intent={change(LectureEdit::SelectSlide(index))} pressed={is_selected}>
+            <li key={index} class={is_selected.then_some("current")}>
+                <Button id={format!("slide-{}", index + 1)} class="lesson" intent={change(LectureEdit::SelectSlide(index))} pressed={is_selected}>
                     <i>{ index + 1 }</i><span>{ name }</span>
                 </Button>
                 if is_selected {
-                    <Button id="own-up" class="quiet square" intent={change(LectureEdit::MoveUp(index))} disabled={index == 0} label={page.t(key!("lecture.up"))}>{ outline_icon(Icon::Up) }</Button>
-                    <Button id="own-down" class="quiet square" intent={change(LectureEdit::MoveDown(index))} disabled={index == last} label={page.t(key!("lecture.down"))}>{ outline_icon(Icon::Down) }</Button>
-                    <Button id="own-remove" class="quiet square" intent={change(LectureEdit::RemoveSlide(index))} label={page.t(key!("lecture.remove"))}>{ outline_icon(Icon::Close) }</Button>
+                    <Button id="slide-move-up" class="quiet square" intent={change(LectureEdit::MoveUp(index))} disabled={index == 0} label={page.t(key!("lecture.up"))}>{ outline_icon(Icon::Up) }</Button>
+                    <Button id="slide-move-down" class="quiet square" intent={change(LectureEdit::MoveDown(index))} disabled={index == last} label={page.t(key!("lecture.down"))}>{ outline_icon(Icon::Down) }</Button>
+                    <Button id="slide-remove" class="quiet square" intent={change(LectureEdit::RemoveSlide(index))} label={page.t(key!("lecture.remove"))}>{ outline_icon(Icon::Close) }</Button>
                 }
             </li>
         }
@@ -141,7 +141,7 @@ fn editor_body(lecture: &Rc<Lecture>, selected: usize, page: &AppContext) -> Htm
             </div>
             <div class="lecture-slides">
                 <ol>{ for lecture.slides.iter().enumerate().map(row) }</ol>
-                { button(page, "lecture-keep", key!("lecture.add_current"), LectureIntent::AddSlide, "") }
+                { button(page, "lecture-add-slide", key!("lecture.add_current"), LectureIntent::AddSlide, "") }
                 <label class="form-field">{ page.t(key!("lecture.closing")) }
                     <textarea rows="3" data-testid="lecture-closing" value={closing} onchange={on_closing} />
                 </label>
@@ -172,23 +172,23 @@ impl SlideForm {
                 { match &self.slide.content {
                     SlideContent::Custom(step) => html! { <>{ self.custom_step_fields(step) }{ self.caption_fields() }</> },
                     SlideContent::BuiltIn(place) => html! {
-                        <p>{ place.step().map(|step| step.prompt.in_lang(lang)) }{ " " }<span class="soft">{ self.page.t(key!("lecture.of_lesson")) }</span></p>
+                        <p>{ place.step().map(|step| step.prompt.in_lang(lang)) }{ " " }<span class="muted">{ self.page.t(key!("lecture.of_lesson")) }</span></p>
                     },
                 } }
-                { self.text_area("own-notes", key!("lecture.notes"), &notes, move |slide, text| {
+                { self.text_area("slide-notes", key!("lecture.notes"), &notes, move |slide, text| {
                     let mut localized = slide.notes().cloned().unwrap_or_default();
                     set_translation(&mut localized, lang, text);
                     slide.notes = Some(localized);
                 }) }
-                { self.text_area("own-if-asked", key!("lecture.if_asked"), &if_asked, move |slide, text| {
+                { self.text_area("slide-if-asked", key!("lecture.if_asked"), &if_asked, move |slide, text| {
                     set_translation(slide.if_asked.get_or_insert_default(), lang, text);
                 }) }
                 <div class="slide-timing">
                     { self.time_fields() }
-                    <NumberField id="own-minutes" label={self.page.t(key!("lecture.minutes"))} min={0} max={90}
+                    <NumberField id="slide-minutes" label={self.page.t(key!("lecture.minutes"))} min={0} max={90}
                         value={self.slide.minutes.unwrap_or(0)} on_change={minutes} />
                 </div>
-                { button(&self.page, "own-present", key!("lecture.from_here"), LectureIntent::Present(self.index), "") }
+                { button(&self.page, "slide-present", key!("lecture.from_here"), LectureIntent::Present(self.index), "") }
             </>
         }
     }
@@ -207,8 +207,8 @@ impl SlideForm {
         );
         html! {
             <>
-                { self.text_field("own-card", key!("lecture.card"), &step.card, placeholder(&step.card, &run), MAX_CARD_LEN, move |step, text| set_translation(&mut step.card, lang, text)) }
-                { self.text_field("own-ask", key!("lecture.ask"), &step.prompt, None, MAX_LINE_LEN, move |step, text| set_translation(&mut step.prompt, lang, text)) }
+                { self.text_field("slide-card", key!("lecture.card"), &step.card, placeholder(&step.card, &run), MAX_CARD_LEN, move |step, text| set_translation(&mut step.card, lang, text)) }
+                { self.text_field("slide-prompt", key!("lecture.ask"), &step.prompt, None, MAX_LINE_LEN, move |step, text| set_translation(&mut step.prompt, lang, text)) }
                 <fieldset class="slide-options">
                     <legend>{ self.page.t(key!("lecture.options")) }</legend>
                     { for (0..MAX_OPTIONS).map(|index| self.option(step, index)) }
@@ -246,9 +246,9 @@ impl SlideForm {
         let is_correct = option.is_some_and(|option| option.correct);
         html! {
             <div key={index} class="slide-option">
-                <input type="text" data-testid={format!("own-option-{}", index + 1)} aria-label={letter.clone()} placeholder={letter} maxlength={MAX_LINE_LEN.to_string()}
+                <input type="text" data-testid={format!("slide-option-{}", index + 1)} aria-label={letter.clone()} placeholder={letter} maxlength={MAX_LINE_LEN.to_string()}
                     value={option.map_or("", |option| option.text.in_lang(lang)).to_owned()} onchange={on_text} />
-                <button type="button" class="small" data-testid={format!("own-right-{}", index + 1)} hidden={option.is_none()}
+                <button type="button" class="small" data-testid={format!("slide-correct-{}", index + 1)} hidden={option.is_none()}
                     aria-pressed={is_correct.to_string()} onclick={on_toggle_correct}>{ self.page.t(key!("lecture.right")) }</button>
             </div>
         }
@@ -278,11 +278,11 @@ impl SlideForm {
             let text = with_fallback(lang, &caption.en, &caption.zh).0.to_owned();
             html! {
                 <li key={format!("{} {text}", caption.at.0)}>
-                    <NumberField id={format!("own-stop-{}-at", index + 1)} label={self.page.t(key!("lecture.stop_at"))} unit="ms" min={0} max={MAX_TIME_MS} step={50}
+                    <NumberField id={format!("slide-caption-{}-time", index + 1)} label={self.page.t(key!("lecture.stop_at"))} unit="ms" min={0} max={MAX_TIME_MS} step={50}
                         value={ms(caption.at)} on_change={on_time} />
-                    <textarea rows="2" data-testid={format!("own-stop-{}", index + 1)} aria-label={self.page.t(key!("lecture.stop"))} maxlength={MAX_CARD_LEN.to_string()}
+                    <textarea rows="2" data-testid={format!("slide-caption-{}", index + 1)} aria-label={self.page.t(key!("lecture.stop"))} maxlength={MAX_CARD_LEN.to_string()}
                         value={text} onchange={on_text} />
-                    <button type="button" class="quiet square" data-testid={format!("own-stop-{}-drop", index + 1)} aria-label={self.page.t(key!("lecture.stop_drop"))}
+                    <button type="button" class="quiet square" data-testid={format!("slide-caption-{}-remove", index + 1)} aria-label={self.page.t(key!("lecture.stop_drop"))}
                         title={self.page.t(key!("lecture.stop_drop"))} onclick={on_remove}>{ outline_icon(Icon::Close) }</button>
                 </li>
             }
@@ -315,9 +315,9 @@ impl SlideForm {
         });
         html! {
             <>
-                <NumberField id="own-begins" label={self.page.t(key!("lecture.begins"))} unit="ms" min={0} max={MAX_TIME_MS} step={100}
+                <NumberField id="slide-start" label={self.page.t(key!("lecture.begins"))} unit="ms" min={0} max={MAX_TIME_MS} step={100}
                     value={ms(step.ask_at)} on_change={on_start} />
-                <NumberField id="own-ends" label={self.page.t(key!("lecture.ends"))} hint={self.page.t(key!("lecture.ends_hint"))} unit="ms" min={ms(step.ask_at)} max={MAX_TIME_MS} step={100}
+                <NumberField id="slide-end" label={self.page.t(key!("lecture.ends"))} hint={self.page.t(key!("lecture.ends_hint"))} unit="ms" min={ms(step.ask_at)} max={MAX_TIME_MS} step={100}
                     value={ms(step.until)} on_change={on_end} />
             </>
         }

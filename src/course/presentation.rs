@@ -44,8 +44,8 @@ pub(crate) fn presentation_header(session: &Session, page: &AppContext) -> Html 
     });
     html! {
         <header class="present-head">
-            <h1 data-testid="wall-ask">{ non_breaking(&text.unwrap_or_else(|| session.run_name())) }</h1>
-            { card.map(|text| html! { <p data-testid="wall-card">{ inline_markup(text.in_lang(page.lang)) }</p> }) }
+            <h1 data-testid="slide-question">{ non_breaking(&text.unwrap_or_else(|| session.run_name())) }</h1>
+            { card.map(|text| html! { <p data-testid="slide-subtitle">{ inline_markup(text.in_lang(page.lang)) }</p> }) }
             { session.active_run().mode.detour().map(|detour| html! {
                 <p class="detour" data-testid="detour">
                     { render(&msg!("presentation.detour", what = detour.description.clone()), page.lang) }
@@ -54,15 +54,15 @@ pub(crate) fn presentation_header(session: &Session, page: &AppContext) -> Html 
             }) }
             <div class="present-tools">
                 { progress.map(|progress| html! {
-                    <Button id="moments" intent={Intent::Learn(LearnIntent::SlideList(true))} hint={page.t(key!("keys.slides"))}>{ progress }</Button>
+                    <Button id="slide-list-open" intent={Intent::Learn(LearnIntent::SlideList(true))} hint={page.t(key!("keys.slides"))}>{ progress }</Button>
                 }) }
-                <Button id="keep-here" intent={Intent::Lecture(LectureIntent::AddSlide)} hint={page.t(key!("lecture.add_hint"))}>{ page.t(key!("lecture.add")) }</Button>
+                <Button id="present-add-slide" intent={Intent::Lecture(LectureIntent::AddSlide)} hint={page.t(key!("lecture.add_hint"))}>{ page.t(key!("lecture.add")) }</Button>
                 <Button id="speaker-open" intent={Intent::Learn(LearnIntent::OpenSpeakerWindow)}>{ page.t(key!("keys.speaker")) }</Button>
                 <Button id="present-end" intent={Intent::View(View::Learn)} hint={page.t(key!("keys.end"))}>
                     { outline_icon(Icon::Close) }{ page.t(key!("presentation.end")) }
                 </Button>
             </div>
-            { session.presentation().typed_slide().map(|slide_number| html! { <p class="wanted">{ slide_number }<kbd>{ "Enter" }</kbd></p> }) }
+            { session.presentation().typed_slide().map(|slide_number| html! { <p class="typed-slide">{ slide_number }<kbd>{ "Enter" }</kbd></p> }) }
         </header>
     }
 }
@@ -103,7 +103,7 @@ pub(crate) fn closing_slide(lecture: &Lecture, url: &str, page: &AppContext) -> 
                 <figure>{ qr_code(&code, url, lang) }<figcaption>{ url }</figcaption></figure>
             }) }
             if !is_reachable_url(url) {
-                <Button id="closing-phones" class="while-pointer-active" intent={Intent::OpenTool(Tool::Share)}>{ page.t(key!("presentation.show_qr")) }</Button>
+                <Button id="closing-share" class="while-pointer-active" intent={Intent::OpenTool(Tool::Share)}>{ page.t(key!("presentation.show_qr")) }</Button>
             }
         </section>
     }
@@ -117,8 +117,8 @@ pub(crate) fn lettered_options(position: &CoursePosition, lang: Lang) -> Html {
     let option = |(index, choice): (usize, &QuizOption)| {
         let class = match (position.answer_shown, choice.correct) {
             (false, _) => None,
-            (true, true) => Some("right"),
-            (true, false) => Some("wrong"),
+            (true, true) => Some("correct"),
+            (true, false) => Some("incorrect"),
         };
         let letter = char::from(b'A' + index as u8);
         html! { <li key={index} {class}><i>{ letter }</i><span>{ non_breaking(choice.text.in_lang(lang)) }</span></li> }
@@ -148,7 +148,7 @@ pub(crate) fn SlideList(props: &SlideListProps) -> Html {
         let minutes = minutes.map(|n| render(&msg!("presentation.minutes", n = n), page.lang));
         html! {
             <li key={index}>
-                <Button id={format!("moment-{}", index + 1)} class="lesson" intent={Intent::Learn(LearnIntent::GoToSlide(index))}
+                <Button id={format!("go-to-slide-{}", index + 1)} class="lesson" intent={Intent::Learn(LearnIntent::GoToSlide(index))}
                     pressed={index == position.slide_index()}>
                     <i>{ index + 1 }</i><span>{ name }</span><small>{ minutes }</small>
                 </Button>
@@ -158,8 +158,8 @@ pub(crate) fn SlideList(props: &SlideListProps) -> Html {
     let rows = position.slides().into_iter().enumerate();
     let rows = rows.filter(|_| open).map(slide);
     html! {
-        <Dialog id="moments-sheet" {open} title={page.t(key!("presentation.slides"))} close_intent={Intent::Learn(LearnIntent::SlideList(false))}>
-            <ol class="moments">{ for rows }</ol>
+        <Dialog id="slide-list-dialog" {open} title={page.t(key!("presentation.slides"))} close_intent={Intent::Learn(LearnIntent::SlideList(false))}>
+            <ol class="slide-list">{ for rows }</ol>
         </Dialog>
     }
 }

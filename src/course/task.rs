@@ -40,19 +40,19 @@ pub(crate) fn challenge_banner(
     let button = |id, class: &'static str, intent, label| html! { <Button {id} {class} intent={Intent::Learn(intent)}>{ page.t(label) }</Button> };
     let has_next = class == Some("done") && challenge.then.is_some();
     html! {
-        <p class={classes!("files-caption", "task-line", class)} data-testid="task" role="status">
+        <p class={classes!("stage-caption", "challenge-banner", class)} data-testid="challenge" role="status">
             <b>{ challenge.text.in_lang(page.lang) }</b>
-            <span data-testid="task-said">{ feedback.map(|feedback| render(&feedback, page.lang)) }</span>
+            <span data-testid="challenge-feedback">{ feedback.map(|feedback| render(&feedback, page.lang)) }</span>
             if has_next {
-                { button("task-next", "small primary", LearnIntent::StartChallenge(number + 1), key!("exercise.next")) }
+                { button("challenge-next", "small primary", LearnIntent::StartChallenge(number + 1), key!("exercise.next")) }
             }
             if finished {
-                { button("task-again", "small", LearnIntent::StartChallenge(number), key!("exercise.again")) }
+                { button("challenge-retry", "small", LearnIntent::StartChallenge(number), key!("exercise.again")) }
             }
             if challenge.is_impossible() && !searched {
-                { button("task-search", "small", LearnIntent::GiveUp, key!("exercise.search")) }
+                { button("challenge-search", "small", LearnIntent::GiveUp, key!("exercise.search")) }
             }
-            { button("task-leave", "small quiet", LearnIntent::Return, key!("exercise.leave")) }
+            { button("challenge-leave", "small quiet", LearnIntent::Return, key!("exercise.leave")) }
         </p>
     }
 }

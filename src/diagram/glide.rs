@@ -47,7 +47,7 @@ impl HorizontalMover {
         // Cannot fail: the class name is valid.
         self.element
             .class_list()
-            .toggle_with_force("away", !visible)
+            .toggle_with_force("off-screen", !visible)
             .ok();
     }
 }

@@ -58,7 +58,7 @@ pub(crate) fn BranchLanes(props: &BranchLanesProps) -> Html {
     let height = ROW_HEIGHT * data.branches.len() as f64 + 4.0;
     let lanes = data.branches.iter().enumerate();
     html! {
-        <div class="lanes" data-testid="lane-tree">
+        <div class="lanes" data-testid="branch-lanes">
             <svg width={format_coord(width * data.scale)} height={format_coord(height * data.scale)}
                 viewBox={format!("0 0 {width:.1} {height:.1}")} role="group"
                 aria-label={page.t(key!("stage.branches"))}>
@@ -127,7 +127,7 @@ fn branch_lane(
         }
     };
     html! {
-        <g key={lane.id.0} class={classes!("lane", is_current.then_some("here"))} role="button" tabindex="0"
+        <g key={lane.id.0} class={classes!("lane", is_current.then_some("current"))} role="button" tabindex="0"
             data-testid={format!("lane-{}", lane.id.0)} aria-label={name}
             aria-current={is_current.then_some("true")} {onclick} {onkeydown}>
             <rect class="lane-hit" x="0" y={format_coord(y(row) - ROW_HEIGHT / 2.0)} width={format_coord(total_width)}

@@ -68,7 +68,7 @@ pub(crate) fn DiagramView(props: &DiagramProps) -> Html {
         <section class="diagram" data-testid="diagram" aria-label={t(lang, key!("diagram.title"))}>
             { header(handle, &info, lang) }
             <div key="axis" class="timeline-axis diagram-axis" role="application" tabindex="0" data-testid="diagram-axis"
-                aria-label={t(lang, key!("diagram.title"))} aria-describedby="diagram-words" ref={root}
+                aria-label={t(lang, key!("diagram.title"))} aria-describedby="diagram-description" ref={root}
                 {onkeydown} onpointerdown={pointer(DiagramHandlers::press)} onpointermove={pointer(DiagramHandlers::move_to)}
                 onpointerup={pointer(DiagramHandlers::release)} onpointercancel={pointer(DiagramHandlers::cancel)}
                 onpointerleave={pointer(DiagramHandlers::leave)} {ondblclick}>
@@ -104,7 +104,7 @@ fn header(handle: &DiagramHandle, info: &DiagramInfo, lang: Lang) -> Html {
             <h2 class="eyebrow">{ t(lang, key!("diagram.title")) }</h2>
             <div class="diagram-tools" role="toolbar" aria-label={t(lang, key!("diagram.tools"))}>
                 if info.has_background {
-                    <button type="button" class="small" data-testid="diagram-fold"
+                    <button type="button" class="small" data-testid="diagram-collapse"
                         title={t(lang, key!("diagram.fold_hint"))} aria-pressed={(!info.expand_background).to_string()}
                         onclick={toggle_background}>
                         { t(lang, key!("diagram.fold")) }
@@ -172,8 +172,8 @@ fn elide_placeholders(text: &str) -> String {
 fn selection_summary(info: &DiagramInfo, lang: Lang, handlers: &DiagramHandlers) -> Html {
     let handlers = handlers.clone();
     html! {
-        <p key="words" class="diagram-description" id="diagram-words" aria-live="polite"
-            data-testid="diagram-words">
+        <p key="words" class="diagram-description" id="diagram-description" aria-live="polite"
+            data-testid="diagram-description">
             if let Some(SelectedEvent { event, past_count, future_count }) = &info.selected {
                 <>
                     <span class="diagram-event">
@@ -181,19 +181,19 @@ fn selection_summary(info: &DiagramInfo, lang: Lang, handlers: &DiagramHandlers)
                         { " · " }
                         { render(&event.description, lang) }
                     </span>
-                    <span class="diagram-led">
+                    <span class="diagram-causes">
                         { render(&msg!("diagram.led", count = *past_count as u32), lang) }
                     </span>
-                    <span class="diagram-followed">
+                    <span class="diagram-effects">
                         { render(&msg!("diagram.followed", count = *future_count as u32), lang) }
                     </span>
-                    <button type="button" class="small" data-testid="diagram-go"
+                    <button type="button" class="small" data-testid="diagram-seek"
                         onclick={move |_| handlers.seek_to_selected()}>
                         { t(lang, key!("diagram.go")) }
                     </button>
                 </>
             } else {
-                <span class="soft">{ t(lang, key!("diagram.hint")) }</span>
+                <span class="muted">{ t(lang, key!("diagram.hint")) }</span>
             }
         </p>
     }

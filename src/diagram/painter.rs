@@ -194,7 +194,7 @@ impl DiagramPainter {
                 .show(picture, &self.palette, self.axis.scale);
             // Exposed for tests and benchmarks.
             let count = self.diagram.arrows.len().to_string();
-            elements.root.set_attribute("data-shown", &count).ok();
+            elements.root.set_attribute("data-arrows", &count).ok();
         }
     }
 

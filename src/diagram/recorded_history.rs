@@ -97,13 +97,13 @@ pub(crate) fn RecordedLanes(props: &RecordedLanesProps) -> Html {
         html! {
             <g>
                 <line x1={format_coord(lines.left)} x2={format_coord(lines.right)} y1={format_coord(y)} y2={format_coord(y)} />
-                <text class="whose" x={format_coord(lines.left - 12.0)} y={format_coord(y + 4.0)} text-anchor="end">{ client.letter() }</text>
+                <text class="client-letter" x={format_coord(lines.left - 12.0)} y={format_coord(y + 4.0)} text-anchor="end">{ client.letter() }</text>
                 { for bars }
             </g>
         }
     };
     html! {
-        <figure class="real" data-testid="real">
+        <figure class="recorded-history" data-testid="recorded-history">
             <figcaption title={time_scale_note(recorded, lang)}>{ render(&caption, lang) }</figcaption>
             <svg width={format_coord(total_width * scale)} height={format_coord(total_height * scale)} viewBox={format!("0 0 {total_width:.1} {total_height:.1}")}
                 role="img" aria-label={render(&caption, lang)}>

@@ -82,9 +82,9 @@ pub(crate) fn TimelineView(props: &TimelineProps) -> Html {
                 { zoom("zoom-in", "+", key!("stage.zoom_in"), |axis| axis.zoom(None, 0.5)) }
                 { zoom("zoom-fit", "↔", key!("stage.zoom_fit"), TimeAxis::fit) }
                 // For narrow windows, where these do not fit in the playback controls.
-                <Button key="diagram" id="diagram-narrow" intent={Intent::OpenTool(Tool::Diagram)}
+                <Button key="diagram" id="timeline-diagram" intent={Intent::OpenTool(Tool::Diagram)}
                     icon={filled_icons::DIAGRAM} label={t(lang, key!("playback.diagram"))} class="narrow-only" />
-                <Button key="branches" id="branches-narrow" intent={Intent::OpenTool(Tool::Branches)}
+                <Button key="branches" id="timeline-branches" intent={Intent::OpenTool(Tool::Branches)}
                     icon={filled_icons::BRANCHES} label={t(lang, key!("playback.branches"))} class="narrow-only" />
             </div>
             <BranchLanes key="lanes" data={info.lanes} />

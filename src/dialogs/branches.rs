@@ -45,7 +45,7 @@ pub(crate) fn BranchesDialog(props: &BranchesDialogProps) -> Html {
     let (page, tree) = (&use_app_context(), props.tree.as_ref());
     let lang = page.lang;
     html! {
-        <Dialog id="branches-sheet" open={tree.is_some()} title={t(lang, key!("branches.title"))}
+        <Dialog id="branches-dialog" open={tree.is_some()} title={t(lang, key!("branches.title"))}
             close_intent={Intent::Branches(BranchIntent::Close)}>
             if let Some(tree) = tree {
                 <>
@@ -56,13 +56,13 @@ pub(crate) fn BranchesDialog(props: &BranchesDialogProps) -> Html {
                     if tree.dialog.can_restore() {
                         <p class="branch-deleted" role="status">
                             <span>{ t(lang, key!("branches.deleted")) }</span>
-                            <Button id="branch-back" intent={Intent::Branches(BranchIntent::Restore)}
+                            <Button id="branch-restore" intent={Intent::Branches(BranchIntent::Restore)}
                                 class="small">
                                 { t(lang, key!("branches.restore")) }
                             </Button>
                         </p>
                     }
-                    <p class="branch-kept" data-testid="branches-kept">{ retention_text(tree.retention, lang) }</p>
+                    <p class="branch-retention" data-testid="branches-retention">{ retention_text(tree.retention, lang) }</p>
                 </>
             }
         </Dialog>
@@ -122,18 +122,18 @@ fn row(page: &AppContext, tree: &BranchTree, depth: usize, branch: &BranchSummar
             <div class="branch-name">
                 <b>{ name.clone() }</b>
                 if is_current {
-                    <span class="branch-here">{ t(lang, key!("branches.here")) }</span>
+                    <span class="branch-current">{ t(lang, key!("branches.here")) }</span>
                 }
             </div>
         }
     };
     html! {
-        <li key={number} class={classes!("branch", is_current.then_some("here"))}
+        <li key={number} class={classes!("branch", is_current.then_some("current"))}
             data-depth={depth.min(8).to_string()} data-testid={format!("branch-{number}")}>
             { header }
-            <div class="branch-facts">{ details.join(" · ") }</div>
+            <div class="branch-details">{ details.join(" · ") }</div>
             <div class="branch-tools" role="group" aria-label={name}>
-                <Button id="branch-go" intent={Intent::SwitchBranch(id)} class="small" disabled={is_current}>
+                <Button id="branch-switch" intent={Intent::SwitchBranch(id)} class="small" disabled={is_current}>
                     { t(lang, key!("branches.go")) }
                 </Button>
                 <Button id="branch-compare" intent={Intent::Branches(BranchIntent::Compare(id))} class="small"
@@ -172,11 +172,11 @@ fn rename_form(page: &AppContext, branch: &BranchSummary) -> Html {
         input.select();
     };
     html! {
-        <form class="branch-naming" {onsubmit}>
+        <form class="branch-rename-form" {onsubmit}>
             <input type="text" autofocus={true} maxlength={MAX_BRANCH_NAME_CHARS.to_string()}
-                aria-label={t(lang, key!("branches.name"))} data-testid="branch-field" {onfocus}
+                aria-label={t(lang, key!("branches.name"))} data-testid="branch-name-field" {onfocus}
                 value={branch_name(branch, lang)} />
-            <button type="submit" class="small primary" data-testid="branch-keep">
+            <button type="submit" class="small primary" data-testid="branch-save-name">
                 { t(lang, key!("branches.keep_name")) }
             </button>
         </form>

@@ -133,14 +133,14 @@ impl Component for ExperimentPanel {
         let link = ctx.link();
         let specs = self.experiment().sliders.iter().enumerate();
         html! {
-            <div class="numbers">
-                <select data-testid="numbers-question" aria-label={t(lang, key!("experiment.title"))}
+            <div class="experiments">
+                <select data-testid="experiment-picker" aria-label={t(lang, key!("experiment.title"))}
                     onchange={link.callback(|event: Event| Msg::SelectExperiment(selected_index(&event)))}>
                     { for EXPERIMENTS.iter().enumerate().map(|(index, experiment)| html! {
                         <option key={experiment.id} selected={index == self.experiment}>{ t(lang, experiment.question) }</option>
                     }) }
                 </select>
-                <figure ref={self.figure.clone()} data-testid="numbers-picture" title={t(lang, key!("experiment.point"))}
+                <figure ref={self.figure.clone()} data-testid="experiment-plot" title={t(lang, key!("experiment.point"))}
                     onpointermove={link.callback(|event: PointerEvent| Msg::PointerMoved(event.client_x()))}
                     onclick={link.callback(|_| Msg::OpenRun(1))}>
                     { Html::from_html_unchecked(picture.into()) }
@@ -150,7 +150,7 @@ impl Component for ExperimentPanel {
                     { self.x_slider(ctx) }
                 </div>
                 <div class="runs">{ self.sweep_controls(ctx) }{ self.sample_run_links(ctx) }</div>
-                <details class="fold">
+                <details class="collapsible">
                     <summary>{ t(lang, key!("experiment.table")) }</summary>
                     { table(&self.plot_data(ctx, DESKTOP_WIDTH)) }
                     { self.download_buttons(ctx) }
@@ -257,7 +257,7 @@ impl ExperimentPanel {
         let rows = self.plot_data(ctx, DESKTOP_WIDTH).rows();
         let row = rows.into_iter().find(|row| row.x == self.selected_x);
         let slider = SliderView {
-            id: "across",
+            id: "x",
             name: t(lang, question.x_label),
             range: &range,
             value: self.selected_x,
@@ -272,7 +272,7 @@ impl ExperimentPanel {
             <>
                 { slider.draw(ctx, Msg::SelectX) }
                 { row.map(|row| html! {
-                    <dl class="sr-only" data-testid="numbers-here">
+                    <dl class="sr-only" data-testid="experiment-values">
                         { row.measured.map(|measured| field(key!("experiment.measured"), format_measured(measured, question.unit))) }
                         { for curves(row.curves) }
                     </dl>
@@ -287,12 +287,12 @@ impl ExperimentPanel {
         if self.worker.is_none() {
             let error = self.error.as_ref().map(|error| {
                 let error = msg!("experiment.failed", why = error.as_str());
-                html! { <p role="alert" class="refused">{ render(&error, lang) }</p> }
+                html! { <p role="alert" class="invalid">{ render(&error, lang) }</p> }
             });
             return html! {
                 <>
                     { error }
-                    <button type="button" class="primary" data-testid="numbers-begin" hidden={self.runs >= SEEDS}
+                    <button type="button" class="primary" data-testid="experiment-start" hidden={self.runs >= SEEDS}
                         onclick={link.callback(|_| Msg::Start)}>{ t(lang, key!("experiment.begin")) }</button>
                 </>
             };
@@ -304,7 +304,7 @@ impl ExperimentPanel {
             key!("search.pause")
         };
         html! {
-            <div class="actions" data-testid="numbers-going">
+            <div class="actions" data-testid="experiment-progress">
                 <progress max={SEEDS.to_string()} value={self.runs.to_string()} aria-label={render(&progress, lang)} />
                 <span role="status">{ render(&progress, lang) }</span>
                 <button type="button" onclick={link.callback(|_| Msg::TogglePause)}>{ t(lang, pause) }</button>
@@ -323,7 +323,7 @@ impl ExperimentPanel {
         let seeds = [
             ("watch-one", key!("experiment.watch"), Some(1)),
             ("watch-slow", key!("experiment.watch_slow"), slow),
-            ("watch-odd", key!("experiment.watch_failure"), odd),
+            ("watch-anomaly", key!("experiment.watch_failure"), odd),
         ];
         let watch = |(id, name, seed): (&'static str, TextKey, Option<u64>)| {
             let seed = seed?;
@@ -333,7 +333,7 @@ impl ExperimentPanel {
                 html! { <button type="button" key={id} class="link" data-testid={id} {onclick}>{ name }</button> },
             )
         };
-        html! { <p class="watch">{ for seeds.into_iter().filter_map(watch) }</p> }
+        html! { <p class="sample-runs">{ for seeds.into_iter().filter_map(watch) }</p> }
     }
 
     fn download_buttons(&self, ctx: &Context<ExperimentPanel>) -> Html {
@@ -345,8 +345,8 @@ impl ExperimentPanel {
         let save_table = save(name("csv"), "text/csv", answers.csv());
         html! {
             <div class="actions">
-                <button type="button" data-testid="numbers-svg" onclick={save_picture}>{ t(lang, key!("experiment.save_svg")) }</button>
-                <button type="button" data-testid="numbers-csv" onclick={save_table}>{ t(lang, key!("experiment.save_csv")) }</button>
+                <button type="button" data-testid="experiment-svg" onclick={save_picture}>{ t(lang, key!("experiment.save_svg")) }</button>
+                <button type="button" data-testid="experiment-csv" onclick={save_table}>{ t(lang, key!("experiment.save_csv")) }</button>
             </div>
         }
     }
@@ -376,7 +376,7 @@ impl SliderView<'_> {
         html! {
             <label class="slider">
                 <span>{ self.name }</span><b>{ self.value }</b>
-                <input type="range" data-testid={format!("numbers-{}", self.id)} min={first.to_string()} max={last.to_string()}
+                <input type="range" data-testid={format!("experiment-{}", self.id)} min={first.to_string()} max={last.to_string()}
                     step={step.to_string()} value={self.value.to_string()}
                     oninput={ctx.link().callback(move |event| on_input(value(event)))}
                     onchange={ctx.link().callback(|_| Msg::OpenRun(1))} />

@@ -81,7 +81,7 @@ pub(crate) struct HelpDialogProps {
 pub(crate) fn HelpDialog(props: &HelpDialogProps) -> Html {
     let (open, lang) = (props.open, use_app_context().lang);
     html! {
-        <Dialog id="help-sheet" {open} title={t(lang, key!("help.title"))} close_intent={Intent::CloseHelp}>
+        <Dialog id="help-dialog" {open} title={t(lang, key!("help.title"))} close_intent={Intent::CloseHelp}>
           if open {
             <p>{ inline_markup(t(lang, key!("help.mouse"))) }</p>
             <dl class="keys">

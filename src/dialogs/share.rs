@@ -29,7 +29,7 @@ pub(crate) fn ShareDialog(props: &ShareDialogProps) -> Html {
         None => (key!("share.title"), Html::default()),
     };
     html! {
-        <Dialog id="share-sheet" open={sharing.is_some()} title={page.t(title)} close_intent={Intent::Share(ShareIntent::Close)}>
+        <Dialog id="share-dialog" open={sharing.is_some()} title={page.t(title)} close_intent={Intent::Share(ShareIntent::Close)}>
             { body }
         </Dialog>
     }
@@ -45,10 +45,10 @@ fn slide_options(page: &AppContext, sharing: &ShareState) -> Html {
     html! {
         <div class="slides">
             <p>{ inline_markup(page.t(key!("slides.web"))) }</p>
-            <div class="share-row">{ share("share-frame", "primary", key!("share.frame"), ShareIntent::CopyEmbedCode) }</div>
+            <div class="share-row">{ share("share-embed", "primary", key!("share.frame"), ShareIntent::CopyEmbedCode) }</div>
             <p>{ inline_markup(page.t(key!("slides.office"))) }</p>
             <div class="share-row">
-                { export("slides-film", key!("slides.film"), ExportKind::Gif) }
+                { export("slides-gif", key!("slides.film"), ExportKind::Gif) }
                 { share("share-copy", "", key!("share.copy"), ShareIntent::Copy) }
             </div>
             <p>{ inline_markup(page.t(key!("slides.paper"))) }</p>
@@ -59,7 +59,7 @@ fn slide_options(page: &AppContext, sharing: &ShareState) -> Html {
                     <a class="download" href={url} download="quorate.html">{ page.t(key!("bar.one_file")) }</a>
                 </>
             }) }
-            <p class="share-status" role="status" data-testid="share-said">{ copy_status(sharing.copy_status).map(|key| page.t(key)) }</p>
+            <p class="share-status" role="status" data-testid="share-status">{ copy_status(sharing.copy_status).map(|key| page.t(key)) }</p>
         </div>
     }
 }
@@ -108,7 +108,7 @@ fn body(page: &AppContext, sharing: &ShareState) -> Html {
                     <Button id="share-copy" intent={Intent::Share(ShareIntent::Copy)} class="primary">
                         { t(lang, key!("share.copy")) }
                     </Button>
-                    <Button id="share-frame" intent={Intent::Share(ShareIntent::CopyEmbedCode)} hint={page.t(key!("share.frame_hint"))}>
+                    <Button id="share-embed" intent={Intent::Share(ShareIntent::CopyEmbedCode)} hint={page.t(key!("share.frame_hint"))}>
                         { t(lang, key!("share.frame")) }
                     </Button>
                     if code.is_some() {
@@ -118,9 +118,9 @@ fn body(page: &AppContext, sharing: &ShareState) -> Html {
                         </Button>
                     }
                 </div>
-                <p class="share-status" role="status" data-testid="share-said">{ t(lang, status) }</p>
+                <p class="share-status" role="status" data-testid="share-status">{ t(lang, status) }</p>
                 if !is_reachable_url(&link) {
-                    <p class="share-far" data-testid="share-far">{ inline_markup(t(lang, key!("share.far"))) }</p>
+                    <p class="share-unreachable" data-testid="share-unreachable">{ inline_markup(t(lang, key!("share.far"))) }</p>
                 }
                 if !is_reachable_url(&sharing.own_page) {
                     { public_url_field(page, &link) }
@@ -136,7 +136,7 @@ fn body(page: &AppContext, sharing: &ShareState) -> Html {
                         ) }
                     }
                     if sharing.has_narration() {
-                        { option("share-words", sharing.with_narration, ShareIntent::IncludeNarration, page.t(key!("share.with_narration")).to_owned()) }
+                        { option("share-narration", sharing.with_narration, ShareIntent::IncludeNarration, page.t(key!("share.with_narration")).to_owned()) }
                     }
                     { option("share-lang", sharing.with_lang, ShareIntent::IncludeLang, render(&language, lang)) }
                     { option(
@@ -184,7 +184,7 @@ pub(crate) fn qr_code(code: &QrPath, link: &str, lang: Lang) -> Html {
     html! {
         <svg class="share-code" viewBox={format!("0 0 {side} {side}")} role="img"
             aria-label={t(lang, key!("share.code"))} data-testid="share-code"
-            data-letters={link.len().to_string()} shape-rendering="crispEdges">
+            data-length={link.len().to_string()} shape-rendering="crispEdges">
             <rect width={side.clone()} height={side} fill="#fff" />
             <path d={code.path.clone()} fill="#000" />
         </svg>
@@ -200,10 +200,10 @@ fn too_long(sharing: &ShareState, link: &str, lang: Lang) -> Html {
         msg!("share.no_link", n = count)
     };
     html! {
-        <div class="share-none" role="note" data-testid="share-none">
+        <div class="share-too-long" role="note" data-testid="share-too-long">
             <p>{ render(&reason, lang) }</p>
             if sharing.branch_count > 1 && sharing.with_branches {
-                <Button id="share-lighter" intent={Intent::Share(ShareIntent::IncludeBranches(false))}>
+                <Button id="share-omit-branches" intent={Intent::Share(ShareIntent::IncludeBranches(false))}>
                     { t(lang, key!("share.lighter")) }
                 </Button>
             }

@@ -14,7 +14,7 @@ pub(crate) fn card(exercise: &Exercise, page: &AppContext) -> Html {
     let hint = exercise.hints.min(task.hints.len()).checked_sub(1);
     let has_more_hints = exercise.hints < task.hints.len();
     html! {
-        <section class={classes!("writing-task", exercise.solved.then_some("solved"))} data-testid="program-task">
+        <section class={classes!("task-card", exercise.solved.then_some("solved"))} data-testid="program-task">
             <Button id="program-task-leave" class="quiet square close" intent={Intent::Exercise(ExerciseIntent::Leave)}
                 label={page.t(key!("editor.task.leave"))}>{ outline_icon(Icon::Close) }</Button>
             <h2>{ task.title.in_lang(page.lang) }</h2>
@@ -31,7 +31,7 @@ pub(crate) fn card(exercise: &Exercise, page: &AppContext) -> Html {
                     <p class="hint" data-testid="program-hint">{ inline_markup(task.hints[hint].in_lang(page.lang)) }</p>
                 }
                 if has_more_hints {
-                    <Button id="program-task-more" class="quiet small" intent={Intent::Exercise(ExerciseIntent::Hint)}>
+                    <Button id="program-task-hint" class="quiet small" intent={Intent::Exercise(ExerciseIntent::Hint)}>
                         { page.t(key!("editor.task.hint")) }
                     </Button>
                 }

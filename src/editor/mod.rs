@@ -107,29 +107,29 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
         (Some((line, reason)), _) => {
             let line =
                 quorate_core::msg!("editor.runtime_error", line = *line, why = reason.clone());
-            html! { <p class="editor-status wrong" data-testid="program-says">{ inline_markup(&render(&line, lang)) }</p> }
+            html! { <p class="editor-status error" data-testid="program-status">{ inline_markup(&render(&line, lang)) }</p> }
         }
         (None, _) if props.verification_status.is_some() => html! {
-            <p class="editor-status" data-testid="program-says">
+            <p class="editor-status" data-testid="program-status">
                 { props.verification_status.as_ref().map(|message| inline_markup(&render(message, lang))) }
                 if let Some(line) = props.faulty_line {
                     { " " }
-                    <button type="button" class="link" data-testid="program-mend" onclick={move |_: MouseEvent| go_to_line(line)}>
+                    <button type="button" class="link" data-testid="program-show-line" onclick={move |_: MouseEvent| go_to_line(line)}>
                         { page.t(key!("editor.show_line")) }
                     </button>
                 }
             </p>
         },
         (None, Some((word, key))) => html! {
-            <p class="editor-status" data-testid="program-says"><code>{ *word }</code>{ " " }{ inline_markup(page.t(*key)) }</p>
+            <p class="editor-status" data-testid="program-status"><code>{ *word }</code>{ " " }{ inline_markup(page.t(*key)) }</p>
         },
         (None, None) => {
             let description = missing_handler_warning(&props.text).map(|key| page.t(key));
             let description = description.or(props.description.as_deref());
             html! {
-                <div class="editor-status" data-testid="program-says">
+                <div class="editor-status" data-testid="program-status">
                     { inline_markup(description.unwrap_or(page.t(key!("editor.type")))) }{ " " }
-                    <details class="words">
+                    <details class="builtin-help">
                         <summary>{ page.t(key!("editor.builtins")) }</summary>
                         <dl>
                             for (word, help) in BUILTIN_HELP {
@@ -143,7 +143,7 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
         }
     };
     html! {
-        <aside class={classes!("program", "float", "left", is_open.then_some("open"))} aria-label={page.t(key!("own.param.program"))} data-testid="program-panel">
+        <aside class={classes!("program", "floating", "left", is_open.then_some("open"))} aria-label={page.t(key!("own.param.program"))} data-testid="program-panel">
             <div class="views tabs" role="group">
                 { tab(true, key!("own.param.program"), "tab-program") }
                 { tab(false, key!("editor.stage"), "tab-stage") }
@@ -151,7 +151,7 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
             <div class="examples">
                 { example_picker(&props.examples, &page) }
                 { exercise_picker(&props.solved, &page) }
-                <Button id="program-break" class={classes!((!props.verifying).then_some("primary"))} disabled={props.error.is_some()}
+                <Button id="program-verify" class={classes!((!props.verifying).then_some("primary"))} disabled={props.error.is_some()}
                     intent={Intent::Search(intent)}>{ page.t(label) }</Button>
             </div>
             { props.exercise.as_ref().map(|exercise| exercise::card(exercise, &page)) }
@@ -176,7 +176,7 @@ fn example_picker(examples: &[Preset], page: &AppContext) -> Html {
         }
     });
     html! {
-        <select data-testid="program-examples" aria-label={page.t(key!("editor.examples"))} data-at="0" {onchange}>
+        <select data-testid="program-examples" aria-label={page.t(key!("editor.examples"))} data-selected-index="0" {onchange}>
             <option selected={true}>{ page.t(key!("editor.examples")) }</option>
             for example in examples {
                 <option key={example.id}>{ localized_text(page.lang, &example.name).to_owned() }</option>
@@ -194,7 +194,7 @@ fn exercise_picker(solved: &CompletedSet, page: &AppContext) -> Html {
                 None => Intent::Panel(None),
             });
     html! {
-        <select data-testid="program-tasks" aria-label={page.t(key!("editor.tasks"))} data-at="0" {onchange}>
+        <select data-testid="program-tasks" aria-label={page.t(key!("editor.tasks"))} data-selected-index="0" {onchange}>
             <option selected={true}>{ page.t(key!("editor.tasks")) }</option>
             for (index, task) in coding::all().iter().enumerate() {
                 <option key={index}>

@@ -87,7 +87,7 @@ pub(crate) fn Editor(props: &EditorProps) -> Html {
                     { gutter_row(props, number) }
                 }
             </div>
-            <div class="written">
+            <div class="code-content">
                 <pre aria-hidden="true">{ for highlight::tokenize(&props.text).into_iter().map(line) }</pre>
                 <textarea ref={area} data-testid="program" aria-label={&props.label} value={props.text.clone()}
                     spellcheck="false" autocapitalize="off" autocomplete="off" wrap="off"
@@ -106,10 +106,10 @@ fn gutter_row(props: &EditorProps, number: u32) -> Html {
     // A recursive method has several frames on the same line.
     nodes.dedup_by_key(|(node, ..)| *node);
     let badge = |(node, _, is_blocked): &(NodeId, u32, bool)| {
-        let class = if *is_blocked { "waits" } else { "was" };
+        let class = if *is_blocked { "pending" } else { "finished" };
         html! { <b key={node.0} {class}>{ node.0 + 1 }</b> }
     };
-    let class = (props.error_line == Some(number)).then_some("wrong");
+    let class = (props.error_line == Some(number)).then_some("error");
     html! {
         <div key={number} {class}><span>{ number }</span><i>{ for nodes.into_iter().map(badge) }</i></div>
     }
@@ -120,9 +120,9 @@ fn line(tokens: Vec<(TokenClass, &str)>) -> Html {
         let class = match kind {
             TokenClass::Plain => return html! { text },
             TokenClass::Keyword => "keyword",
-            TokenClass::Definition => "name",
-            TokenClass::Builtin => "ours",
-            TokenClass::StringLiteral => "text",
+            TokenClass::Definition => "definition",
+            TokenClass::Builtin => "builtin",
+            TokenClass::StringLiteral => "string",
             TokenClass::Comment => "comment",
         };
         html! { <span {class}>{ text }</span> }
@@ -138,7 +138,7 @@ fn selection_range(area: &HtmlTextAreaElement) -> (usize, usize) {
 /// Focuses the editor, selects `line` and scrolls to it.
 pub(crate) fn go_to_line(line: u32) {
     let area = document()
-        .query_selector(".written textarea")
+        .query_selector(".code-content textarea")
         .ok()
         .flatten();
     let Some(area) = area.and_then(|area| area.dyn_into::<HtmlTextAreaElement>().ok()) else {

@@ -83,11 +83,11 @@ pub(crate) fn GifButton(props: &GifButtonProps) -> Html {
         <div class="files-buttons">
             if let Some((progress, total)) = *progress {
                 <>
-                    <button key="stop" type="button" data-testid="stop-film"
+                    <button key="stop" type="button" data-testid="gif-cancel"
                         onclick={move |_| cancelled.set(true)}>
                         { t(lang, key!("export.film.stop")) }
                     </button>
-                    <p class="files-progress" role="status" data-testid="film-progress">
+                    <p class="files-progress" role="status" data-testid="gif-progress">
                         { render(&msg!("export.film.done", done = progress as u32, all = total as u32), lang) }
                     </p>
                 </>

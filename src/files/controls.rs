@@ -23,18 +23,18 @@ pub(crate) fn format_list(
         let selected = kind == current.kind;
         let choose = on_change.reform(move |_: Event| ExportOptions { kind, ..current });
         html! {
-            <label key={kind.id()} class={classes!("files-option", selected.then_some("chosen"))}>
-                <input type="radio" name="files-what" data-testid={format!("export-{}", kind.id())}
+            <label key={kind.id()} class={classes!("files-option", selected.then_some("selected"))}>
+                <input type="radio" name="files-formats" data-testid={format!("export-{}", kind.id())}
                     checked={selected} onchange={choose} />
                 <span>
                     <b>{ t(lang, name) }</b>
-                    <span class="files-for">{ t(lang, description) }</span>
+                    <span class="files-description">{ t(lang, description) }</span>
                 </span>
             </label>
         }
     };
     html! {
-        <fieldset class="files-what">
+        <fieldset class="files-formats">
             <legend class="sr-only">{ t(lang, key!("export.what")) }</legend>
             { for ExportKind::ALL.map(option) }
         </fieldset>
@@ -70,14 +70,14 @@ pub(crate) fn options(
                     <NumberField id="export-seconds" label={t(lang, key!("export.film.length"))} min={1} max={30}
                         value={current.seconds}
                         on_change={on_change.reform(move |seconds| ExportOptions { seconds, ..current })} />
-                    { switch("export-tells", t(lang, key!("export.film.tells")), current.narrate, toggle_captions) }
+                    { switch("export-captions", t(lang, key!("export.film.tells")), current.narrate, toggle_captions) }
                 </>
             }
             if current.kind == ExportKind::Sequence {
-                { switch("export-folded", t(lang, key!("export.fold")), current.collapse_background, toggle_collapsed) }
+                { switch("export-collapse", t(lang, key!("export.fold")), current.collapse_background, toggle_collapsed) }
             }
             if current.kind == ExportKind::Scenario {
-                { switch("export-expect", t(lang, key!("export.expect")), current.include_expectations, toggle_assertions) }
+                { switch("export-assertions", t(lang, key!("export.expect")), current.include_expectations, toggle_assertions) }
             }
         </>
     }
@@ -101,16 +101,16 @@ fn range_controls(
     let button = |(part, id, label): (RangeMode, &str, TextKey)| {
         let choose = on_change.reform(move |_: MouseEvent| current.with_range_mode(part, span));
         html! {
-            <button key={id} type="button" data-testid={format!("export-part-{id}")}
+            <button key={id} type="button" data-testid={format!("export-range-{id}")}
                 aria-pressed={(part == current.range_mode).to_string()} onclick={choose}>
                 { t(lang, label) }
             </button>
         }
     };
     html! {
-        <fieldset class="files-part">
+        <fieldset class="files-range">
             <legend>{ t(lang, key!("export.part")) }</legend>
-            <div class="seg">{ for RangeMode::ALL.map(button) }</div>
+            <div class="segmented">{ for RangeMode::ALL.map(button) }</div>
             if current.range_mode == RangeMode::LastEvents {
                 <NumberField id="export-last-count" label={t(lang, key!("export.last"))} min={1} max={MAX_EVENTS}
                     value={current.event_count} on_change={on_change.reform(move |event_count| ExportOptions { event_count, ..current })} />

@@ -33,14 +33,14 @@ pub(crate) struct FilesDialogProps {
 pub(crate) fn FilesDialog(props: &FilesDialogProps) -> Html {
     let lang = use_app_context().lang;
     html! {
-        <Dialog id="files-sheet" open={props.export.is_some()} title={t(lang, key!("export.title"))}
+        <Dialog id="files-dialog" open={props.export.is_some()} title={t(lang, key!("export.title"))}
             close_intent={Intent::Files(FilesIntent::Close)}>
             if let Some(export) = &props.export {
                 <div class="files">
                     { open_section(props.error.as_ref(), lang) }
                     <div class="files-body">
                         { format_list(lang, export.options, &props.on_options) }
-                        <div class="files-made">
+                        <div class="files-output">
                             { options(lang, export.options, export.span, &props.on_options) }
                             <Output export={export.clone()} />
                         </div>
@@ -60,7 +60,7 @@ fn open_section(error: Option<&LocalizedMsg>, lang: Lang) -> Html {
             </Button>
             <span>{ t(lang, key!("export.drop")) }</span>
             if let Some(reason) = error {
-                <p class="files-error" role="alert" data-testid="file-refused">
+                <p class="files-error" role="alert" data-testid="file-error">
                     { render(&msg!("file.rejected", why = reason.clone()), lang) }
                 </p>
             }

@@ -51,7 +51,7 @@ pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
     html! {
         <section class="equivocation">
             if is_byzantine {
-                <dl data-testid="stories">
+                <dl data-testid="twins">
                     for (index, (to, report)) in props.detail.twins.iter().enumerate() {
                         <div key={index} class={classes!("field", twin_class(index))}>
                             <dt>{ render(&msg!("node.told", to = peer_list(*to, lang).as_str()), lang) }</dt>
@@ -63,12 +63,12 @@ pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
                     }
                 </dl>
             }
-            <details data-testid="lies">
+            <details data-testid="equivocation">
                 <summary>{ t(lang, if is_byzantine { key!("node.equivocate_more") } else { key!("node.equivocate") }) }</summary>
-                <p class="soft small-text">{ t(lang, key!("node.equivocate_hint")) }</p>
+                <p class="muted small-text">{ t(lang, key!("node.equivocate_hint")) }</p>
                 <div class="actions">{ for peers.map(peer) }</div>
                 <div class="actions">
-                    <Button id="lie" class="danger" intent={Intent::Act(Action::Equivocate { node, to: *recipients })}>
+                    <Button id="equivocate" class="danger" intent={Intent::Act(Action::Equivocate { node, to: *recipients })}>
                         { t(lang, key!("node.equivocate")) }
                     </Button>
                 </div>
@@ -79,7 +79,7 @@ pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
 
 /// Returns the CSS class that colors a twin, here and on its links.
 pub(crate) fn twin_class(twin: usize) -> &'static str {
-    ["story-1", "story-2", "story-3"][twin % 3]
+    ["twin-1", "twin-2", "twin-3"][twin % 3]
 }
 
 fn peer_list(peers: EndpointSet, lang: Lang) -> String {

@@ -91,8 +91,8 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
         move |event: Event| target.set((selected_index(&event) as u8).checked_sub(1).map(NodeId))
     };
     let (class, state) = match detail.pending {
-        Some(_) => ("wait", key!("client.waits")),
-        None => ("plain", key!("client.idle")),
+        Some(_) => ("pending", key!("client.waits")),
+        None => ("neutral", key!("client.idle")),
     };
     html! {
         <>
@@ -110,21 +110,21 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
                 }
                 { row(t(lang, key!("client.queued")), detail.queued.to_string()) }
             </dl>
-            <form class="ask-form" data-testid="ask-form" aria-label={t(lang, key!("client.form"))}
+            <form class="request-form" data-testid="request-form" aria-label={t(lang, key!("client.form"))}
                 onsubmit={|event: SubmitEvent| event.prevent_default()}>
                 <div class="param">
-                    <label for="ask-key">{ t(lang, key!("client.key")) }</label>
-                    <select id="ask-key" data-testid="ask-key" onchange={on_key}>
+                    <label for="request-key">{ t(lang, key!("client.key")) }</label>
+                    <select id="request-key" data-testid="request-key" onchange={on_key}>
                         for index in 0..Key::COUNT {
                             <option key={index} selected={Key(index) == *key}>{ Key(index).letter() }</option>
                         }
                     </select>
                 </div>
-                <NumberField id="ask-value" label={t(lang, key!("client.value"))} min={0} max={MAX_VALUE} {value}
+                <NumberField id="request-value" label={t(lang, key!("client.value"))} min={0} max={MAX_VALUE} {value}
                     on_change={on_value} {on_invalid} />
                 <div class="param">
-                    <label for="ask-node">{ t(lang, key!("client.at")) }</label>
-                    <select id="ask-node" data-testid="ask-node" onchange={on_target}>
+                    <label for="request-node">{ t(lang, key!("client.at")) }</label>
+                    <select id="request-node" data-testid="request-node" onchange={on_target}>
                         <option selected={target.is_none()}>{ t(lang, key!("client.any_node")) }</option>
                         for node in (0..props.nodes).map(NodeId) {
                             <option key={node.0} selected={*target == Some(node)}>
@@ -134,25 +134,25 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
                     </select>
                 </div>
                 <div class="actions">
-                    <button type="button" class="primary" data-testid="ask-write" onclick={send(write)}>
+                    <button type="button" class="primary" data-testid="request-write" onclick={send(write)}>
                         { t(lang, key!("client.write")) }
                         { " " }
                         { format_assignment(*key, value) }
                     </button>
                     if spec.supports_append {
-                        <button type="button" data-testid="ask-append" title={t(lang, key!("client.append_hint"))}
+                        <button type="button" data-testid="request-append" title={t(lang, key!("client.append_hint"))}
                             onclick={send(append)}>
                             { format_command(append, lang) }
                         </button>
                     }
                     if spec.supports_swap {
-                        <button type="button" data-testid="ask-swap" title={t(lang, key!("client.swap_hint"))}
+                        <button type="button" data-testid="request-swap" title={t(lang, key!("client.swap_hint"))}
                             onclick={send(swap)}>
                             { format_command(swap, lang) }
                         </button>
                     }
                     if spec.supports_read {
-                        <button type="button" data-testid="ask-read" onclick={send(read)}>
+                        <button type="button" data-testid="request-read" onclick={send(read)}>
                             { format_command(read, lang) }
                         </button>
                     }

@@ -93,11 +93,11 @@ fn direction_row(fault: LinkFault, lang: Lang) -> Html {
         (Action::Cut { from, to, both }, key!("link.cut_one"))
     };
     let (class, state) = if fault.cut {
-        ("bad", key!("link.is_cut"))
+        ("danger", key!("link.is_cut"))
     } else if fault.degradation != LinkOverride::default() {
-        ("wait", key!("link.is_degraded"))
+        ("pending", key!("link.is_degraded"))
     } else {
-        ("ok", key!("link.is_fine"))
+        ("success", key!("link.is_fine"))
     };
     html! {
         <div class="row direction">

@@ -36,7 +36,7 @@ pub(crate) fn MessagePanel(props: &MessagePanelProps) -> Html {
     // Seek to just after the event that sent the message.
     let cause = detail.cause.step + 1;
     let (class, status) = if now < detail.sent_at {
-        ("plain", t(lang, key!("delivery.not_sent")).to_owned())
+        ("neutral", t(lang, key!("delivery.not_sent")).to_owned())
     } else {
         delivery_status(detail.status, detail.due, now, lang)
     };
@@ -44,13 +44,13 @@ pub(crate) fn MessagePanel(props: &MessagePanelProps) -> Html {
         <>
             <div class="panel-head">
                 <h2>{ render(&detail.view.label, lang) }</h2>
-                <span class={classes!("pill", "delivery-status", class)} data-testid="fate">{ status }</span>
+                <span class={classes!("pill", "delivery-status", class)} data-testid="delivery-status">{ status }</span>
             </div>
             <p class={classes!("route", color_class(detail.view.tone))}>
                 { peer_name(key.from, lang) }
                 { " → " }
                 { peer_name(key.to, lang) }
-                <span class="pill plain" hidden={key.copy == 0}>{ t(lang, key!("message.copy")) }</span>
+                <span class="pill neutral" hidden={key.copy == 0}>{ t(lang, key!("message.copy")) }</span>
             </p>
             <div class="actions">
                 <Button id="deliver" intent={Intent::Act(Action::DeliverNow(key))} class="primary"
@@ -76,7 +76,7 @@ pub(crate) fn MessagePanel(props: &MessagePanelProps) -> Html {
             <h2 class="eyebrow">{ t(lang, key!("message.cause")) }</h2>
             <Button id="cause" intent={Intent::GoToStep(cause)} class="jump">
                 <span>{ render_capitalized(&detail.cause.description, lang) }</span>
-                <span class="soft">{ format_duration(detail.cause.at, lang) }</span>
+                <span class="muted">{ format_duration(detail.cause.at, lang) }</span>
             </Button>
         </>
     }
@@ -92,17 +92,20 @@ fn delivery_status(
     match status {
         // Due at exactly the current time, while playback is paused.
         DeliveryStatus::InFlight if due <= now => {
-            ("yes", t(lang, key!("delivery.arrives")).to_owned())
+            ("success", t(lang, key!("delivery.arrives")).to_owned())
         }
         DeliveryStatus::InFlight => {
             let remaining = due.saturating_sub(now);
             (
-                "wait",
+                "pending",
                 render(&msg!("delivery.in_flight", left = remaining), lang),
             )
         }
-        DeliveryStatus::Deferred => ("wait", t(lang, key!("delivery.queued")).to_owned()),
-        DeliveryStatus::Delivered(at) => ("ok", render(&msg!("delivery.delivered", at = at), lang)),
+        DeliveryStatus::Deferred => ("pending", t(lang, key!("delivery.queued")).to_owned()),
+        DeliveryStatus::Delivered(at) => (
+            "success",
+            render(&msg!("delivery.delivered", at = at), lang),
+        ),
         DeliveryStatus::Lost(at, loss) => {
             let reason = match loss {
                 LossReason::Random => msg!("delivery.lost_randomly", at = at),
@@ -110,7 +113,7 @@ fn delivery_status(
                 LossReason::ReceiverDown => msg!("delivery.lost_receiver_down", at = at),
                 LossReason::Dropped => msg!("delivery.lost_dropped", at = at),
             };
-            ("bad", render(&reason, lang))
+            ("danger", render(&reason, lang))
         }
     }
 }

@@ -65,18 +65,18 @@ pub fn Inspector(props: &InspectorProps) -> Html {
         Selection::Link(a, b) => html! { <LinkPanel {a} {b} faults={stage.faults.clone()} /> },
         Selection::Message(_) => match &props.message {
             Some(detail) => html! { <MessagePanel detail={detail.clone()} {now} /> },
-            None => html! { <p class="soft">{ t(lang, key!("inspect.message_gone")) }</p> },
+            None => html! { <p class="muted">{ t(lang, key!("inspect.message_gone")) }</p> },
         },
         Selection::Nodes(nodes) if !nodes.is_empty() => html! {
             <>
                 <h2>{ render(&msg!("inspect.nodes", nodes = nodes), lang) }</h2>
-                <p class="soft">{ t(lang, key!("inspect.nodes_hint")) }</p>
+                <p class="muted">{ t(lang, key!("inspect.nodes_hint")) }</p>
             </>
         },
         Selection::Nothing | Selection::Nodes(_) => nothing(),
     };
     html! {
-        <section class="card inspector" data-panel="inspect" data-testid="inspector"
+        <section class="card inspector" data-panel="inspector" data-testid="inspector"
             aria-label={t(lang, key!("inspect.label"))} data-selected={title(props.selection, lang)}>
             { content }
         </section>
@@ -92,7 +92,7 @@ fn empty_state(lang: Lang, partitioning: bool) -> Html {
     html! {
         <div class="empty">
             <h2 class="eyebrow">{ t(lang, key!("inspect.label")) }</h2>
-            <p class="soft">{ inline_markup(t(lang, hint)) }</p>
+            <p class="muted">{ inline_markup(t(lang, hint)) }</p>
         </div>
     }
 }

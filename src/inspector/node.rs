@@ -18,7 +18,12 @@ use crate::context::{AppContext, Button, use_app_context};
 use crate::widgets::{color_class, selected_index};
 
 /// Test ids of the buttons that fire a timer.
-const FIRE_TIMER_IDS: [&str; 4] = ["ring-0", "ring-1", "ring-2", "ring-more"];
+const FIRE_TIMER_IDS: [&str; 4] = [
+    "fire-timer-0",
+    "fire-timer-1",
+    "fire-timer-2",
+    "fire-timer-other",
+];
 
 /// Clock skew options in thousandths. Positive values make timers slower.
 const SKEWS: [i16; 5] = [-500, -200, 0, 500, 1_000];
@@ -39,8 +44,8 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
     // A running node needs no badge.
     let status_badge = match detail.status {
         NodeStatus::Up => None,
-        NodeStatus::Paused => Some(("wait", key!("node.paused"))),
-        NodeStatus::Down => Some(("bad", key!("node.down"))),
+        NodeStatus::Paused => Some(("pending", key!("node.paused"))),
+        NodeStatus::Down => Some(("danger", key!("node.down"))),
     };
     let (pause, pause_label) = match detail.status {
         NodeStatus::Paused => (Action::Resume(id), key!("node.resume")),
@@ -55,10 +60,10 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
                     { render(&detail.view.role, lang) }
                 </span>
                 if let Some((class, name)) = status_badge {
-                    <span class={classes!("pill", class)} data-testid="condition">{ t(lang, name) }</span>
+                    <span class={classes!("pill", class)} data-testid="node-status">{ t(lang, name) }</span>
                 }
-                <span class="pill bad" hidden={!stage.is_cut_off(id)}>{ t(lang, key!("node.cut_off")) }</span>
-                <span class="pill bad" hidden={detail.twins.is_empty()}>{ t(lang, key!("stage.equivocates")) }</span>
+                <span class="pill danger" hidden={!stage.is_cut_off(id)}>{ t(lang, key!("node.cut_off")) }</span>
+                <span class="pill danger" hidden={detail.twins.is_empty()}>{ t(lang, key!("stage.equivocates")) }</span>
             </div>
             if let Some(tally) = detail.view.tally.as_ref().filter(|tally| !tally.counts_blocks) {
                 { vote_tally(tally, stage, lang) }
@@ -127,11 +132,11 @@ fn admin_commands(detail: &NodeDetail, lang: Lang) -> Html {
         })
     };
     html! {
-        <details class="orders" data-testid="orders">
+        <details class="admin-commands" data-testid="admin-commands">
             <summary>{ t(lang, key!("node.admin_commands")) }</summary>
             <div class="actions">
                 for (index, (label, order)) in detail.admin_commands.iter().enumerate() {
-                    <Button key={index} id="order" intent={send(*order)}>{ render_capitalized(label, lang) }</Button>
+                    <Button key={index} id="admin-command" intent={send(*order)}>{ render_capitalized(label, lang) }</Button>
                 }
             </div>
         </details>
@@ -153,7 +158,7 @@ fn skew_picker(node: NodeId, current: i16, page: &AppContext) -> Html {
         <>
             <label class="param">
                 <span>{ t(lang, key!("node.skew")) }</span>
-                <select data-testid="skew" data-at={index.to_string()} {onchange}>
+                <select data-testid="skew" data-selected-index={index.to_string()} {onchange}>
                     for permille in SKEWS {
                         <option key={permille} selected={permille == current}>
                             { skew_name(permille, lang) }
@@ -161,7 +166,7 @@ fn skew_picker(node: NodeId, current: i16, page: &AppContext) -> Html {
                     }
                 </select>
             </label>
-            <p class="soft small-text" hidden={current == 0}>{ t(lang, key!("node.skew_hint")) }</p>
+            <p class="muted small-text" hidden={current == 0}>{ t(lang, key!("node.skew_hint")) }</p>
         </>
     }
 }

@@ -11,10 +11,10 @@ use crate::context::Button;
 
 pub fn property_list(properties: &[PropertyState], lang: Lang) -> Html {
     html! {
-        <section class="card" data-panel="promises" data-testid="promises">
+        <section class="card" data-panel="properties" data-testid="properties">
             <div class="card-head">
                 <h2 class="eyebrow">{ t(lang, key!("properties.title")) }</h2>
-                <Button id="hunt-open" intent={Intent::OpenTool(Tool::Search)} class="small"
+                <Button id="search-open" intent={Intent::OpenTool(Tool::Search)} class="small"
                     hint={t(lang, key!("tools.search_hint"))}>
                     { t(lang, key!("tools.search")) }
                 </Button>
@@ -26,12 +26,16 @@ pub fn property_list(properties: &[PropertyState], lang: Lang) -> Html {
 
 fn property_row(state: &PropertyState, lang: Lang) -> Html {
     let (class, status_id, key) = match state.status {
-        PropertyStatus::Holds => ("ok", "holds", key!("properties.holds")),
-        PropertyStatus::Pending => ("wait", "pending", key!("properties.pending")),
-        PropertyStatus::Blocked => ("wait", "waits", key!("properties.waits")),
-        PropertyStatus::Reached => ("ok", "reached", key!("properties.reached")),
-        PropertyStatus::Violated => ("bad", "broken", key!("properties.broken")),
-        PropertyStatus::NotGuaranteed => ("plain", "not_made", key!("properties.not_guaranteed")),
+        PropertyStatus::Holds => ("success", "holds", key!("properties.holds")),
+        PropertyStatus::Pending => ("pending", "pending", key!("properties.pending")),
+        PropertyStatus::Blocked => ("pending", "blocked", key!("properties.waits")),
+        PropertyStatus::Reached => ("success", "reached", key!("properties.reached")),
+        PropertyStatus::Violated => ("danger", "violated", key!("properties.broken")),
+        PropertyStatus::NotGuaranteed => (
+            "neutral",
+            "not-guaranteed",
+            key!("properties.not_guaranteed"),
+        ),
     };
     // A missed deadline has a time but no event.
     let seek_to_violation = |position: RunPosition| match position.step {
@@ -39,18 +43,18 @@ fn property_row(state: &PropertyState, lang: Lang) -> Html {
         step => Intent::GoToStep(step),
     };
     html! {
-        <li key={state.property.id.as_str()} class={classes!("row", "property", status_id)} data-promise={state.property.id.as_str()}
-            data-standing={status_id}>
+        <li key={state.property.id.as_str()} class={classes!("row", "property", status_id)} data-property={state.property.id.as_str()}
+            data-status={status_id}>
             <details>
                 <summary>
                     <span>{ t(lang, state.property.name) }</span>
                     <span class={classes!("pill", class)}>{ t(lang, key) }</span>
                 </summary>
-                <p class="soft small-text">{ t(lang, state.property.hint) }</p>
+                <p class="muted small-text">{ t(lang, state.property.hint) }</p>
             </details>
-            <p class="why-line">{ render(&state.reason, lang) }</p>
+            <p class="property-reason">{ render(&state.reason, lang) }</p>
             if let Some(position) = state.violated_at {
-                <Button id="jump-to-break" intent={seek_to_violation(position)} class="small">
+                <Button id="jump-to-violation" intent={seek_to_violation(position)} class="small">
                     { render(&match state.status {
                         PropertyStatus::NotGuaranteed => msg!("properties.jump_there", at = position.at),
                         _ => msg!("properties.jump", at = position.at),
@@ -65,9 +69,9 @@ fn property_row(state: &PropertyState, lang: Lang) -> Html {
 pub fn history(history: &[ClientOp], many_clients: bool, lang: Lang) -> Html {
     let newest_first = history.iter().rev();
     html! {
-        <section class="card" data-panel="promises" data-testid="history">
+        <section class="card" data-panel="properties" data-testid="history">
             <h2 class="eyebrow">{ t(lang, key!("history.title")) }</h2>
-            <p class="soft" hidden={!history.is_empty()}>{ t(lang, key!("history.empty")) }</p>
+            <p class="muted" hidden={!history.is_empty()}>{ t(lang, key!("history.empty")) }</p>
             <ul class="rows">
                 { for newest_first.map(|op| history_row(op, many_clients, lang)) }
             </ul>
@@ -78,41 +82,47 @@ pub fn history(history: &[ClientOp], many_clients: bool, lang: Lang) -> Html {
 fn history_row(op: &ClientOp, many_clients: bool, lang: Lang) -> Html {
     let (class, status_id, state) = match op.answered {
         None => (
-            "wait",
+            "pending",
             "waiting",
             t(lang, key!("history.waiting")).to_owned(),
         ),
         Some((_, Response::Done { value })) => match (op.command, value) {
             (Command::Read { key }, Some(value)) => {
-                ("ok", "answered", format_assignment(key, value))
+                ("success", "answered", format_assignment(key, value))
             }
             (Command::Read { .. }, None) => (
-                "ok",
+                "success",
                 "answered",
                 t(lang, key!("history.nothing_there")).to_owned(),
             ),
             _ => (
-                "ok",
+                "success",
                 "committed",
                 t(lang, key!("history.committed")).to_owned(),
             ),
         },
         Some((_, Response::Swapped { succeeded: true })) => (
-            "ok",
+            "success",
             "committed",
             t(lang, key!("history.swapped")).to_owned(),
         ),
         Some((_, Response::Swapped { succeeded: false })) => (
-            "plain",
+            "neutral",
             "answered",
             t(lang, key!("history.not_swapped")).to_owned(),
         ),
-        Some((_, Response::Failed)) => ("no", "failed", t(lang, key!("history.failed")).to_owned()),
-        Some((_, Response::Indeterminate)) => {
-            ("wait", "unsure", t(lang, key!("history.unsure")).to_owned())
-        }
+        Some((_, Response::Failed)) => (
+            "danger",
+            "failed",
+            t(lang, key!("history.failed")).to_owned(),
+        ),
+        Some((_, Response::Indeterminate)) => (
+            "pending",
+            "indeterminate",
+            t(lang, key!("history.unsure")).to_owned(),
+        ),
         Some((_, Response::Redirect(_) | Response::Busy)) => (
-            "wait",
+            "pending",
             "waiting",
             t(lang, key!("history.waiting")).to_owned(),
         ),
@@ -138,14 +148,14 @@ fn history_row(op: &ClientOp, many_clients: bool, lang: Lang) -> Html {
     };
     html! {
         <li key={format!("{}-{}", op.client.0, op.number)}
-            class={classes!("row", "seen", op.in_conflict.then_some("clash"))} data-testid="history-row"
-            data-seen={status_id} data-clash={op.in_conflict.then_some("")} title={timing}>
+            class={classes!("row", "operation", op.in_conflict.then_some("in-conflict"))} data-testid="history-row"
+            data-status={status_id} data-conflict={op.in_conflict.then_some("")} title={timing}>
             <span>
                 if many_clients {
-                    <span class="who">{ op.client.letter() }</span>
+                    <span class="client-letter">{ op.client.letter() }</span>
                 }
                 { description }
-                <span class="soft small-text">{ latency_text(op, lang) }</span>
+                <span class="muted small-text">{ latency_text(op, lang) }</span>
                 if op.in_conflict {
                     <span class="anomaly-label">{ t(lang, key!("history.clash")) }</span>
                 }
@@ -153,7 +163,7 @@ fn history_row(op: &ClientOp, many_clients: bool, lang: Lang) -> Html {
             <span class="row-end">
                 // Jumps to the response message, whose causes explain the result.
                 if op.answered.is_some() {
-                    <Button id="show-answer" intent={Intent::ShowResponse(op.client, op.number)}
+                    <Button id="show-response" intent={Intent::ShowResponse(op.client, op.number)}
                         class="tiny" hint={t(lang, key!("history.look_hint"))}>
                         { t(lang, key!("history.look")) }
                     </Button>

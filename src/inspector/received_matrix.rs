@@ -22,9 +22,9 @@ pub(crate) fn ReceivedMatrix(props: &ReceivedMatrixProps) -> Html {
         None => html! { <td class="pending">{ "·" }</td> },
         Some(value) => {
             let class = if Some(*value) == smallest {
-                "one"
+                "first-value"
             } else {
-                "other"
+                "second-value"
             };
             html! { <td {class}>{ value }</td> }
         }
@@ -34,13 +34,13 @@ pub(crate) fn ReceivedMatrix(props: &ReceivedMatrixProps) -> Html {
             <tr key={row.node.0}>
                 <th scope="row">{ row.node.label() }</th>
                 { for row.values.iter().map(cell) }
-                <td class={classes!("sum", row.is_quorum.then_some("yes"))}>{ row.max_matching }</td>
+                <td class={classes!("sum", row.is_quorum.then_some("success"))}>{ row.max_matching }</td>
             </tr>
         }
     };
     let nodes = rows.first().map_or(0, |row| row.values.len());
     html! {
-        <section class="received-matrix" data-testid="heard">
+        <section class="received-matrix" data-testid="received-values">
             <h2>{ t(lang, key!("received.title")) }</h2>
             <p>{ t(lang, key!("received.how")) }</p>
             <table>

@@ -11,14 +11,14 @@ use yew::prelude::*;
 pub(crate) fn vote_tally(tally: &Tally, stage: &ClusterView, lang: Lang) -> Html {
     let cell = |node: NodeId| {
         let (class, key) = vote_status(tally, stage, node);
-        html! { <li key={node.0} {class} data-said={class}><b>{ node.label() }</b>{ t(lang, key) }
+        html! { <li key={node.0} {class} data-vote={class}><b>{ node.label() }</b>{ t(lang, key) }
             if is_byzantine(stage, node) {
                 <i>{ t(lang, key!("stage.equivocates")) }</i>
             }
         </li> }
     };
     html! {
-        <section class="ballot" data-testid="ballot">
+        <section class="vote-tally" data-testid="vote-tally">
             <h3>{ render_capitalized(&tally.title, lang) }</h3>
             <ul>{ for tally.members.iter().map(cell) }</ul>
         </section>
@@ -34,12 +34,12 @@ fn is_byzantine(stage: &ClusterView, node: NodeId) -> bool {
 fn vote_status(tally: &Tally, stage: &ClusterView, node: NodeId) -> (&'static str, TextKey) {
     let condition = stage.nodes.get(node.index()).map(|node| node.status);
     match condition {
-        _ if tally.yes.contains(node) => ("yes", key!("ballot.yes")),
-        _ if tally.no.contains(node) => ("no", key!("ballot.no")),
-        _ if tally.possible.contains(node) => ("possible", key!("ballot.asked")),
-        Some(NodeStatus::Down) => ("gone", key!("ballot.down")),
-        Some(NodeStatus::Paused) => ("gone", key!("ballot.paused")),
-        _ if stage.is_partitioned() => ("gone", key!("ballot.cut_off")),
-        _ => ("gone", key!("ballot.silent")),
+        _ if tally.yes.contains(node) => ("success", key!("ballot.yes")),
+        _ if tally.no.contains(node) => ("danger", key!("ballot.no")),
+        _ if tally.possible.contains(node) => ("pending", key!("ballot.asked")),
+        Some(NodeStatus::Down) => ("unavailable", key!("ballot.down")),
+        Some(NodeStatus::Paused) => ("unavailable", key!("ballot.paused")),
+        _ if stage.is_partitioned() => ("unavailable", key!("ballot.cut_off")),
+        _ => ("unavailable", key!("ballot.silent")),
     }
 }

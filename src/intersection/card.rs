@@ -33,10 +33,10 @@ pub(crate) fn card(
     };
     let apart = groups.is_separated();
     html! {
-        <section class="overlap-card">
+        <section class="intersection-card">
             { step_nav(groups.step, page) }
-            <h1 data-testid="overlap-head">{ render(&card_text.heading, lang) }</h1>
-            { card_text.body.as_ref().map(|text| html! { <p class="overlap-text">{ inline_markup(&render(text, lang)) }</p> }) }
+            <h1 data-testid="intersection-heading">{ render(&card_text.heading, lang) }</h1>
+            { card_text.body.as_ref().map(|text| html! { <p class="intersection-text">{ inline_markup(&render(text, lang)) }</p> }) }
             if groups.step == TutorialStep::CustomRule {
                 { rules(groups, run_rules, page) }
             }
@@ -47,10 +47,10 @@ pub(crate) fn card(
                 { candidates(groups, page) }
             }
             if groups.is_revealed() && !groups.is_auto_trying() {
-                <Button id="overlap-part" class="outline" intent={Intent::Intersection(IntersectionIntent::Separate(!apart))}>{ page.t(toggle_label(!apart)) }</Button>
+                <Button id="intersection-separate" class="outline" intent={Intent::Intersection(IntersectionIntent::Separate(!apart))}>{ page.t(toggle_label(!apart)) }</Button>
             }
             if groups.step == TutorialStep::Read && groups.is_revealed() {
-                <Button id="overlap-watch" class="outline" intent={Intent::Intersection(IntersectionIntent::OpenRun)}>{ page.t(key!("intersection.watch")) }</Button>
+                <Button id="intersection-watch" class="outline" intent={Intent::Intersection(IntersectionIntent::OpenRun)}>{ page.t(key!("intersection.watch")) }</Button>
             }
             { next_button(groups, from_intro, page) }
         </section>
@@ -60,17 +60,17 @@ pub(crate) fn card(
 fn step_nav(current: TutorialStep, page: &AppContext) -> Html {
     let step = |step: TutorialStep| {
         let (name, id) = match step {
-            TutorialStep::ThreeOfFive => (key!("intersection.three"), "overlap-three"),
-            TutorialStep::TwoOfFive => (key!("intersection.two"), "overlap-two"),
-            TutorialStep::CustomRule => (key!("intersection.rules"), "overlap-rules"),
-            TutorialStep::Read => (key!("intersection.read"), "overlap-read"),
-            TutorialStep::Vote => (key!("intersection.vote"), "overlap-vote"),
+            TutorialStep::ThreeOfFive => (key!("intersection.three"), "intersection-three"),
+            TutorialStep::TwoOfFive => (key!("intersection.two"), "intersection-two"),
+            TutorialStep::CustomRule => (key!("intersection.rules"), "intersection-rules"),
+            TutorialStep::Read => (key!("intersection.read"), "intersection-read"),
+            TutorialStep::Vote => (key!("intersection.vote"), "intersection-vote"),
         };
         html! {
             <Button {id} key={id} label={page.t(name)} pressed={step == current} intent={Intent::Intersection(IntersectionIntent::GoTo(step))} />
         }
     };
-    html! { <nav class="overlap-steps" aria-label={page.t(key!("intersection.steps"))}>{ for TutorialStep::ALL.map(step) }</nav> }
+    html! { <nav class="intersection-steps" aria-label={page.t(key!("intersection.steps"))}>{ for TutorialStep::ALL.map(step) }</nav> }
 }
 
 /// Renders a button for every candidate second quorum, marking those already tried.
@@ -81,7 +81,7 @@ fn candidates(groups: &QuorumPicker, page: &AppContext) -> Html {
         let was_tried = groups.tried.contains(group);
         let label = msg!("intersection.group", nodes = groups.node_labels(*group));
         html! {
-            <Button id="overlap-try" class={classes!("glyph", was_tried.then_some("tried"))} intent={Intent::Intersection(IntersectionIntent::TrySecond(*group))}
+            <Button id="intersection-try" class={classes!("glyph", was_tried.then_some("tried"))} intent={Intent::Intersection(IntersectionIntent::TrySecond(*group))}
                 label={render(&label, page.lang)} pressed={*group == groups.second}>{ glyph(*group, groups.first, was_tried) }</Button>
         }
     };
@@ -89,8 +89,8 @@ fn candidates(groups: &QuorumPicker, page: &AppContext) -> Html {
         <>
             <div class="glyphs">{ for quorums.iter().map(button) }</div>
             <p class="tried">
-                <span data-testid="overlap-tried">{ render(&msg!("intersection.tried", n = n, of = total), page.lang) }</span>
-                <Button id="overlap-afresh" class="link" intent={Intent::Intersection(IntersectionIntent::Reset)}>{ page.t(key!("intersection.reset")) }</Button>
+                <span data-testid="intersection-tried">{ render(&msg!("intersection.tried", n = n, of = total), page.lang) }</span>
+                <Button id="intersection-reset" class="link" intent={Intent::Intersection(IntersectionIntent::Reset)}>{ page.t(key!("intersection.reset")) }</Button>
             </p>
         </>
     }
@@ -104,7 +104,7 @@ fn glyph(group: NodeSet, first: NodeSet, was_tried: bool) -> Html {
         let id = NodeId(node);
         let (r, class) = match (group.contains(id), was_tried && first.contains(id)) {
             (true, true) => ("5.4", "shared"),
-            (true, false) => ("3.8", "own"),
+            (true, false) => ("3.8", "member"),
             (false, _) => ("2", ""),
         };
         html! { <circle {class} {r} cx={format!("{:.1}", position.x)} cy={format!("{:.1}", position.y)} /> }
@@ -120,11 +120,11 @@ fn pigeonhole_figure() -> Html {
         html! { <circle {class} cx={x.to_string()} cy="34" r="12" /> }
     };
     html! {
-        <svg class="seats" viewBox="0 0 200 68" aria-hidden="true">
-            <rect class="a" x="0" y="4" width="120" height="9" rx="4.5" />
-            <rect class="b" x="80" y="55" width="120" height="9" rx="4.5" />
+        <svg class="pigeonhole" viewBox="0 0 200 68" aria-hidden="true">
+            <rect class="quorum-a" x="0" y="4" width="120" height="9" rx="4.5" />
+            <rect class="quorum-b" x="80" y="55" width="120" height="9" rx="4.5" />
             { for (0..5).map(seat) }
-            <path class="a" d="M100 22a12 12 0 0 0 0 24z" /><path class="b" d="M100 22a12 12 0 0 1 0 24z" />
+            <path class="quorum-a" d="M100 22a12 12 0 0 0 0 24z" /><path class="quorum-b" d="M100 22a12 12 0 0 1 0 24z" />
         </svg>
     }
 }
@@ -143,7 +143,7 @@ fn next_button(groups: &QuorumPicker, from_intro: bool, page: &AppContext) -> Ht
     let apart = groups.is_revealed() && groups.shared().is_empty();
     match groups.step {
         TutorialStep::ThreeOfFive if groups.is_done() => button(
-            "overlap-next",
+            "intersection-next",
             key!("intersection.three.next"),
             true,
             step(TutorialStep::TwoOfFive),
@@ -151,7 +151,7 @@ fn next_button(groups: &QuorumPicker, from_intro: bool, page: &AppContext) -> Ht
         TutorialStep::ThreeOfFive if !groups.is_auto_trying() && !groups.tried.is_empty() => {
             let emphasized = groups.tried.len() >= ATTEMPTS_BEFORE_SKIP;
             button(
-                "overlap-rest",
+                "intersection-try-remaining",
                 key!("intersection.rest"),
                 emphasized,
                 Intent::Intersection(IntersectionIntent::TryRemaining),
@@ -160,30 +160,30 @@ fn next_button(groups: &QuorumPicker, from_intro: bool, page: &AppContext) -> Ht
         // The intro ends here, so offer the course.
         TutorialStep::TwoOfFive if apart && from_intro => html! {
             <>
-                { button("overlap-lesson", key!("intersection.lesson"), true, Intent::View(View::Learn)) }
-                { button("overlap-next", key!("intersection.two.next"), false, step(TutorialStep::CustomRule)) }
+                { button("intersection-lesson", key!("intersection.lesson"), true, Intent::View(View::Learn)) }
+                { button("intersection-next", key!("intersection.two.next"), false, step(TutorialStep::CustomRule)) }
             </>
         },
         TutorialStep::TwoOfFive if apart => button(
-            "overlap-next",
+            "intersection-next",
             key!("intersection.two.next"),
             true,
             step(TutorialStep::CustomRule),
         ),
         TutorialStep::CustomRule if groups.run_rule.is_none() => button(
-            "overlap-next",
+            "intersection-next",
             key!("intersection.rules.next"),
             true,
             step(TutorialStep::Read),
         ),
         TutorialStep::Read if groups.is_revealed() => button(
-            "overlap-next",
+            "intersection-next",
             key!("intersection.read.next"),
             true,
             step(TutorialStep::Vote),
         ),
         TutorialStep::Vote if groups.is_revealed() => button(
-            "overlap-next",
+            "intersection-next",
             key!("intersection.watch"),
             true,
             Intent::Intersection(IntersectionIntent::OpenRun),

@@ -19,13 +19,13 @@ pub(crate) fn intersection_summary(spec: &ProtocolInfo, lang: Lang) -> Html {
         .iter()
         .position(|rule| !rule.is_guaranteed());
     let (class, text) = match first_disjoint {
-        None => ("given", key!("intersection.given")),
-        Some(_) => ("not-given", key!("intersection.not_given")),
+        None => ("guaranteed", key!("intersection.given")),
+        Some(_) => ("not-guaranteed", key!("intersection.not_given")),
     };
     let intent = Intent::Intersection(IntersectionIntent::OpenForRun(
         first_disjoint.unwrap_or_default(),
     ));
     html! {
-        <Button id="overlap-line" class={classes!("overlap-line", class)} {intent} hint={t(lang, key!("intersection.tool_hint"))}>{ t(lang, text) }</Button>
+        <Button id="intersection-summary" class={classes!("intersection-summary", class)} {intent} hint={t(lang, key!("intersection.tool_hint"))}>{ t(lang, text) }</Button>
     }
 }

@@ -70,8 +70,8 @@ pub(crate) fn IntersectionView(props: &IntersectionViewProps) -> Html {
         .client_label()
         .map(|message| render(&message, page.lang));
     let class = match text.is_safe {
-        Some(true) => "good",
-        Some(false) => "bad",
+        Some(true) => "success",
+        Some(false) => "danger",
         None => "",
     };
     let step = match groups.step {
@@ -82,18 +82,18 @@ pub(crate) fn IntersectionView(props: &IntersectionViewProps) -> Html {
         TutorialStep::Vote => "vote",
     };
     html! {
-        <section class={classes!("overlap", step)} ref={root} tabindex="-1" aria-label={page.t(key!("intersection.title"))}
-            data-testid="overlap" data-step={step} data-shared={groups.is_revealed().then(|| groups.shared().len().to_string())}>
+        <section class={classes!("intersection", step)} ref={root} tabindex="-1" aria-label={page.t(key!("intersection.title"))}
+            data-testid="intersection" data-step={step} data-shared={groups.is_revealed().then(|| groups.shared().len().to_string())}>
             { card::card(groups, &props.run_rules, &text, props.from_intro, &page) }
-            <div class="overlap-diagram" ref={container}>
+            <div class="intersection-diagram" ref={container}>
                 <IntersectionPicture pair={groups.render_data()} viewport={CanvasSize { w, h }} {names} {stored} {replies} {client} reduced_motion={props.reduced_motion}
                     decided={groups.step == TutorialStep::TwoOfFive} page={page.clone()} />
             </div>
-            <p class={classes!("overlap-caption", class)} aria-live="polite" data-testid="overlap-say">
+            <p class={classes!("intersection-caption", class)} aria-live="polite" data-testid="intersection-caption">
                 <span>{ inline_markup(&render(&text.caption, page.lang)) }</span>
                 { text.detail.as_ref().map(|detail| html! { <small>{ inline_markup(&render(detail, page.lang)) }</small> }) }
             </p>
-            <Button id="overlap-close" class="quiet square close" intent={Intent::Intersection(IntersectionIntent::Close)} label={page.t(key!("dialog.close"))}>
+            <Button id="intersection-close" class="quiet square close" intent={Intent::Intersection(IntersectionIntent::Close)} label={page.t(key!("dialog.close"))}>
                 { outline_icon(Icon::Close) }
             </Button>
         </section>

@@ -159,11 +159,11 @@ impl Component for IntersectionPicture {
         let CanvasSize { w, h } = props.viewport;
         let wave = |index: usize| {
             let (path, opacity) = shapes.ripples[index].clone().unzip();
-            let class = classes!("wave", QUORUM_CLASSES[index]);
+            let class = classes!("ripple", QUORUM_CLASSES[index]);
             html! { <path {class} d={path} opacity={opacity.map(|opacity| format!("{opacity:.2}"))} /> }
         };
         let area = |index: usize| {
-            let closed_class = props.pair.is_quorum[index].then_some("shut");
+            let closed_class = props.pair.is_quorum[index].then_some("complete");
             html! { <path class={classes!("area", QUORUM_CLASSES[index], closed_class)} d={shapes.regions[index].clone()} /> }
         };
         let is_partitioned = shapes.partition_line.is_some();
@@ -191,7 +191,7 @@ impl Component for IntersectionPicture {
         };
         let x = |event: &PointerEvent| f64::from(event.client_x());
         html! {
-            <svg ref={self.root.clone()} class="groups" viewBox={format!("0 0 {w} {h}")} role="group" aria-label={props.page.t(key!("intersection.stage"))}
+            <svg ref={self.root.clone()} class="quorums" viewBox={format!("0 0 {w} {h}")} role="group" aria-label={props.page.t(key!("intersection.stage"))}
                 onpointerdown={link.callback(move |event: PointerEvent| Msg::PointerDown(x(&event)))}
                 onpointermove={link.callback(move |event: PointerEvent| Msg::PointerMove(x(&event), event.pointer_id()))}
                 onpointerup={link.callback(|_| Msg::PointerUp)} onpointercancel={link.callback(|_| Msg::PointerUp)}>
@@ -208,7 +208,7 @@ impl Component for IntersectionPicture {
 }
 
 /// The CSS classes of the two quorums.
-const QUORUM_CLASSES: [&str; 2] = ["a", "b"];
+const QUORUM_CLASSES: [&str; 2] = ["quorum-a", "quorum-b"];
 
 fn px(length: f64) -> String {
     format!("{length:.1}")
@@ -232,7 +232,7 @@ impl IntersectionPicture {
             <g class="client" transform={format!("translate({:.1} {:.1})", position.x, position.y)}>
                 <rect x="-52" y="-25" width="104" height="50" rx="11" />
                 <text y="-5" font-size="13">{ name }</text>
-                <text class="wants" y="15" font-size="17">{ text }</text>
+                <text class="request" y="15" font-size="17">{ text }</text>
             </g>
         }
     }
@@ -244,7 +244,7 @@ impl IntersectionPicture {
             is_reply,
             scale,
         } = message;
-        let decides = props.pair.first.contains(node).then_some("decides");
+        let decides = props.pair.first.contains(node).then_some("shared");
         let text = props.replies[node.index()].as_ref().filter(|_| is_reply);
         let r = if is_reply { "20" } else { "8" };
         html! {
@@ -260,15 +260,15 @@ impl IntersectionPicture {
         let (class, text) = match node.membership {
             Membership::Neither => ("", msg!("intersection.node", node = name_arg(props, id))),
             Membership::First => (
-                "a",
+                "quorum-a",
                 msg!("intersection.node.one", node = name_arg(props, id)),
             ),
             Membership::Second => (
-                "b",
+                "quorum-b",
                 msg!("intersection.node.other", node = name_arg(props, id)),
             ),
             Membership::Both => (
-                "a b",
+                "quorum-a quorum-b",
                 msg!("intersection.node.both", node = name_arg(props, id)),
             ),
         };
@@ -294,11 +294,11 @@ impl IntersectionPicture {
             <g key={id.0} class={classes!("node", class)} role="button" tabindex="0" aria-label={render(&text, props.page.lang)}
                 aria-pressed={(node.membership != Membership::Neither).to_string()} data-testid={format!("pick-{}", id.label())}
                 transform={format!("translate({:.1} {:.1})", node.position.x, node.position.y)} onclick={pick} onkeydown={press}>
-                <circle class="reach" r={px((r * 1.3).max(22.0))} />
+                <circle class="hit-area" r={px((r * 1.3).max(22.0))} />
                 <circle class="disc" r={px(r)} stroke-width={px((r * 0.1).max(2.0))} />
                 if node.membership == Membership::Both {
-                    <path class="half a" d={half(0)} />
-                    <path class="half b" d={half(1)} />
+                    <path class="half quorum-a" d={half(0)} />
+                    <path class="half quorum-b" d={half(1)} />
                     <circle class="ring" r={px(r)} stroke-width={px((r * 0.13).max(3.0))} />
                 }
                 { node_text(r, &props.names[id.index()], props.stored[id.index()].as_deref()) }

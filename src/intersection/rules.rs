@@ -18,9 +18,11 @@ const MAX_WEIGHT: u8 = 7;
 pub fn rules(groups: &QuorumPicker, rules: &[QuorumIntersection], page: &AppContext) -> Html {
     let kind = |kind: QuorumSystemKind| {
         let (text, id) = match kind {
-            QuorumSystemKind::Sizes => (key!("intersection.kind.sizes"), "overlap-sizes"),
-            QuorumSystemKind::Weights => (key!("intersection.kind.weights"), "overlap-weights"),
-            QuorumSystemKind::Grid => (key!("intersection.kind.grid"), "overlap-grid"),
+            QuorumSystemKind::Sizes => (key!("intersection.kind.sizes"), "intersection-sizes"),
+            QuorumSystemKind::Weights => {
+                (key!("intersection.kind.weights"), "intersection-weights")
+            }
+            QuorumSystemKind::Grid => (key!("intersection.kind.grid"), "intersection-grid"),
         };
         html! {
             <Button {id} key={id} intent={Intent::Intersection(IntersectionIntent::SetKind(kind))} pressed={kind == groups.kind()}>{ page.t(text) }</Button>
@@ -53,16 +55,16 @@ fn run_rule_buttons(
         let name = |key| t(page.lang, key);
         let intent = Intent::Intersection(IntersectionIntent::OpenForRun(index));
         html! {
-            <Button id={format!("overlap-of-run-{}", index + 1)} key={index} {intent} pressed={index == current && !changed}>
+            <Button id={format!("intersection-run-rule-{}", index + 1)} key={index} {intent} pressed={index == current && !changed}>
                 { format!("{} + {}", name(rule.first.0), name(rule.second.0)) }
             </Button>
         }
     };
     html! {
         if rules.len() > 1 {
-            <div class="of-run">{ for rules.iter().enumerate().map(rule) }</div>
+            <div class="run-rules">{ for rules.iter().enumerate().map(rule) }</div>
         } else if changed {
-            <Button id="overlap-of-run" class="link" intent={Intent::Intersection(IntersectionIntent::OpenForRun(current))}>{ page.t(key!("intersection.rules.back")) }</Button>
+            <Button id="intersection-run-rule" class="link" intent={Intent::Intersection(IntersectionIntent::OpenForRun(current))}>{ page.t(key!("intersection.rules.back")) }</Button>
         }
     }
 }
@@ -80,33 +82,40 @@ fn size_sliders(groups: &QuorumPicker, page: &AppContext) -> Html {
                label: &LocalizedMsg,
                intent: fn(u8) -> IntersectionIntent| {
         let percent = 100.0 * f64::from(quorum_size) / f64::from(n);
-        let x = if class == "a" { 0.0 } else { 100.0 - percent };
+        let x = if class == "quorum-a" {
+            0.0
+        } else {
+            100.0 - percent
+        };
         html! {
-            <div class={classes!("bar-of", class)}>
+            <div class={classes!("size-bar", class)}>
                 <svg viewBox="0 0 100 10" preserveAspectRatio="none" aria-hidden="true">
                     <rect x={format!("{x:.2}")} y="0" width={format!("{percent:.2}")} height="10" />
                 </svg>
                 // The second bar is anchored on the right and grows to the left.
-                <input type="range" min="1" max={n.to_string()} value={quorum_size.to_string()} dir={if class == "a" { "ltr" } else { "rtl" }}
-                    aria-label={text(label)} data-testid={format!("overlap-size-{class}")} oninput={on_slide(page, intent)} />
+                <input type="range" min="1" max={n.to_string()} value={quorum_size.to_string()} dir={if class == "quorum-a" { "ltr" } else { "rtl" }}
+                    aria-label={text(label)} data-testid={format!("intersection-size-{class}")} oninput={on_slide(page, intent)} />
             </div>
         }
     };
     let slot = |node: u8| {
-        let class = classes!((node < a).then_some("a"), (node >= n - b).then_some("b"));
+        let class = classes!(
+            (node < a).then_some("quorum-a"),
+            (node >= n - b).then_some("quorum-b")
+        );
         html! { <i key={node} {class} /> }
     };
     html! {
-        <div class="ruler">
-            <p class="a">{ text(&first) }</p>
+        <div class="size-sliders">
+            <p class="quorum-a">{ text(&first) }</p>
             if by_size {
-                { bar("a", a, &first, IntersectionIntent::SetFirstSize) }
+                { bar("quorum-a", a, &first, IntersectionIntent::SetFirstSize) }
                 if CLUSTER_SIZES.contains(&n) {
                     <div class="slots" aria-hidden="true">{ for (0..n).map(slot) }</div>
                 }
-                { bar("b", b, &second, IntersectionIntent::SetSecondSize) }
+                { bar("quorum-b", b, &second, IntersectionIntent::SetSecondSize) }
             }
-            <p class="b">{ text(&second) }</p>
+            <p class="quorum-b">{ text(&second) }</p>
         </div>
     }
 }
@@ -117,7 +126,7 @@ fn weight_slider(groups: &QuorumPicker, page: &AppContext) -> Html {
     html! {
         <label class="weight">
             <span>{ label }{ " " }<b>{ groups.weight() }</b></span>
-            <input type="range" min="2" max={MAX_WEIGHT.to_string()} value={groups.weight().to_string()} data-testid="overlap-weight"
+            <input type="range" min="2" max={MAX_WEIGHT.to_string()} value={groups.weight().to_string()} data-testid="intersection-weight"
                 oninput={on_slide(page, IntersectionIntent::SetWeight)} />
         </label>
     }
@@ -139,15 +148,15 @@ fn cluster_size_buttons(groups: &QuorumPicker, page: &AppContext) -> Html {
         };
         let tolerated = usize::from(n.saturating_sub(quorum_size));
         html! {
-            <Button id={format!("overlap-nodes-{n}")} key={n} intent={Intent::Intersection(IntersectionIntent::SetNodeCount(n))} pressed={is_current}>
-                <span class="spare" aria-hidden="true">{ for (0..tolerated).map(|_| html! { <u /> }) }</span>{ n }
+            <Button id={format!("intersection-nodes-{n}")} key={n} intent={Intent::Intersection(IntersectionIntent::SetNodeCount(n))} pressed={is_current}>
+                <span class="tolerance" aria-hidden="true">{ for (0..tolerated).map(|_| html! { <u /> }) }</span>{ n }
             </Button>
         }
     };
     html! {
         <>
             <h2>{ page.t(key!("intersection.nodes")) }</h2>
-            <div class="stairs">{ for CLUSTER_SIZES.map(step) }</div>
+            <div class="cluster-sizes">{ for CLUSTER_SIZES.map(step) }</div>
         </>
     }
 }

@@ -49,7 +49,7 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
     // The content is large, so skip it while closed.
     if !props.open {
         return html! {
-            <Dialog id="library-sheet" open=false title={page.t(key!("bar.library"))} close_intent={Intent::CloseLibrary}>
+            <Dialog id="library-dialog" open=false title={page.t(key!("bar.library"))} close_intent={Intent::CloseLibrary}>
                 { Html::default() }
             </Dialog>
         };
@@ -107,7 +107,7 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
         (
             LibraryTab::Runs,
             key!("library.protocols"),
-            "plain-runs",
+            "default-runs",
             preset_items(plain, &query, &page),
         ),
         (
@@ -139,7 +139,7 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
     let lessons: Vec<Html> = lessons(props, &query, &page);
     let no_results = lessons.is_empty() && groups.iter().all(|(.., presets)| presets.is_empty());
     html! {
-        <Dialog id="library-sheet" open={props.open} title={page.t(key!("bar.library"))} close_intent={Intent::CloseLibrary}>
+        <Dialog id="library-dialog" open={props.open} title={page.t(key!("bar.library"))} close_intent={Intent::CloseLibrary}>
             <div class="library">
                 <div class="library-search">
                     { outline_icon(Icon::Search) }
@@ -161,11 +161,11 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
                             { outline_icon(Icon::Bookmark) }<span>{ lecture.title.in_lang(page.lang) }</span><small>{ lecture.slides.len() }</small>
                         </Button>
                     }) }
-                    <Button id="own-begin" class="lesson lecture" intent={Intent::OpenProgramEditor}>
+                    <Button id="editor-open" class="lesson lecture" intent={Intent::OpenProgramEditor}>
                         { outline_icon(Icon::Edit) }<span>{ page.t(key!("editor.begin")) }</span>
                     </Button>
                     if props.user_lectures.is_empty() {
-                        <Button id="lecture-make" class="lesson lecture" intent={Intent::Lecture(LectureIntent::Open(true))}>
+                        <Button id="lecture-create" class="lesson lecture" intent={Intent::Lecture(LectureIntent::Open(true))}>
                             { outline_icon(Icon::Bookmark) }<span>{ page.t(key!("lecture.make")) }</span>
                         </Button>
                     }
@@ -175,11 +175,11 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
                     </div>
                     <ol>{ for lessons }</ol>
                 </section>
-                <div class="library-shelf">
-                    <div class="views shelves" role="group" aria-label={page.t(key!("library.shelves"))} hidden={is_searching}>
-                        { tab(LibraryTab::Systems, key!("library.shelf.systems"), "shelf-systems") }
-                        { tab(LibraryTab::Runs, key!("library.shelf.runs"), "shelf-runs") }
-                        { tab(LibraryTab::Articles, key!("library.shelf.articles"), "shelf-articles") }
+                <div class="library-results">
+                    <div class="views library-tabs" role="group" aria-label={page.t(key!("library.shelves"))} hidden={is_searching}>
+                        { tab(LibraryTab::Systems, key!("library.shelf.systems"), "library-tab-systems") }
+                        { tab(LibraryTab::Runs, key!("library.shelf.runs"), "library-tab-runs") }
+                        { tab(LibraryTab::Articles, key!("library.shelf.articles"), "library-tab-articles") }
                     </div>
                     { for groups.into_iter().map(|(group_tab, title, id, presets)| html! {
                         <section key={id} data-testid={id} hidden={presets.is_empty() || !is_searching && group_tab != *tab_state}>
@@ -187,7 +187,7 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
                             <ul class={id}>{ for presets }</ul>
                         </section>
                     }) }
-                    <p class="soft" data-testid="library-nothing" hidden={!no_results}>{ page.t(key!("library.nothing")) }</p>
+                    <p class="muted" data-testid="library-no-results" hidden={!no_results}>{ page.t(key!("library.nothing")) }</p>
                 </div>
             </div>
         </Dialog>
@@ -208,7 +208,7 @@ fn lessons(props: &LibraryProps, query: &str, page: &AppContext) -> Vec<Html> {
         html! {
             <li key={lesson.id.clone()}>
                 <Button id={format!("lesson-{}", lesson.id)} {intent}
-                    class={classes!("lesson", done.then_some("done"), is_current.then_some("here"))}>
+                    class={classes!("lesson", done.then_some("done"), is_current.then_some("current"))}>
                     <i>{ if done { outline_icon(Icon::Check) } else { html! { lesson.number } } }</i>
                     <span>{ lesson.title.in_lang(lang) }</span>
                     <small>{ if is_current { page.t(key!("library.here")) } else { "" } }</small>
@@ -218,7 +218,7 @@ fn lessons(props: &LibraryProps, query: &str, page: &AppContext) -> Vec<Html> {
     };
     let coming = |lesson: &Lesson| {
         html! {
-            <li key={lesson.id.clone()} class="lesson coming">
+            <li key={lesson.id.clone()} class="lesson planned">
                 <i>{ lesson.number }</i><span>{ lesson.title.in_lang(lang) }</span><small>{ page.t(key!("library.coming")) }</small>
             </li>
         }
@@ -245,7 +245,7 @@ fn preset_items<'a>(
     let preset = |(protocol, preset): (&'static str, &Preset)| {
         html! {
             <li key={preset.id}>
-                <Button id={format!("offer-{}", preset.id)} class="offer" intent={Intent::Reopen(preset.scenario.clone())}
+                <Button id={format!("preset-{}", preset.id)} class="preset" intent={Intent::Reopen(preset.scenario.clone())}
                     hint={localized_text(page.lang, &preset.description).to_owned()}>
                     <span>{ localized_text(page.lang, &preset.name) }</span><small>{ protocol }</small>
                 </Button>
@@ -259,7 +259,7 @@ fn preset_items<'a>(
 
 /// Opens the first search result.
 fn open_first() {
-    let selector = ".library-lessons ol button, .library-shelf button";
+    let selector = ".library-lessons ol button, .library-results button";
     let first = gloo::utils::document()
         .query_selector(selector)
         .ok()

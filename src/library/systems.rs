@@ -49,7 +49,7 @@ fn card(system: &'static RealSystem, page: &AppContext) -> Html {
     let lang = page.lang;
     let replicas = system
         .copies
-        .map(|replicas| mini_gauge(replicas.required, replicas.replicas, "copies"));
+        .map(|replicas| mini_gauge(replicas.required, replicas.replicas, "replica-gauge"));
     let content = html! {
         <>
             <b>{ system.name.in_lang(lang) }{ replicas }</b>

@@ -37,21 +37,21 @@ pub(crate) fn bounds_form(page: &AppContext, state: &SearchState) -> Html {
             <p>{ inline_markup(&render(&msg!("search.intro", at = &*start_time), lang)) }</p>
             <h3 class="eyebrow">{ t(lang, key!("search.allow")) }</h3>
             { for applicable_of(&labels::PRIMARY_BUDGETS).map(budget) }
-            <NumberField id="hunt-requests" label={t(lang, key!("search.requests"))} min={0} max={MAX_REQUESTS}
+            <NumberField id="search-requests" label={t(lang, key!("search.requests"))} min={0} max={MAX_REQUESTS}
                 value={u32::from(job.extra_requests)}
                 on_change={change(page, |count| SearchIntent::SetRequests(count as u8))} />
             <details class="search-advanced">
                 <summary>{ t(lang, key!("search.advanced")) }</summary>
-                <p class="soft small-text">{ t(lang, key!("search.advanced.why")) }</p>
+                <p class="muted small-text">{ t(lang, key!("search.advanced.why")) }</p>
                 { for applicable_of(&labels::LIVENESS_BUDGETS).map(budget) }
-                <NumberField id="hunt-most-states" label={t(lang, key!("search.states"))} min={KILOSTATE_RANGE.0}
+                <NumberField id="search-max-states" label={t(lang, key!("search.states"))} min={KILOSTATE_RANGE.0}
                     max={KILOSTATE_RANGE.1} step={100} value={job.max_states / 1_000}
                     on_change={change(page, |count| SearchIntent::SetMaxStates(count * 1_000))} />
-                <NumberField id="hunt-most-memory" label={t(lang, key!("search.memory"))} min={MEGABYTE_RANGE.0}
+                <NumberField id="search-max-memory" label={t(lang, key!("search.memory"))} min={MEGABYTE_RANGE.0}
                     max={MEGABYTE_RANGE.1} step={100} value={(job.max_bytes / MEGABYTE) as u32}
                     on_change={change(page, SearchIntent::SetMaxMegabytes)} />
             </details>
-            <Switch id="hunt-ahead" on={job.check_liveness}
+            <Switch id="search-liveness" on={job.check_liveness}
                 onchange={page.callback(Intent::Search(SearchIntent::CheckLiveness(!job.check_liveness)))}>
                 { t(lang, key!("search.check_liveness")) }
             </Switch>
@@ -62,7 +62,7 @@ pub(crate) fn bounds_form(page: &AppContext, state: &SearchState) -> Html {
 
 fn budget(page: &AppContext, kind: BudgetKind, limit: u32) -> Html {
     let name = labels::budget_label(kind);
-    let id = format!("hunt-{}", kind.name());
+    let id = format!("search-{}", kind.name());
     html! {
         <NumberField key={kind.name()} {id} label={t(page.lang, name)} min={0} max={MAX_BUDGET} value={limit}
             on_change={change(page, move |count| SearchIntent::SetBudget(kind, count as u8))} />
@@ -95,7 +95,7 @@ fn warnings(subject: &SearchTarget, lang: Lang) -> Html {
         notes.push(t(lang, key!("search.one_client")).to_owned());
     }
     html! {
-        <ul class="search-warnings" data-testid="hunt-warnings" hidden={notes.is_empty()}>
+        <ul class="search-warnings" data-testid="search-warnings" hidden={notes.is_empty()}>
             for (index, note) in notes.into_iter().enumerate() {
                 <li key={index}>{ note }</li>
             }

@@ -34,11 +34,11 @@ fn card(subject: &SearchTarget, index: usize, counterexample: &Counterexample, l
     let count = counterexample.steps.len() as u32;
     let is_replayable = counterexample.schedule.is_some();
     html! {
-        <section key={index} class="search-card broken" data-testid="hunt-finding"
-            data-promise={counterexample.property.as_str()}>
+        <section key={index} class="search-card violated" data-testid="counterexample"
+            data-property={counterexample.property.as_str()}>
             <h3><span class="search-icon" aria-hidden="true">{ "✕" }</span>{ t(lang, key!("search.found")) }</h3>
             <p class="search-property">{ render_capitalized(&msg!("bar.broken", promise = property), lang) }</p>
-            <p class="soft">
+            <p class="muted">
                 { render(&msg!("search.found.steps", count = count), lang) }
                 if counterexample.is_liveness {
                     <span>{ " " }{ t(lang, key!("search.found.liveness")) }</span>
@@ -49,7 +49,7 @@ fn card(subject: &SearchTarget, index: usize, counterexample: &Counterexample, l
             }
             <div class="search-row">
                 if is_replayable {
-                    <Button id="hunt-watch" intent={Intent::Search(SearchIntent::Replay(index))} class="primary">
+                    <Button id="search-replay" intent={Intent::Search(SearchIntent::Replay(index))} class="primary">
                         { t(lang, key!("search.replay")) }
                     </Button>
                 }
@@ -79,11 +79,11 @@ pub(crate) fn coverage(state: &SearchState, lang: Lang) -> Html {
         _ => key!("search.not_found.part"),
     };
     html! {
-        <section class="search-card" data-testid="hunt-coverage">
+        <section class="search-card" data-testid="search-coverage">
             if state.counterexamples.is_empty() {
                 <>
                     <h3>{ t(lang, key!("search.not_found")) }</h3>
-                    <p data-testid="hunt-nothing">{ t(lang, no_result_key) }</p>
+                    <p data-testid="search-not-found">{ t(lang, no_result_key) }</p>
                 </>
             }
             <h4 class="eyebrow">{ t(lang, key!("search.covered")) }</h4>
@@ -152,10 +152,10 @@ pub(crate) fn failure(error: &WorkerFailure, lang: Lang) -> Html {
         key!("search.failed.load")
     };
     html! {
-        <section class="search-card failed" role="alert" data-testid="hunt-failed">
+        <section class="search-card failed" role="alert" data-testid="search-failed">
             <h3>{ t(lang, key!("search.failed")) }</h3>
             <p>{ t(lang, reason) }</p>
-            <p class="soft small-text" hidden={error.message.is_empty()}>
+            <p class="muted small-text" hidden={error.message.is_empty()}>
                 { render(&msg!("search.failed.error", what = &*error.message), lang) }
             </p>
         </section>

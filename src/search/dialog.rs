@@ -30,19 +30,19 @@ pub(crate) fn SearchDialog(props: &SearchDialogProps) -> Html {
     let page = &use_app_context();
     let lang = page.lang;
     let status_id = match &state.status {
-        SearchStatus::Configuring => "set-up",
+        SearchStatus::Configuring => "configuring",
         SearchStatus::Starting | SearchStatus::Searching => "searching",
         SearchStatus::Paused => "paused",
         SearchStatus::Found => "found",
-        SearchStatus::Finished => "done",
+        SearchStatus::Finished => "finished",
         SearchStatus::WorkerFailed(_) => "failed",
-        SearchStatus::Interrupted => "left",
+        SearchStatus::Interrupted => "interrupted",
     };
     html! {
-        <Dialog id="hunt-sheet" {open} title={t(lang, key!("search.title"))}
+        <Dialog id="search-dialog" {open} title={t(lang, key!("search.title"))}
             close_intent={Intent::Search(SearchIntent::Close)}>
             if open {
-                <div class="search" data-testid="hunt" data-stand={status_id}>
+                <div class="search" data-testid="search" data-status={status_id}>
                     { other_run_notice(state, is_current_run, lang) }
                     { counterexample_cards(state, lang) }
                     { match &state.status {
@@ -54,7 +54,7 @@ pub(crate) fn SearchDialog(props: &SearchDialogProps) -> Html {
                     { coverage(state, lang) }
                     { action_buttons(state, lang) }
                     // Announces status changes only, not every progress update.
-                    <p class="sr-only" role="status" data-testid="hunt-said">{ status_announcement(state, lang) }</p>
+                    <p class="sr-only" role="status" data-testid="search-announcement">{ status_announcement(state, lang) }</p>
                 </div>
             }
         </Dialog>
@@ -71,7 +71,7 @@ fn other_run_notice(state: &SearchState, is_current_run: bool, lang: Lang) -> Ht
                 <p>
                     { render(&msg!("search.other_run", at = subject.job.from), lang) }
                     { " " }
-                    <Button id="hunt-go-there" intent={Intent::Search(SearchIntent::GoToSearchedRun)} class="small">
+                    <Button id="search-go-to-run" intent={Intent::Search(SearchIntent::GoToSearchedRun)} class="small">
                         { t(lang, key!("search.go_to_origin")) }
                     </Button>
                 </p>
@@ -98,7 +98,7 @@ fn progress_panel(state: &SearchState, lang: Lang) -> Html {
         way = t(lang, labels::strategy_label(progress.strategy))
     );
     html! {
-        <div class="search-progress" data-testid="hunt-progress">
+        <div class="search-progress" data-testid="search-progress">
             <p class="search-status">{ render(&searching, lang) }</p>
             <progress max="100" value={percent.to_string()} aria-label={t(lang, key!("search.count.share"))} />
             { statistics(&progress, state, lang) }
@@ -117,26 +117,26 @@ fn statistics(progress: &SearchProgress, state: &SearchState, lang: Lang) -> Htm
     );
     let rows = [
         (
-            "hunt-states",
+            "search-states",
             labels::format_thousands(progress.states.into()),
             key!("search.count.states"),
             Some(render(&limit, lang)),
         ),
         (
-            "hunt-depth",
+            "search-depth",
             progress.depth.saturating_sub(1).to_string(),
             key!("search.count.depth"),
             None,
         ),
-        ("hunt-speed", speed, key!("search.count.speed"), None),
+        ("search-speed", speed, key!("search.count.speed"), None),
         (
-            "hunt-waiting",
+            "search-frontier",
             labels::format_thousands(progress.frontier.into()),
             key!("search.count.frontier"),
             None,
         ),
         (
-            "hunt-memory",
+            "search-memory",
             labels::format_thousands(state.memory_bytes >> 20),
             key!("search.count.memory"),
             None,
@@ -150,7 +150,7 @@ fn statistics(progress: &SearchProgress, state: &SearchState, lang: Lang) -> Htm
                     <dt>
                         { t(lang, label) }
                         if let Some(detail) = detail {
-                            <span class="soft">{ " " }{ detail }</span>
+                            <span class="muted">{ " " }{ detail }</span>
                         }
                     </dt>
                 </div>
@@ -161,27 +161,31 @@ fn statistics(progress: &SearchProgress, state: &SearchState, lang: Lang) -> Htm
 
 /// Renders the buttons that apply to the current status.
 fn action_buttons(state: &SearchState, lang: Lang) -> Html {
-    let stop = ("hunt-stop", key!("search.stop"), SearchIntent::Stop);
-    let resume = |label| ("hunt-go-on", label, SearchIntent::Resume);
+    let stop = ("search-stop", key!("search.stop"), SearchIntent::Stop);
+    let resume = |label| ("search-resume", label, SearchIntent::Resume);
     let retry = |reduced, label| {
         (
-            "hunt-again",
+            "search-retry",
             label,
             SearchIntent::Retry {
                 lower_limits: reduced,
             },
         )
     };
-    let set_up = ("hunt-set-up", key!("search.new"), SearchIntent::Configure);
+    let set_up = (
+        "search-configure",
+        key!("search.new"),
+        SearchIntent::Configure,
+    );
     // `has_primary` says whether the first button is styled as primary.
     let (has_primary, buttons) = match &state.status {
         SearchStatus::Configuring => (
             true,
-            vec![("hunt-begin", key!("search.start"), SearchIntent::Start)],
+            vec![("search-start", key!("search.start"), SearchIntent::Start)],
         ),
         SearchStatus::Starting => (false, vec![stop]),
         SearchStatus::Searching => {
-            let pause = ("hunt-pause", key!("search.pause"), SearchIntent::Pause);
+            let pause = ("search-pause", key!("search.pause"), SearchIntent::Pause);
             (false, vec![pause, stop])
         }
         SearchStatus::Paused => (true, vec![resume(key!("search.resume")), stop]),

@@ -65,17 +65,17 @@ pub(crate) fn Settings(props: &SettingsProps) -> Html {
         <div class="settings" data-panel="settings" data-testid="settings">
             { params::params(&form) }
             { rules::rules(&form) }
-            <details class="fold">
+            <details class="collapsible">
                 <summary><h2 class="eyebrow">{ t(lang, key!("settings.network")) }</h2></summary>
                 { network::network(&form) }
             </details>
-            <details class="fold">
+            <details class="collapsible">
                 <summary><h2 class="eyebrow">{ t(lang, key!("settings.clients")) }</h2></summary>
                 { clients(&form) }
             </details>
             { seed(&form) }
             <div class="actions">
-                <Button id="afresh" intent={Intent::ResetRun} hint={t(lang, key!("settings.reset_hint"))}
+                <Button id="reset" intent={Intent::ResetRun} hint={t(lang, key!("settings.reset_hint"))}
                     disabled={!props.has_manual_actions}>
                     { t(lang, key!("settings.reset")) }
                 </Button>
@@ -98,11 +98,11 @@ fn clients(form: &SettingsForm) -> Html {
             <NumberField id="clients" label={t(lang, key!("clients.count"))} min={1} max={u32::from(MAX_CLIENTS)}
                 value={u32::from(clients.count)}
                 on_change={change(|clients, count| clients.count = count as u8)} />
-            <NumberField id="patience" label={t(lang, key!("clients.timeout"))}
+            <NumberField id="client-timeout" label={t(lang, key!("clients.timeout"))}
                 hint={t(lang, key!("clients.timeout_hint"))} unit={t(lang, key!("unit.ms"))} min={100} max={60_000}
                 step={100} value={millis(clients.timeout)}
                 on_change={change(|clients, span| clients.timeout = Micros::from_millis(span.into()))} />
-            <NumberField id="busy" label={t(lang, key!("clients.busy"))} hint={t(lang, key!("clients.busy_hint"))}
+            <NumberField id="request-interval" label={t(lang, key!("clients.busy"))} hint={t(lang, key!("clients.busy_hint"))}
                 unit={t(lang, key!("unit.ms"))} min={0} max={60_000} step={100}
                 value={clients.request_interval.map_or(0, millis)}
                 on_change={change(|clients, every| {
@@ -152,7 +152,7 @@ fn seed(form: &SettingsForm) -> Html {
         <div class="seed">
             <NumberField id="seed" label={t(lang, key!("settings.seed"))} hint={t(lang, key!("settings.seed_hint"))}
                 min={0} max={u32::MAX} value={seed} on_change={set} />
-            <button type="button" class="square" data-testid="dice" title={label} aria-label={label}
+            <button type="button" class="square" data-testid="random-seed" title={label} aria-label={label}
                 onclick={roll}>
                 { filled_icon(filled_icons::DICE) }
             </button>
@@ -173,13 +173,13 @@ fn about(spec: &ProtocolInfo, lang: Lang) -> Html {
     let essay = t(lang, spec.essay);
     html! {
         <>
-            <details class="fold" data-testid="essay">
+            <details class="collapsible" data-testid="protocol-description">
                 <summary><h2 class="eyebrow">{ t(lang, key!("settings.essay")) }</h2></summary>
                 for (index, paragraph) in essay.split(" // ").enumerate() {
                     <p key={index}>{ inline_markup(paragraph) }</p>
                 }
             </details>
-            <details class="fold" data-testid="simplified">
+            <details class="collapsible" data-testid="simplifications">
                 <summary><h2 class="eyebrow">{ t(lang, key!("settings.simplified")) }</h2></summary>
                 <ul class="plain-list">
                     for key in spec.simplifications {

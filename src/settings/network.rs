@@ -61,8 +61,8 @@ pub(crate) fn network(form: &SettingsForm) -> Html {
     html! {
         <>
             <div class="param">
-                <label for="delay-shape">{ t(lang, key!("network.shape")) }</label>
-                <select id="delay-shape" data-testid="delay-shape" data-at={selected.to_string()}
+                <label for="delay-distribution">{ t(lang, key!("network.shape")) }</label>
+                <select id="delay-distribution" data-testid="delay-distribution" data-selected-index={selected.to_string()}
                     onchange={on_distribution}>
                     for (index, key) in DISTRIBUTION_NAMES.iter().enumerate() {
                         <option key={index} selected={index == selected}>{ t(lang, *key) }</option>

@@ -39,7 +39,7 @@ fn protocol_picker(form: &SettingsForm) -> Html {
     html! {
         <div class="param">
             <label for="protocol">{ t(lang, key!("settings.protocol")) }</label>
-            <select id="protocol" data-testid="protocol" data-at={index.unwrap_or_default().to_string()}
+            <select id="protocol" data-testid="protocol" data-selected-index={index.unwrap_or_default().to_string()}
                 {onchange}>
                 for (id, name, _) in PROTOCOLS {
                     <option key={*id} value={*id} selected={is_current(id)}>{ t(lang, *name) }</option>
@@ -89,16 +89,16 @@ fn field(form: &SettingsForm, param: &ParamSpec) -> Html {
                 ParamValue::Text(choice.to_owned())
             });
             html! {
-                <div class={classes!("param", error.is_some().then_some("refused"))} title={hint}>
+                <div class={classes!("param", error.is_some().then_some("invalid"))} title={hint}>
                     <label for={id.clone()}>{ label }</label>
-                    <select id={id.clone()} data-testid={id} data-at={index} {onchange}>
+                    <select id={id.clone()} data-testid={id} data-selected-index={index} {onchange}>
                         for (choice, label) in choices {
                             <option key={*choice} value={*choice} selected={is_chosen(choice)}>
                                 { t(lang, *label) }
                             </option>
                         }
                     </select>
-                    <p class="why" role="alert" hidden={error.is_none()}>
+                    <p class="field-error" role="alert" hidden={error.is_none()}>
                         { error.unwrap_or_default() }
                     </p>
                 </div>

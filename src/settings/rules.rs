@@ -14,7 +14,7 @@ pub fn rules(form: &SettingsForm) -> Html {
     html! {
         <div class="rules" hidden={spec.rules.is_empty()}>
             <h2 class="eyebrow">{ t(lang, key!("settings.rules")) }</h2>
-            <p class="soft small-text">{ t(lang, key!("settings.articles")) }</p>
+            <p class="muted small-text">{ t(lang, key!("settings.articles")) }</p>
             { for spec.rules.iter().map(|rule| switch(form, rule)) }
         </div>
     }
@@ -25,16 +25,16 @@ fn switch(form: &SettingsForm, rule: &SafetyRule) -> Html {
     let disabled = form.scenario.disabled_rules.iter().any(|rule| rule == id);
     let hint_id = format!("rule-{id}-hint");
     html! {
-        <div key={id} class={classes!("rule", disabled.then_some("broken"))}>
+        <div key={id} class={classes!("rule", disabled.then_some("disabled"))}>
             <label class="switch">
                 <input type="checkbox" role="switch" data-testid={format!("rule-{id}")}
-                    aria-describedby={hint_id.clone()} data-on={disabled.to_string()} checked={disabled}
+                    aria-describedby={hint_id.clone()} data-checked={disabled.to_string()} checked={disabled}
                     onchange={form.page.callback(Intent::DisableRule(id, !disabled))} />
                 <span>{ t(lang, rule.name) }</span>
             </label>
-            <p class="soft small-text" id={hint_id}>
+            <p class="muted small-text" id={hint_id}>
                 { t(lang, rule.hint) }
-                <span class="breaks">{ affected_properties(&form.spec, rule.violates, lang) }</span>
+                <span class="violates">{ affected_properties(&form.spec, rule.violates, lang) }</span>
             </p>
         </div>
     }
@@ -44,7 +44,7 @@ fn switch(form: &SettingsForm, rule: &SafetyRule) -> Html {
 fn affected_properties(spec: &ProtocolInfo, ids: &[PropertyId], lang: Lang) -> Html {
     html! {
         for property in spec.properties.iter().filter(|property| ids.contains(&property.id)) {
-            <span key={property.id.as_str()} class="pill plain">{ t(lang, property.name) }</span>
+            <span key={property.id.as_str()} class="pill neutral">{ t(lang, property.name) }</span>
         }
     }
 }

@@ -40,7 +40,7 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
         }
     };
     html! {
-        <header class="bar">
+        <header class="top-bar">
             <a class="skip" href="#stage-area">{ page.t(key!("header.skip")) }</a>
             <h1 class="brand">
                 <Button id="home" class="quiet" intent={Intent::ShowIntro} hint={page.t(key!("bar.home"))}>{ logo() }<span>{ "Quorate" }</span></Button>
@@ -50,11 +50,11 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
                 <kbd class="wide-label">{ "/" }</kbd>
             </Button>
             if props.view == View::Explore {
-                <Button id="about-open" class="quiet crumb wide-label" pressed={props.panel == Some(Panel::About)}
+                <Button id="about-open" class="quiet run-title wide-label" pressed={props.panel == Some(Panel::About)}
                     intent={Intent::Panel((props.panel != Some(Panel::About)).then_some(Panel::About))}
                     hint={page.t(key!("bar.about"))}>{ &props.run_name }</Button>
             }
-            <span class="push" />
+            <span class="spacer" />
             if !props.is_intro {
                 { property_badge(&props.properties, props.hide_spoilers, props.panel == Some(Panel::Properties), &page) }
             }
@@ -63,7 +63,7 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
                 { view_button(View::Explore, key!("bar.explore")) }
             </div>
             if props.view == View::Explore {
-                <Button id="keep" class="quiet wide-label" intent={Intent::Lecture(LectureIntent::AddSlide)} hint={page.t(key!("lecture.add_hint"))}>
+                <Button id="add-slide" class="quiet wide-label" intent={Intent::Lecture(LectureIntent::AddSlide)} hint={page.t(key!("lecture.add_hint"))}>
                     { outline_icon(Icon::Bookmark) }{ page.t(key!("lecture.add")) }
                 </Button>
             }
@@ -92,7 +92,7 @@ fn property_badge(
         Some(state) => {
             let name = msg!("bar.broken", promise = page.t(state.property.name));
             (
-                "broken",
+                "violated",
                 Icon::BrokenShield,
                 name,
                 Some(msg!("bar.broken.short")),
@@ -120,7 +120,7 @@ fn property_badge(
     };
     let intent = Intent::Panel((!open).then_some(Panel::Properties));
     html! {
-        <Button id="promises-open" class={classes!("chip", class)} {intent} pressed={open} hint={page.t(key!("properties.title"))}>
+        <Button id="properties-open" class={classes!("chip", class)} {intent} pressed={open} hint={page.t(key!("properties.title"))}>
             { outline_icon(icon) }
             <span class={short.is_some().then_some("wide-label")}>{ render(&label, page.lang) }</span>
             { short.map(|short| html! { <span class="narrow-only">{ render(&short, page.lang) }</span> }) }
@@ -150,7 +150,7 @@ fn menu(theme: Theme, open: bool, page: &AppContext) -> Html {
                 <Button id="files" intent={Intent::OpenTool(Tool::Files)}>{ page.t(key!("header.files_hint")) }<kbd>{ "E" }</kbd></Button>
                 <Button id="lectures" intent={Intent::Lecture(LectureIntent::Open(true))}>{ page.t(key!("lecture.title")) }<kbd>{ "⇧ W" }</kbd></Button>
                 <Button id="diagram-open" intent={Intent::OpenTool(Tool::Diagram)}>{ page.t(key!("playback.diagram")) }<kbd>{ "D" }</kbd></Button>
-                <Button id="menu-numbers" intent={Intent::Panel(Some(Panel::Experiments(0)))}>{ page.t(key!("experiment.title")) }</Button>
+                <Button id="menu-experiments" intent={Intent::Panel(Some(Panel::Experiments(0)))}>{ page.t(key!("experiment.title")) }</Button>
                 <Button id="menu-undo" intent={Intent::Undo}>{ page.t(key!("playback.undo")) }<kbd>{ "Z" }</kbd></Button>
                 <hr />
                 <Button id="language" intent={Intent::Language(other)}><span lang={other.tag()}>{ other.native_name() }</span><kbd>{ "L" }</kbd></Button>

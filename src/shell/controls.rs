@@ -43,7 +43,7 @@ pub(crate) fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
                 hint={page.t(key)}>
                 { outline_icon(icon) }<span>{ page.t(key) }</span>
             </Button>
-            <Button id="step-on" class="quiet square" intent={Intent::StepForward} label={page.t(key!("playback.step"))} disabled={blocked}>
+            <Button id="step-forward" class="quiet square" intent={Intent::StepForward} label={page.t(key!("playback.step"))} disabled={blocked}>
                 { outline_icon(Icon::Forward) }
             </Button>
             { speed_picker(props.speed, props.automatic_pace, page) }
@@ -72,7 +72,7 @@ fn speed_picker(chosen: Speed, automatic: bool, page: &AppContext) -> Html {
         }
     };
     html! {
-        <select class="pace" data-testid="speed" data-at={(chosen as usize).to_string()} data-pace={automatic.to_string()}
+        <select class="speed-picker" data-testid="speed" data-selected-index={(chosen as usize).to_string()} data-auto-speed={automatic.to_string()}
             title={page.t(key!("playback.speed"))} aria-label={page.t(key!("playback.speed"))} {onchange}>
             { for Speed::ALL.into_iter().map(option) }
             <option key="pace">{ if automatic { "✓ " } else { "" } }{ page.t(key!("playback.pace")) }</option>

@@ -14,8 +14,8 @@ use crate::widgets::icons::{Icon, outline_icon};
 pub(crate) fn welcome(session: &Session, prompt: &IntroPrompt, page: &AppContext) -> Html {
     let mood = match prompt.tone {
         PromptTone::Neutral => "",
-        PromptTone::Success => "good",
-        PromptTone::Blocked => "waits",
+        PromptTone::Success => "success",
+        PromptTone::Blocked => "pending",
     };
     let (icon, label) = if session.active_run().playing {
         (Icon::Pause, key!("playback.pause"))
@@ -29,14 +29,14 @@ pub(crate) fn welcome(session: &Session, prompt: &IntroPrompt, page: &AppContext
         .as_ref()
         .map(|detail| render(detail, page.lang));
     html! {
-        <section class="welcome" aria-label={page.t(key!("intro.label"))}>
-            <p class="welcome-caption" aria-live="polite" data-testid="welcome-say">
+        <section class="intro" aria-label={page.t(key!("intro.label"))}>
+            <p class="intro-caption" aria-live="polite" data-testid="intro-caption">
                 <b class={mood} key={heading.clone()}>{ heading }</b>
                 { " " }
                 { detail.map(|detail| html! { <span key={detail.clone()}>{ detail }</span> }) }
             </p>
             if prompt.offers_explanation {
-                <Button id="welcome-why" class="primary large" intent={Intent::Intersection(IntersectionIntent::OpenTutorial)}>
+                <Button id="intro-explain" class="primary large" intent={Intent::Intersection(IntersectionIntent::OpenTutorial)}>
                     { page.t(key!("intersection.why_three")) }
                 </Button>
             }

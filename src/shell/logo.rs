@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 /// Renders the logo: three of five segments filled.
 pub(crate) fn logo() -> Html {
-    mini_gauge(3, 5, "mark")
+    mini_gauge(3, 5, "logo")
 }
 
 /// Renders a gauge with `filled` out of `total` segments filled.

@@ -13,8 +13,8 @@ use crate::stage::{StageHandle, StageView};
 pub fn Skeleton() -> Html {
     let ActiveRun { panels, layout, .. } = intro::open(CoursePosition::default());
     html! {
-        <div class="app skeleton welcoming" data-view="learn" aria-hidden="true">
-            <header class="bar"><h1 class="brand">{ logo() }<span>{ "Quorate" }</span></h1></header>
+        <div class="app skeleton with-intro" data-view="learn" aria-hidden="true">
+            <header class="top-bar"><h1 class="brand">{ logo() }<span>{ "Quorate" }</span></h1></header>
             <main class="workspace">
                 <StageView handle={StageHandle::default()} stage={panels.cluster} selection={Selection::Nothing} {layout}
                     is_intro=true partitioning=false reduced_motion=true />

@@ -45,7 +45,7 @@ pub fn StatusLineView(props: &StatusLineProps) -> Html {
     let lang = page.lang;
     let status = &props.scene.status;
     let kind = if props.awaiting_answer {
-        "asked"
+        "quiz"
     } else {
         status_kind_id(status.kind)
     };
@@ -65,15 +65,15 @@ pub fn StatusLineView(props: &StatusLineProps) -> Html {
         .filter(|_| !props.awaiting_answer && !props.hide_spoilers);
     let detail = detail.map(format).unwrap_or_default();
     html! {
-        <div class={classes!("verdict", kind, props.hide_spoilers.then_some("secret"))} data-testid="verdict" data-kind={kind}>
+        <div class={classes!("status-line", kind, props.hide_spoilers.then_some("no-spoilers"))} data-testid="status-line" data-kind={kind}>
             <QuorumGaugeView {tally} size={116} />
             <div class="status-text">
                 <p class="status-main">
-                    <b data-testid="verdict-head">{ heading }</b>{ sentence_separator(lang) }
-                    <span data-testid="verdict-body">{ body }</span>
+                    <b data-testid="status-headline">{ heading }</b>{ sentence_separator(lang) }
+                    <span data-testid="status-body">{ body }</span>
                 </p>
                 <div class="status-detail">
-                    <p hidden={props.notice.is_some()} data-testid="verdict-more">{ detail }</p>
+                    <p hidden={props.notice.is_some()} data-testid="status-detail">{ detail }</p>
                     { notice(props.notice.as_ref(), &page) }
                 </div>
             </div>
@@ -101,8 +101,8 @@ pub(crate) fn notice(notice: Option<&Toast>, page: &AppContext) -> Html {
     });
     let class = notice.map(|notice| match notice.kind {
         ToastKind::Info => "info",
-        ToastKind::Error => "refused",
-        ToastKind::Violation => "broke",
+        ToastKind::Error => "error",
+        ToastKind::Violation => "violation",
     });
     html! {
         <div class={classes!("notice", class)} role="status" aria-live="polite" data-testid="notice" hidden={content.is_none()}>

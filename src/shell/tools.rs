@@ -51,18 +51,18 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
     let open = Intent::Panel((!settings).then_some(Panel::Settings));
     let open_experiments = Intent::Panel(Some(Panel::Experiments(0)));
     html! {
-        <nav class="tools float left" aria-label={page.t(key!("tools.label"))} data-testid="tools">
+        <nav class="tools floating left" aria-label={page.t(key!("tools.label"))} data-testid="tools">
             { tool("tool-kill", Icon::Kill, kill, key!("tools.kill_hint"), Intent::ArmTool(PendingTool::Kill), props.pointer.armed() == Some(PendingTool::Kill)) }
-            { tool("split", Icon::Partition, key!("tools.split"), key!("tools.split_hint"), Intent::PartitionMode(!props.pointer.is_partitioning()), props.pointer.is_partitioning()) }
+            { tool("tool-partition", Icon::Partition, key!("tools.split"), key!("tools.split_hint"), Intent::PartitionMode(!props.pointer.is_partitioning()), props.pointer.is_partitioning()) }
             { tool("tool-cut", Icon::Cut, key!("tools.cut"), key!("tools.cut_hint"), Intent::ArmTool(PendingTool::Cut), props.pointer.armed() == Some(PendingTool::Cut)) }
             { tool("request", Icon::Request, key!("tools.request"), key!("tools.request_hint"), Intent::WriteNextValue, false) }
             <hr />
             { tool("compare", Icon::Compare, key!("tools.compare"), key!("tools.compare_hint"), Intent::OpenTool(Tool::Compare), props.comparing) }
             { tool("branches", Icon::Branches, key!("tools.branches"), key!("playback.branches"), Intent::OpenTool(Tool::Branches), false) }
             <hr />
-            { tool("hunt-open", Icon::BrokenShield, key!("tools.search"), key!("tools.search_hint"), Intent::OpenTool(Tool::Search), false) }
-            { tool("overlap-open", Icon::Intersection, key!("intersection.tool"), key!("intersection.tool_hint"), Intent::Intersection(IntersectionIntent::OpenForRun(0)), false) }
-            { tool("numbers-open", Icon::Chart, key!("experiment.title"), key!("experiment.hint"), open_experiments, false) }
+            { tool("search-open", Icon::BrokenShield, key!("tools.search"), key!("tools.search_hint"), Intent::OpenTool(Tool::Search), false) }
+            { tool("intersection-open", Icon::Intersection, key!("intersection.tool"), key!("intersection.tool_hint"), Intent::Intersection(IntersectionIntent::OpenForRun(0)), false) }
+            { tool("experiments-open", Icon::Chart, key!("experiment.title"), key!("experiment.hint"), open_experiments, false) }
             { tool("settings-open", Icon::Settings, key!("tools.settings"), key!("tools.settings_hint"), open, settings) }
         </nav>
     }
@@ -109,10 +109,10 @@ pub(crate) fn FaultSummary(props: &FaultSummaryProps) -> Html {
             render(&msg!("tools.chosen", nodes = selected), lang)
         };
         return html! {
-            <div class="faults asks" data-testid="splitting">
+            <div class="faults prompt" data-testid="partition-prompt">
                 <span>{ prompt }</span>
-                <Button id="cut-off" intent={Intent::PartitionSelection} disabled={!is_proper_subset}>{ t(lang, key!("tools.cut_off")) }</Button>
-                <Button id="cut-cancel" class="quiet" intent={Intent::PartitionMode(false)}>{ t(lang, key!("tools.cancel")) }</Button>
+                <Button id="partition-confirm" intent={Intent::PartitionSelection} disabled={!is_proper_subset}>{ t(lang, key!("tools.cut_off")) }</Button>
+                <Button id="partition-cancel" class="quiet" intent={Intent::PartitionMode(false)}>{ t(lang, key!("tools.cancel")) }</Button>
             </div>
         };
     }
@@ -122,9 +122,9 @@ pub(crate) fn FaultSummary(props: &FaultSummaryProps) -> Html {
             PendingTool::Cut => key!("tools.choose_link"),
         };
         return html! {
-            <div class="faults asks" data-testid="armed">
+            <div class="faults prompt" data-testid="tool-prompt">
                 <span>{ t(lang, prompt) }</span>
-                <Button id="arm-cancel" class="quiet" intent={Intent::DisarmTool}>{ t(lang, key!("tools.cancel")) }</Button>
+                <Button id="tool-cancel" class="quiet" intent={Intent::DisarmTool}>{ t(lang, key!("tools.cancel")) }</Button>
             </div>
         };
     }

@@ -42,12 +42,12 @@ pub(crate) fn PeerButton(props: &PeerButtonProps) -> Html {
     let class = classes!(
         kind,
         selected.then_some("selected"),
-        in_selection.then_some("chosen")
+        in_selection.then_some("in-selection")
     );
     let onfocus = props.on_focus.reform(move |_: FocusEvent| peer);
     html! {
         <g {class} role="button" tabindex={if props.tab_stop { "0" } else { "-1" }}
-            data-peer={peer_key(peer)} data-testid={id} data-condition={status}
+            data-peer={peer_key(peer)} data-testid={id} data-status={status}
             aria-label={props.name.clone()} aria-pressed={(selected || in_selection).to_string()} {onfocus}>
             <path class="ring" d={props.ring.svg_path()} />
             { for props.groups.iter().map(draw_group) }

@@ -240,9 +240,11 @@ impl StageHandlers {
         self.handle.emit_hover(target);
         let over = target.is_some();
         if let Some(wrapper) = self.wrapper.cast::<Element>()
-            && wrapper.has_attribute("data-over") != over
+            && wrapper.has_attribute("data-hovering") != over
         {
-            wrapper.toggle_attribute_with_force("data-over", over).ok();
+            wrapper
+                .toggle_attribute_with_force("data-hovering", over)
+                .ok();
         }
     }
 }

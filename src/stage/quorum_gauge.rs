@@ -33,7 +33,7 @@ pub(crate) fn QuorumGaugeView(props: &QuorumGaugeProps) -> Html {
     let height = format_coord(f64::from(size) * seating.bounds.h / seating.bounds.w);
     html! {
         <svg class="quorum-gauge" role="img" aria-label={render(&label, lang)}
-            data-testid="hemicycle" data-have={seating.yes_votes.to_string()} data-need={seating.required.to_string()}
+            data-testid="quorum-gauge" data-votes={seating.yes_votes.to_string()} data-required={seating.required.to_string()}
             width={size.to_string()} {height}
             viewBox={format!("0 0 {:.1} {:.1}", seating.bounds.w, seating.bounds.h)}>
             { for seating.shapes().iter().map(draw) }
@@ -46,8 +46,8 @@ fn empty(size: u32, lang: Lang) -> Html {
     let height = format_coord(f64::from(size) * 86.0 / 150.0);
     html! {
         <svg class="quorum-gauge idle" role="img" aria-label={t(lang, key!("stage.no_tally"))}
-            data-testid="hemicycle" width={size.to_string()} {height} viewBox="0 0 150 86">
-            <path class="floor" d="M24 76A51 51 0 0 1 126 76" />
+            data-testid="quorum-gauge" width={size.to_string()} {height} viewBox="0 0 150 86">
+            <path class="track" d="M24 76A51 51 0 0 1 126 76" />
         </svg>
     }
 }

@@ -247,20 +247,20 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
     let label = msg!("stage.label", nodes = stage.nodes.len() as u32);
     let components = &stage.components;
     html! {
-        <div class={classes!("stage", props.partitioning.then_some("splitting"))} role="group"
+        <div class={classes!("stage", props.partitioning.then_some("partitioning"))} role="group"
             aria-label={render(&label, lang)} data-testid="stage" tabindex="-1"
-            data-islands={format_components(components)} data-faults={stage.faults.len().to_string()} ref={wrapper}
+            data-components={format_components(components)} data-faults={stage.faults.len().to_string()} ref={wrapper}
             onpointerdown={pointer(StageHandlers::press)} onpointermove={pointer(StageHandlers::move_to)}
             onpointerup={pointer(StageHandlers::release)} onpointercancel={pointer(StageHandlers::cancel)} {onclick}
             {onkeydown}>
-            <canvas key="ground" class="stage-background" aria-hidden="true" ref={background} />
+            <canvas key="background" class="stage-background" aria-hidden="true" ref={background} />
             <svg key="picture" class="picture" viewBox={stage_layout.viewport.view_box()}
                 preserveAspectRatio="xMidYMid meet" ontouchend={suppress_touch_click}>
                 <ShapeGroups key="behind" groups={link_groups} />
                 <path key="selected" class="selected-link" d={stage_layout.links_path(selected_link)} />
                 <g key="back">{ for back }</g>
                 <g key="bodies">{ for bodies.chunk_by(|a, b| a.owner == b.owner).filter_map(body) }</g>
-                <path key="victims" class="preview-victims" ref={affected} />
+                <path key="affected" class="preview-affected" ref={affected} />
                 <path key="line" class="preview-line" ref={line} />
             </svg>
             <canvas key="messages" class="messages" aria-hidden="true" ref={canvas} />

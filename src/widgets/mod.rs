@@ -87,12 +87,12 @@ pub(crate) mod filled_icons {
 /// Returns the CSS class for a semantic color.
 pub(crate) fn color_class(color: SemanticColor) -> &'static str {
     match color {
-        SemanticColor::Neutral => "plain",
+        SemanticColor::Neutral => "neutral",
         SemanticColor::Accent => "accent",
-        SemanticColor::Yes => "yes",
-        SemanticColor::No => "no",
-        SemanticColor::Wait => "wait",
-        SemanticColor::Dead => "dead",
+        SemanticColor::Yes => "success",
+        SemanticColor::No => "danger",
+        SemanticColor::Wait => "pending",
+        SemanticColor::Dead => "inactive",
         SemanticColor::Client => "client",
     }
 }

@@ -107,9 +107,9 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
         props.error.as_ref().map(ToString::to_string)
     };
     let text = (*draft).clone().unwrap_or_else(|| props.value.to_string());
-    let error_id = format!("{}-why", props.id);
+    let error_id = format!("{}-error", props.id);
     html! {
-        <div class={classes!("param", error_text.is_some().then_some("refused"))} title={&props.hint}>
+        <div class={classes!("param", error_text.is_some().then_some("invalid"))} title={&props.hint}>
             <label for={&props.id}>{ &props.label }</label>
             <span class="stepper">
                 <button type="button" tabindex="-1" aria-label={t(lang, key!("field.less"))}
@@ -131,7 +131,7 @@ pub fn NumberField(props: &NumberFieldProps) -> Html {
                     { "+" }
                 </button>
             </span>
-            <p class="why" id={error_id} role="alert" hidden={error_text.is_none()}>{ error_text.unwrap_or_default() }</p>
+            <p class="field-error" id={error_id} role="alert" hidden={error_text.is_none()}>{ error_text.unwrap_or_default() }</p>
         </div>
     }
 }

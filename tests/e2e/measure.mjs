@@ -87,11 +87,11 @@ async function measureFrames(page) {
 async function measureManyMessages(page) {
   const sampleFrames = await createFrameSampler(page);
   const speed = page.getByTestId("speed");
-  const longDelays = { "delay-shape": 0, delay: 10_000, patience: 60_000, "param-patience_ms": 10_000 };
+  const longDelays = { "delay-distribution": 0, delay: 10_000, patience: 60_000, "param-patience_ms": 10_000 };
   for (const [messages, nodes] of [[1_000, 33], [5_000, 73]]) {
     await applySettings(page, { ...longDelays, "param-nodes": nodes, "param-mode": "peer", clients: 2, busy: 10 });
     // Automatic pacing would skip ahead to the deliveries.
-    if ((await speed.getAttribute("data-pace")) === "true") await page.keyboard.press("a");
+    if ((await speed.getAttribute("data-auto-speed")) === "true") await page.keyboard.press("a");
     await setMaxSpeed(page);
     await waitForRunField(page, "inFlight", messages, 120_000);
     await speed.selectOption({ index: 2 });
@@ -115,7 +115,7 @@ async function measureMemory(page) {
   const start = Date.now();
   const totals = new Map();
   for (const minutes of [10, 20, 30, 40, 50, 60]) {
-    await waitForRunField(page, "at", minutes * 60e6, 300_000);
+    await waitForRunField(page, "timeUs", minutes * 60e6, 300_000);
     await session.send("HeapProfiler.collectGarbage");
     const js = (await session.send("Runtime.getHeapUsage")).usedSize / 1e6;
     const wasm = (await page.evaluate(() => globalThis.wasmMemory.buffer.byteLength)) / 1e6;
@@ -159,7 +159,7 @@ async function measureDiagram(page) {
     await page.mouse.up();
   }
   report("diagram_events", (await readRun(page)).step);
-  report("diagram_messages", Number(await axis.getAttribute("data-shown")));
+  report("diagram_messages", Number(await axis.getAttribute("data-arrows")));
   reportMedians(samples, ["fps", "task", "script"], (metric) => `diagram_${metric}`);
 }
 
@@ -170,13 +170,13 @@ async function measureSearch(page) {
   await page.keyboard.press("Home");
   const rates = [];
   while (rates.length < SAMPLE_COUNT) {
-    await page.getByTestId("hunt-open").click();
+    await page.getByTestId("search-open").click();
     const start = Date.now();
-    await page.getByTestId(rates.length === 0 ? "hunt-begin" : "hunt-again").click();
-    await page.locator("[data-testid=hunt][data-stand=searching]").waitFor();
-    await page.locator("[data-testid=hunt][data-stand=done]").waitFor({ timeout: 120_000 });
+    await page.getByTestId(rates.length === 0 ? "search-start" : "search-retry").click();
+    await page.locator("[data-testid=search][data-status=searching]").waitFor();
+    await page.locator("[data-testid=search][data-status=finished]").waitFor({ timeout: 120_000 });
     const seconds = (Date.now() - start) / 1_000;
-    const coverage = await page.getByTestId("hunt-coverage").innerText();
+    const coverage = await page.getByTestId("search-coverage").innerText();
     const states = [...coverage.matchAll(/([\d,]+) states/g)].map(([, count]) => Number(count.replaceAll(",", "")));
     rates.push(states.reduce((sum, count) => sum + count) / seconds);
     await page.keyboard.press("Escape");

@@ -25,7 +25,7 @@ const PLAY_FRAMES = 150;
 const lessonScene = (lesson, step) => async (page, capture) => {
   await openApp(page, `?lesson=${lesson}&beat=${step}`);
   await skipAnimation(page);
-  await page.getByTestId("learn-tell").waitFor();
+  await page.getByTestId("learn-reveal").waitFor();
   await capture("question");
   await press(page, "1");
   await skipAnimation(page);
@@ -37,7 +37,7 @@ const slideScene = (slide) => async (page, capture) => {
   await openApp(page, `?lecture=quorums&beat=${slide}`);
   await capture("question");
   // The slide on quorum intersection has no answer.
-  if (await page.locator(".overlapping").isVisible()) return;
+  if (await page.locator(".with-intersection").isVisible()) return;
   await press(page, "PageDown", "PageDown");
   await waitForFrames(page, 24);
   await capture("answer");
@@ -60,7 +60,7 @@ const systemScene = (id) =>
 const VIEW_SCENES = {
   welcome: async (page, capture) => {
     await page.goto("./");
-    await page.getByTestId("welcome-say").waitFor();
+    await page.getByTestId("intro-caption").waitFor();
     await capture();
   },
   vote: runScene(),

@@ -22,10 +22,10 @@ test("a branch can be renamed, deleted and restored", async ({ page }) => {
   const original = await readRun(page);
   await expectText(row, /node 2 killed/i);
   await branchButton(page, 1, "rename").click();
-  await page.getByTestId("branch-field").fill("What if <b>2</b> dies?");
-  await page.getByTestId("branch-field").press("Enter");
+  await page.getByTestId("branch-name-field").fill("What if <b>2</b> dies?");
+  await page.getByTestId("branch-name-field").press("Enter");
   await expectText(row, "What if <b>2</b> dies?");
-  await expectText(page.getByTestId("branches-kept"), /\d+ of at most 360,000 events/);
+  await expectText(page.getByTestId("branches-retention"), /\d+ of at most 360,000 events/);
   await expectAccessible(page);
 
   await expect(branchButton(page, 0, "delete")).toHaveAttribute("aria-disabled", "true");
@@ -34,9 +34,9 @@ test("a branch can be renamed, deleted and restored", async ({ page }) => {
   await waitForRun(page, ({ hash }) => hash !== original.hash);
   // The focused button is gone, but shortcuts must still not reach the stage behind the dialog.
   await press(page, "k");
-  await expect(page.getByTestId("stage").locator('[data-condition="down"]')).toHaveCount(0);
+  await expect(page.getByTestId("stage").locator('[data-status="down"]')).toHaveCount(0);
 
-  await page.getByTestId("branch-back").click();
+  await page.getByTestId("branch-restore").click();
   await expect(row).toBeVisible();
   await press(page, "Escape");
   await expect(row).toHaveCount(0);
@@ -47,7 +47,7 @@ test("a branch can be renamed, deleted and restored", async ({ page }) => {
 test("two branches can be compared side by side", SOAK, async ({ page }) => {
   const [first, second] = [page.getByTestId("side-first"), page.getByTestId("side-second")];
   await branchButton(page, 0, "compare").click();
-  await expectText(page.getByTestId("parting"), /They part at \d+ ms. Different now: nodes? 2/);
+  await expectText(page.getByTestId("fork-summary"), /They part at \d+ ms. Different now: nodes? 2/);
   await expectText(first, "Node 2 killed");
   await expectText(second, "As planned");
   await expectNodeState(first, 2, "down");
@@ -55,7 +55,7 @@ test("two branches can be compared side by side", SOAK, async ({ page }) => {
 
   // Both sides share one clock, and before the fork they are equal.
   await press(page, "Home");
-  await expectText(page.getByTestId("parting"), "No difference");
+  await expectText(page.getByTestId("fork-summary"), "No difference");
   await expectAccessible(page);
   await page.getByTestId("compare").click();
   await expect(second).toHaveCount(0);

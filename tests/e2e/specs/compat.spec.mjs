@@ -65,15 +65,15 @@ test.describe("local storage", () => {
     const { run } = await restore("storage-lectures", EXPLORE);
     await page.getByTestId("library").click();
     await page.getByTestId("lecture-1").click();
-    await page.getByTestId("own-1").click();
+    await page.getByTestId("slide-1").click();
     for (const [testId, value] of Object.entries({
       "lecture-name": "Week 6: partitions",
       "lecture-closing": "Majorities intersect.",
-      "own-ask": "Who notices?",
-      "own-option-1": "Node 1",
-      "own-option-2": "Nobody",
-      "own-notes": "Ask the last row. 问最后一排。",
-      "own-if-asked": "A timeout proves nothing.",
+      "slide-prompt": "Who notices?",
+      "slide-option-1": "Node 1",
+      "slide-option-2": "Nobody",
+      "slide-notes": "Ask the last row. 问最后一排。",
+      "slide-if-asked": "A timeout proves nothing.",
     })) {
       await expect(page.getByTestId(testId)).toHaveValue(value);
     }
@@ -100,18 +100,18 @@ test.describe("local storage", () => {
     await restore("storage-search-counterexample", EXPLORE);
     await openLibraryRun(page, "count-replies-only-leaderless");
     await pause(page);
-    await page.getByTestId("hunt-open").click();
-    const counterexample = page.locator("[data-testid=hunt-finding][data-promise=survival]");
+    await page.getByTestId("search-open").click();
+    const counterexample = page.locator("[data-testid=counterexample][data-property=survival]");
     await expectText(counterexample, "3 steps");
-    await counterexample.getByTestId("hunt-watch").click();
+    await counterexample.getByTestId("search-replay").click();
     await expectVerdict(page, "broken");
   });
 
   test("restores the coverage of a finished search", async ({ page, restore }) => {
     await restore("storage-search-exhausted", EXPLORE);
-    await page.getByTestId("hunt-open").click();
-    await expectSearchStatus(page, "done");
-    await expectText(page.getByTestId("hunt-coverage"), /3,121 states, up to 14 steps.*3,121 states.*Restarts: 0/);
+    await page.getByTestId("search-open").click();
+    await expectSearchStatus(page, "finished");
+    await expectText(page.getByTestId("search-coverage"), /3,121 states, up to 14 steps.*3,121 states.*Restarts: 0/);
   });
 });
 
@@ -131,13 +131,13 @@ test.describe("reload state", () => {
     await expectRun(page, run);
     await expectLessonStep(page, "split", 2);
     await expectText(page.getByTestId("lesson-answer"), /^No/);
-    await expectText(page.locator(".lesson-card .missed"), "Yes, nobody is left to disagree");
+    await expectText(page.locator(".lesson-card .wrong-guess"), "Yes, nobody is left to disagree");
   });
 
   test("restores a lesson's challenge", async ({ page, restore }) => {
     const { run } = await restore("reload-challenge");
     await expectRun(page, run);
-    await expectText(page.getByTestId("task"), readRepositoryJson("static/lessons/03-split.json").challenge.text.en);
+    await expectText(page.getByTestId("challenge"), readRepositoryJson("static/lessons/03-split.json").challenge.text.en);
     await expectNodeState(page, 1, "down");
   });
 
@@ -184,7 +184,7 @@ test.describe("a link", () => {
     await skipAnimation(page);
     await expectRun(page, run);
     await expectText(page.getByTestId("lesson-title"), "One of five is gone");
-    await expectText(page.getByTestId("lesson-ask"), "Is x = 7 written?");
+    await expectText(page.getByTestId("lesson-question"), "Is x = 7 written?");
     await page.getByTestId("option-1").click();
     await skipAnimation(page);
     await expectText(page.getByTestId("lesson-answer"), /Yes\s*Right/);
@@ -196,7 +196,7 @@ test.describe("a link", () => {
     await expectLessonStep(page, "split", 2);
     await skipAnimation(page);
     await expectRun(page, run);
-    await expectVerdict(page, "asked");
+    await expectVerdict(page, "quiz");
   });
 
   test("with `task` opens a built-in task and the shared program", async ({ page, followLink }) => {

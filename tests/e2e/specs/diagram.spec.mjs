@@ -7,21 +7,21 @@ import {
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 import { expectNoHorizontalScroll } from "../support/layout.mjs";
 
-const countMessages = async (page) => Number(await page.getByTestId("diagram-axis").getAttribute("data-shown"));
+const countMessages = async (page) => Number(await page.getByTestId("diagram-axis").getAttribute("data-arrows"));
 
 const expectMessageCount = (page) => expect.poll(() => countMessages(page), { ...FAST_POLL, message: "messages drawn" });
 
 test.beforeEach(async ({ page }) => {
   await openPaused(page);
   await press(page, ...repeat("ArrowRight", 20));
-  await page.getByTestId("diagram-narrow").click();
+  await page.getByTestId("timeline-diagram").click();
   await expect(page.getByTestId("diagram")).toBeVisible();
   await expectMessageCount(page).toBeGreaterThan(5);
 });
 
 test("arrow keys select events and show their causes", async ({ page }) => {
-  const causes = page.locator(".diagram-led");
-  const description = page.getByTestId("diagram-words");
+  const causes = page.locator(".diagram-causes");
+  const description = page.getByTestId("diagram-description");
   await page.getByTestId("diagram-axis").focus();
   // The first event is the client's request.
   await press(page, "ArrowRight");
@@ -52,7 +52,7 @@ test("the mouse selects a message, filters kinds, zooms, pans and seeks", SOAK, 
   expect(tooltipText).toContain("x = 7, please: client A to node 1");
   await page.mouse.down();
   await page.mouse.up();
-  await expectText(page.getByTestId("diagram-words"), "may follow");
+  await expectText(page.getByTestId("diagram-description"), "may follow");
   await expectText(page.getByTestId("inspector"), "x = 7, please");
   await page.getByTestId("panel-close").click();
 

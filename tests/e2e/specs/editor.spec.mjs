@@ -9,7 +9,7 @@ import { expectNoHorizontalScroll } from "../support/layout.mjs";
 test("a program is edited, checked for counterexamples and shared", async ({ page, newUserPage }) => {
   await openApp(page);
   const editor = await openEditor(page);
-  const status = page.getByTestId("program-says");
+  const status = page.getByTestId("program-status");
   await expectAccessible(page);
   await expectNoHorizontalScroll(page);
 
@@ -29,13 +29,13 @@ test("a program is edited, checked for counterexamples and shared", async ({ pag
   await press(page, "Escape", "Tab");
   await expect(editor).not.toBeFocused();
 
-  await page.getByTestId("program-break").click();
+  await page.getByTestId("program-verify").click();
   await expectText(status, "Found a way to break it");
-  await expectText(page.getByTestId("hunt-caption"), /Step \d+ of \d+/);
+  await expectText(page.getByTestId("search-caption"), /Step \d+ of \d+/);
 
   // At the violation, a link selects the responsible line.
   await press(page, "]", "]", "]");
-  await page.getByTestId("program-mend").click();
+  await page.getByTestId("program-show-line").click();
   expect(await editor.evaluate((area) => area.value.slice(area.selectionStart, area.selectionEnd))).toMatch(/^return /);
 
   const recipient = await newUserPage();

@@ -185,14 +185,14 @@ test("a frame handles playback keys and ignores other shortcuts and dropped file
   await host.send({ do: "pause" });
   await expectPaused(frame);
   // The click moves the focus into the frame.
-  await frame.getByTestId("step-on").click();
+  await frame.getByTestId("step-forward").click();
   await host.receive("moment", ({ moment }) => moment.ms > 0);
   await press(page, "Home");
   await host.receive("moment", ({ moment }) => moment.ms === 0);
 
   await press(page, ..."bcdefsvwlt/?", "ArrowRight");
   await host.receive("moment", ({ moment }) => moment.ms > 0);
-  await expect(frame.locator("dialog[open], .with-diagram, .comparing, [data-testid=splitting], [data-view]")).toHaveCount(0);
+  await expect(frame.locator("dialog[open], .with-diagram, .comparing, [data-testid=partition-prompt], [data-view]")).toHaveCount(0);
   await expect(frame.locator("html")).toHaveAttribute("lang", "en");
   const storedKeys = await frame.locator("html").evaluate(() => Object.keys(localStorage));
   expect(storedKeys.filter((key) => /lang|theme|lectures/.test(key))).toEqual([]);
@@ -224,7 +224,7 @@ test("clicker keys are forwarded to the host, which steps from caption to captio
   await host.send({ do: "toStart" });
   await expect(frame.getByText("Five are there.")).toBeVisible();
 
-  await frame.getByTestId("verdict-head").click();
+  await frame.getByTestId("status-headline").click();
   await press(page, "PageDown");
   await host.receive("key", ({ key }) => key === "PageDown");
   await expectRun(frame, { at: 0 });
@@ -247,7 +247,7 @@ test("an embedded run asks its question", SOAK, async ({ page }) => {
   await pause(page);
   await openScenario(page, QUIZ_SCENARIO);
   await openApp(page, `?embed#${fragmentOf(await shareLink(page))}`);
-  await expectText(page.getByTestId("lesson-ask"), QUIZ_SCENARIO.question.prompt.en);
+  await expectText(page.getByTestId("lesson-question"), QUIZ_SCENARIO.question.prompt.en);
   await expectNoHorizontalScroll(page);
   await expectAccessible(page);
   await page.getByTestId("option-2").click();
@@ -265,7 +265,7 @@ test("an untrusted origin receives no events and cannot control playback", async
     await host.send({ do: "play" });
     await expect(host.frame.locator("html")).toHaveAttribute("data-delivered", "yes");
     await waitForFrames(page, 5);
-    expect(await host.frame.getByTestId("run").getAttribute("data-playing")).toBe("no");
+    expect(await host.frame.getByTestId("run").getAttribute("data-playing")).toBe("false");
     expect(await host.received()).toEqual([]);
   }
   // The browser reports each message that it drops because of its target origin.
@@ -278,7 +278,7 @@ for (const viewport of [{ width: 320, height: 260 }, { width: 720, height: 480 }
     await page.setViewportSize(viewport);
     await openApp(page, "?embed");
     await page.getByTestId("play").click();
-    for (const testId of ["play", "node-1", "node-3", "node-4", "client-A", "verdict-head", "embed-open"]) {
+    for (const testId of ["play", "node-1", "node-3", "node-4", "client-A", "status-headline", "embed-open"]) {
       const { x, y, width, height } = await page.getByTestId(testId).boundingBox();
       expect(Math.min(x, y), `top left corner of ${testId}`).toBeGreaterThanOrEqual(0);
       expect(x + width, `right edge of ${testId}`).toBeLessThanOrEqual(viewport.width + 1);

@@ -21,7 +21,7 @@ test("an invalid setting is rejected at its field, and a valid one can be undone
       await waitForRun(page, ({ at }) => at > before.at);
     });
   }
-  await expect(page.locator("[data-condition]"), "the cluster keeps its size").toHaveCount(5);
+  await expect(page.locator(".stage .node"), "the cluster keeps its size").toHaveCount(5);
   await expectPlaying(page);
 
   await submitField(page, "param-nodes", "101");
@@ -34,13 +34,13 @@ test("an invalid setting is rejected at its field, and a valid one can be undone
 test("an out-of-range value is not written, by mouse or by keyboard", SOAK, async ({ page }) => {
   await openPaused(page);
   await page.getByTestId("client-A").click();
-  const field = page.locator("#ask-value");
-  const writeButton = page.getByTestId("ask-write");
+  const field = page.locator("#request-value");
+  const writeButton = page.getByTestId("request-write");
   await field.fill("123456");
   const { hash } = await readRun(page);
   for (const submit of [() => writeButton.click(), () => writeButton.press("Enter")]) {
     await submit();
-    await expectText(page.locator("#ask-value-why"), /0.*9999/);
+    await expectText(page.locator("#request-value-error"), /0.*9999/);
     await expectText(page.getByTestId("notice"), /0.*9999/);
     await expect(field).toHaveValue("123456");
     expect((await readRun(page)).hash).toBe(hash);
@@ -56,8 +56,8 @@ test("conflicting settings are reported at both fields", SOAK, async ({ page }) 
   await page.getByTestId("param-threshold").selectOption("t_plus_one");
   await submitField(page, "param-t", "4");
   await submitField(page, "param-nodes", "3");
-  await expectText(page.locator("#param-nodes-why"), /Faults tolerated t.*\b0\b.*\b2\b/);
-  await expectText(page.locator("#param-t-why"), /\b0\b.*\b2\b/);
+  await expectText(page.locator("#param-nodes-error"), /Faults tolerated t.*\b0\b.*\b2\b/);
+  await expectText(page.locator("#param-t-error"), /\b0\b.*\b2\b/);
   await expect(page.getByTestId("node-5")).toBeVisible();
 
   // A hidden setting causes no conflict.

@@ -5,22 +5,22 @@ import { expect, test } from "../support/fixtures.mjs";
 
 test("simulated results agree with the formula, and the stage follows the slider", async ({ page }) => {
   await openPaused(page);
-  await page.getByTestId("numbers-open").click();
+  await page.getByTestId("experiments-open").click();
   // This text is for screen readers; sighted users read the plot.
-  const currentValue = page.getByTestId("numbers-here");
+  const currentValue = page.getByTestId("experiment-values");
   await expect(currentValue).toContainText("97.2%");
-  await page.getByTestId("numbers-begin").click();
+  await page.getByTestId("experiment-start").click();
   await expect(currentValue).toContainText("±");
-  await expect(page.getByTestId("numbers-going")).toHaveCount(0, { timeout: 180_000 });
+  await expect(page.getByTestId("experiment-progress")).toHaveCount(0, { timeout: 180_000 });
 
   await page.getByText("As a table").click();
-  const csv = await download(page, () => page.getByTestId("numbers-csv").click());
+  const csv = await download(page, () => page.getByTestId("experiment-csv").click());
   const rows = csv.text.trim().split("\n");
   expect(rows).toHaveLength(12);
   const [, exact, , simulated, error] = rows[3].split(",").map(Number);
   expect(Math.abs(exact - simulated), rows[3]).toBeLessThan(6 * error);
 
-  await page.getByTestId("numbers-across").press("ArrowRight");
+  await page.getByTestId("experiment-x").press("ArrowRight");
   await expect(page.getByTestId("node-4")).toBeVisible();
   await expect(page.getByTestId("node-5")).toHaveCount(0);
   // The toast restores the previous run.

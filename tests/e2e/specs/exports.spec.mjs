@@ -122,7 +122,7 @@ test("'Make a picture' from a lesson opens the export dialog", async ({ page }) 
 
 test("an animation is a GIF of the selected interval, and encoding can be canceled", async ({ page }) => {
   await openExportDialog(page, "film");
-  await page.getByTestId("export-part-between").click();
+  await page.getByTestId("export-range-between").click();
   await setOption(page, "from", "50");
   await setOption(page, "to", "250");
   await setOption(page, "seconds", "1");
@@ -149,8 +149,8 @@ test("an animation is a GIF of the selected interval, and encoding can be cancel
 
   await setOption(page, "seconds", "30");
   await page.getByTestId("save-export").click();
-  await expect(page.getByTestId("film-progress")).toBeVisible();
-  await page.getByTestId("stop-film").click();
+  await expect(page.getByTestId("gif-progress")).toBeVisible();
+  await page.getByTestId("gif-cancel").click();
   await expect(page.getByTestId("save-export")).toBeVisible();
 });
 
@@ -162,14 +162,14 @@ test("data is exported as JSON or CSV, and text can be copied", SOAK, async ({ p
   expect(full.messages.length).toBeGreaterThan(5);
   expect(full.properties.length).toBeGreaterThan(1);
 
-  await page.getByTestId("export-part-last").click();
+  await page.getByTestId("export-range-last").click();
   await setOption(page, "last-count", "3");
   const { events } = JSON.parse((await save(page)).text);
   expect(events.length).toBeGreaterThanOrEqual(3);
   expect(events.length).toBeLessThan(full.events.length);
   expect(events).toEqual(full.events.slice(-events.length));
 
-  await page.getByTestId("export-part-all").click();
+  await page.getByTestId("export-range-all").click();
   await page.getByTestId("export-history").check();
   const rows = (await save(page)).text.trim().split("\r\n").map((line) => line.split(","));
   expect(rows[0][0]).toBe("client");
@@ -190,6 +190,6 @@ test.describe("on a phone in Chinese", () => {
     await expectAccessible(page);
     await page.getByTestId("export-stage").check();
     await expectAccessible(page);
-    expect(await page.getByTestId("files-sheet").evaluate((dialog) => dialog.scrollWidth - dialog.clientWidth)).toBe(0);
+    expect(await page.getByTestId("files-dialog").evaluate((dialog) => dialog.scrollWidth - dialog.clientWidth)).toBe(0);
   });
 });

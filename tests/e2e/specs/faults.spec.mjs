@@ -23,7 +23,7 @@ test("the cluster blocks without a majority and commits once it is back", async 
   await setMaxSpeed(page);
   await expectVerdict(page, "committed");
   await page.getByTestId("tool-kill").click();
-  await expect(page.getByTestId("armed")).toBeVisible();
+  await expect(page.getByTestId("tool-prompt")).toBeVisible();
   await clickNode(page, 3);
   await expectNodeState(page, 3, "down");
   for (const node of [4, 5]) {
@@ -33,7 +33,7 @@ test("the cluster blocks without a majority and commits once it is back", async 
   }
   await page.getByTestId("request").click();
   await expectVerdict(page, "blocked");
-  await expectText(page.getByTestId("verdict-body"), "2 of the 3");
+  await expectText(page.getByTestId("status-body"), "2 of the 3");
 
   await page.getByTestId("restart").click();
   await expectNodeState(page, 5, "up");
@@ -45,11 +45,11 @@ test("Heal repairs a partition and a crashed node at once", async ({ page }) => 
   await clickNode(page, 2);
   await page.getByTestId("kill").click();
   await page.getByTestId("panel-close").click();
-  await page.getByTestId("split").click();
-  await expect(page.getByTestId("splitting")).toBeVisible();
+  await page.getByTestId("tool-partition").click();
+  await expect(page.getByTestId("partition-prompt")).toBeVisible();
   await clickNode(page, 4);
   await clickNode(page, 5);
-  await page.getByTestId("cut-off").click();
+  await page.getByTestId("partition-confirm").click();
   await expectPartitions(page, "1 2 3|4 5");
   await expectText(page.getByTestId("faults"), /Node 2 is down.*[45]/);
 
@@ -62,13 +62,13 @@ test("Heal repairs a partition and a crashed node at once", async ({ page }) => 
 test("nodes can be killed, partitioned and healed with the keyboard alone", async ({ page }) => {
   await openApp(page);
   await press(page, "s", "2", "3", "3", "Escape");
-  await expect(page.getByTestId("splitting")).toHaveCount(0);
+  await expect(page.getByTestId("partition-prompt")).toHaveCount(0);
 
   // Speeds up, kills node 5 and splits the other four in half, so that no side has a majority.
   await page.getByTestId("node-1").focus();
   await press(page, "]", "]", "]", "ArrowLeft", "Enter", "k", "Escape", "s", "3", "4");
   await expectNodeState(page, 5, "down");
-  await expect(page.getByTestId("splitting")).toBeVisible();
+  await expect(page.getByTestId("partition-prompt")).toBeVisible();
   await press(page, "x");
   await expectPartitions(page, "1 2 5|3 4");
   await press(page, "r");

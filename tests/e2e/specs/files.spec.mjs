@@ -83,12 +83,12 @@ test("a saved file reopens and is checked against its expectations", async ({ pa
   await openWithButton(page, file.text);
   await waitForRun(page, ({ at }) => at > saved.expect.until);
   await expectNodeState(page, 2, "down");
-  await expect(page.locator("[data-testid=as-expected][data-met=yes]")).toBeVisible();
+  await expect(page.locator("[data-testid=assertion-results][data-passed=true]")).toBeVisible();
 
   saved.expect.properties.agreement = "broken";
   saved.expect.answered = 99;
   await dragFile(page, JSON.stringify(saved));
-  const unmet = page.locator("[data-testid=as-expected][data-met=no]");
+  const unmet = page.locator("[data-testid=assertion-results][data-passed=false]");
   await expectText(unmet, /agreement: expected broken, found holds.*answered, not 99/);
 });
 
@@ -104,7 +104,7 @@ test("Ctrl+O opens, Ctrl+S saves, and a file can be dropped anywhere", async ({ 
   expect(saved.captions).toHaveLength(2);
 
   const threeNodes = JSON.stringify(SCENARIO).replace('"nodes":7', '"nodes":3').replace('"kill":7', '"kill":3');
-  const dropHint = page.getByTestId("drop-here");
+  const dropHint = page.getByTestId("drop-overlay");
   await dragFile(page, threeNodes, ["dragenter", "dragover"]);
   await expect(dropHint).toBeVisible();
   await dragFile(page, threeNodes, ["dragleave"]);
@@ -124,7 +124,7 @@ test("an invalid file is rejected with a reason and leaves the run unchanged", S
   await press(page, ...repeat("ArrowRight", 20));
   await clickMenuItem(page, "files");
   const before = await readRun(page);
-  const message = page.getByTestId("file-refused");
+  const message = page.getByTestId("file-error");
   for (const { text, error } of [...sample, oversized]) {
     await openWithButton(page, text);
     await expect(message).toContainText(error);
@@ -144,7 +144,7 @@ test("lessons and scenarios hosted next to the app open by URL", async ({ page, 
 
   await page.goto("?lesson=week6.json&beat=2");
   await expectText(page.getByTestId("lesson-title"), "Week 6");
-  await expect(page.getByTestId("card")).toHaveAttribute("data-beat", "2");
+  await expect(page.getByTestId("card")).toHaveAttribute("data-step", "2");
   await page.reload();
   await expectText(page.getByTestId("lesson-title"), "Week 6");
 
@@ -152,7 +152,7 @@ test("lessons and scenarios hosted next to the app open by URL", async ({ page, 
   await expectText(page.getByTestId("about-title"), scenario.title.en);
 
   await page.goto("?open=missing.json");
-  await expectText(page.getByTestId("file-refused"), "no file");
+  await expectText(page.getByTestId("file-error"), "no file");
   await page.goto("?lesson=split&beat=3");
   await expectLessonStep(page, "split", 3);
   expect(pageErrors.splice(0).filter((error) => !error.includes("404"))).toEqual([]);

@@ -15,6 +15,6 @@ test("Firefox plays a run, edits a program and finds a counterexample", SOAK, as
   await press(page, "Control+End");
   await page.keyboard.type("\n    def count(self):\nreturn 1");
   await expect(editor).toHaveValue(/\n {4}def count\(self\):\n {8}return 1$/);
-  await page.getByTestId("program-break").click();
-  await expect(page.getByTestId("hunt-caption")).toBeVisible();
+  await page.getByTestId("program-verify").click();
+  await expect(page.getByTestId("search-caption")).toBeVisible();
 });

@@ -12,12 +12,12 @@ const LESSON = "?lesson=split";
 
 /** Asks the browser which fonts it used for the title and the question of a lesson. */
 async function expectOnlyBundledFont(page) {
-  await expect(page.getByTestId("lesson-ask")).toBeVisible();
+  await expect(page.getByTestId("lesson-question")).toBeVisible();
   await waitForStableLayout(page);
   const session = await page.context().newCDPSession(page);
   const { root } = await session.send("DOM.getDocument");
   await session.send("CSS.enable");
-  for (const testId of ["lesson-title", "lesson-ask"]) {
+  for (const testId of ["lesson-title", "lesson-question"]) {
     const { nodeId } = await session.send("DOM.querySelector", { nodeId: root.nodeId, selector: `[data-testid=${testId}]` });
     const { fonts } = await session.send("CSS.getPlatformFontsForNode", { nodeId });
     expect(fonts, testId).toEqual([expect.objectContaining({ isCustomFont: true })]);

@@ -30,7 +30,7 @@ test("a link can be degraded, cut in each direction and healed", async ({ page }
   const [node1, node3] = [await nodeCenter(page, 1), await nodeCenter(page, 3)];
   const link = midpoint(node1, node3);
   await page.mouse.click(link.x, link.y);
-  const label = page.locator(".trouble text");
+  const label = page.locator(".degraded-link text");
   for (const [toggle, expectedLabel] of [
     ["slow", /^5× slower$/],
     ["lossy", /^5× slower · 30% lost$/],
@@ -47,7 +47,7 @@ test("a link can be degraded, cut in each direction and healed", async ({ page }
   await expectLinkFaults(page, 1);
   await expectStatus(linkDirection(page, 1, 3), "cut");
   await expectStatus(linkDirection(page, 3, 1), "fine");
-  const marker = await page.locator(".cut path:nth-child(1):nth-last-child(2)").boundingBox();
+  const marker = await page.locator(".cut-link path:nth-child(1):nth-last-child(2)").boundingBox();
   const distanceTo = ({ x, y }) => Math.hypot(marker.x - x, marker.y - y);
   expect(distanceTo(node3), "the marker is at the receiving end").toBeLessThan(distanceTo(node1));
 
@@ -79,11 +79,11 @@ test("a Byzantine node lists its twins until the action is undone", async ({ pag
   await openPaused(page);
   await press(page, "2");
   const panel = page.getByTestId("panel");
-  await panel.getByTestId("lies").locator("summary").click();
-  await panel.getByTestId("lie").click();
-  await expect(panel.getByTestId("stories")).toBeVisible();
+  await panel.getByTestId("equivocation").locator("summary").click();
+  await panel.getByTestId("equivocate").click();
+  await expect(panel.getByTestId("twins")).toBeVisible();
   await press(page, "z");
-  await expect(panel.getByTestId("stories")).toHaveCount(0);
+  await expect(panel.getByTestId("twins")).toHaveCount(0);
 });
 
 test.describe("in Chinese", () => {
@@ -93,7 +93,7 @@ test.describe("in Chinese", () => {
     await openPaused(page);
     await press(page, "3", "n");
     await tabToAndPress(page, page.getByTestId("slow"), "Enter");
-    await expectText(page.locator(".trouble text"), "延迟 ×5");
+    await expectText(page.locator(".degraded-link text"), "延迟 ×5");
     await expectStatus(linkDirection(page, 1, 3), "异常");
 
     await press(page, "3");

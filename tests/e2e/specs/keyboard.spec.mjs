@@ -8,7 +8,7 @@ import { SOAK, expect, test } from "../support/fixtures.mjs";
 test("nodes, links and messages can be selected and acted on with keys", async ({ page }) => {
   await openPaused(page);
   const inspector = page.getByTestId("inspector");
-  const activeTool = page.getByTestId("armed");
+  const activeTool = page.getByTestId("tool-prompt");
   // Without a selection, a tool waits for its target until it is canceled.
   await press(page, "k");
   await expect(activeTool).toBeVisible();
@@ -32,7 +32,7 @@ test("nodes, links and messages can be selected and acted on with keys", async (
 
   // Selecting a message pauses playback.
   await press(page, ...repeat("ArrowRight", 4), " ", "m");
-  await expect(page.getByTestId("fate")).toBeVisible();
+  await expect(page.getByTestId("delivery-status")).toBeVisible();
   await expectPaused(page);
   const firstMessage = await readText(inspector);
   await press(page, "m");
@@ -43,11 +43,11 @@ test("nodes, links and messages can be selected and acted on with keys", async (
 
 test("focus moves on when the focused button is replaced", SOAK, async ({ page }) => {
   await openPaused(page);
-  await page.getByTestId("split").focus();
+  await page.getByTestId("tool-partition").focus();
   await press(page, "Enter", "4", "5", "Enter");
   await expectPartitions(page, "1 2 3|4 5");
   await press(page, "h", "s", "4");
-  await page.getByTestId("cut-off").press("Enter");
+  await page.getByTestId("partition-confirm").press("Enter");
   await expect(page.getByTestId("heal")).toBeFocused();
 
   await press(page, "4");
@@ -56,7 +56,7 @@ test("focus moves on when the focused button is replaced", SOAK, async ({ page }
   await expect(page.getByTestId("inspector").locator(":focus")).toBeVisible();
 
   // After a mouse click nothing has the focus, so that Space still toggles playback.
-  await page.getByTestId("split").click();
-  await expect(page.getByTestId("splitting")).toBeVisible();
+  await page.getByTestId("tool-partition").click();
+  await expect(page.getByTestId("partition-prompt")).toBeVisible();
   expect(await page.evaluate(() => document.activeElement.tagName)).toBe("BODY");
 });

@@ -12,14 +12,14 @@ test.describe("with an unsupported browser language", () => {
   test("the app starts in English and remembers the user's choice", async ({ page }) => {
     await openPaused(page);
     await expectLanguage(page, "en");
-    expect(await readText(page.getByTestId("verdict"))).not.toMatch(CHINESE_TEXT);
+    expect(await readText(page.getByTestId("status-line"))).not.toMatch(CHINESE_TEXT);
     await clickMenuItem(page, "language");
     await expectLanguage(page, "zh");
-    await expectText(page.getByTestId("verdict"), CHINESE_TEXT);
+    await expectText(page.getByTestId("status-line"), CHINESE_TEXT);
     await expect(page.getByTestId("node-1")).toHaveAttribute("aria-label", CHINESE_TEXT);
 
     await page.reload();
-    await expect(page.getByTestId("verdict")).toBeVisible();
+    await expect(page.getByTestId("status-line")).toBeVisible();
     await expectLanguage(page, "zh");
     await press(page, "l");
     await expectLanguage(page, "en");

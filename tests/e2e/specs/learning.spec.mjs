@@ -9,7 +9,7 @@ import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 test("the introduction leads from crashes and a partition to the first lesson", async ({ page }) => {
   await page.goto("./");
-  const prompt = page.getByTestId("welcome-say");
+  const prompt = page.getByTestId("intro-caption");
   await expectText(prompt, "Switch one off.");
   for (const [node, text] of [[1, "Another one?"], [2, "One more?"], [3, "Now it waits."], [1, "Nothing was lost."]]) {
     await page.getByTestId(`node-${node}`).click();
@@ -24,10 +24,10 @@ test("the introduction leads from crashes and a partition to the first lesson", 
   await page.mouse.move(x + width * 0.55, y + height * 0.8, { steps: 5 });
   await page.mouse.up();
   await expectText(prompt, "3 go on.");
-  await page.getByTestId("welcome-why").click();
-  await page.getByTestId("overlap-two").click();
+  await page.getByTestId("intro-explain").click();
+  await page.getByTestId("intersection-two").click();
   await press(page, "1", "2", "4", "5");
-  await page.getByTestId("overlap-lesson").click();
+  await page.getByTestId("intersection-lesson").click();
   await expectText(page.getByTestId("lesson-title"), "Why keep more than one copy?");
 
   // The next visit resumes the lesson, and the logo leads back to the introduction.
@@ -43,10 +43,10 @@ test("a lesson waits at each question, reveals the answer and records completion
   const next = page.getByTestId("learn-next");
   await expect(page.getByTestId("lesson-title")).toHaveText("The network splits");
   await setMaxSpeed(page);
-  await expectVerdict(page, "asked");
+  await expectVerdict(page, "quiz");
   const question = await readRun(page);
   // Neither the status line nor the screen reader announcement gives the answer away.
-  const status = `${await readText(page.getByTestId("verdict"))} ${await page.getByTestId("spoken").textContent()}`;
+  const status = `${await readText(page.getByTestId("status-line"))} ${await page.getByTestId("live-status").textContent()}`;
   expect(status).not.toMatch(/three|majority|can still|blocked/i);
   await page.getByTestId("play").click({ force: true });
   await expectPaused(page);
@@ -58,7 +58,7 @@ test("a lesson waits at each question, reveals the answer and records completion
   await next.click();
 
   await expectLessonStep(page, "split", 2);
-  await expectVerdict(page, "asked");
+  await expectVerdict(page, "quiz");
   await page.getByTestId("option-2").click();
   await expectText(page.getByTestId("lesson-answer"), /^No/);
   // The wrong guess stays visible.
@@ -67,8 +67,8 @@ test("a lesson waits at each question, reveals the answer and records completion
 
   for (const step of [3, 4]) {
     await expectLessonStep(page, "split", step);
-    await page.getByTestId("learn-tell").click();
-    await expectText(page.getByTestId("lesson-happened"), /.{21}/);
+    await page.getByTestId("learn-reveal").click();
+    await expectText(page.getByTestId("lesson-outcome"), /.{21}/);
     await next.click();
   }
   await expectText(next, "Even numbers");
@@ -94,7 +94,7 @@ test("a lesson can be resumed after changing its run or opening another", SOAK, 
   await expectVerdict(page, "committed");
   await page.getByTestId("learn").click();
   await page.getByTestId("learn-return").click();
-  await expectVerdict(page, "asked");
+  await expectVerdict(page, "quiz");
 });
 
 test.describe("on a small screen in Chinese", () => {
@@ -117,7 +117,7 @@ test.describe("on a small screen in Chinese", () => {
     for (const [index, answerKey] of ["1", "1", "3", "2"].entries()) {
       await expectLessonStep(page, "split", index + 1);
       await activateWithKeyboard(page, "learn-skip");
-      await expect(page.getByTestId("learn-tell")).toBeVisible();
+      await expect(page.getByTestId("learn-reveal")).toBeVisible();
       await press(page, answerKey);
       await activateWithKeyboard(page, "learn-skip");
       await expectText(page.getByTestId("lesson-answer"), "答对了");

@@ -10,7 +10,7 @@ import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 const PARTITION_QUESTION = "Which side can still decide on a new value?";
 
-const revealedAnswer = (page) => page.locator(".present-options .right");
+const revealedAnswer = (page) => page.locator(".present-options .correct");
 
 /** Opens the built-in lecture and goes to its second slide. */
 async function openBuiltInLecture(page) {
@@ -19,7 +19,7 @@ async function openBuiltInLecture(page) {
   await page.getByTestId("lecture").click();
   await expectSlideQuestion(page, "Five nodes keep one value");
   await press(page, "2", "Enter");
-  await expectVerdict(page, "asked");
+  await expectVerdict(page, "quiz");
 }
 
 async function openSpeakerWindow(page) {
@@ -29,7 +29,7 @@ async function openSpeakerWindow(page) {
 
 async function openPartitionLesson(page) {
   await page.goto("?lesson=split");
-  await expect(page.getByTestId("lesson-ask")).toBeVisible();
+  await expect(page.getByTestId("lesson-question")).toBeVisible();
 }
 
 test("a lecture can be presented with a clicker", async ({ page }) => {
@@ -39,7 +39,7 @@ test("a lecture can be presented with a clicker", async ({ page }) => {
     ["What is x on the remaining nodes?", "4"],
   ]) {
     await expectSlideQuestion(page, question);
-    await expectVerdict(page, "asked");
+    await expectVerdict(page, "quiz");
     expect(await page.locator(".present-options li").count()).toBeGreaterThanOrEqual(3);
     await expect(revealedAnswer(page)).toHaveCount(0);
     await expectTimeFrozen(page);
@@ -51,7 +51,7 @@ test("a lecture can be presented with a clicker", async ({ page }) => {
     await expectText(revealedAnswer(page), answer);
     await press(page, "PageDown");
   }
-  await expectVerdict(page, "asked");
+  await expectVerdict(page, "quiz");
   await expectSlideQuestion(page, "Which loss stops the cluster?");
   await press(page, "PageUp");
   await expectSlideQuestion(page, "What is x on the remaining nodes?");
@@ -60,7 +60,7 @@ test("a lecture can be presented with a clicker", async ({ page }) => {
   await press(page, "1", "4", "Enter");
   await expectSlideQuestion(page, "Is this split brain?");
   await press(page, "g");
-  await page.getByTestId("moment-7").click();
+  await page.getByTestId("go-to-slide-7").click();
   await expectSlideQuestion(page, PARTITION_QUESTION);
 
   // Backspace returns from an improvised fault to the slide.
@@ -68,15 +68,15 @@ test("a lecture can be presented with a clicker", async ({ page }) => {
   await expectNodeState(page, 1, "down");
   await press(page, "Backspace");
   await expectNodeState(page, 1, "up");
-  await expectVerdict(page, "asked");
+  await expectVerdict(page, "quiz");
 
   const overlayColor = () => page.locator(".app").evaluate((app) => getComputedStyle(app, "::after").backgroundColor);
   for (const [blankKey, restoreKey] of [["b", "b"], [".", "Escape"]]) {
     await press(page, blankKey);
-    await expect(page.locator(".app.black")).toBeVisible();
+    await expect(page.locator(".app.blacked-out")).toBeVisible();
     expect(await overlayColor()).toBe("rgb(0, 0, 0)");
     await press(page, restoreKey);
-    await expect(page.locator(".app:not(.black)")).toBeVisible();
+    await expect(page.locator(".app:not(.blacked-out)")).toBeVisible();
   }
 
   // Neither Escape, F5 nor a reload ends the presentation.
@@ -93,7 +93,7 @@ test("a lecture can be presented with a clicker", async ({ page }) => {
 test("the speaker window mirrors and controls the presentation", async ({ page }) => {
   await openBuiltInLecture(page);
   const speaker = await openSpeakerWindow(page);
-  const slideNumber = speaker.getByTestId("speaker-moment");
+  const slideNumber = speaker.getByTestId("speaker-slide");
   await expectText(slideNumber, "Moment 2 of 18");
   await expectNodeState(speaker, 3, "down");
   await speaker.getByTestId("speaker-PageDown").click();
@@ -112,7 +112,7 @@ test("the speaker window mirrors and controls the presentation", async ({ page }
   await press(page, "l");
 
   const elapsedSeconds = async () => {
-    const [minutes, seconds] = (await readText(speaker.getByTestId("time-gone"))).split(":").map(Number);
+    const [minutes, seconds] = (await readText(speaker.getByTestId("elapsed-time"))).split(":").map(Number);
     return minutes * 60 + seconds;
   };
   await expect.poll(elapsedSeconds, FAST_POLL).toBeGreaterThan(1);
@@ -140,19 +140,19 @@ test("a custom lecture is edited, stored, presented, saved and reopened", SOAK, 
     await press(page, ...repeat("ArrowLeft", 6));
     const { hash, step } = await readRun(page);
     firstSlide = { hash, step };
-    await page.getByTestId("keep").click();
+    await page.getByTestId("add-slide").click();
     await openPartitionLesson(page);
     await press(page, "w");
     await page.getByTestId("notice-action").click();
   });
 
   await test.step("edit the slides while another tab adds one", async () => {
-    await page.getByTestId("own-1").click();
-    for (const [field, text] of [["ask", "Who notices?"], ["option-1", "Node 1"], ["option-2", "Nobody"]]) {
-      await page.getByTestId(`own-${field}`).fill(text);
+    await page.getByTestId("slide-1").click();
+    for (const [field, text] of [["prompt", "Who notices?"], ["option-1", "Node 1"], ["option-2", "Nobody"]]) {
+      await page.getByTestId(`slide-${field}`).fill(text);
       await press(page, "Tab");
     }
-    await page.getByTestId("own-right-2").click();
+    await page.getByTestId("slide-correct-2").click();
 
     const otherTab = await context.newPage();
     await openPartitionLesson(otherTab);
@@ -161,16 +161,16 @@ test("a custom lecture is edited, stored, presented, saved and reopened", SOAK, 
     await otherTab.close();
 
     // Escape must not discard the text being typed.
-    await page.getByTestId("own-if-asked").fill("Nobody ever knows.");
+    await page.getByTestId("slide-if-asked").fill("Nobody ever knows.");
     await closeDialog(page);
     await press(page, "Shift+W");
-    await expect(page.getByTestId("own-3")).toBeVisible();
-    await expect(page.getByTestId("own-if-asked")).toHaveValue("Nobody ever knows.");
+    await expect(page.getByTestId("slide-3")).toBeVisible();
+    await expect(page.getByTestId("slide-if-asked")).toHaveValue("Nobody ever knows.");
 
-    await page.getByTestId("own-remove").click();
-    await expect(page.getByTestId("own-3")).toHaveCount(0);
+    await page.getByTestId("slide-remove").click();
+    await expect(page.getByTestId("slide-3")).toHaveCount(0);
     await page.getByTestId("lecture-undo").click();
-    await expect(page.getByTestId("own-3")).toBeVisible();
+    await expect(page.getByTestId("slide-3")).toBeVisible();
   });
 
   await test.step("present after a reload", async () => {
@@ -210,10 +210,10 @@ test("a custom lecture is edited, stored, presented, saved and reopened", SOAK, 
     await press(colleague, "Shift+W");
     await expect(colleague.getByTestId("lecture-empty")).toBeVisible();
     await openLectureFile(file.text.replace("split/1", "split/99"));
-    await expectText(colleague.getByTestId("lecture-refused"), "/slides/1/content");
+    await expectText(colleague.getByTestId("lecture-error"), "/slides/1/content");
     await openLectureFile(file.text);
-    await colleague.getByTestId("own-2").click();
-    await colleague.getByTestId("own-present").click();
+    await colleague.getByTestId("slide-2").click();
+    await colleague.getByTestId("slide-present").click();
     await expectSlideQuestion(colleague, PARTITION_QUESTION);
   });
 });

@@ -25,25 +25,25 @@ async function expectNoOverflow(page, state) {
 async function playSteps(page, { id, steps }, lang) {
   for (const [index, { prompt, options }] of steps.entries()) {
     await expectLessonStep(page, id, index + 1);
-    await expect(page.getByTestId("lesson-ask")).toHaveText(prompt[lang]);
+    await expect(page.getByTestId("lesson-question")).toHaveText(prompt[lang]);
     await skipAnimation(page);
-    await expect(page.getByTestId("learn-tell")).toBeVisible();
+    await expect(page.getByTestId("learn-reveal")).toBeVisible();
     await expectNoOverflow(page, `question ${index + 1}`);
     // Mixes right answers, wrong answers and asking for the answer.
-    await click(page, ["option-1", "option-2", "learn-tell"][index % 3]);
+    await click(page, ["option-1", "option-2", "learn-reveal"][index % 3]);
     await skipAnimation(page);
     const answer = options.find(({ correct }) => correct).text[lang];
     await expect(page.getByTestId("lesson-answer").getByText(answer, { exact: true })).toBeVisible();
     await expectNoOverflow(page, `answer ${index + 1}`);
     await click(page, "learn-next");
   }
-  await expect(page.getByTestId("lesson-ask")).toHaveCount(0);
+  await expect(page.getByTestId("lesson-question")).toHaveCount(0);
   await expectNoOverflow(page, "the end of the lesson");
 }
 
 async function openChallenge(page, { text }, lang) {
-  const challenge = page.getByTestId("task");
-  await click(page, "task-begin");
+  const challenge = page.getByTestId("challenge");
+  await click(page, "exercise-start");
   await expect(challenge.getByText(text[lang], { exact: true })).toBeVisible();
   await expectNoOverflow(page, "the challenge");
   // Redo recovers the challenge after one Undo too many.
@@ -51,17 +51,17 @@ async function openChallenge(page, { text }, lang) {
   await expect(challenge).toHaveCount(0);
   await press(page, "Shift+Z");
   await expect(challenge).toBeVisible();
-  await click(page, "task-leave");
+  await click(page, "challenge-leave");
 }
 
 async function solveParameterExercise(page, { settings, best }) {
-  const success = page.locator("[data-testid=exercise-said].yes");
-  await click(page, "task-begin");
+  const success = page.locator("[data-testid=exercise-feedback].success");
+  await click(page, "exercise-start");
   for (const [index, { param, max }] of settings.entries()) {
     await click(page, `${param}-${max}`);
     await click(page, `${param}-${best[index]}`);
   }
-  await click(page, "exercise-try");
+  await click(page, "exercise-check");
   await expect(success).toBeVisible();
   await expectNoOverflow(page, "the parameter exercise");
   // The solution is still there after watching one of its trials.
@@ -72,13 +72,13 @@ async function solveParameterExercise(page, { settings, best }) {
 }
 
 async function solveClassificationExercise(page, { items }, lang) {
-  await click(page, "task-begin");
+  await click(page, "exercise-start");
   await expectNoOverflow(page, "the classification exercise");
   for (const { name, kind } of items) {
-    await expect(page.getByTestId("sort-thing")).toHaveText(name[lang]);
-    await click(page, `kind-${kind}`);
+    await expect(page.getByTestId("classify-item")).toHaveText(name[lang]);
+    await click(page, `category-${kind}`);
   }
-  const score = await page.getByTestId("exercise-said").innerText();
+  const score = await page.getByTestId("exercise-feedback").innerText();
   expect(score.match(/\d+/g).map(Number)).toEqual([items.length, items.length]);
 }
 

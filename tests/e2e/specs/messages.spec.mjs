@@ -10,7 +10,7 @@ async function stepUntil(page, predicate) {
   let run = await readRun(page);
   while (!predicate(run)) {
     expect(run.step, `steps until ${predicate}`).toBeLessThan(MAX_STEPS);
-    await page.getByTestId("step-on").click();
+    await page.getByTestId("step-forward").click();
     run = await expectRun(page, { step: run.step + 1 });
   }
   return run;
@@ -23,7 +23,7 @@ async function clickAnyMessage(page) {
     const to = await nodeCenter(page, node);
     for (let fraction = 0.2; fraction < 0.85; fraction += 0.03) {
       await page.mouse.click(from.x + (to.x - from.x) * fraction, from.y + (to.y - from.y) * fraction);
-      if (await page.getByTestId("fate").isVisible()) return;
+      if (await page.getByTestId("delivery-status").isVisible()) return;
     }
   }
   throw new Error("no message on the links of node 1");
@@ -48,7 +48,7 @@ test("a message can be delayed, duplicated, delivered early and dropped", async 
   await clickAnyMessage(page);
   const inspector = page.getByTestId("inspector");
   const heading = inspector.locator("h2").first();
-  const status = page.getByTestId("fate");
+  const status = page.getByTestId("delivery-status");
   await expectText(status, /^arrives in/);
   const title = await readText(heading);
   const dueMs = await readTimeField(page, "Due at");
@@ -63,7 +63,7 @@ test("a message can be delayed, duplicated, delivered early and dropped", async 
   await selectMessage(page, () => inspector.locator(".route .pill").isVisible());
   await expect(heading).toHaveText(title);
   await page.getByTestId("deliver").click();
-  await page.getByTestId("step-on").click();
+  await page.getByTestId("step-forward").click();
   await expectText(status, `arrived at ${Math.round(start.at / 1000)} ms`);
   await expect(page.getByTestId("drop")).toHaveAttribute("aria-disabled", "true");
 

@@ -19,10 +19,10 @@ async function openWithHistory(page) {
 
 test("the run steps forward and back, plays and pauses", async ({ page }) => {
   const start = await openPaused(page);
-  await page.getByTestId("step-on").click();
+  await page.getByTestId("step-forward").click();
   await press(page, "ArrowRight");
   const second = await expectRun(page, { step: start.step + 2 });
-  await page.getByTestId("step-on").click();
+  await page.getByTestId("step-forward").click();
   const { end } = await expectRun(page, { step: start.step + 3 });
   await page.getByTestId("step-back").click();
   await expectRun(page, { ...second, end });
@@ -38,10 +38,10 @@ test("the run steps forward and back, plays and pauses", async ({ page }) => {
 
   // The last option toggles automatic pacing and keeps the speed.
   const speed = page.getByTestId("speed");
-  const pacing = await speed.getAttribute("data-pace");
+  const pacing = await speed.getAttribute("data-auto-speed");
   const selectedIndex = await speed.evaluate((select) => select.selectedIndex);
   await speed.selectOption({ index: 6 });
-  await expect(speed).not.toHaveAttribute("data-pace", pacing);
+  await expect(speed).not.toHaveAttribute("data-auto-speed", pacing);
   await expect(speed).toHaveJSProperty("selectedIndex", selectedIndex);
 });
 

@@ -6,7 +6,7 @@ import {
 } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 
-const historyRows = (page, outcome) => page.locator(`[data-testid=history-row][data-seen="${outcome}"]`);
+const historyRows = (page, outcome) => page.locator(`[data-testid=history-row][data-status="${outcome}"]`);
 
 test("protocols from the library commit a write and show their documentation", async ({ page }) => {
   await openApp(page);
@@ -15,13 +15,13 @@ test("protocols from the library commit a write and show their documentation", a
     await test.step(protocol, async () => {
       await press(page, "/");
       await page.getByTestId("library-search").fill(protocol);
-      await page.getByTestId("plain-runs").getByTestId(`offer-${protocol}`).click();
+      await page.getByTestId("default-runs").getByTestId(`preset-${protocol}`).click();
       await expectText(page.getByTestId("about"), /.{31}/);
       await openProperties(page);
       await expect(historyRows(page, "committed").first()).toBeVisible();
       await pause(page);
       await openSettings(page);
-      for (const section of ["essay", "simplified"]) {
+      for (const section of ["protocol-description", "simplifications"]) {
         await page.getByTestId(section).locator("summary").click();
         await expectText(page.getByTestId(section), /.{81}/);
       }
@@ -36,28 +36,28 @@ test("Raft handles a forced timeout, a leadership transfer and client requests",
   await pause(page);
   const selectedNodeRole = page.getByTestId("role");
   await press(page, "Home", "2");
-  await page.getByTestId("ring-0").first().click();
+  await page.getByTestId("fire-timer-0").first().click();
   await setMaxSpeed(page);
   await page.getByTestId("play").click();
   await expectText(selectedNodeRole, /leader/i);
 
   await pause(page);
-  await page.getByTestId("orders").locator("summary").click();
-  await page.getByTestId("orders").getByRole("button", { name: /hand the lead to node 3/i }).click();
+  await page.getByTestId("admin-commands").locator("summary").click();
+  await page.getByTestId("admin-commands").getByRole("button", { name: /hand the lead to node 3/i }).click();
   await page.getByTestId("play").click();
   await press(page, "3");
   await expectText(selectedNodeRole, /leader/i);
 
   await page.getByTestId("client-A").click();
-  await page.getByTestId("ask-append").click();
+  await page.getByTestId("request-append").click();
   await openProperties(page);
   await expect(historyRows(page, "committed").nth(1)).toBeVisible();
   await page.getByTestId("panel-close").click();
-  await page.getByTestId("ask-read").click();
+  await page.getByTestId("request-read").click();
   await openProperties(page);
   // The initial 7 with one digit appended.
   await expectText(historyRows(page, "answered"), /x = 7\d/);
-  await expect(page.locator("[data-promise=linearizable]")).toHaveAttribute("data-standing", "holds");
+  await expect(page.locator("[data-property=linearizable]")).toHaveAttribute("data-status", "holds");
 });
 
 test("compared runs share faults and time, are labeled by their differences, and can be linked", SOAK, async ({ page }) => {

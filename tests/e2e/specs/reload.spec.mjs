@@ -9,7 +9,7 @@ import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 async function revealAnswer(page) {
   await skipAnimation(page);
-  await page.getByTestId("learn-tell").click();
+  await page.getByTestId("learn-reveal").click();
   await skipAnimation(page);
   await expect(page.getByTestId("lesson-answer")).toBeVisible();
 }
@@ -53,27 +53,27 @@ test("a reload restores branches, view settings, selection and undo history", as
 test("a reload restores the lesson step and the challenge", SOAK, async ({ page }) => {
   await page.goto("?lesson=split");
   await setMaxSpeed(page);
-  await expectVerdict(page, "asked");
+  await expectVerdict(page, "quiz");
   await page.getByTestId("option-1").click();
   await page.getByTestId("learn-next").click();
-  await expectVerdict(page, "asked");
+  await expectVerdict(page, "quiz");
   await page.reload();
   await expectLessonStep(page, "split", 2);
-  await expectVerdict(page, "asked");
+  await expectVerdict(page, "quiz");
 
   // The challenge also survives a restart of its run.
   await page.goto("?lesson=split&beat=4");
   await revealAnswer(page);
   await page.getByTestId("learn-next").click();
-  await page.getByTestId("task-begin").click();
-  await expect(page.getByTestId("task")).toBeVisible();
+  await page.getByTestId("exercise-start").click();
+  await expect(page.getByTestId("challenge")).toBeVisible();
   await press(page, "1", "k");
   await expectNodeState(page, 1, "down");
   await openSettings(page);
-  await page.getByTestId("afresh").click();
+  await page.getByTestId("reset").click();
   await expectNodeState(page, 1, "up");
   await page.reload();
-  await expect(page.getByTestId("task")).toBeVisible();
+  await expect(page.getByTestId("challenge")).toBeVisible();
 
   // A plain URL resumes the course.
   await page.goto("./");

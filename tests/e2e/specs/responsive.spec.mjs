@@ -40,7 +40,7 @@ for (const { name, details, viewports, axe } of TIERS) {
     test("a lesson fits", async ({ page }) => {
       await openApp(page, "?view=learn");
       await skipAnimation(page);
-      await expectVerdict(page, "asked");
+      await expectVerdict(page, "quiz");
       await checkState(page, "question", PHONE, "light");
       await page.setViewportSize(LAPTOP);
       await page.getByTestId("option-2").click();
@@ -57,7 +57,7 @@ for (const { name, details, viewports, axe } of TIERS) {
       await press(page, "3");
       await expect(page.getByTestId("kill")).toBeVisible();
       await checkState(page, "node inspector", PHONE, "dark");
-      for (const [button, viewport, colorScheme] of [["promises-open", LAPTOP, "dark"], ["settings-open", PHONE, "light"]]) {
+      for (const [button, viewport, colorScheme] of [["properties-open", LAPTOP, "dark"], ["settings-open", PHONE, "light"]]) {
         await press(page, "Escape");
         await page.getByTestId(button).click();
         await expect(page.getByTestId("panel")).toBeVisible();
@@ -77,10 +77,10 @@ for (const { name, details, viewports, axe } of TIERS) {
 
     test("the presentation view fits", SOAK, async ({ page }) => {
       await openApp(page, "?view=present");
-      await expectVerdict(page, "asked");
+      await expectVerdict(page, "quiz");
       await checkState(page, "question", PROJECTOR, "light");
       await press(page, "PageDown", "PageDown");
-      await expect(page.locator(".present-options .right")).toBeVisible();
+      await expect(page.locator(".present-options .correct")).toBeVisible();
       await checkState(page, "answer", LAPTOP, "dark");
     });
   });
@@ -136,10 +136,10 @@ test.describe("on a touch screen", () => {
     await page.getByTestId("panel-close").tap();
 
     // Node 3 was selected before, but must not end up in the partition.
-    await page.getByTestId("split").tap();
+    await page.getByTestId("tool-partition").tap();
     await tapNode(4);
     await tapNode(5);
-    await page.getByTestId("cut-off").tap();
+    await page.getByTestId("partition-confirm").tap();
     await expectPartitions(page, "1 2 3|4 5");
     await page.getByTestId("heal").tap();
     await expectPartitions(page, "1 2 3 4 5");

@@ -11,7 +11,7 @@ import { expectNoHorizontalScroll } from "../support/layout.mjs";
 
 async function expectViolated(page, property) {
   await openProperties(page);
-  await expect(page.locator(`[data-promise=${property}][data-standing=broken]`)).toBeVisible();
+  await expect(page.locator(`[data-property=${property}][data-status=violated]`)).toBeVisible();
 }
 
 test("a counterexample is found, played, shared and undone", async ({ page, newUserPage }) => {
@@ -20,15 +20,15 @@ test("a counterexample is found, played, shared and undone", async ({ page, newU
   await pause(page);
   await press(page, "Home");
   const start = await expectRun(page, { at: 0 });
-  await page.getByTestId("hunt-open").click();
-  await expectSearchStatus(page, "set-up");
-  await page.getByTestId("hunt-begin").click();
+  await page.getByTestId("search-open").click();
+  await expectSearchStatus(page, "configuring");
+  await page.getByTestId("search-start").click();
   await expectSearchStatus(page, "found");
-  const counterexample = page.locator("[data-testid=hunt-finding][data-promise=survival]");
+  const counterexample = page.locator("[data-testid=counterexample][data-property=survival]");
   await expectText(counterexample, "3 steps");
 
-  const caption = page.getByTestId("hunt-caption");
-  await counterexample.getByTestId("hunt-watch").click();
+  const caption = page.getByTestId("search-caption");
+  await counterexample.getByTestId("search-replay").click();
   await expectText(caption, /Step \d of 3/);
   await expectVerdict(page, "broken");
   await expectViolated(page, "survival");
@@ -58,12 +58,12 @@ test("a search can be paused, resumed, and retried with lower limits after a cra
     };
   });
   await openPaused(page);
-  const progress = page.getByTestId("hunt-progress");
-  const stateCount = () => readText(page.getByTestId("hunt-states"));
-  await page.getByTestId("hunt-open").click();
-  await page.getByTestId("hunt-begin").click();
+  const progress = page.getByTestId("search-progress");
+  const stateCount = () => readText(page.getByTestId("search-states"));
+  await page.getByTestId("search-open").click();
+  await page.getByTestId("search-start").click();
   await expect(progress).toBeVisible();
-  await page.getByTestId("hunt-pause").click();
+  await page.getByTestId("search-pause").click();
   await expectSearchStatus(page, "paused");
   // The worker finishes its current slice first, so the count settles with some delay.
   let pausedCount;
@@ -72,7 +72,7 @@ test("a search can be paused, resumed, and retried with lower limits after a cra
     await waitForFrames(page, 40);
     expect(await stateCount()).toBe(pausedCount);
   }).toPass();
-  await page.getByTestId("hunt-go-on").click();
+  await page.getByTestId("search-resume").click();
   await expectSearchStatus(page, "searching");
   await expect.poll(stateCount).not.toBe(pausedCount);
 
@@ -80,19 +80,19 @@ test("a search can be paused, resumed, and retried with lower limits after a cra
   await closeDialog(page);
   await expect(progress).toHaveCount(0);
   const { step } = await readRun(page);
-  await page.getByTestId("step-on").click();
+  await page.getByTestId("step-forward").click();
   await expectRun(page, { step: step + 1 });
 
   // Imitates a worker that runs out of memory.
   await page.evaluate(() => globalThis.lastWorker.dispatchEvent(new ErrorEvent("error", { message: "unreachable executed" })));
   await page.getByTestId("notice").filter({ hasText: "The search failed" }).getByTestId("notice-action").click();
   await expectSearchStatus(page, "failed");
-  await expectText(page.getByTestId("hunt-failed"), /out of memory.+unreachable executed/);
-  await page.getByTestId("hunt-again").filter({ hasText: "lower limits" }).click();
+  await expectText(page.getByTestId("search-failed"), /out of memory.+unreachable executed/);
+  await page.getByTestId("search-retry").filter({ hasText: "lower limits" }).click();
   await expectText(progress, "333,333");
-  await page.getByTestId("hunt-stop").click();
-  await expectSearchStatus(page, "done");
-  await expectText(page.getByTestId("hunt-nothing"), "before the search was stopped");
+  await page.getByTestId("search-stop").click();
+  await expectSearchStatus(page, "finished");
+  await expectText(page.getByTestId("search-not-found"), "before the search was stopped");
   pageErrors.splice(0);
 });
 
@@ -102,21 +102,21 @@ test.describe("on a phone in Chinese", () => {
   test("a search without result reports its coverage, also on the next visit", SOAK, async ({ page }) => {
     await openPaused(page);
     await press(page, "b");
-    await expectSearchStatus(page, "set-up");
+    await expectSearchStatus(page, "configuring");
     await expectNoHorizontalScroll(page);
     await expectAccessible(page);
     // Without faults the state space is tiny.
-    for (const limit of ["kills", "restarts", "timeouts", "requests"]) await submitField(page, `hunt-${limit}`, "0");
-    await page.getByTestId("hunt-begin").press("Enter");
-    await expectSearchStatus(page, "done");
-    await expectText(page.getByTestId("hunt-nothing"), "在这些限度内不会出错");
+    for (const limit of ["kills", "restarts", "timeouts", "requests"]) await submitField(page, `search-${limit}`, "0");
+    await page.getByTestId("search-start").press("Enter");
+    await expectSearchStatus(page, "finished");
+    await expectText(page.getByTestId("search-not-found"), "在这些限度内不会出错");
     await expectNoHorizontalScroll(page);
     await expectAccessible(page);
 
-    const coverage = await readText(page.getByTestId("hunt-coverage"));
+    const coverage = await readText(page.getByTestId("search-coverage"));
     await openApp(page);
-    await page.getByTestId("hunt-open").click();
-    await expectSearchStatus(page, "done");
-    expect(await readText(page.getByTestId("hunt-coverage"))).toBe(coverage);
+    await page.getByTestId("search-open").click();
+    await expectSearchStatus(page, "finished");
+    expect(await readText(page.getByTestId("search-coverage"))).toBe(coverage);
   });
 });

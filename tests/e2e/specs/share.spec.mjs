@@ -58,7 +58,7 @@ test("a copied link opens the same run at the same position", async ({ page, con
   await press(page, ...repeat("ArrowLeft", 3));
   const { step, at, hash } = await readRun(page);
   const link = await shareLink(page);
-  await expectText(page.getByTestId("share-said"), "Copied");
+  await expectText(page.getByTestId("share-status"), "Copied");
   expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(link);
   await expect(page).toHaveURL(link);
   expect(await scanQrCode(page)).toBe(link);
@@ -109,7 +109,7 @@ test("a link contains all branches or only the current one", SOAK, async ({ page
   await recipient.goto("about:blank");
   await openApp(recipient, singleBranchLink);
   await expectRun(recipient, { hash: shared.hash });
-  await expect(recipient.getByTestId("lane-tree")).toHaveCount(0);
+  await expect(recipient.getByTestId("branch-lanes")).toHaveCount(0);
 
   // Returning from another run restores the branches too.
   await openLibraryRun(page, "peer");
@@ -120,14 +120,14 @@ test("a link contains all branches or only the current one", SOAK, async ({ page
 test("a link optionally contains the title, captions and question of a file", SOAK, async ({ page, newUserPage }) => {
   await openPaused(page);
   await openScenario(page, QUIZ_SCENARIO);
-  await expectText(page.getByTestId("lesson-ask"), QUIZ_SCENARIO.question.prompt.en);
+  await expectText(page.getByTestId("lesson-question"), QUIZ_SCENARIO.question.prompt.en);
   const link = await shareLink(page);
-  await page.getByTestId("share-words").uncheck();
+  await page.getByTestId("share-narration").uncheck();
   const linkWithoutText = await displayedLink(page);
 
   const recipient = await newUserPage({ locale: "zh-CN" });
   await openApp(recipient, link.replace(/&lang=../, ""));
-  await expectText(recipient.getByTestId("lesson-ask"), QUIZ_SCENARIO.question.prompt.zh);
+  await expectText(recipient.getByTestId("lesson-question"), QUIZ_SCENARIO.question.prompt.zh);
   await expect(recipient.getByTestId("lesson-title")).toHaveText(QUIZ_SCENARIO.title.zh);
   await expectText(recipient.getByTestId("caption"), "Node 5 goes down.");
   await recipient.getByTestId("option-1").click();
@@ -138,7 +138,7 @@ test("a link optionally contains the title, captions and question of a file", SO
 
   await recipient.goto("about:blank");
   await openApp(recipient, linkWithoutText);
-  await expect(recipient.getByTestId("lesson-ask")).toHaveCount(0);
+  await expect(recipient.getByTestId("lesson-question")).toHaveCount(0);
 });
 
 test("a link from a lesson opens the same step", SOAK, async ({ page, newUserPage }) => {
@@ -156,8 +156,8 @@ test("a link that is too long for a QR code offers a shorter one", SOAK, async (
   await press(page, ...repeat("r", 260), "Home", "ArrowRight", "3", "k");
   await expectNodeState(page, 3, "down");
   await shareLink(page);
-  await expectText(page.getByTestId("share-none"), /QR code .+ holds at most/);
-  await page.getByTestId("share-lighter").click();
+  await expectText(page.getByTestId("share-too-long"), /QR code .+ holds at most/);
+  await page.getByTestId("share-omit-branches").click();
   expect(await scanQrCode(page)).toBe(await displayedLink(page));
 });
 
@@ -169,7 +169,7 @@ test.describe("on a phone in Chinese", () => {
     await openPaused(page);
     const link = await shareLink(page);
     await expect(page).toHaveURL(link);
-    await expectText(page.getByTestId("share-said"), "复制");
+    await expectText(page.getByTestId("share-status"), "复制");
     await expectNoHorizontalScroll(page);
     await expectAccessible(page);
     await page.getByTestId("share-large").tap();

@@ -15,8 +15,8 @@ test("the single file plays a run, searches in a worker and shares links", async
   await openLibraryRun(page, "count-replies-only-leaderless");
   await pause(page);
   await press(page, "Home");
-  await page.getByTestId("hunt-open").click();
-  await page.getByTestId("hunt-begin").click();
+  await page.getByTestId("search-open").click();
+  await page.getByTestId("search-start").click();
   await expectSearchStatus(page, "found");
   await closeDialog(page);
   expect(await shareLink(page)).toMatch(/^file:.+#s=/);

@@ -27,7 +27,7 @@ for (const { name, details, viewports } of TIERS) {
     test("nothing is obscured in a lesson", async ({ page }) => {
       await page.goto("?lesson=split&beat=2");
       await skipAnimation(page);
-      await expect(page.getByTestId("learn-tell")).toBeVisible();
+      await expect(page.getByTestId("learn-reveal")).toBeVisible();
       await expectNothingObscured(page, viewports, "question");
       await press(page, "1");
       await skipAnimation(page);
@@ -37,10 +37,10 @@ for (const { name, details, viewports } of TIERS) {
 
     test("nothing is obscured on slides", async ({ page }) => {
       await page.goto("?lecture=quorums&beat=7");
-      await expect(page.getByTestId("wall-ask")).toBeVisible();
+      await expect(page.getByTestId("slide-question")).toBeVisible();
       await expectNothingObscured(page, viewports, "question");
       await press(page, "PageDown", "PageDown");
-      await expect(page.locator(".present-options .right")).toBeVisible();
+      await expect(page.locator(".present-options .correct")).toBeVisible();
       await expectNothingObscured(page, viewports, "answer");
       await press(page, "1", "2", "Enter");
       await expectNothingObscured(page, viewports, "slide 12");

@@ -17,17 +17,17 @@ test("disabling a rule causes a violation in a partition, and the run stops at t
   await setMaxSpeed(page);
   await expectVerdict(page, "broken");
   await expectPaused(page);
-  await expectText(page.getByTestId("verdict-body"), "only nodes 1 and 2 had it");
+  await expectText(page.getByTestId("status-body"), "only nodes 1 and 2 had it");
 
   await openProperties(page);
-  const violation = page.locator("[data-promise][data-standing=broken]");
+  const violation = page.locator("[data-property][data-status=violated]");
   // The entry includes an explanation.
   await expectText(violation, /.{41}/);
   const { step } = await readRun(page);
   await page.getByTestId("step-back").click();
   await expect(violation).toHaveCount(0);
   await press(page, "End");
-  await violation.first().getByTestId("jump-to-break").click();
+  await violation.first().getByTestId("jump-to-violation").click();
   await expectRun(page, { step });
 });
 
@@ -36,7 +36,7 @@ test.describe("the quorum register", () => {
   test.use({ viewport: { width: 1440, height: 900 } });
 
   const expectQuorumsIntersect = (page, intersect) =>
-    expect(page.locator(`[data-testid=verdict] [data-testid=overlap-line].${intersect ? "given" : "not-given"}`)).toBeVisible();
+    expect(page.locator(`[data-testid=status-line] [data-testid=intersection-summary].${intersect ? "given" : "not-guaranteed"}`)).toBeVisible();
 
   async function playToViolation(page, scenario) {
     await openApp(page);
@@ -50,19 +50,19 @@ test.describe("the quorum register", () => {
     await waitForRun(page, ({ at }) => at >= micros);
     await expectPlaying(page);
     await openProperties(page);
-    await expect(page.locator("[data-promise=linearizable]")).toHaveAttribute("data-standing", "holds");
+    await expect(page.locator("[data-property=linearizable]")).toHaveAttribute("data-status", "holds");
   }
 
   test("returns a stale read with R + W <= N, but not with R = W = 2", async ({ page }) => {
     await playToViolation(page, "register-stale-read");
-    await expectText(page.getByTestId("verdict-body"), "B read x = 4, although A had already written x = 7");
+    await expectText(page.getByTestId("status-body"), "B read x = 4, although A had already written x = 7");
     await expectQuorumsIntersect(page, false);
     await openProperties(page);
-    const conflictingOperations = page.locator('[data-testid=history-row][data-clash=""]');
+    const conflictingOperations = page.locator('[data-testid=history-row][data-conflict=""]');
     await expect(conflictingOperations).toHaveCount(2);
     // A response links to the message that carried it.
-    await conflictingOperations.first().getByTestId("show-answer").click();
-    await expect(page.getByTestId("fate")).toBeVisible();
+    await conflictingOperations.first().getByTestId("show-response").click();
+    await expect(page.getByTestId("delivery-status")).toBeVisible();
     await expectText(page.getByTestId("inspector"), /x = 4|value 4/);
 
     await openSettings(page);
@@ -77,7 +77,7 @@ test.describe("the quorum register", () => {
 
     test("needs write-back during a concurrent write, even with R + W > N", SOAK, async ({ page }) => {
       await playToViolation(page, "register-new-then-old");
-      await expectText(page.getByTestId("verdict-body"), "C 读到 x = 4，而在此之前，B 已经读到 x = 7");
+      await expectText(page.getByTestId("status-body"), "C 读到 x = 4，而在此之前，B 已经读到 x = 7");
       await expectQuorumsIntersect(page, true);
       await openSettings(page);
       await page.getByTestId("param-write_back").check();

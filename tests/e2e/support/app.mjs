@@ -36,14 +36,14 @@ export async function clickMenuItem(page, testId) {
 
 export async function openLibraryRun(page, id) {
   await page.getByTestId("library").click();
-  await page.getByTestId("shelf-runs").click();
-  await page.getByTestId(`offer-${id}`).click();
+  await page.getByTestId("library-tab-runs").click();
+  await page.getByTestId(`preset-${id}`).click();
 }
 
 /** Opens the program editor from the library and returns its text area. */
 export async function openEditor(page) {
   await page.getByTestId("library").click();
-  await page.getByTestId("own-begin").click();
+  await page.getByTestId("editor-open").click();
   await expect(page.getByTestId("program")).toBeVisible();
   return page.getByTestId("program");
 }
@@ -55,8 +55,8 @@ export async function openSettings(page) {
 
 /** Opens the panel with the properties and the client history. */
 export async function openProperties(page) {
-  if (!(await page.getByTestId("promises").isVisible())) await page.getByTestId("promises-open").click();
-  await expect(page.getByTestId("promises")).toBeVisible();
+  if (!(await page.getByTestId("properties").isVisible())) await page.getByTestId("properties-open").click();
+  await expect(page.getByTestId("properties")).toBeVisible();
 }
 
 /** Opens the share dialog and returns its link. */
@@ -109,7 +109,7 @@ export async function chooseFile(page, trigger, text) {
 export async function openScenario(page, scenario) {
   await clickMenuItem(page, "files");
   await chooseFile(page, () => page.getByTestId("open-file").click(), JSON.stringify(scenario));
-  await expect(page.getByTestId("files-sheet")).toBeHidden();
+  await expect(page.getByTestId("files-dialog")).toBeHidden();
 }
 
 /** Runs `trigger` and returns the name and content of the file that it downloads. */
@@ -123,8 +123,8 @@ export async function download(page, trigger) {
 
 /** Returns the state of the run. `at` is the simulated time in microseconds. */
 export async function readRun(page) {
-  const { hash, step, at, end, inFlight } = await page.getByTestId("run").evaluate((root) => ({ ...root.dataset }));
-  return { hash, step: Number(step), at: Number(at), end: Number(end), inFlight: Number(inFlight) };
+  const { hash, step, timeUs, endStep, inFlight } = await page.getByTestId("run").evaluate((root) => ({ ...root.dataset }));
+  return { hash, step: Number(step), at: Number(timeUs), end: Number(endStep), inFlight: Number(inFlight) };
 }
 
 /** Waits until the run's state has the `expected` fields, and returns it. */
@@ -144,9 +144,9 @@ export async function waitForRun(page, predicate, timeout = TIMEOUT) {
   return run;
 }
 
-export const expectPlaying = (page) => expect(page.getByTestId("run")).toHaveAttribute("data-playing", "yes");
+export const expectPlaying = (page) => expect(page.getByTestId("run")).toHaveAttribute("data-playing", "true");
 
-export const expectPaused = (page) => expect(page.getByTestId("run")).toHaveAttribute("data-playing", "no");
+export const expectPaused = (page) => expect(page.getByTestId("run")).toHaveAttribute("data-playing", "false");
 
 /** Asserts that simulated time, which otherwise advances with every frame, stays where it is. */
 export async function expectTimeFrozen(page) {
@@ -158,7 +158,7 @@ export async function expectTimeFrozen(page) {
 export async function pause(page) {
   // Checks and clicks in one task: a run that stops by itself in between would be resumed.
   await page.getByTestId("play").evaluate((button) => {
-    if (document.querySelector("[data-testid=run]").dataset.playing === "yes") button.click();
+    if (document.querySelector("[data-testid=run]").dataset.playing === "true") button.click();
   });
   await expectPaused(page);
 }
@@ -214,19 +214,19 @@ export async function expectText(locator, expected) {
 const expectVisibleWith = (scope, testId, attribute, value) =>
   expect(scope.locator(`[data-testid="${testId}"][${attribute}="${value}"]`)).toBeVisible();
 
-/** Waits for the status line to be of a kind such as "committed", "blocked", "broken" or "asked". */
-export const expectVerdict = (page, kind) => expectVisibleWith(page, "verdict", "data-kind", kind);
+/** Waits for the status line to be of a kind such as "committed", "blocked", "broken" or "quiz". */
+export const expectVerdict = (page, kind) => expectVisibleWith(page, "status-line", "data-kind", kind);
 
 /** Waits for a node to be "up", "down" or "paused". `scope` is a page or one side of a comparison. */
-export const expectNodeState = (scope, node, state) => expectVisibleWith(scope, `node-${node}`, "data-condition", state);
+export const expectNodeState = (scope, node, state) => expectVisibleWith(scope, `node-${node}`, "data-status", state);
 
 /** Waits for the network's components, written as in "1 2 3|4 5". */
-export const expectPartitions = (page, components) => expectVisibleWith(page, "stage", "data-islands", components);
+export const expectPartitions = (page, components) => expectVisibleWith(page, "stage", "data-components", components);
 
 /** Waits for the number of faulty links. Each direction counts separately. */
 export const expectLinkFaults = (page, count) => expectVisibleWith(page, "stage", "data-faults", count);
 
-export const expectSearchStatus = (page, status) => expectVisibleWith(page, "hunt", "data-stand", status);
+export const expectSearchStatus = (page, status) => expectVisibleWith(page, "search", "data-status", status);
 
 export const expectView = (page, view) => expectVisibleWith(page, "run", "data-view", view);
 
@@ -236,8 +236,8 @@ export const expectCurrentBranch = (page, branch) => expectVisibleWith(page, `la
 
 /** Waits for a step of a lesson, counted from 1. */
 export const expectLessonStep = (page, lesson, step) =>
-  expect(page.locator(`[data-testid=card][data-lesson="${lesson}"][data-beat="${step}"]`)).toBeVisible();
+  expect(page.locator(`[data-testid=card][data-lesson="${lesson}"][data-step="${step}"]`)).toBeVisible();
 
-export const expectSlideQuestion = (page, text) => expectText(page.getByTestId("wall-ask"), text);
+export const expectSlideQuestion = (page, text) => expectText(page.getByTestId("slide-question"), text);
 
 export const expectLanguage = (page, lang) => expect(page.locator(`html[lang|=${lang}]`)).toBeAttached();

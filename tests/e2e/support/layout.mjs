@@ -38,7 +38,7 @@ export const findUnreachableControls = (page) =>
     const isInScroller = (element) =>
       element && (/auto|scroll/.test(getComputedStyle(element).overflowY) || isInScroller(element.parentElement));
     const root = document.querySelector("dialog[open]") ?? document;
-    const elements = [...root.querySelectorAll("button, a, input, select, aside, nav, h1, h2, [data-testid=verdict]")]
+    const elements = [...root.querySelectorAll("button, a, input, select, aside, nav, h1, h2, [data-testid=status-line]")]
       // The skip link and headings for screen readers are hidden on purpose.
       .filter((element) => !element.matches(".skip") && getComputedStyle(element).clipPath === "none")
       .filter((element) => element.checkVisibility({ visibilityProperty: true, opacityProperty: true }));
@@ -104,7 +104,7 @@ export const findObscuredContent = (page) =>
     while (walker.nextNode()) {
       const element = walker.currentNode.parentElement;
       const text = walker.currentNode.data.trim();
-      if (!text || element.matches("script, style, option, title, .crumb, .crumb *") || !isVisible(element)) continue;
+      if (!text || element.matches("script, style, option, title, .run-title, .run-title *") || !isVisible(element)) continue;
       const range = document.createRange();
       range.selectNodeContents(walker.currentNode);
       for (const line of range.getClientRects()) {
@@ -124,7 +124,7 @@ export const findObscuredContent = (page) =>
     }
 
     // Truncated text. The run's title in the breadcrumb may be truncated, since a click shows it in full.
-    for (const element of (dialog ?? document).querySelectorAll(":not(.crumb, .crumb *)")) {
+    for (const element of (dialog ?? document).querySelectorAll(":not(.run-title, .run-title *)")) {
       const { textOverflow, webkitLineClamp, fontSize } = getComputedStyle(element);
       const hasEllipsis = textOverflow === "ellipsis" && element.scrollWidth > element.clientWidth + 1;
       const isClamped = webkitLineClamp !== "none" && element.scrollHeight > element.clientHeight + parseFloat(fontSize) / 2;
@@ -147,7 +147,7 @@ export const findObscuredContent = (page) =>
     }
 
     // Covered nodes. Only a dialog may cover them.
-    const nodes = dialog ? [] : document.querySelectorAll(".app:not(.overlapping) .stage :is(.node, .client)");
+    const nodes = dialog ? [] : document.querySelectorAll(".app:not(.with-intersection) .stage :is(.node, .client)");
     for (const node of nodes) {
       const { left, top, width, height } = node.querySelector(".body :first-child").getBoundingClientRect();
       const [x, y, dx, dy] = [left + width / 2, top + height / 2, width * 0.42, height * 0.42];
