@@ -43,7 +43,7 @@ impl App {
         let session = &self.session;
         let open = session.active_run().intersection.as_ref();
         open.map_or_else(Html::default, |overlap| {
-            let run_rules = session.active_run().focused().panels.spec.intersections.clone();
+            let run_rules = session.active_run().focused().panels.protocol.intersections.clone();
             html! { <IntersectionView groups={overlap.picker().clone()} {run_rules} reduced_motion={session.reduced_motion()}
                 from_intro={session.active_run().mode.intro().is_some()} /> }
         })
@@ -57,7 +57,7 @@ impl App {
             .comparison
             .second()
             .map(|_| session.active_run().comparison.side());
-        let spec = session.active_run().focused().panels.spec.clone();
+        let spec = session.active_run().focused().panels.protocol.clone();
         html! {
             <SideScope {side}>
                 <Settings scenario={session.active_run().focused().base.clone()} {spec} error={session.active_run().param_error.clone()} has_manual_actions={session.active_run().is_modified()} />
@@ -84,7 +84,7 @@ impl App {
                 { self.files_dialog() }
                 { self.search_dialog() }
                 <SlideList open={*session.modal() == Modal::SlideList} learning={session.active_run().position.clone()} />
-                <LectureEditor open={is_editing} lecture={lectures.selected().filter(|_| is_editing).cloned()} slide={lectures.slide()}
+                <LectureEditor open={is_editing} lecture={lectures.selected().filter(|_| is_editing).cloned()} slide={lectures.selected_slide()}
                     can_undo={lectures.can_undo()} unsaved={lectures.is_unsaved()}
                     error={session.files().error().cloned().filter(|_| is_editing)} />
                 <Library open={*session.modal() == Modal::Library} {user_lectures} progress={session.completed_lessons().clone()}
@@ -103,7 +103,7 @@ impl App {
         html! {
             <>
                 <LessonCard learning={session.active_run().position.clone()} on_lesson={session.lesson().is_run_unchanged()} asking={session.lesson().is_asking()} />
-                { lint_warnings(key!("lesson.has_errors"), session.active_run().position.failed_claims(), session.lang()) }
+                { lint_warnings(key!("lesson.has_errors"), session.active_run().position.failed_assertions(), session.lang()) }
             </>
         }
     }
@@ -131,7 +131,7 @@ impl App {
         let Some(playback) = session.active_run().counterexample() else {
             return self.background_search_caption();
         };
-        let (heading, detail) = playback.caption(session.active_run().panels.moment.at);
+        let (heading, detail) = playback.caption(session.active_run().panels.position.at);
         html! {
             <p class="stage-caption search-caption" data-testid="search-caption">
                 <b>{ render(&heading, session.lang()) }</b>

@@ -191,7 +191,7 @@ impl App {
             playing,
             has_more,
         ) != (
-            last_posted.moment,
+            last_posted.position,
             last_posted.end,
             last_posted.branch,
             last_posted.branch_count,
@@ -226,7 +226,7 @@ impl App {
             );
             parent.last_posted = LastPostedState {
                 ready: true,
-                moment: position,
+                position,
                 end,
                 branch: shown.branch.0,
                 branch_count,

@@ -127,7 +127,7 @@ impl App {
         let shown = &session.active_run().panels;
         RunAttributes {
             hash: format!("{:016x}", run.hash()),
-            step: shown.moment.step.to_string(),
+            step: shown.position.step.to_string(),
             at: run.position().at.0.to_string(),
             end: shown.end.step.to_string(),
             in_flight: session.active_run().in_flight.len().to_string(),
@@ -151,8 +151,8 @@ impl App {
             };
             let setup = || {
                 describe_differences(
-                    (&shown.spec, disabled),
-                    (&other.spec, other_disabled),
+                    (&shown.protocol, disabled),
+                    (&other.protocol, other_disabled),
                     session.lang(),
                 )
             };
@@ -228,13 +228,13 @@ impl App {
             .presets()
             .groups
             .iter()
-            .find(|group| group.protocol == stage.panels.spec.id);
+            .find(|group| group.protocol == stage.panels.protocol.id);
         let preset = session.presets().find_by_scenario(&stage.base);
-        let about = preset.filter(|preset| preset.id != stage.panels.spec.id);
+        let about = preset.filter(|preset| preset.id != stage.panels.protocol.id);
         let about =
             about.map(|preset| localized_text(session.lang(), &preset.description).to_owned());
         Some(html! {
-            <ProgramPanel {text} exercise={stage.mode.exercise().cloned()} solved={session.solved_exercises().clone()} description={about.map(AttrValue::from)} verification_status={session.search().verification().status(session.active_run())} verifying={session.search().verification().is_running()} replaying={session.active_run().counterexample().is_some()} faulty_line={session.search().verification().faulty_line(session.active_run())} error={draft.and_then(|draft| draft.error.clone())} active_lines={active_lines.collect::<Vec<_>>()}
+            <ProgramPanel {text} exercise={stage.mode.task_attempt().cloned()} solved={session.solved_tasks().clone()} description={about.map(AttrValue::from)} verification_status={session.search().verification().status(session.active_run())} verifying={session.search().verification().is_running()} replaying={session.active_run().counterexample().is_some()} faulty_line={session.search().verification().faulty_line(session.active_run())} error={draft.and_then(|draft| draft.error.clone())} active_lines={active_lines.collect::<Vec<_>>()}
                 examples={group.map(|group| group.scenarios.clone()).unwrap_or_default()} />
         })
     }
@@ -341,7 +341,7 @@ impl App {
         let props = InspectorProps {
             selection: session.active_run().selection,
             stage: shown.cluster.clone(),
-            spec: shown.spec.clone(),
+            spec: shown.protocol.clone(),
             message,
             now: session.active_run().inspector_time,
             partitioning: session.active_run().pointer.is_partitioning(),
@@ -377,7 +377,7 @@ impl App {
             let awaiting_answer = session.lesson().is_asking()
                 || session.lesson().is_answer_hidden() && !guessed && reveals_answer;
             html! {
-                <StatusLineView scene={shown.cluster.summary.clone()} spec={shown.spec.clone()} {awaiting_answer}
+                <StatusLineView scene={shown.cluster.summary.clone()} spec={shown.protocol.clone()} {awaiting_answer}
                     exploring={session.view() == View::Explore} {audience_prompt} hide_spoilers={session.lesson().is_answer_hidden()} {notice}>
                     { controls }
                 </StatusLineView>
@@ -424,7 +424,7 @@ impl App {
                 <span class="clock" data-testid="clock" ref={self.clock.clone()} />
                 { if expanded { self.timeline_header() } else { html! { <div hidden={true} /> } } }
                 <TimelineView handle={self.timeline.clone()} nodes={session.active_run().panels.cluster.nodes.len()}
-                    clients={session.active_run().panels.cluster.clients.len()} now={session.active_run().panels.moment.at} end={session.active_run().panels.end.at}
+                    clients={session.active_run().panels.cluster.clients.len()} now={session.active_run().panels.position.at} end={session.active_run().panels.end.at}
                     collapsed={!expanded} />
                 <Button id="timeline-toggle" class="quiet square" intent={Intent::ExpandTimeline(!expanded)} label={t(lang, label)} pressed={expanded}>
                     { outline_icon(icon) }
@@ -438,7 +438,11 @@ impl App {
         let session = &self.session;
         let lang = session.lang();
         let shown = &session.active_run().panels;
-        let count = msg!("playback.event", n = shown.moment.step, of = shown.end.step);
+        let count = msg!(
+            "playback.event",
+            n = shown.position.step,
+            of = shown.end.step
+        );
         let last = shown
             .last_event
             .as_ref()

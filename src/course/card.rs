@@ -255,7 +255,7 @@ fn off_lesson_notice(page: &AppContext) -> Html {
     html! {
         <>
             <p>{ page.t(key!("learn.off_script")) }</p>
-            <Button id="learn-return" class="primary large" intent={Intent::Learn(LearnIntent::Return)}>{ page.t(key!("learn.return")) }</Button>
+            <Button id="learn-return" class="primary large" intent={Intent::Learn(LearnIntent::DiscardChanges)}>{ page.t(key!("learn.return")) }</Button>
             <p class="aside middle">
                 { page.t(key!("learn.or")) }{ " " }
                 <Button id="learn-explore" class="link" intent={Intent::View(View::Explore)}>{ page.t(key!("learn.continue")) }</Button>

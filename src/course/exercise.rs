@@ -70,7 +70,7 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
             <li {class}>
                 { outline_icon(icon) }
                 <span>{ trial.text.in_lang(lang) }{ " " }{ availability }</span>
-                <Button id="trial-watch" class="link" intent={Intent::Reopen(results.scenario.clone())}>{ page.t(key!("exercise.watch")) }</Button>
+                <Button id="trial-watch" class="link" intent={Intent::OpenScenario(results.scenario.clone())}>{ page.t(key!("exercise.watch")) }</Button>
             </li>
         }
     };

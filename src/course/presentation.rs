@@ -49,7 +49,7 @@ pub(crate) fn presentation_header(session: &Session, page: &AppContext) -> Html 
             { session.active_run().mode.detour().map(|detour| html! {
                 <p class="detour" data-testid="detour">
                     { render(&msg!("presentation.detour", what = detour.description.clone()), page.lang) }
-                    <Button id="detour-back" class="primary" intent={Intent::Learn(LearnIntent::Return)}>{ page.t(key!("presentation.back")) }</Button>
+                    <Button id="detour-back" class="primary" intent={Intent::Learn(LearnIntent::DiscardChanges)}>{ page.t(key!("presentation.back")) }</Button>
                 </p>
             }) }
             <div class="present-tools">

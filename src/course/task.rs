@@ -23,7 +23,7 @@ pub(crate) fn challenge_banner(
         && session
             .search()
             .found_nothing_in(session.active_run().run());
-    let (feedback, class, finished) = match session.active_run().grader.judgement() {
+    let (feedback, class, finished) = match session.active_run().grader.status() {
         ChallengeStatus::Unsolved if searched => {
             (Some(msg!("exercise.not_found")), Some("done"), false)
         }
@@ -52,7 +52,7 @@ pub(crate) fn challenge_banner(
             if challenge.is_impossible() && !searched {
                 { button("challenge-search", "small", LearnIntent::GiveUp, key!("exercise.search")) }
             }
-            { button("challenge-leave", "small quiet", LearnIntent::Return, key!("exercise.leave")) }
+            { button("challenge-leave", "small quiet", LearnIntent::DiscardChanges, key!("exercise.leave")) }
         </p>
     }
 }

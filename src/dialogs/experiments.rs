@@ -100,7 +100,9 @@ impl Component for ExperimentPanel {
             }
             Msg::OpenRun(seed) => {
                 if let Ok(run) = self.sweep(self.selected_x).scenario(seed) {
-                    ctx.props().page.dispatch(Intent::Reopen(Rc::new(run)));
+                    ctx.props()
+                        .page
+                        .dispatch(Intent::OpenScenario(Rc::new(run)));
                 }
                 return false;
             }

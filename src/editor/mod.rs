@@ -14,8 +14,8 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_course::exercise::coding;
 use quorate_session::Intent;
 use quorate_session::active_run::presets::{Preset, localized_text};
-use quorate_session::course::coding::{Exercise, ExerciseIntent};
 use quorate_session::course::progress::CompletedSet;
+use quorate_session::course::task::{TaskAttempt, TaskIntent};
 use quorate_session::program::missing_handler_warning;
 use quorate_session::search::SearchIntent;
 use yew::prelude::*;
@@ -32,7 +32,7 @@ pub(crate) struct ProgramPanelProps {
     /// Each node's current line, and whether the node is blocked there.
     pub active_lines: Vec<(NodeId, u32, bool)>,
     pub examples: Vec<Preset>,
-    pub exercise: Option<Exercise>,
+    pub exercise: Option<TaskAttempt>,
     /// The completed exercises.
     pub solved: CompletedSet,
     /// The description of a built-in example.
@@ -171,7 +171,7 @@ fn example_picker(examples: &[Preset], page: &AppContext) -> Html {
     let onchange = page.on_intent.reform(move |event: Event| {
         let chosen = selected_index(&event).checked_sub(1);
         match chosen.and_then(|index| scenarios.get(index)) {
-            Some(scenario) => Intent::Reopen(Rc::clone(scenario)),
+            Some(scenario) => Intent::OpenScenario(Rc::clone(scenario)),
             None => Intent::Panel(None),
         }
     });
@@ -190,7 +190,7 @@ fn exercise_picker(solved: &CompletedSet, page: &AppContext) -> Html {
     let onchange =
         page.on_intent
             .reform(|event: Event| match selected_index(&event).checked_sub(1) {
-                Some(number) => Intent::Exercise(ExerciseIntent::Start(number)),
+                Some(number) => Intent::Task(TaskIntent::Start(number)),
                 None => Intent::Panel(None),
             });
     html! {

@@ -68,7 +68,7 @@ pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
                 <p class="muted small-text">{ t(lang, key!("node.equivocate_hint")) }</p>
                 <div class="actions">{ for peers.map(peer) }</div>
                 <div class="actions">
-                    <Button id="equivocate" class="danger" intent={Intent::Act(Action::Equivocate { node, to: *recipients })}>
+                    <Button id="equivocate" class="danger" intent={Intent::ApplyAction(Action::Equivocate { node, to: *recipients })}>
                         { t(lang, key!("node.equivocate")) }
                     </Button>
                 </div>

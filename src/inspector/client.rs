@@ -65,7 +65,7 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
                 return page.dispatch(Intent::ShowError(reason));
             }
             entered.set(None);
-            page.dispatch(Intent::Act(Action::Request {
+            page.dispatch(Intent::ApplyAction(Action::Request {
                 client,
                 node,
                 command,

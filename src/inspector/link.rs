@@ -56,7 +56,7 @@ pub(crate) fn LinkPanel(props: &LinkPanelProps) -> Html {
             slow_percent: slow.then_some(SLOW_PERCENT),
             loss_permille: lossy.then_some(LOSSY_PERMILLE),
         };
-        Intent::Act(Action::Degrade {
+        Intent::ApplyAction(Action::Degrade {
             a,
             b,
             settings: degrade,
@@ -68,7 +68,7 @@ pub(crate) fn LinkPanel(props: &LinkPanelProps) -> Html {
         <>
             <div class="panel-head"><h2>{ peer_name(a, lang) }{ " – " }{ peer_name(b, lang) }</h2></div>
             <div class="actions">
-                <Button id="cut" intent={Intent::Act(cut)} {class}>{ t(lang, label) }</Button>
+                <Button id="cut" intent={Intent::ApplyAction(cut)} {class}>{ t(lang, label) }</Button>
                 <Button id="slow" intent={degrade(!slow, lossy)} pressed={slow}
                     hint={render(&slow_hint, lang)}>
                     { t(lang, key!("link.slow")) }
@@ -104,7 +104,7 @@ fn direction_row(fault: LinkFault, lang: Lang) -> Html {
             <span>{ peer_name(from, lang) }{ " → " }{ peer_name(to, lang) }</span>
             <span class="row-end">
                 <span class={classes!("pill", class)}>{ t(lang, state) }</span>
-                <Button id="cut-one-way" intent={Intent::Act(cut)} class="small">{ t(lang, label) }</Button>
+                <Button id="cut-one-way" intent={Intent::ApplyAction(cut)} class="small">{ t(lang, label) }</Button>
             </span>
         </div>
     }

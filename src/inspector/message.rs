@@ -53,18 +53,18 @@ pub(crate) fn MessagePanel(props: &MessagePanelProps) -> Html {
                 <span class="pill neutral" hidden={key.copy == 0}>{ t(lang, key!("message.copy")) }</span>
             </p>
             <div class="actions">
-                <Button id="deliver" intent={Intent::Act(Action::DeliverNow(key))} class="primary"
+                <Button id="deliver" intent={Intent::ApplyAction(Action::DeliverNow(key))} class="primary"
                     disabled={settled}>
                     { t(lang, key!("message.deliver")) }
                 </Button>
-                <Button id="drop" intent={Intent::Act(Action::Drop(key))} class="danger" disabled={settled}>
+                <Button id="drop" intent={Intent::ApplyAction(Action::Drop(key))} class="danger" disabled={settled}>
                     { t(lang, key!("message.drop")) }
                 </Button>
-                <Button id="delay" intent={Intent::Act(Action::Delay { message: key, by: DELAY_BY })}
+                <Button id="delay" intent={Intent::ApplyAction(Action::Delay { message: key, by: DELAY_BY })}
                     disabled={settled}>
                     { render(&msg!("message.delay", by = DELAY_BY), lang) }
                 </Button>
-                <Button id="duplicate" intent={Intent::Act(Action::Duplicate(key))} disabled={settled}>
+                <Button id="duplicate" intent={Intent::ApplyAction(Action::Duplicate(key))} disabled={settled}>
                     { t(lang, key!("message.duplicate")) }
                 </Button>
             </div>

@@ -70,25 +70,25 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
             }
             <div class="actions">
                 if detail.status == NodeStatus::Down {
-                    <Button id="restart" intent={Intent::Act(Action::Restart(id))} class="primary"
+                    <Button id="restart" intent={Intent::ApplyAction(Action::Restart(id))} class="primary"
                         hint={t(lang, key!("node.restart_hint"))}>
                         { t(lang, key!("node.restart")) }
                     </Button>
                 } else {
-                    <Button id="kill" intent={Intent::Act(Action::Kill(id))} class="danger"
+                    <Button id="kill" intent={Intent::ApplyAction(Action::Kill(id))} class="danger"
                         hint={t(lang, key!("node.kill_hint"))}>
                         { t(lang, key!("node.kill")) }
                     </Button>
                 }
-                <Button id="lose-disk" intent={Intent::Act(Action::LoseDisk(id))}
+                <Button id="lose-disk" intent={Intent::ApplyAction(Action::LoseDisk(id))}
                     hint={t(lang, key!("node.lose_disk_hint"))} disabled={detail.disk_lost}>
                     { t(lang, key!("node.lose_disk")) }
                 </Button>
-                <Button id="pause" intent={Intent::Act(pause)} hint={t(lang, key!("node.pause_hint"))}
+                <Button id="pause" intent={Intent::ApplyAction(pause)} hint={t(lang, key!("node.pause_hint"))}
                     disabled={detail.status == NodeStatus::Down}>
                     { t(lang, pause_label) }
                 </Button>
-                <Button id="isolate" intent={Intent::Act(Action::Isolate(id))}
+                <Button id="isolate" intent={Intent::ApplyAction(Action::Isolate(id))}
                     hint={t(lang, key!("node.isolate_hint"))}>
                     { t(lang, key!("node.isolate")) }
                 </Button>
@@ -101,7 +101,7 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
                         <dd>
                             { render(&msg!("node.timer_left", left = due.saturating_sub(now)), lang) }
                             <Button id={FIRE_TIMER_IDS[index.min(3)]} class="tiny" hint={t(lang, key!("node.fire_timer_hint"))}
-                                intent={Intent::Act(Action::FireTimer { node: id, timer: index as u8 })}
+                                intent={Intent::ApplyAction(Action::FireTimer { node: id, timer: index as u8 })}
                                 disabled={detail.status != NodeStatus::Up}>
                                 { t(lang, key!("node.fire_timer")) }
                             </Button>
@@ -126,7 +126,7 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
 /// Renders the admin commands that the node accepts.
 fn admin_commands(detail: &NodeDetail, lang: Lang) -> Html {
     let send = |command| {
-        Intent::Act(Action::Admin {
+        Intent::ApplyAction(Action::Admin {
             node: detail.id,
             command,
         })
@@ -152,7 +152,7 @@ fn skew_picker(node: NodeId, current: i16, page: &AppContext) -> Html {
             .get(selected_index(&event))
             .copied()
             .unwrap_or_default();
-        Intent::Act(Action::Skew { node, permille })
+        Intent::ApplyAction(Action::Skew { node, permille })
     });
     html! {
         <>

@@ -245,7 +245,7 @@ fn preset_items<'a>(
     let preset = |(protocol, preset): (&'static str, &Preset)| {
         html! {
             <li key={preset.id}>
-                <Button id={format!("preset-{}", preset.id)} class="preset" intent={Intent::Reopen(preset.scenario.clone())}
+                <Button id={format!("preset-{}", preset.id)} class="preset" intent={Intent::OpenScenario(preset.scenario.clone())}
                     hint={localized_text(page.lang, &preset.description).to_owned()}>
                     <span>{ localized_text(page.lang, &preset.name) }</span><small>{ protocol }</small>
                 </Button>

@@ -62,7 +62,7 @@ fn card(system: &'static RealSystem, page: &AppContext) -> Html {
     let card = match system.demo() {
         Some(demo) => {
             let intent = match demo {
-                DemoRef::Run(scenario) => Intent::OpenExample(&system.name, scenario),
+                DemoRef::Run(scenario) => Intent::OpenRealSystem(&system.name, scenario),
                 step => demo_intent(step),
             };
             html! { <Button {id} {intent} hint={page.t(key!("library.see"))}>{ content }</Button> }
@@ -125,7 +125,7 @@ pub(crate) fn claim_items(query: &str, page: &AppContext) -> Vec<Html> {
 
 fn demo_intent(demo: DemoRef) -> Intent {
     match demo {
-        DemoRef::Run(scenario) => Intent::Reopen(scenario),
+        DemoRef::Run(scenario) => Intent::OpenScenario(scenario),
         DemoRef::LessonStep(place) => Intent::Learn(LearnIntent::GoTo(place)),
     }
 }

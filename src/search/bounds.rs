@@ -78,7 +78,7 @@ fn change(page: &AppContext, to_intent: impl Fn(u32) -> SearchIntent + 'static) 
 fn warnings(subject: &SearchTarget, lang: Lang) -> Html {
     let mut notes: Vec<String> = Vec::new();
     let missing_budgets = subject.job.insufficient_budgets(&subject.scenario);
-    for rule in &subject.spec.rules {
+    for rule in &subject.protocol.rules {
         let needs = missing_budgets.iter().filter(|(id, _)| id == rule.id);
         let needs: Vec<BudgetKind> = needs.map(|(_, kind)| *kind).collect();
         if !needs.is_empty() {

@@ -30,7 +30,7 @@ pub(crate) fn counterexample_cards(state: &SearchState, lang: Lang) -> Html {
 }
 
 fn card(subject: &SearchTarget, index: usize, counterexample: &Counterexample, lang: Lang) -> Html {
-    let property = labels::property_name(&subject.spec, counterexample.property);
+    let property = labels::property_name(&subject.protocol, counterexample.property);
     let count = counterexample.steps.len() as u32;
     let is_replayable = counterexample.schedule.is_some();
     html! {
@@ -134,7 +134,7 @@ fn not_covered(
         ));
     }
     if !coverage.unchecked.is_empty() {
-        let list = labels::format_properties(&subject.spec, &coverage.unchecked, lang);
+        let list = labels::format_properties(&subject.protocol, &coverage.unchecked, lang);
         notes.push(render(
             &msg!("search.gap.unchecked_properties", list = &*list),
             lang,

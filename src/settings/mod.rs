@@ -46,7 +46,7 @@ impl SettingsForm {
         self.page.on_intent.reform(move |value| {
             let mut changed = (*scenario).clone();
             set(&mut changed, value);
-            Intent::Reopen(Rc::new(changed))
+            Intent::OpenScenario(Rc::new(changed))
         })
     }
 }

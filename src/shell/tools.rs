@@ -135,7 +135,7 @@ pub(crate) fn FaultSummary(props: &FaultSummaryProps) -> Html {
     html! {
         <div class="faults" data-testid="faults" hidden={descriptions.is_empty()}>
             <span>{ descriptions.join(" ") }</span>
-            <Button id="heal" intent={Intent::ActTogether(heal_all(stage))} hint={t(lang, key!("tools.heal_hint"))}>
+            <Button id="heal" intent={Intent::ApplyActions(heal_all(stage))} hint={t(lang, key!("tools.heal_hint"))}>
                 { t(lang, key!("tools.heal")) }
             </Button>
         </div>

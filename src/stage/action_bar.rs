@@ -48,7 +48,7 @@ pub(crate) fn ActionBar(props: &ActionBarProps) -> Html {
     let button = |id: &'static str, action: Action, path: &'static str, label: TextKey| {
         let class = classes!(matches!(action, Action::Kill(_)).then_some("kill"));
         html! {
-            <Button key={id} {class} {id} intent={Intent::Act(action)} label={t(lang, label)}>
+            <Button key={id} {class} {id} intent={Intent::ApplyAction(action)} label={t(lang, label)}>
                 <svg viewBox="0 0 16 16" width="16" height="16" aria-hidden="true"><path d={path} /></svg>
             </Button>
         }

@@ -113,13 +113,14 @@ impl StageHandlers {
             GestureResult::Nothing | GestureResult::Cut(CutEffect::Nothing) => {}
             GestureResult::Click(target) => self.select(target),
             GestureResult::Cut(CutEffect::Partition(nodes)) => {
-                self.on_intent.emit(Intent::Act(Action::Partition(nodes)));
+                self.on_intent
+                    .emit(Intent::ApplyAction(Action::Partition(nodes)));
             }
             GestureResult::Cut(CutEffect::Links(links)) => {
                 let both = true;
                 let cuts = links.into_iter();
                 let cuts = cuts.map(|(from, to)| Action::Cut { from, to, both });
-                self.on_intent.emit(Intent::ActTogether(cuts.collect()));
+                self.on_intent.emit(Intent::ApplyActions(cuts.collect()));
             }
             GestureResult::Selected(nodes) => {
                 if !self.partitioning {

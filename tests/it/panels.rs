@@ -73,11 +73,11 @@ fn default_run(actions: &[Action], millis: u64) -> Run {
 
 fn inspector(selection: Selection, run: &Run, lang: Lang) -> String {
     let panel_data = PanelData::capture(run, Some(Rc::new(diagnose(run))));
-    let now = panel_data.moment.at;
+    let now = panel_data.position.at;
     let props = InspectorProps {
         selection,
         stage: panel_data.cluster,
-        spec: panel_data.spec,
+        spec: panel_data.protocol,
         message: None,
         now,
         partitioning: false,
@@ -103,7 +103,7 @@ fn status_text(run: &Run, lang: Lang) -> String {
     let panel_data = PanelData::capture(run, Some(Rc::new(diagnose(run))));
     render_text(
         lang,
-        html! { <StatusLineView scene={panel_data.cluster.summary.clone()} spec={panel_data.spec} /> },
+        html! { <StatusLineView scene={panel_data.cluster.summary.clone()} spec={panel_data.protocol} /> },
     )
 }
 

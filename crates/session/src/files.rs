@@ -1,4 +1,4 @@
-//! Opening and saving scenario, lesson, lecture and exercise files.
+//! Opening and saving scenario, lesson, lecture and task files.
 
 use std::rc::Rc;
 
@@ -111,7 +111,7 @@ pub(crate) enum Document {
         lecture: Lecture,
         slide: usize,
     },
-    Exercise(Content<CodingTask>),
+    Task(Content<CodingTask>),
 }
 
 /// A file that the URL asks for.
@@ -174,7 +174,7 @@ impl FileState {
         match lesson::detect_kind(bytes) {
             FileKind::Lesson => self.read_lesson(bytes),
             FileKind::Lecture => self.read_lecture(bytes),
-            FileKind::Task => coding::open(bytes).map(Document::Exercise),
+            FileKind::Task => coding::open(bytes).map(Document::Task),
             FileKind::Scenario => {
                 let file = parse::scenario_file(bytes)?;
                 quorate_run::open(&file.scenario())?;
@@ -221,7 +221,7 @@ impl FileState {
 fn check_lesson(lesson: Content<Lesson>) -> CoursePosition {
     let mut position = CoursePosition::start(lesson);
     if position.lesson.steps.len() <= MAX_CHECKED_STEPS {
-        position.failed_claims = verify_steps(&position.lesson, Run::advance_bounded).into();
+        position.failed_assertions = verify_steps(&position.lesson, Run::advance_bounded).into();
     }
     position
 }

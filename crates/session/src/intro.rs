@@ -207,7 +207,7 @@ impl Intro {
             intent if has_overlay => return IntroResponse::Forward(intent),
             Intent::Select(Selection::Node(node)) if self.demo_crashed_node == Some(node) => None,
             Intent::Select(Selection::Node(node)) => commands::toggle_crash(cluster, node),
-            Intent::Act(Action::Partition(nodes)) => Some(Action::Partition(nodes)),
+            Intent::ApplyAction(Action::Partition(nodes)) => Some(Action::Partition(nodes)),
             Intent::Select(Selection::Link(..)) | Intent::PartitionMode(_) if is_partitioned => {
                 Some(Action::HealAll)
             }
@@ -215,7 +215,7 @@ impl Intro {
                 Some(Action::Partition([3, 4].map(NodeId).into_iter().collect()))
             }
             // A line that separates no nodes, or a click on the background.
-            Intent::ActTogether(_) | Intent::Select(_) => return IntroResponse::Ignore,
+            Intent::ApplyActions(_) | Intent::Select(_) => return IntroResponse::Ignore,
             intent => return IntroResponse::Forward(intent),
         };
         // The first interaction ends the demonstration and reverts its failure.

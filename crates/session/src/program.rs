@@ -12,12 +12,12 @@ use quorate_run::Run;
 use quorate_sim::scenario::{Scenario, catalog};
 
 use crate::Storage;
-use crate::course::coding::Exercise;
+use crate::course::task::TaskAttempt;
 
 /// The name of the parameter that holds the source code.
 pub(crate) const PROGRAM_PARAM: &str = "program";
 
-/// Storage key of the last program written outside an exercise.
+/// Storage key of the last program written outside a task.
 const STORAGE_KEY: &str = "quorate-program";
 
 /// How long typing must pause before an edit runs.
@@ -76,11 +76,11 @@ impl ProgramEditor {
     pub(crate) fn commit(
         &mut self,
         mut scenario: Scenario,
-        exercise: Option<&Exercise>,
+        attempt: Option<&TaskAttempt>,
         storage: &dyn Storage,
     ) -> Option<(Scenario, Run)> {
         let draft = self.draft.take()?;
-        let key = exercise.map_or(STORAGE_KEY.to_owned(), Exercise::storage_key);
+        let key = attempt.map_or(STORAGE_KEY.to_owned(), TaskAttempt::storage_key);
         storage.set(&key, &draft.text);
         let text = ParamValue::Text(draft.text.to_string());
         scenario.params.insert(PROGRAM_PARAM.to_owned(), text);

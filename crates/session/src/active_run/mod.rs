@@ -50,7 +50,7 @@ pub struct ActiveRun {
     /// The file the run was opened from.
     pub source_file: Option<OpenedScenario>,
     /// The real system that the run illustrates.
-    pub system: Option<&'static LocalizedString>,
+    pub real_system: Option<&'static LocalizedString>,
     pub mode: RunMode,
 
     pub playing: bool,
@@ -88,12 +88,12 @@ impl ActiveRun {
             base,
             position,
             source_file: None,
-            system: None,
+            real_system: None,
             mode: RunMode::Normal,
             playing: false,
             segment: None,
             stops: StopCache::default(),
-            inspector_time: panels.moment.at,
+            inspector_time: panels.position.at,
             panels,
             in_flight,
             probe_driver: ProbeDriver::default(),
@@ -117,7 +117,7 @@ impl ActiveRun {
         Some(ActiveRun {
             layout: self.layout,
             source_file: self.source_file.clone(),
-            system: self.system,
+            real_system: self.real_system,
             mode: RunMode::Detour(Detour {
                 description: quorate_run::describe_action(action),
                 started_at: moment.at,
@@ -187,7 +187,7 @@ impl ActiveRun {
 
     /// Returns the source of the running program, if the protocol is user-defined.
     pub fn program(&self) -> Option<&str> {
-        let params = &self.panels.spec.params;
+        let params = &self.panels.protocol.params;
         let program = params.iter().find(|param| param.kind == ParamKind::Program);
         match &program?.value {
             ParamValue::Text(text) => Some(text),
@@ -286,8 +286,8 @@ impl ActiveRun {
         let (panels, now) = (&self.panels, self.now());
         let is_stale = self.run.revision() != panels.revision
             || diagnosis != panels.diagnosis
-            || now < panels.moment.at
-            || (now > panels.moment.at && panels.cluster.is_animating());
+            || now < panels.position.at
+            || (now > panels.position.at && panels.cluster.is_animating());
         is_stale.then(|| self.rebuild_panels(diagnosis))
     }
 
@@ -297,7 +297,7 @@ impl ActiveRun {
         if self.position.challenge().is_some() && self.grader.is_undecided() {
             panels.hide_fault_tolerance();
         }
-        self.inspector_time = panels.moment.at;
+        self.inspector_time = panels.position.at;
         self.run.in_flight_messages(&mut self.in_flight);
         std::mem::replace(&mut self.panels, panels)
     }

@@ -4,7 +4,7 @@ use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 
 use crate::PendingTool;
-use crate::course::coding::Exercise;
+use crate::course::task::TaskAttempt;
 use crate::intro::Intro;
 
 /// The effect of a click on the stage.
@@ -52,8 +52,8 @@ pub enum RunMode {
     Normal,
     /// The simplified run shown on a first visit.
     Intro(Intro),
-    /// The run executes the user's solution to a coding exercise.
-    Exercise(Exercise),
+    /// The run executes the user's solution to a programming task.
+    Task(TaskAttempt),
     /// A scratch copy of the presented run, for answering a question from the audience.
     Detour(Detour),
 }
@@ -73,9 +73,9 @@ impl RunMode {
         }
     }
 
-    pub fn exercise(&self) -> Option<&Exercise> {
+    pub fn task_attempt(&self) -> Option<&TaskAttempt> {
         match self {
-            RunMode::Exercise(exercise) => Some(exercise),
+            RunMode::Task(attempt) => Some(attempt),
             _ => None,
         }
     }
@@ -87,9 +87,9 @@ impl RunMode {
         }
     }
 
-    /// Returns the mode for a run that replaces this one within the same exercise, if there is one.
-    pub(crate) fn continue_exercise(&self) -> RunMode {
-        let exercise = self.exercise().cloned();
-        exercise.map_or(RunMode::Normal, RunMode::Exercise)
+    /// Returns the mode for a run that replaces this one within the same task, if there is one.
+    pub(crate) fn continue_task(&self) -> RunMode {
+        let attempt = self.task_attempt().cloned();
+        attempt.map_or(RunMode::Normal, RunMode::Task)
     }
 }

@@ -17,10 +17,10 @@ const MAX_HISTORY: usize = 40;
 #[derive(Clone, PartialEq)]
 pub struct PanelData {
     pub revision: u64,
-    pub moment: RunPosition,
+    pub position: RunPosition,
     pub end: RunPosition,
     pub last_event: Option<EventSummary>,
-    pub spec: Rc<ProtocolInfo>,
+    pub protocol: Rc<ProtocolInfo>,
     pub cluster: Rc<ClusterView>,
     pub properties: Rc<Vec<PropertyState>>,
     /// The result of the availability probe, once it has finished.
@@ -38,10 +38,10 @@ impl PanelData {
             status_line::merge_status(&cluster.summary, diagnosis.as_deref(), &properties);
         PanelData {
             revision: run.revision(),
-            moment: run.position(),
+            position: run.position(),
             end: run.end(),
             last_event: run.last_event(),
-            spec: Rc::new(run.spec()),
+            protocol: Rc::new(run.spec()),
             cluster: Rc::new(cluster),
             properties: Rc::new(properties),
             diagnosis,

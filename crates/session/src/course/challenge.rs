@@ -31,19 +31,19 @@ pub(crate) fn open(position: &CoursePosition, index: usize) -> Option<ActiveRun>
 /// Grades the user's attempt at a challenge until it is decided.
 #[derive(Default)]
 pub struct Grader {
-    judgement: ChallengeStatus,
+    status: ChallengeStatus,
     /// The revision of the run that was last graded, and when.
     revision: u64,
     graded_at_ms: f64,
 }
 
 impl Grader {
-    pub fn judgement(&self) -> ChallengeStatus {
-        self.judgement
+    pub fn status(&self) -> ChallengeStatus {
+        self.status
     }
 
     pub(crate) fn is_undecided(&self) -> bool {
-        self.judgement == ChallengeStatus::Unsolved
+        self.status == ChallengeStatus::Unsolved
     }
 
     pub(crate) fn is_stale(&self, revision: u64) -> bool {
@@ -62,7 +62,7 @@ impl Grader {
             return false;
         }
         *self = Grader {
-            judgement: challenge.evaluate(run),
+            status: challenge.evaluate(run),
             revision,
             graded_at_ms: now_ms,
         };

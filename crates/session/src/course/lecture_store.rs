@@ -92,7 +92,7 @@ impl LectureStore {
     }
 
     /// Returns the index of the slide being edited.
-    pub fn slide(&self) -> usize {
+    pub fn selected_slide(&self) -> usize {
         self.selected_slide
     }
 

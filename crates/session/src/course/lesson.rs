@@ -189,9 +189,9 @@ impl<'a> LessonState<'a> {
         let title = title.or_else(|| self.title());
         let title = match title.or_else(|| Some(&presets.find_by_scenario(&stage.base)?.name)) {
             Some(title) => with_fallback(lang, &title.en, &title.zh).0,
-            None => t(lang, stage.panels.spec.name),
+            None => t(lang, stage.panels.protocol.name),
         };
-        let system = stage.system.map(|name| name.in_lang(lang));
+        let system = stage.real_system.map(|name| name.in_lang(lang));
         match system.filter(|name| !title.contains(name)) {
             Some(name) => render(&msg!("run.of", system = name, title = title), lang),
             None => title.to_owned(),

@@ -1,10 +1,10 @@
-//! Lessons, lectures and exercises in progress.
+//! Lessons, lectures and tasks in progress.
 
 pub mod challenge;
-pub mod coding;
 pub(crate) mod lecture;
 pub mod lecture_store;
 pub mod lesson;
 pub mod position;
 pub mod progress;
 pub mod review_quiz;
+pub mod task;

@@ -24,7 +24,7 @@ pub struct CoursePosition {
     /// The index of the lesson's challenge that is being attempted.
     pub challenge: Option<usize>,
     /// Claims of a lesson file that its runs contradict.
-    pub(crate) failed_claims: Rc<[LocalizedMsg]>,
+    pub(crate) failed_assertions: Rc<[LocalizedMsg]>,
 }
 
 /// A lecture and the index of its current slide.
@@ -61,7 +61,7 @@ impl CoursePosition {
             answer_shown: false,
             lecture_position: None,
             challenge: None,
-            failed_claims: Rc::default(),
+            failed_assertions: Rc::default(),
         }
     }
 
@@ -77,7 +77,7 @@ impl CoursePosition {
     pub(crate) fn at_step(&self, step_index: usize) -> CoursePosition {
         CoursePosition {
             step_index,
-            failed_claims: self.failed_claims.clone(),
+            failed_assertions: self.failed_assertions.clone(),
             ..CoursePosition::start(self.lesson.clone())
         }
     }
@@ -158,8 +158,8 @@ impl CoursePosition {
     }
 
     /// Returns the claims of a lesson file that its runs contradict.
-    pub fn failed_claims(&self) -> &[LocalizedMsg] {
-        &self.failed_claims
+    pub fn failed_assertions(&self) -> &[LocalizedMsg] {
+        &self.failed_assertions
     }
 
     /// Returns the same position with no challenge in progress.

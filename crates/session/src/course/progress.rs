@@ -1,4 +1,4 @@
-//! Course progress in browser storage: completed lessons, solved exercises and the step to resume
+//! Course progress in browser storage: completed lessons, solved tasks and the step to resume
 //! at.
 
 use std::collections::BTreeSet;
@@ -10,10 +10,10 @@ use crate::{Storage, storage};
 
 /// Storage key of the completed lessons.
 pub(crate) const LESSONS_KEY: &str = "quorate-lessons";
-/// Storage key of the solved coding exercises.
-pub(crate) const EXERCISES_KEY: &str = "quorate-tasks";
+/// Storage key of the solved programming tasks.
+pub(crate) const TASKS_KEY: &str = "quorate-tasks";
 
-/// A persistent set of lesson or exercise ids, stored separated by spaces.
+/// A persistent set of lesson or task ids, stored separated by spaces.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct CompletedSet {
     storage_key: &'static str,

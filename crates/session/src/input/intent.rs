@@ -14,8 +14,8 @@ use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
 use serde::{Deserialize, Serialize};
 
-use crate::course::coding::ExerciseIntent;
 use crate::course::lecture_store::LectureIntent;
+use crate::course::task::TaskIntent;
 use crate::files::FilesIntent;
 use crate::intersection::IntersectionIntent;
 use crate::playback::speed::Speed;
@@ -170,9 +170,9 @@ pub enum Tool {
 pub enum Intent {
     Select(Selection),
     /// Applies an action, such as a fault or a request, to the cluster.
-    Act(Action),
+    ApplyAction(Action),
     /// Applies several actions as one undo step.
-    ActTogether(Vec<Action>),
+    ApplyActions(Vec<Action>),
     TogglePlay,
     Play(bool),
     StepForward,
@@ -227,11 +227,11 @@ pub enum Intent {
     OpenProgramEditor,
     /// Reports the current contents of the program editor.
     EditProgram(Rc<str>),
-    Exercise(ExerciseIntent),
+    Task(TaskIntent),
     /// Starts a new run from this scenario. Rejected if its parameters are invalid.
-    Reopen(Rc<Scenario>),
+    OpenScenario(Rc<Scenario>),
     /// Opens a run that illustrates the named real system.
-    OpenExample(&'static LocalizedString, Rc<Scenario>),
+    OpenRealSystem(&'static LocalizedString, Rc<Scenario>),
     /// Disables (`true`) or re-enables the protocol rule with this id.
     DisableRule(&'static str, bool),
     /// Restarts the run without the user's actions.
@@ -290,7 +290,7 @@ pub enum LearnIntent {
     /// Plays a built-in lesson step from its start.
     GoTo(StepIndex),
     /// Discards the user's changes and returns to the prepared run.
-    Return,
+    DiscardChanges,
     /// Starts a generated review quiz.
     ReviewQuiz,
     /// Starts the lesson's challenge with this index.

@@ -88,7 +88,7 @@ pub(crate) fn default_binding(
         "x" => Intent::ArmTool(PendingTool::Cut),
         "n" => Intent::NextLink { back: shift },
         "m" => Intent::NextMessage { back: shift },
-        "h" => Intent::ActTogether(commands::heal_all(cluster)),
+        "h" => Intent::ApplyActions(commands::heal_all(cluster)),
         "/" => Intent::OpenTool(Tool::Library),
         "r" => Intent::WriteNextValue,
         "g" => Intent::Layout(cluster.next_layout(active.layout)),
@@ -142,5 +142,8 @@ fn digit_binding(key: &str, lesson: LessonState) -> Option<Intent> {
 }
 
 fn act_on_node(action: Option<Action>) -> Intent {
-    action.map_or_else(|| Intent::ShowError(msg!("toast.choose_node")), Intent::Act)
+    action.map_or_else(
+        || Intent::ShowError(msg!("toast.choose_node")),
+        Intent::ApplyAction,
+    )
 }

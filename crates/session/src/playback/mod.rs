@@ -149,8 +149,9 @@ impl Playback {
         );
         let status_changed = is_notable && kind != before.cluster.summary.status.kind;
         let mut quorums = panels.cluster.quorum_formations.iter();
-        let decided = quorums
-            .any(|quorum| quorum.state == QuorumState::Decided && quorum.since > before.moment.at);
+        let decided = quorums.any(|quorum| {
+            quorum.state == QuorumState::Decided && quorum.since > before.position.at
+        });
         // Under continuous load a single decision is not worth a closer look.
         let is_under_load = active.base.clients.request_interval.is_some();
         if (decided || status_changed) && !is_under_load && self.pace.speed <= Speed::One {
@@ -176,7 +177,7 @@ pub(crate) fn pause_at_violation(active: &mut ActiveRun, before: &PanelData) {
     let Some(first) = first_new_violation(&before.properties, &active.panels.properties) else {
         return;
     };
-    let (violated_at, now) = (first.violated_at, active.panels.moment);
+    let (violated_at, now) = (first.violated_at, active.panels.position);
     active.playing = false;
     let is_past = |moment: &RunPosition| (moment.at, moment.step) < (now.at, now.step);
     if let Some(moment) = violated_at.filter(is_past) {

@@ -61,14 +61,16 @@ impl Presentation {
             "pageup" | "arrowleft" => Intent::Learn(LearnIntent::Back),
             "home" if lesson.is_free_run() => Intent::GoToStart,
             "home" => Intent::Learn(LearnIntent::GoToSlide(0)),
-            "backspace" => Intent::Learn(LearnIntent::Return),
+            "backspace" => Intent::Learn(LearnIntent::DiscardChanges),
             "g" if lesson.is_free_run() => return None,
             "g" => Intent::Learn(LearnIntent::SlideList(true)),
             "n" => Intent::Learn(LearnIntent::OpenSpeakerWindow),
             "enter" => Intent::Learn(LearnIntent::GoToSlide(self.typed_slide?.checked_sub(1)?)),
             "b" | "." => Intent::Blackout(!self.blacked_out),
             "escape" if shift => Intent::View(View::Learn),
-            "escape" if active.mode.detour().is_some() => Intent::Learn(LearnIntent::Return),
+            "escape" if active.mode.detour().is_some() => {
+                Intent::Learn(LearnIntent::DiscardChanges)
+            }
             "escape" => Intent::Learn(LearnIntent::ShowExitHint),
             "f5" => Intent::Blackout(false),
             // A digit names a node while a tool is armed, and a slide otherwise.

@@ -282,7 +282,7 @@ impl SearchController {
         self.verification = Verification::refuted(symptom);
     }
 
-    /// Records that the program fails the exercise's own run, so that no search is needed.
+    /// Records that the program fails the task's own run, so that no search is needed.
     pub(crate) fn fail_verification(&mut self, outcome: Grade) {
         self.verification = Verification::failed_run(outcome);
     }

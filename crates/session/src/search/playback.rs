@@ -40,7 +40,7 @@ impl CounterexampleReplay {
         schedule: &Schedule,
         lang: Lang,
     ) -> Result<CounterexampleReplay, LocalizedMsg> {
-        let property = labels::property_name(&subject.spec, counterexample.property);
+        let property = labels::property_name(&subject.protocol, counterexample.property);
         let branch_name = render(&msg!("search.branch", promise = property), lang);
         run.graft(
             (subject.job.from, schedule.until),

@@ -48,7 +48,7 @@ pub struct WorkerFailure {
 pub struct SearchTarget {
     pub job: SearchJob,
     pub scenario: Rc<Scenario>,
-    pub spec: Rc<ProtocolInfo>,
+    pub protocol: Rc<ProtocolInfo>,
     /// The branch that was current when the search was configured.
     pub branch: BranchId,
 }
@@ -115,7 +115,7 @@ impl SearchState {
         let spec = protocol_info(&scenario).map_err(|error| error.into_message())?;
         let mut job = SearchJob::for_scenario(&scenario, from)?;
         let previous = self.target.take().filter(|_| self.has_custom_bounds);
-        if let Some(previous) = previous.filter(|previous| previous.spec.id == spec.id) {
+        if let Some(previous) = previous.filter(|previous| previous.protocol.id == spec.id) {
             job = SearchJob {
                 link: job.link,
                 from,
@@ -126,7 +126,7 @@ impl SearchState {
             target: Some(SearchTarget {
                 job,
                 scenario: Rc::new(scenario),
-                spec: Rc::new(spec),
+                protocol: Rc::new(spec),
                 branch,
             }),
             has_custom_bounds: self.has_custom_bounds,
@@ -155,7 +155,7 @@ impl SearchState {
         self.target = Some(SearchTarget {
             job,
             scenario: Rc::new(scenario),
-            spec: Rc::new(spec),
+            protocol: Rc::new(spec),
             branch: BranchId::default(),
         });
         self.counterexamples = Rc::new(counterexamples);
@@ -222,7 +222,7 @@ impl SearchState {
         match message {
             FromWorker::Found(counterexample) => {
                 let property =
-                    labels::property_name(&self.target.as_ref()?.spec, counterexample.property);
+                    labels::property_name(&self.target.as_ref()?.protocol, counterexample.property);
                 Some((
                     ToastKind::Violation,
                     msg!("search.found.announce", promise = property),

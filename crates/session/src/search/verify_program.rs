@@ -31,7 +31,7 @@ struct JobProgress {
 enum Phase {
     #[default]
     Idle,
-    /// The program fails the exercise's own run.
+    /// The program fails the task's own run.
     FailedRun(Grade),
     Searching,
     /// A counterexample was found. Holds its symptom if it can be replayed.
@@ -143,7 +143,7 @@ impl Verification {
     pub fn faulty_line(&self, active: &ActiveRun) -> Option<u32> {
         match &self.phase {
             Phase::FailedRun(outcome) => outcome.line(),
-            _ => self.symptom(active.panels.moment.at)?.line,
+            _ => self.symptom(active.panels.position.at)?.line,
         }
     }
 
@@ -155,12 +155,14 @@ impl Verification {
             Phase::Idle => return None,
             Phase::FailedRun(outcome) => outcome.reason()?,
             Phase::Searching => msg!("editor.searching", states = states),
-            Phase::Refuted(_) => match self.symptom(active.panels.moment.at) {
+            Phase::Refuted(_) => match self.symptom(active.panels.position.at) {
                 Some(symptom) => symptom.reason.clone(),
                 None => msg!("editor.found"),
             },
             Phase::NothingFound if self.incomplete => msg!("editor.incomplete", states = states),
-            Phase::NothingFound if active.mode.exercise().is_some() => msg!("editor.task.solved"),
+            Phase::NothingFound if active.mode.task_attempt().is_some() => {
+                msg!("editor.task.solved")
+            }
             Phase::NothingFound => msg!("editor.not_found", states = states),
         })
     }

@@ -1,4 +1,4 @@
-//! Navigation through views, lessons, lectures and exercises.
+//! Navigation through views, lessons, lectures and tasks.
 
 use std::rc::Rc;
 
@@ -9,10 +9,10 @@ use quorate_course::lesson;
 use quorate_run::Run;
 
 use super::Session;
-use crate::course::coding::{Exercise, ExerciseIntent};
 use crate::course::lecture_store::{LectureEdit, LectureIntent};
 use crate::course::lesson::open_step;
 use crate::course::position::{Answer, CoursePosition};
+use crate::course::task::{TaskAttempt, TaskIntent};
 use crate::course::{challenge, lecture, progress, review_quiz};
 use crate::playback::Segment;
 use crate::playback::narration::ClickerStop;
@@ -83,13 +83,13 @@ impl Session {
                 self.modal.close(Modal::SlideList);
                 self.go_to_step(position.at_slide(index));
             }
-            LearnIntent::Return if self.active_run.mode.detour().is_some() => {
+            LearnIntent::DiscardChanges if self.active_run.mode.detour().is_some() => {
                 self.restore_previous_run();
             }
-            LearnIntent::Return if is_presenting && self.lesson().is_free_run() => {
+            LearnIntent::DiscardChanges if is_presenting && self.lesson().is_free_run() => {
                 self.apply(Intent::GoToStart);
             }
-            LearnIntent::Return => self.go_to_step(position.restarted()),
+            LearnIntent::DiscardChanges => self.go_to_step(position.restarted()),
             LearnIntent::ReviewQuiz => {
                 let quiz = review_quiz::generate(position.lesson.number, (self.clock)() as u32);
                 let quiz = lesson::open(quiz).expect("generated questions are valid");
@@ -144,7 +144,7 @@ impl Session {
         } else if self.lesson().is_free_run() {
             self.go_to_stop(false);
         } else if self.embedded.is_some() {
-            self.on_learn(LearnIntent::Return);
+            self.on_learn(LearnIntent::DiscardChanges);
         } else {
             let target = slide.saturating_sub(usize::from(self.lesson().is_at_start()));
             self.on_learn(LearnIntent::GoToSlide(target));
@@ -279,21 +279,21 @@ impl Session {
         }
     }
 
-    pub(super) fn on_exercise(&mut self, intent: ExerciseIntent) {
+    pub(super) fn on_task(&mut self, intent: TaskIntent) {
         match (intent, &mut self.active_run.mode) {
-            (ExerciseIntent::Start(index), _) => {
-                if let Some(exercise) = Exercise::built_in(index) {
-                    self.start_exercise(exercise);
+            (TaskIntent::Start(index), _) => {
+                if let Some(attempt) = TaskAttempt::built_in(index) {
+                    self.start_task(attempt);
                 }
             }
-            (ExerciseIntent::Hint, RunMode::Exercise(exercise)) => exercise.hints += 1,
-            (ExerciseIntent::Leave, mode @ RunMode::Exercise(_)) => *mode = RunMode::Normal,
-            (ExerciseIntent::Hint | ExerciseIntent::Leave, _) => {}
+            (TaskIntent::Hint, RunMode::Task(attempt)) => attempt.hints += 1,
+            (TaskIntent::Leave, mode @ RunMode::Task(_)) => *mode = RunMode::Normal,
+            (TaskIntent::Hint | TaskIntent::Leave, _) => {}
         }
     }
 
-    pub(super) fn start_exercise(&mut self, exercise: Exercise) {
-        self.load(exercise.open(self.active_run.position.clone(), &*self.storage));
+    pub(super) fn start_task(&mut self, attempt: TaskAttempt) {
+        self.load(attempt.open(self.active_run.position.clone(), &*self.storage));
         self.modal.close(Modal::Library);
         self.panel = None;
         if self.view != View::Explore {
@@ -343,7 +343,10 @@ impl Session {
             self.toasts
                 .add(ToastKind::Error, msg!("lecture.not_saved"), save);
         } else if self.modal != Modal::LectureEditor {
-            let text = msg!("lecture.added", n = (self.lectures.slide() + 1) as u32);
+            let text = msg!(
+                "lecture.added",
+                n = (self.lectures.selected_slide() + 1) as u32
+            );
             let open = Some((
                 key!("lecture.see"),
                 Intent::Lecture(LectureIntent::Open(true)),

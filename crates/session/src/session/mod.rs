@@ -59,7 +59,7 @@ pub struct Session {
     urls: PageUrls,
     lectures: LectureStore,
     completed_lessons: CompletedSet,
-    solved_exercises: CompletedSet,
+    solved_tasks: CompletedSet,
 
     presets: Rc<Presets>,
     /// Set if the page is embedded in another.
@@ -165,7 +165,7 @@ impl Session {
             return second_changed;
         };
         let has_branched = self.active_run.panels.branches.len() > before.branches.len();
-        if self.active_run.panels.moment.step > before.moment.step {
+        if self.active_run.panels.position.step > before.position.step {
             self.playback.highlight_decision(&self.active_run, &before);
             // A lesson plays on to its answer regardless.
             if self.active_run.playing && self.lesson().stop_at().is_none() {
@@ -338,8 +338,8 @@ impl Session {
         &self.completed_lessons
     }
 
-    pub fn solved_exercises(&self) -> &CompletedSet {
-        &self.solved_exercises
+    pub fn solved_tasks(&self) -> &CompletedSet {
+        &self.solved_tasks
     }
 
     pub fn presets(&self) -> &Rc<Presets> {

@@ -11,10 +11,10 @@ use quorate_sim::scenario::permalink;
 use super::Session;
 use crate::active_run::history::RunHistory;
 use crate::active_run::presets::Presets;
-use crate::course::coding::Exercise;
 use crate::course::lecture_store::LectureStore;
 use crate::course::position::CoursePosition;
 use crate::course::progress::{self, CompletedSet};
+use crate::course::task::TaskAttempt;
 use crate::files::{self, Document, FileState, FilesIntent};
 use crate::playback::Playback;
 use crate::playback::presentation::Presentation;
@@ -49,7 +49,7 @@ impl Session {
             urls: PageUrls::new(params.page, &*storage),
             lectures: LectureStore::load(storage.clone()),
             completed_lessons: CompletedSet::load(progress::LESSONS_KEY, &*storage),
-            solved_exercises: CompletedSet::load(progress::EXERCISES_KEY, &*storage),
+            solved_tasks: CompletedSet::load(progress::TASKS_KEY, &*storage),
             presets: Rc::new(Presets::all()),
             embedded: params.embedded,
             storage,
@@ -61,7 +61,7 @@ impl Session {
             LinkInfo::default()
         });
         let (fragment, query) = (params.link, &params.query);
-        // After a reload the user continues, so neither an exercise nor a question starts over.
+        // After a reload the user continues, so neither a task nor a question starts over.
         let is_new = params.saved_state.is_none();
         if let Some(fragment) = &fragment {
             if let Some(lang) = fragment.lang {
@@ -111,7 +111,7 @@ impl Session {
         self.toasts.error(msg!("toast.bad_link", why = error));
     }
 
-    /// Opens the comparison and the exercise that a link names.
+    /// Opens the comparison and the task that a link names.
     fn open_link_extras(&mut self, fragment: &UrlFragment, is_new: bool) {
         match fragment.comparison.as_deref().map(permalink::decode) {
             Some(Ok(setup)) => self.compare_with(&setup),
@@ -123,9 +123,9 @@ impl Session {
             Some(Ok(task))
                 if is_new && self.active_run.program() == Some(&task.starter.program) =>
             {
-                self.start_exercise(Exercise::new(task));
+                self.start_task(TaskAttempt::new(task));
             }
-            Some(Ok(task)) => self.active_run.mode = RunMode::Exercise(Exercise::new(task)),
+            Some(Ok(task)) => self.active_run.mode = RunMode::Task(TaskAttempt::new(task)),
             Some(Err(error)) => self.reject_link(error),
             None => {}
         }
@@ -165,7 +165,7 @@ impl Session {
         match QueryRequest::parse(query, step) {
             Some(QueryRequest::Lecture(lecture, slide)) => self.present_from_url(lecture, slide),
             Some(QueryRequest::Lesson(position)) => self.go_to_step(position),
-            Some(QueryRequest::Exercise(task)) => self.start_exercise(Exercise::new(task)),
+            Some(QueryRequest::Task(task)) => self.start_task(TaskAttempt::new(task)),
             Some(QueryRequest::File(url, step)) => self.effects.push(self.files.fetch(url, step)),
             None => {}
         }
@@ -261,7 +261,7 @@ impl Session {
                 self.warn_author(warning);
             }
             Document::FetchedLecture { lecture, slide } => self.present_from_url(lecture, slide),
-            Document::Exercise(task) => self.start_exercise(Exercise::new(task)),
+            Document::Task(task) => self.start_task(TaskAttempt::new(task)),
         }
     }
 

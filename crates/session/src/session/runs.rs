@@ -121,7 +121,7 @@ impl Session {
         let mut scenario = self.active_run.run.scenario();
         self.active_run
             .panels
-            .spec
+            .protocol
             .remove_hidden_params(&mut scenario.params);
         self.reopen(Rc::new(with_rule(scenario, id, disabled)));
     }
@@ -129,7 +129,7 @@ impl Session {
     /// Applies an intent from the settings panel to one side of a comparison.
     pub(super) fn change_setup(&mut self, side: Side, intent: Intent) {
         match (side, intent) {
-            (Side::Second, Intent::Reopen(scenario)) => {
+            (Side::Second, Intent::OpenScenario(scenario)) => {
                 let first = self.active_run.run.scenario();
                 let shared = with_setup(&first, &scenario);
                 // Both sides share the seed, the network and the clients.
@@ -190,14 +190,14 @@ impl Session {
     /// Restarts the run with the program in the editor.
     pub(super) fn run_draft(&mut self) {
         let active = &mut self.active_run;
-        let exercise = active.mode.exercise();
-        let scenario = match exercise {
-            Some(exercise) => exercise.task.run.clone(),
+        let attempt = active.mode.task_attempt();
+        let scenario = match attempt {
+            Some(attempt) => attempt.task.run.clone(),
             // A counterexample to the old program is not part of the user's scenario.
             None if active.counterexample().is_some() => (*active.base).clone(),
             None => active.run.scenario(),
         };
-        if let Some((scenario, run)) = active.editor.commit(scenario, exercise, &*self.storage) {
+        if let Some((scenario, run)) = active.editor.commit(scenario, attempt, &*self.storage) {
             self.replace_program_run(scenario, run);
         }
     }
@@ -208,7 +208,7 @@ impl Session {
         let old = std::mem::replace(&mut self.active_run, next);
         self.active_run.layout = old.layout;
         self.active_run.source_file = old.source_file;
-        self.active_run.mode = old.mode.continue_exercise();
+        self.active_run.mode = old.mode.continue_task();
         self.active_run.playing = true;
         self.active_run.inherit_selection(old.selection);
         if let Some(setup) = old.comparison.setup() {
@@ -256,10 +256,9 @@ impl Session {
                 self.toasts.add(kind, text, open);
             }
             Some(SearchEvent::Verified) => {
-                if let RunMode::Exercise(exercise) = &mut self.active_run.mode {
-                    exercise.solved = true;
-                    self.solved_exercises
-                        .insert(&exercise.task.id, &*self.storage);
+                if let RunMode::Task(attempt) = &mut self.active_run.mode {
+                    attempt.solved = true;
+                    self.solved_tasks.insert(&attempt.task.id, &*self.storage);
                 }
             }
             Some(SearchEvent::Refuted(symptom)) => {
@@ -278,13 +277,11 @@ impl Session {
         if self.active_run.editor.is_pending() {
             self.run_draft();
         }
-        let jobs = match self.active_run.mode.exercise() {
+        let jobs = match self.active_run.mode.task_attempt() {
             None => verification_jobs(&self.active_run.base)?,
-            Some(exercise) => {
-                let (task, program) = (
-                    &exercise.task,
-                    self.active_run.program().unwrap_or_default(),
-                );
+            Some(attempt) => {
+                let (task, program) =
+                    (&attempt.task, self.active_run.program().unwrap_or_default());
                 if let Some(outcome) = task.grade_scenario(program) {
                     // Some failures show only with a longer message delay.
                     if let Some(slowed) = outcome
@@ -352,7 +349,7 @@ impl Session {
         let base = self.lesson().base_of(&target.scenario);
         let mut next = ActiveRun::new(base, run, self.active_run.position.without_challenge());
         if self.search.verification().is_running() {
-            next.mode = self.active_run.mode.continue_exercise();
+            next.mode = self.active_run.mode.continue_task();
         }
         self.load(next);
         self.toasts.offer_previous_run(msg!("search.at_origin"));

@@ -121,8 +121,8 @@ impl Session {
                 self.select(message);
             }
 
-            Intent::Act(action) => self.act(&[action]),
-            Intent::ActTogether(actions) => self.act(&actions),
+            Intent::ApplyAction(action) => self.act(&[action]),
+            Intent::ApplyActions(actions) => self.act(&actions),
             Intent::ArmTool(tool) => self.use_tool(tool),
             Intent::DisarmTool => active.pointer.disarm(),
             Intent::PartitionMode(enabled) => {
@@ -188,10 +188,10 @@ impl Session {
                 BrowserEffect::InstallUpdate,
             ]),
 
-            Intent::Reopen(scenario) => self.reopen(scenario),
-            Intent::OpenExample(system, scenario) => {
+            Intent::OpenScenario(scenario) => self.reopen(scenario),
+            Intent::OpenRealSystem(system, scenario) => {
                 self.reopen(scenario);
-                self.active_run.system = Some(system);
+                self.active_run.real_system = Some(system);
             }
             Intent::DisableRule(id, disabled) => self.disable_rule(id, disabled),
             Intent::ResetRun => match active.position.challenge {
@@ -216,7 +216,7 @@ impl Session {
             Intent::Intersection(intent) => self.on_intersection(intent),
             Intent::Files(intent) => self.on_files(intent),
             Intent::Share(intent) => self.on_share(intent),
-            Intent::Exercise(intent) => self.on_exercise(intent),
+            Intent::Task(intent) => self.on_task(intent),
             Intent::Learn(intent) => self.on_learn(intent),
             Intent::Lecture(intent) => self.on_lecture(intent)?,
             Intent::Search(intent) => self.on_search(intent)?,
@@ -403,7 +403,7 @@ impl Session {
                 active.intersection = Some(IntersectionOverlay::majority());
             }
             IntersectionIntent::OpenForRun(rule) => {
-                match IntersectionOverlay::for_run(&active.focused().panels.spec, rule) {
+                match IntersectionOverlay::for_run(&active.focused().panels.protocol, rule) {
                     Ok(overlay) => active.intersection = Some(overlay),
                     Err(error) => self.toasts.error(error),
                 }

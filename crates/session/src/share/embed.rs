@@ -130,7 +130,7 @@ pub(crate) fn filter_key(
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct LastPostedState {
     pub ready: bool,
-    pub moment: RunPosition,
+    pub position: RunPosition,
     pub end: RunPosition,
     pub branch: u32,
     pub playing: bool,

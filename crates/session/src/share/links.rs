@@ -68,12 +68,12 @@ pub(crate) fn current_fragment(lesson: LessonState) -> UrlFragment {
     let active = lesson.active();
     let mut fragment = UrlFragment {
         scenario: permalink::encode_run(&active.run().to_tree()),
-        moment: Some(active.run().position()),
+        position: Some(active.run().position()),
         comparison: active.comparison.encode(),
         task: active
             .mode
-            .exercise()
-            .and_then(|exercise| coding::to_link(&exercise.task)),
+            .task_attempt()
+            .and_then(|attempt| coding::to_link(&attempt.task)),
         ..UrlFragment::default()
     };
     let position = &active.position;

@@ -85,7 +85,7 @@ impl ShareState {
         }
         // An embedded run that starts at its end would leave nothing to click through.
         if for_slides && !Narration::new(lesson, presets).can_go_forward() {
-            fragment.moment = None;
+            fragment.position = None;
         }
         ShareState {
             fragment,
@@ -153,7 +153,7 @@ impl ShareState {
         }
     }
 
-    /// Returns `true` if the link can include narration, a question or an exercise.
+    /// Returns `true` if the link can include narration, a question or a task.
     pub fn has_narration(&self) -> bool {
         let fragment = &self.fragment;
         fragment.narration.is_some() || fragment.question.is_some() || fragment.task.is_some()

@@ -5,7 +5,7 @@
 //! - `vs=SCENARIO`: a second run to compare with
 //! - `say=NARRATION`: encoded narration
 //! - `ask=LESSON/STEP`: a question from a built-in lesson
-//! - `task=TASK`: a coding exercise
+//! - `task=TASK`: a programming task
 //! - `lang=zh`, `layout=chart`: display settings
 //! - `play`: start playing immediately
 
@@ -20,14 +20,14 @@ pub struct UrlFragment {
     /// An encoded scenario, or an encoded run with its branches.
     pub scenario: String,
     /// The position to show.
-    pub moment: Option<RunPosition>,
+    pub position: Option<RunPosition>,
     /// An encoded scenario whose protocol setup is compared with the first.
     pub comparison: Option<String>,
     /// The encoded narration.
     pub narration: Option<String>,
     /// A step of a built-in lesson, such as `split/1`.
     pub question: Option<String>,
-    /// A coding exercise: the name of a built-in one, or a complete encoded one.
+    /// A programming task: the name of a built-in one, or a complete encoded one.
     pub task: Option<String>,
     /// Overrides the user's saved language for this visit.
     pub lang: Option<Lang>,
@@ -43,7 +43,7 @@ impl UrlFragment {
         for part in fragment.trim_start_matches('#').split('&') {
             match part.split_once('=') {
                 Some(("s", scenario)) => parsed.scenario = scenario.to_owned(),
-                Some(("at", moment)) => parsed.moment = parse_moment(moment),
+                Some(("at", position)) => parsed.position = parse_position(position),
                 Some(("vs", setup)) => parsed.comparison = Some(setup.to_owned()),
                 Some(("say", narration)) => parsed.narration = Some(narration.to_owned()),
                 Some(("ask", step)) => parsed.question = Some(step.to_owned()),
@@ -64,7 +64,7 @@ impl UrlFragment {
     /// Formats the fragment without its `#`.
     pub(crate) fn encode(&self) -> String {
         let mut fragment = format!("s={}", self.scenario);
-        if let Some(RunPosition { step, at }) = self.moment {
+        if let Some(RunPosition { step, at }) = self.position {
             fragment.push_str(&format!("&at={step}.{}", at.0));
         }
         let parts = [
@@ -106,7 +106,7 @@ impl UrlFragment {
     }
 }
 
-fn parse_moment(text: &str) -> Option<RunPosition> {
+fn parse_position(text: &str) -> Option<RunPosition> {
     let (step, at) = text.split_once('.')?;
     Some(RunPosition {
         step: step.parse().ok()?,
@@ -120,19 +120,19 @@ mod tests {
 
     #[test]
     fn fragment_round_trips() {
-        let moment = RunPosition {
+        let position = RunPosition {
             step: 17,
             at: Micros(318_250),
         };
-        for (moment, lang, layout) in [
+        for (position, lang, layout) in [
             (None, None, Some(LayoutName::Ring)),
-            (Some(moment), Some(Lang::Zh), None),
-            (Some(moment), Some(Lang::En), Some(LayoutName::Chart)),
+            (Some(position), Some(Lang::Zh), None),
+            (Some(position), Some(Lang::En), Some(LayoutName::Chart)),
         ] {
             for comparison in [None, Some("x-Y_z".to_owned())] {
                 let parsed = UrlFragment {
                     scenario: "AbC_-9".to_owned(),
-                    moment,
+                    position,
                     lang,
                     layout,
                     play: comparison.is_some(),
@@ -170,7 +170,7 @@ mod tests {
         let malformed = "#x&at=-1&s=A&at=99999999999999999999.0&lang=<b>&layout=&lang";
         let malformed = UrlFragment::parse(malformed).expect("the fragment has a scenario");
         assert_eq!(
-            (malformed.moment, malformed.lang, malformed.layout),
+            (malformed.position, malformed.lang, malformed.layout),
             (None, None, None)
         );
     }

@@ -125,7 +125,7 @@ pub(crate) fn open_link(
 ) -> Result<(ActiveRun, LinkInfo), LocalizedMsg> {
     let mut tree = permalink::decode_tree(&fragment.scenario)?;
     let RestoredRun { mut run, truncated } = quorate_run::restore_run(&tree, MAX_REPLAY_EVENTS)?;
-    if let Some(moment) = fragment.moment {
+    if let Some(moment) = fragment.position {
         run.seek_or_simulate_position(moment);
     }
     let modified = !tree.is_plain();
@@ -164,7 +164,7 @@ pub(crate) fn open_link(
 pub(crate) enum QueryRequest<'a> {
     Lecture(Lecture, usize),
     Lesson(CoursePosition),
-    Exercise(Content<CodingTask>),
+    Task(Content<CodingTask>),
     /// A file to fetch, and the step to start at.
     File(&'a str, usize),
 }
@@ -190,8 +190,7 @@ impl QueryRequest<'_> {
             (.., Some(file)) => QueryRequest::File(file, 0),
             _ => {
                 let name = get("task")?;
-                coding::built_in_by_id(name)
-                    .map_or(QueryRequest::File(name, 0), QueryRequest::Exercise)
+                coding::built_in_by_id(name).map_or(QueryRequest::File(name, 0), QueryRequest::Task)
             }
         })
     }

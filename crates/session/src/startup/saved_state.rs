@@ -7,10 +7,10 @@ use quorate_sim::scenario::file::LayoutName;
 use serde::{Deserialize, Serialize};
 
 use crate::active_run::mode::RunMode;
-use crate::course::coding::{Exercise, SavedExercise};
 use crate::course::lesson::LessonState;
 use crate::course::position::{CoursePosition, SavedPosition};
 use crate::course::progress;
+use crate::course::task::{SavedTaskAttempt, TaskAttempt};
 use crate::playback::Playback;
 use crate::playback::speed::{Speed, SpeedControl};
 use crate::{ActiveRun, Selection, Storage, View};
@@ -30,7 +30,8 @@ pub struct SavedState {
     #[serde(default)]
     lecture: Option<String>,
     #[serde(default)]
-    exercise: Option<SavedExercise>,
+    #[serde(rename = "exercise")]
+    attempt: Option<SavedTaskAttempt>,
     /// Editor contents that were not running yet.
     #[serde(default)]
     draft: Option<String>,
@@ -58,7 +59,7 @@ impl SavedState {
             selection: active.selection,
             position: active.position.save(),
             lecture: lecture.and_then(|lecture| serde_json::to_string(lecture).ok()),
-            exercise: active.mode.exercise().map(Exercise::save),
+            attempt: active.mode.task_attempt().map(TaskAttempt::save),
             draft: active.editor.draft().map(|draft| draft.text.to_string()),
             presentation_start_ms,
         }
@@ -97,14 +98,17 @@ impl SavedState {
         learning.unwrap_or_else(|| progress::resume(storage))
     }
 
-    /// Restores the speed, layout, exercise and selection.
+    /// Restores the speed, layout, task and selection.
     pub(crate) fn restore(&self, active: &mut ActiveRun, playback: &mut Playback) {
         playback.set_speed(self.speed);
         playback.set_automatic(self.automatic);
         active.layout = self.layout;
-        let linked_task = active.mode.exercise().map(|exercise| exercise.task.clone());
-        let exercise = self.exercise.and_then(|saved| saved.restore(linked_task));
-        active.mode = exercise.map_or(RunMode::Normal, RunMode::Exercise);
+        let linked_task = active
+            .mode
+            .task_attempt()
+            .map(|attempt| attempt.task.clone());
+        let attempt = self.attempt.and_then(|saved| saved.restore(linked_task));
+        active.mode = attempt.map_or(RunMode::Normal, RunMode::Task);
         if active.contains(self.selection) {
             active.selection = self.selection;
         }

@@ -22,7 +22,7 @@ use crate::sample;
 
 /// Opens a scenario from the library and enters the projector view.
 fn present(scenario: Rc<Scenario>) -> TestUser {
-    present_with(Intent::Reopen(scenario))
+    present_with(Intent::OpenScenario(scenario))
 }
 
 fn present_with(open: Intent) -> TestUser {
@@ -30,7 +30,7 @@ fn present_with(open: Intent) -> TestUser {
     user.press_keys(&["/"]);
     user.dispatch(open);
     user.wait_for("playback to start", |session| {
-        session.active_run().panels.moment.step > 3
+        session.active_run().panels.position.step > 3
     });
     user.press_keys(&["f"]);
     user
@@ -60,7 +60,7 @@ fn real_system_examples_are_narrated_by_clicker() {
     });
     for (system, scenario) in sample(with_run, 4) {
         let id = &system.id;
-        let mut user = present_with(Intent::OpenExample(&system.name, scenario));
+        let mut user = present_with(Intent::OpenRealSystem(&system.name, scenario));
         assert_eq!(user.now(), Micros::ZERO, "{id}");
         let title = user.session.run_name();
         assert!(title.contains(system.name.in_lang(Lang::En)), "{title}");

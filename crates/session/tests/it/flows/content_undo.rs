@@ -64,7 +64,13 @@ fn undo_after_second_task_file_restores_first_task() {
     open(&mut user, &file.replacen("three-towers", "second", 1));
     user.dispatch(Intent::Undo);
     assert_eq!(
-        user.session.active_run().mode.exercise().unwrap().task.id,
+        user.session
+            .active_run()
+            .mode
+            .task_attempt()
+            .unwrap()
+            .task
+            .id,
         "first"
     );
 }

@@ -51,7 +51,7 @@ fn fetched_lesson_resolves_next_file_and_reports_false_claims() {
             user.session
                 .active_run()
                 .position
-                .failed_claims()
+                .failed_assertions()
                 .is_empty(),
             claims_hold
         );
@@ -87,7 +87,7 @@ fn link_to_step_loads_whole_lesson_file() {
     assert_eq!(recipient.session.active_run().position.step_index, 1);
 
     // After switching to another run, links no longer refer to the lesson file.
-    recipient.dispatch(Intent::Reopen(Rc::new(catalog::default_scenario())));
+    recipient.dispatch(Intent::OpenScenario(Rc::new(catalog::default_scenario())));
     assert!(!recipient.session.link().contains("lesson="));
 }
 

@@ -88,7 +88,7 @@ fn overlay_uses_quorum_sizes_of_run() {
     scenario
         .params
         .insert("read".to_owned(), ParamValue::Number(1));
-    user.dispatch(Intent::Reopen(Rc::new(scenario)));
+    user.dispatch(Intent::OpenScenario(Rc::new(scenario)));
     user.press_keys(&["o"]);
     let picker_of = |session: &Session| {
         session
@@ -105,9 +105,9 @@ fn overlay_uses_quorum_sizes_of_run() {
     user.dispatch(Intent::ResetRun);
     assert!(picker_of(&user.session).is_none());
     // Kafka's in-sync replica set has no fixed quorum size, so there is nothing to show.
-    user.dispatch(Intent::Reopen(Rc::new(catalog::default_for_protocol(
-        "insync",
-    ))));
+    user.dispatch(Intent::OpenScenario(Rc::new(
+        catalog::default_for_protocol("insync"),
+    )));
     user.press_keys(&["o"]);
     assert_eq!(user.toast_key(), Some(key!("intersection.no_quorums")));
 }

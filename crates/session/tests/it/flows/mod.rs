@@ -120,11 +120,11 @@ fn solved_challenge_can_be_undone_and_reentered() {
                 .session
                 .handle_command(EmbedCommand::GoToTime(planned.at));
             reached.expect("seeking should succeed");
-            user.dispatch(Intent::Act(planned.action));
+            user.dispatch(Intent::ApplyAction(planned.action));
         }
         let is_solved = |session: &Session| {
-            let judgement = session.active_run().grader.judgement();
-            matches!(judgement, ChallengeStatus::Solved { .. })
+            let status = session.active_run().grader.status();
+            matches!(status, ChallengeStatus::Solved { .. })
         };
         // Playback pauses at each property violation, so keep resuming it.
         while !is_solved(&user.session) {
@@ -138,7 +138,7 @@ fn solved_challenge_can_be_undone_and_reentered() {
         for _ in &challenge.solution {
             user.press_keys(&["z"]);
             assert_eq!(
-                user.session.active_run().grader.judgement(),
+                user.session.active_run().grader.status(),
                 ChallengeStatus::Unsolved
             );
         }
@@ -155,11 +155,11 @@ fn solved_challenge_can_be_undone_and_reentered() {
 fn per_run_state_does_not_leak_into_next_run() {
     let mut user = open_with_query(&[("view", "explore")]);
     user.wait_for("the run to pass step 40", |session| {
-        session.active_run().panels.moment.step > 40
+        session.active_run().panels.position.step > 40
     });
     // Build up per-run state: a branch comparison, a partition selection and a layout.
     user.dispatch(Intent::GoToStep(20));
-    user.dispatch(Intent::Act(Action::Kill(NodeId(1))));
+    user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(1))));
     user.dispatch(Intent::Branches(BranchIntent::Compare(BranchId(0))));
     assert!(user.session.active_run().comparison.second().is_some());
     user.dispatch(Intent::PartitionMode(true));
@@ -170,7 +170,7 @@ fn per_run_state_does_not_leak_into_next_run() {
     // A run opened from the library starts with none of that state.
     let scenario = Rc::new(catalog::default_for_protocol("raft"));
     user.dispatch(Intent::OpenTool(Tool::Library));
-    user.dispatch(Intent::Reopen(scenario));
+    user.dispatch(Intent::OpenScenario(scenario));
     let active = &user.session.active_run();
     assert!(
         active.comparison.second().is_none()
@@ -219,13 +219,16 @@ fn compared_runs_share_faults() {
     user.press_keys(&["c"]);
     assert_eq!(user.session.active_run().comparison.side(), Side::Second);
     let mut second_setup = (*user.session.active_run().focused().base.clone()).clone();
-    second_setup.disabled_rules =
-        vec![user.session.active_run().panels.spec.rules[0].id.to_owned()];
-    let change = Intent::Reopen(Rc::new(second_setup));
+    second_setup.disabled_rules = vec![
+        user.session.active_run().panels.protocol.rules[0]
+            .id
+            .to_owned(),
+    ];
+    let change = Intent::OpenScenario(Rc::new(second_setup));
     user.dispatch(Intent::Configure(Side::Second, Box::new(change)));
-    user.dispatch(Intent::Act(Action::Kill(NodeId(3))));
+    user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(3))));
     user.wait_for("the run to pass step 60", |session| {
-        session.active_run().panels.moment.step > 60
+        session.active_run().panels.position.step > 60
     });
     let second = user
         .session
@@ -239,7 +242,7 @@ fn compared_runs_share_faults() {
     // The link includes the comparison, which also survives a change to the first run's settings.
     let link = user.link();
     user.dispatch(Intent::DisableRule(
-        user.session.active_run().panels.spec.rules[0].id,
+        user.session.active_run().panels.protocol.rules[0].id,
         true,
     ));
     assert!(user.session.active_run().comparison.second().is_some());
@@ -267,7 +270,7 @@ fn link_restores_position_branches_and_question() {
 
     user.dispatch(Intent::View(View::Explore));
     user.dispatch(Intent::GoToStep(10));
-    user.dispatch(Intent::Act(Action::Kill(NodeId(0))));
+    user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(0))));
     let modified_link = user.link();
     let recipient = Launch {
         link: Some(&modified_link),
@@ -326,7 +329,7 @@ fn embedding_page_controls_run_and_receives_clicker_keys() {
     let link = {
         let mut author = open_with_query(&[("view", "explore")]);
         author.wait_for("the run to pass step 30", |session| {
-            session.active_run().panels.moment.step > 30
+            session.active_run().panels.position.step > 30
         });
         author.dispatch(Intent::GoToStart);
         author.link()

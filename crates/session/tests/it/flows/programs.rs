@@ -9,7 +9,7 @@ use quorate_protocols::params::ParamValue;
 use quorate_run::search::CounterexampleSearch;
 use quorate_run::view_model::PropertyStatus;
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
-use quorate_session::course::coding::ExerciseIntent;
+use quorate_session::course::task::TaskIntent;
 use quorate_session::files::FilesIntent;
 use quorate_session::program::missing_handler_warning;
 use quorate_session::search::SearchIntent;
@@ -70,7 +70,7 @@ fn type_program(user: &mut TestUser, program: &str) {
 fn edited_program_runs_and_verification_finds_counterexample() {
     let mut user = open_with_query(&[]);
     let scenario = catalog::by_id("own-one-one").expect("the scenario is built in");
-    user.dispatch(Intent::Reopen(Rc::new(scenario)));
+    user.dispatch(Intent::OpenScenario(Rc::new(scenario)));
     let program = user
         .session
         .active_run()
@@ -149,9 +149,9 @@ fn edited_program_runs_and_verification_finds_counterexample() {
 }
 
 #[test]
-fn exercise_rejects_starter_code_and_accepts_solution() {
+fn task_rejects_starter_code_and_accepts_solution() {
     let mut user = open_with_query(&[]);
-    user.dispatch(Intent::Exercise(ExerciseIntent::Start(0)));
+    user.dispatch(Intent::Task(TaskIntent::Start(0)));
     let task = &coding::all()[0];
     assert_eq!(
         user.session.active_run().program(),
@@ -183,18 +183,18 @@ fn exercise_rejects_starter_code_and_accepts_solution() {
     type_program(&mut user, &task_solution(&task.id));
     user.dispatch(verify);
     run_workers(&mut user);
-    let exercise = user
+    let attempt = user
         .session
         .active_run()
         .mode
-        .exercise()
+        .task_attempt()
         .cloned()
-        .expect("the exercise is active");
-    assert!(exercise.solved && user.session.solved_exercises().contains(&task.id));
+        .expect("the task is active");
+    assert!(attempt.solved && user.session.solved_tasks().contains(&task.id));
 
-    // The solution is restored when the exercise is reopened.
-    user.dispatch(Intent::Exercise(ExerciseIntent::Start(1)));
-    user.dispatch(Intent::Exercise(ExerciseIntent::Start(0)));
+    // The solution is restored when the task is reopened.
+    user.dispatch(Intent::Task(TaskIntent::Start(1)));
+    user.dispatch(Intent::Task(TaskIntent::Start(0)));
     assert_eq!(
         user.session.active_run().program(),
         Some(&*task_solution(&task.id))
@@ -208,7 +208,7 @@ fn worker_failure_does_not_stop_other_searches() {
         .params
         .insert("nodes".to_owned(), ParamValue::Number(1));
     let mut user = open_with_query(&[]);
-    user.dispatch(Intent::Reopen(Rc::new(scenario)));
+    user.dispatch(Intent::OpenScenario(Rc::new(scenario)));
     user.dispatch(Intent::Search(SearchIntent::VerifyProgram));
     let failure = FromWorker::Failed("out of memory".to_owned());
     user.dispatch(Intent::Search(SearchIntent::WorkerMessage(0, failure)));
@@ -224,31 +224,31 @@ fn worker_failure_does_not_stop_other_searches() {
 }
 
 #[test]
-fn exercise_opens_by_name_file_and_link() {
+fn task_opens_by_name_file_and_link() {
     let user = open_with_query(&[("task", "three-towers")]);
-    let exercise = user
+    let attempt = user
         .session
         .active_run()
         .mode
-        .exercise()
+        .task_attempt()
         .cloned()
-        .expect("the exercise is active");
-    assert_eq!(exercise.task.id, "three-towers");
+        .expect("the task is active");
+    assert_eq!(attempt.task.id, "three-towers");
 
-    // A lecturer opens a custom exercise and shares a link to it.
+    // A lecturer opens a custom task and shares a link to it.
     let file = include_str!("../../../../../static/tasks/02-three-towers.json");
     let file = file.replacen("three-towers", "week-6", 1);
     let mut lecturer = open_with_query(&[]);
     lecturer.dispatch(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
     let task = |user: &TestUser| {
-        let exercise = user
+        let attempt = user
             .session
             .active_run()
             .mode
-            .exercise()
+            .task_attempt()
             .cloned()
-            .expect("the exercise is active");
-        exercise.task
+            .expect("the task is active");
+        attempt.task
     };
     assert_eq!(task(&lecturer).id, "week-6");
     assert_ne!(task(&lecturer).solution, "");
@@ -345,7 +345,7 @@ fn program_persists_across_visits() {
 fn two_phase_preset_opens_with_comparison() {
     let open = |id| {
         let scenario = catalog::by_id(id).expect("the scenario is built in");
-        Intent::Reopen(Rc::new(scenario))
+        Intent::OpenScenario(Rc::new(scenario))
     };
     let assert_comparing = |user: &TestUser| {
         let active = &user.session.active_run();
@@ -372,7 +372,7 @@ fn two_phase_preset_opens_with_comparison() {
 #[test]
 fn fixed_sleep_fails_under_longer_message_delay() {
     let mut user = open_with_query(&[("task", "after-you")]);
-    let task = coding::find("after-you").expect("the exercise is built in");
+    let task = coding::find("after-you").expect("the task is built in");
     let program = task_solution(&task.id).replace("sleep(random(50, 500))", "sleep(1000)");
     type_program(&mut user, &program);
     user.dispatch(Intent::Search(SearchIntent::VerifyProgram));

@@ -13,7 +13,7 @@ pub fn after_step(session: &Session) {
 
     let (panels, position) = (&session.active_run().panels, &session.active_run().position);
     assert!(
-        panels.moment.step <= panels.end.step,
+        panels.position.step <= panels.end.step,
         "the cursor is past the end of the run"
     );
     assert!(
@@ -61,7 +61,7 @@ fn run_queries(session: &Session) {
         session.lesson().option_count(),
         session.lesson().is_answer_hidden(),
         session.is_busy(),
-        active.position.failed_claims(),
+        active.position.failed_assertions(),
         session.closing_lecture(),
         active.comparison.differences(&active.panels.cluster),
         session.search().verification().faulty_line(active),
@@ -75,7 +75,7 @@ fn run_queries(session: &Session) {
         check_message(session, &intro.headline);
     }
     if let Some(replay) = active.counterexample() {
-        check_message(session, &replay.caption(active.panels.moment.at).0);
+        check_message(session, &replay.caption(active.panels.position.at).0);
     }
     if let Selection::Message(number) = active.selection {
         black_box(focused.run().message(number));
@@ -113,7 +113,7 @@ fn run_queries(session: &Session) {
 /// The state that a link or a reload must preserve.
 pub struct Snapshot {
     scenario: Scenario,
-    moment: RunPosition,
+    position: RunPosition,
     hash: u64,
     view: View,
     coding_task: Option<String>,
@@ -122,13 +122,13 @@ pub struct Snapshot {
 impl Snapshot {
     pub fn of(session: &Session) -> Snapshot {
         let run = session.active_run().run();
-        let exercise = session.active_run().mode.exercise();
+        let attempt = session.active_run().mode.task_attempt();
         Snapshot {
             scenario: run.scenario(),
-            moment: run.position(),
+            position: run.position(),
             hash: run.hash(),
             view: session.view(),
-            coding_task: exercise.map(|exercise| exercise.task.id.clone()),
+            coding_task: attempt.map(|attempt| attempt.task.id.clone()),
         }
     }
 
@@ -142,7 +142,7 @@ impl Snapshot {
         let after = Snapshot::of(session);
         assert_eq!(after.view, self.view, "reload changed the view");
         assert_eq!(after.scenario, self.scenario, "reload changed the scenario");
-        assert_eq!(after.moment, self.moment, "reload moved the cursor");
+        assert_eq!(after.position, self.position, "reload moved the cursor");
         assert_eq!(after.hash, self.hash, "reload changed the history");
         assert_eq!(
             after.coding_task, self.coding_task,

@@ -198,7 +198,7 @@ impl<'a> Generator<'a> {
         self.fragment().link("https://quorate.example/")
     }
 
-    /// Returns the address of a plain run, a built-in or custom question, or a coding task.
+    /// Returns the address of a plain run, a built-in or custom question, or a programming task.
     fn fragment(&mut self) -> UrlFragment {
         let mut address = UrlFragment {
             play: self.bool(),

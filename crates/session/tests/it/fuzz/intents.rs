@@ -11,8 +11,8 @@ use quorate_course::exercise::coding;
 use quorate_course::experiments::EXPERIMENTS;
 use quorate_course::real_systems::SYSTEMS;
 use quorate_render::export::options::ExportKind;
-use quorate_session::course::coding::ExerciseIntent;
 use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};
+use quorate_session::course::task::TaskIntent;
 use quorate_session::files::FilesIntent;
 use quorate_session::intersection::{IntersectionIntent, QuorumSystemKind, TutorialStep};
 use quorate_session::playback::speed::Speed;
@@ -36,8 +36,8 @@ impl Generator<'_> {
         }
         any_variant!(self, Intent {
             12 => Select(self.selection(session)),
-            16 => Act(self.action(session)),
-            2 => ActTogether((0..self.below(4)).map(|_| self.action(session)).collect()),
+            16 => ApplyAction(self.action(session)),
+            2 => ApplyActions((0..self.below(4)).map(|_| self.action(session)).collect()),
             3 => TogglePlay,
             4 => Play(self.bool()),
             6 => StepForward,
@@ -75,9 +75,9 @@ impl Generator<'_> {
             12 => Share(self.share_intent(session)),
             1 => OpenProgramEditor,
             2 => EditProgram(self.program()),
-            3 => Exercise(self.exercise_intent()),
-            2 => Reopen(self.scenario(session)),
-            1 => OpenExample(&self.pick(&SYSTEMS).name, self.scenario(session)),
+            3 => Task(self.task_intent()),
+            2 => OpenScenario(self.scenario(session)),
+            1 => OpenRealSystem(&self.pick(&SYSTEMS).name, self.scenario(session)),
             1 => DisableRule(self.rule(session), self.bool()),
             1 => ResetRun,
             2 => RestorePreviousRun,
@@ -125,7 +125,7 @@ impl Generator<'_> {
 
     fn settings_intent(&mut self, session: &Session) -> Intent {
         match self.below(3) {
-            0 => Intent::Reopen(self.scenario(session)),
+            0 => Intent::OpenScenario(self.scenario(session)),
             1 => Intent::DisableRule(self.rule(session), self.bool()),
             _ => self.intent(session),
         }
@@ -176,8 +176,8 @@ impl Generator<'_> {
         })
     }
 
-    fn exercise_intent(&mut self) -> ExerciseIntent {
-        any_variant!(self, ExerciseIntent {
+    fn task_intent(&mut self) -> TaskIntent {
+        any_variant!(self, TaskIntent {
             1 => Start(self.index(coding::all().len())),
             2 => Hint,
             1 => Leave,
@@ -194,7 +194,7 @@ impl Generator<'_> {
             8 => Forward,
             2 => Back,
             1 => GoTo(self.lesson_step()),
-            2 => Return,
+            2 => DiscardChanges,
             1 => ReviewQuiz,
             2 => StartChallenge(self.below(2)),
             2 => GiveUp,

@@ -185,7 +185,7 @@ impl<'a> Generator<'a> {
 
     /// Returns a scenario of the library, or the current one with one setting changed.
     pub fn scenario(&mut self, session: &Session) -> Rc<Scenario> {
-        let params = &session.active_run().focused().panels.spec.params;
+        let params = &session.active_run().focused().panels.protocol.params;
         if self.bool() || params.is_empty() {
             return Rc::new(self.pick(&self.corpus.scenarios).clone());
         }
@@ -208,7 +208,7 @@ impl<'a> Generator<'a> {
 
     /// Returns the id of a rule of the current protocol, if it has any.
     pub fn rule(&mut self, session: &Session) -> &'static str {
-        let rules = &session.active_run().focused().panels.spec.rules;
+        let rules = &session.active_run().focused().panels.protocol.rules;
         let rule = rules.get(self.below(rules.len()));
         rule.map_or("unknown", |rule| rule.id)
     }

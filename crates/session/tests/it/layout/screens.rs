@@ -139,7 +139,7 @@ fn visit_library(on_screen: ScreenCallback) {
         }
         visited.push(scenario.clone());
         let mut session = open_with_query(&[("view", "explore")]);
-        session.update(Intent::Reopen(scenario));
+        session.update(Intent::OpenScenario(scenario));
         session.update(Intent::Play(false));
         for ms in (200..=3_000).step_by(200) {
             let at = Micros::from_millis(ms);

@@ -1,4 +1,4 @@
-//! Coding exercises, in which the user implements a protocol.
+//! Programming tasks, in which the user implements a protocol.
 
 use std::rc::Rc;
 
@@ -9,18 +9,18 @@ use serde::{Deserialize, Serialize};
 use super::position::CoursePosition;
 use crate::{ActiveRun, RunMode, Storage};
 
-/// The coding exercise in progress.
+/// The programming task in progress.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Exercise {
+pub struct TaskAttempt {
     pub task: Content<CodingTask>,
     /// The number of hints requested.
     pub hints: usize,
     pub solved: bool,
 }
 
-impl Exercise {
-    pub(crate) fn new(task: Content<CodingTask>) -> Exercise {
-        Exercise {
+impl TaskAttempt {
+    pub(crate) fn new(task: Content<CodingTask>) -> TaskAttempt {
+        TaskAttempt {
             task,
             hints: 0,
             solved: false,
@@ -33,8 +33,8 @@ impl Exercise {
         (next < coding::all().len()).then_some(next)
     }
 
-    pub(crate) fn built_in(index: usize) -> Option<Exercise> {
-        coding::built_in(index).map(Exercise::new)
+    pub(crate) fn built_in(index: usize) -> Option<TaskAttempt> {
+        coding::built_in(index).map(TaskAttempt::new)
     }
 
     /// Returns the storage key of the user's solution.
@@ -42,7 +42,7 @@ impl Exercise {
         format!("quorate-program-{}", self.task.id)
     }
 
-    /// Opens the exercise's run with the user's saved solution, or else with the starter code.
+    /// Opens the task's run with the user's saved solution, or else with the starter code.
     pub(crate) fn open(self, position: CoursePosition, storage: &dyn Storage) -> ActiveRun {
         let open = |program: &str| {
             let scenario = self.task.scenario(program);
@@ -55,13 +55,13 @@ impl Exercise {
             .or_else(|| open(&self.task.starter.program))
             .expect("starter code is validated when a task is loaded");
         let mut active = ActiveRun::new(Rc::new(scenario), run, position);
-        active.mode = RunMode::Exercise(self);
+        active.mode = RunMode::Task(self);
         active.playing = true;
         active
     }
 
-    pub(crate) fn save(&self) -> SavedExercise {
-        SavedExercise {
+    pub(crate) fn save(&self) -> SavedTaskAttempt {
+        SavedTaskAttempt {
             index: self.task.built_in_index().unwrap_or(coding::all().len()),
             hints: self.hints,
             solved: self.solved,
@@ -69,9 +69,9 @@ impl Exercise {
     }
 }
 
-/// The serialized form of [`Exercise`], for reloads.
+/// The serialized form of [`TaskAttempt`], for reloads.
 #[derive(Clone, Copy, Serialize, Deserialize)]
-pub(crate) struct SavedExercise {
+pub(crate) struct SavedTaskAttempt {
     /// The index of a built-in task. An index that is out of range marks a loaded task.
     #[serde(rename = "number")]
     index: usize,
@@ -79,10 +79,10 @@ pub(crate) struct SavedExercise {
     solved: bool,
 }
 
-impl SavedExercise {
+impl SavedTaskAttempt {
     /// Joins the state with its task. Returns `None` if it needs a loaded task and there is none.
-    pub(crate) fn restore(self, loaded_task: Option<Content<CodingTask>>) -> Option<Exercise> {
-        Some(Exercise {
+    pub(crate) fn restore(self, loaded_task: Option<Content<CodingTask>>) -> Option<TaskAttempt> {
+        Some(TaskAttempt {
             task: coding::built_in(self.index).or(loaded_task)?,
             hints: self.hints,
             solved: self.solved,
@@ -90,13 +90,13 @@ impl SavedExercise {
     }
 }
 
-/// A user command for coding exercises.
+/// A user command for programming tasks.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ExerciseIntent {
-    /// Starts or resumes the built-in exercise with this index.
+pub enum TaskIntent {
+    /// Starts or resumes the built-in task with this index.
     Start(usize),
     /// Reveals the next hint.
     Hint,
-    /// Leaves the exercise but keeps the program running.
+    /// Leaves the task but keeps the program running.
     Leave,
 }
