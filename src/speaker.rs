@@ -255,7 +255,7 @@ impl SpeakerWindow {
         let progress = msg!(
             "speaker.slide",
             n = (position.slide_index() + 1) as u32,
-            of = slide_count as u32
+            total = slide_count as u32
         );
         let next = position.next();
         let next = match next.lecture_slide() {
@@ -329,7 +329,7 @@ fn schedule_status(position: &CoursePosition, state: &PresentationState) -> Opti
     let elapsed_minutes = elapsed_seconds(state) / 60;
     let minutes_late = elapsed_minutes.saturating_sub(minutes.iter().take(slide + 1).sum());
     let plan = match minutes_late {
-        0 => msg!("speaker.plan", all = minutes.iter().sum::<u32>()),
+        0 => msg!("speaker.on_time", total = minutes.iter().sum::<u32>()),
         minutes_late => msg!("speaker.late", n = minutes_late),
     };
     Some(render(&plan, state.lang))

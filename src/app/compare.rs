@@ -49,7 +49,7 @@ impl App {
         let fork = second.fork.as_ref()?;
         let lang = session.lang();
         let mut summary = render(
-            &msg!("branches.fork_description", at = fork.fork_point.at),
+            &msg!("branches.fork_description", time = fork.fork_point.at),
             lang,
         );
         summary.push(' ');
@@ -62,13 +62,16 @@ impl App {
             differing.push(render(&msg!("branches.nodes", nodes = nodes), lang));
         }
         for client in clients {
-            differing.push(render(&msg!("peer.client", who = client), lang));
+            differing.push(render(&msg!("peer.client", client = client), lang));
         }
         summary += &if differing.is_empty() {
             t(lang, key!("branches.same_now")).to_owned()
         } else {
             render(
-                &msg!("branches.differ", what = differing.join(", ").as_str()),
+                &msg!(
+                    "branches.differ",
+                    differences = differing.join(", ").as_str()
+                ),
                 lang,
             )
         };

@@ -193,7 +193,7 @@ impl Component for App {
     fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
         let (session, lang) = (&self.session, self.session.lang());
         self.live_status.pending = if session.lesson().is_asking() {
-            t(lang, key!("status.guess")).to_owned()
+            t(lang, key!("status.quiz")).to_owned()
         } else {
             shell::status_announcement(&session.active_run().panels.cluster.summary, lang)
         };
@@ -298,7 +298,7 @@ impl App {
             }
             Err(reason) => self.dispatch(Intent::ShowError(quorate_core::msg!(
                 "toast.bad_link",
-                why = reason
+                reason = reason
             ))),
         }
     }

@@ -415,9 +415,9 @@ impl App {
         let lang = session.lang();
         let expanded = self.is_timeline_expanded();
         let (icon, label) = if expanded {
-            (Icon::Down, key!("time.less"))
+            (Icon::Down, key!("timeline.hide"))
         } else {
-            (Icon::Up, key!("time.more"))
+            (Icon::Up, key!("timeline.show"))
         };
         html! {
             <footer class="timeline-bar" aria-label={t(lang, key!("panel.time"))}>
@@ -441,7 +441,7 @@ impl App {
         let count = msg!(
             "playback.event",
             n = shown.position.step,
-            of = shown.end.step
+            total = shown.end.step
         );
         let last = shown
             .last_event

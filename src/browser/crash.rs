@@ -68,7 +68,7 @@ fn show_dialog(info: &PanicHookInfo<'_>) -> Result<(), JsValue> {
     let content = element("div", "crash-card")?;
     let title = append_text(&content, "h1", t(lang, key!("crash.title")))?;
     title.set_attribute("id", "crash-title")?;
-    append_text(&content, "p", t(lang, key!("crash.what")))?;
+    append_text(&content, "p", t(lang, key!("crash.body")))?;
     // Focusable, so that a long message can be scrolled with the keyboard.
     let message = append_text(&content, "pre", &info.to_string())?;
     message.set_attribute("tabindex", "0")?;

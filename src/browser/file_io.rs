@@ -121,7 +121,7 @@ pub(crate) fn fetch(name: &str, on_files: Callback<FilesIntent>) {
 /// Reads `file`, rejecting it if it exceeds [`MAX_FILE_BYTES`].
 pub(crate) fn read_file(file: File, on_files: Callback<FilesIntent>) {
     if file.size() > MAX_FILE_BYTES as f64 {
-        let reason = msg!("file.too_large", most = (MAX_FILE_BYTES >> 20) as u32);
+        let reason = msg!("file.too_large", max = (MAX_FILE_BYTES >> 20) as u32);
         return on_files.emit(FilesIntent::Failed(reason));
     }
     spawn_local(async move {

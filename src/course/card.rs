@@ -43,7 +43,7 @@ pub(crate) fn LessonCard(props: &LessonCardProps) -> Html {
                 <div class="lesson-progress">
                     // User-defined lessons have no course number.
                     if lesson.built_in_index().is_some() {
-                        <span class="eyebrow">{ render(&msg!("learn.where", n = u32::from(lesson.number), of = super::lesson_count()), page.lang) }</span>
+                        <span class="eyebrow">{ render(&msg!("learn.position", n = u32::from(lesson.number), total = super::lesson_count()), page.lang) }</span>
                     }
                     { progress_dots(lesson, position.step_index) }
                 </div>
@@ -70,13 +70,13 @@ fn question(step: &LessonStep, answer: Option<Answer>, asking: bool, page: &AppC
     let lang = page.lang;
     let aside = match answer {
         None if asking => {
-            html! { <>{ page.t(key!("learn.waits")) }{ " " }{ link("learn-reveal", LearnIntent::Reveal, page.t(key!("learn.tell"))) }</> }
+            html! { <>{ page.t(key!("learn.waiting_for_guess")) }{ " " }{ link("learn-reveal", LearnIntent::Reveal, page.t(key!("learn.reveal"))) }</> }
         }
         None => {
             html! { <>{ page.t(key!("learn.watch")) }{ " " }{ link("learn-skip", LearnIntent::Skip, page.t(key!("learn.skip"))) }</> }
         }
         Some(_) => {
-            html! { <>{ page.t(key!("learn.see")) }{ " " }{ link("learn-skip", LearnIntent::Skip, page.t(key!("learn.skip"))) }</> }
+            html! { <>{ page.t(key!("learn.after_guess")) }{ " " }{ link("learn-skip", LearnIntent::Skip, page.t(key!("learn.skip"))) }</> }
         }
     };
     html! {
@@ -128,10 +128,10 @@ fn explanation(
                 <p data-testid="lesson-outcome">{ inline_markup(step.outcome.in_lang(lang)) }</p>
             </div>
             <div>
-                <h3>{ page.t(key!("learn.why")) }</h3>
+                <h3>{ page.t(key!("learn.explanation")) }</h3>
                 <p>{ inline_markup(step.explanation.in_lang(lang)) }</p>
                 { step.experiment().map(|about| html! {
-                    <Button id="learn-experiment" class="link" intent={Intent::Panel(Some(Panel::Experiments(about)))}>{ page.t(key!("learn.numbers")) }</Button>
+                    <Button id="learn-experiment" class="link" intent={Intent::Panel(Some(Panel::Experiments(about)))}>{ page.t(key!("learn.open_experiment")) }</Button>
                 }) }
             </div>
             <Button id="learn-next" class="primary large" intent={Intent::Learn(LearnIntent::Next)}>{ page.t(next) }</Button>
@@ -158,12 +158,12 @@ pub(crate) fn outcome(step: &LessonStep, answer: Option<Answer>, page: &AppConte
     html! {
         <>
             { wrong_guess.map(|wrong_guess| html! {
-                <p class="wrong-guess">{ page.t(key!("learn.yours")) }{ " " }{ non_breaking(wrong_guess.text.in_lang(lang)) }</p>
+                <p class="wrong-guess">{ page.t(key!("learn.your_guess")) }{ " " }{ non_breaking(wrong_guess.text.in_lang(lang)) }</p>
             }) }
             { correct.map(|correct| html! {
                 <p class="option correct" data-testid="lesson-answer">
                     { outline_icon(Icon::Check) }<span>{ non_breaking(correct.text.in_lang(lang)) }</span>
-                    <small>{ if guess.is_some() && wrong_guess.is_none() { page.t(key!("learn.right")) } else { "" } }</small>
+                    <small>{ if guess.is_some() && wrong_guess.is_none() { page.t(key!("learn.correct")) } else { "" } }</small>
                 </p>
             }) }
         </>
@@ -188,7 +188,7 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
             let query = format!("?lesson={}", js_sys::encode_uri_component(next_button));
             let onclick = move |_: MouseEvent| url::navigate(&query);
             html! {
-                <button type="button" data-testid="learn-next" class="primary large" {onclick}>{ page.t(key!("learn.next_own")) }</button>
+                <button type="button" data-testid="learn-next" class="primary large" {onclick}>{ page.t(key!("learn.next_custom_lesson")) }</button>
             }
         }
         None => html! {
@@ -230,7 +230,7 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
             { lesson.parameter_exercise.as_ref().map(|exercise| task(&exercise.text, start_exercise())) }
             { lesson.classify_exercise.as_ref().map(|exercise| task(&exercise.text, start_exercise())) }
             { lesson.seen_in.as_ref().map(|systems| html! {
-                <><h3>{ page.t(key!("learn.seen_in")) }</h3><p>{ inline_markup(systems.in_lang(lang)) }</p></>
+                <><h3>{ page.t(key!("learn.used_in")) }</h3><p>{ inline_markup(systems.in_lang(lang)) }</p></>
             }) }
             if lesson.id == "majority" {
                 <Button id="learn-intersection" class="outline" intent={Intent::Intersection(IntersectionIntent::OpenTutorial)}>{ page.t(key!("intersection.why_three")) }</Button>
@@ -254,7 +254,7 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
 fn off_lesson_notice(page: &AppContext) -> Html {
     html! {
         <>
-            <p>{ page.t(key!("learn.off_script")) }</p>
+            <p>{ page.t(key!("learn.run_modified")) }</p>
             <Button id="learn-return" class="primary large" intent={Intent::Learn(LearnIntent::DiscardChanges)}>{ page.t(key!("learn.return")) }</Button>
             <p class="aside middle">
                 { page.t(key!("learn.or")) }{ " " }

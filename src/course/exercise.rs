@@ -59,7 +59,10 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
     let result = |(trial, results): (&Trial, &TrialResult)| {
         let availability = results.availability.map(|availability| {
             let percent = format!("{}.{:02}", availability / 100, availability % 100);
-            render(&msg!("exercise.up", share = percent.as_str()), lang)
+            render(
+                &msg!("exercise.availability", share = percent.as_str()),
+                lang,
+            )
         });
         let (class, icon) = if results.passed {
             ("success", Icon::Check)
@@ -147,7 +150,10 @@ pub(crate) fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
         None => {
             let answers = answers.clone();
             let onclick = move |_: MouseEvent| answers.set(Vec::new());
-            let feedback = render(&msg!("exercise.sorted", count = correct, of = total), lang);
+            let feedback = render(
+                &msg!("exercise.score", count = correct, total = total),
+                lang,
+            );
             html! {
                 <>
                     <p data-testid="exercise-feedback">{ feedback }</p>

@@ -55,7 +55,7 @@ pub(crate) fn LectureEditor(props: &LectureEditorProps) -> Html {
                         </div>
                     }
                     { props.error.as_ref().map(|reason| html! {
-                        <p class="files-error" role="alert" data-testid="lecture-error">{ render(&msg!("file.rejected", why = reason.clone()), page.lang) }</p>
+                        <p class="files-error" role="alert" data-testid="lecture-error">{ render(&msg!("file.rejected", reason = reason.clone()), page.lang) }</p>
                     }) }
                     <footer>
                         if props.can_undo {
@@ -118,8 +118,8 @@ fn editor_body(lecture: &Rc<Lecture>, selected: usize, page: &AppContext) -> Htm
                     <i>{ index + 1 }</i><span>{ name }</span>
                 </Button>
                 if is_selected {
-                    <Button id="slide-move-up" class="quiet square" intent={change(LectureEdit::MoveUp(index))} disabled={index == 0} label={page.t(key!("lecture.up"))}>{ outline_icon(Icon::Up) }</Button>
-                    <Button id="slide-move-down" class="quiet square" intent={change(LectureEdit::MoveDown(index))} disabled={index == last} label={page.t(key!("lecture.down"))}>{ outline_icon(Icon::Down) }</Button>
+                    <Button id="slide-move-up" class="quiet square" intent={change(LectureEdit::MoveUp(index))} disabled={index == 0} label={page.t(key!("lecture.move_up"))}>{ outline_icon(Icon::Up) }</Button>
+                    <Button id="slide-move-down" class="quiet square" intent={change(LectureEdit::MoveDown(index))} disabled={index == last} label={page.t(key!("lecture.move_down"))}>{ outline_icon(Icon::Down) }</Button>
                     <Button id="slide-remove" class="quiet square" intent={change(LectureEdit::RemoveSlide(index))} label={page.t(key!("lecture.remove"))}>{ outline_icon(Icon::Close) }</Button>
                 }
             </li>
@@ -146,7 +146,7 @@ fn editor_body(lecture: &Rc<Lecture>, selected: usize, page: &AppContext) -> Htm
                     <textarea rows="3" data-testid="lecture-closing" value={closing} onchange={on_closing} />
                 </label>
             </div>
-            <section class="slide-form" key={selected} aria-label={render(&msg!("speaker.slide", n = (selected + 1) as u32, of = (last + 1) as u32), lang)}>
+            <section class="slide-form" key={selected} aria-label={render(&msg!("speaker.slide", n = (selected + 1) as u32, total = (last + 1) as u32), lang)}>
                 { form.render_fields() }
             </section>
         </>
@@ -172,7 +172,7 @@ impl SlideForm {
                 { match &self.slide.content {
                     SlideContent::Custom(step) => html! { <>{ self.custom_step_fields(step) }{ self.caption_fields() }</> },
                     SlideContent::BuiltIn(place) => html! {
-                        <p>{ place.step().map(|step| step.prompt.in_lang(lang)) }{ " " }<span class="muted">{ self.page.t(key!("lecture.of_lesson")) }</span></p>
+                        <p>{ place.step().map(|step| step.prompt.in_lang(lang)) }{ " " }<span class="muted">{ self.page.t(key!("lecture.lesson_slide")) }</span></p>
                     },
                 } }
                 { self.text_area("slide-notes", key!("lecture.notes"), &notes, move |slide, text| {
@@ -207,8 +207,8 @@ impl SlideForm {
         );
         html! {
             <>
-                { self.text_field("slide-card", key!("lecture.card"), &step.card, placeholder(&step.card, &run), MAX_CARD_LEN, move |step, text| set_translation(&mut step.card, lang, text)) }
-                { self.text_field("slide-prompt", key!("lecture.ask"), &step.prompt, None, MAX_LINE_LEN, move |step, text| set_translation(&mut step.prompt, lang, text)) }
+                { self.text_field("slide-card", key!("lecture.slide_text"), &step.card, placeholder(&step.card, &run), MAX_CARD_LEN, move |step, text| set_translation(&mut step.card, lang, text)) }
+                { self.text_field("slide-prompt", key!("lecture.question"), &step.prompt, None, MAX_LINE_LEN, move |step, text| set_translation(&mut step.prompt, lang, text)) }
                 <fieldset class="slide-options">
                     <legend>{ self.page.t(key!("lecture.options")) }</legend>
                     { for (0..MAX_OPTIONS).map(|index| self.option(step, index)) }
@@ -249,7 +249,7 @@ impl SlideForm {
                 <input type="text" data-testid={format!("slide-option-{}", index + 1)} aria-label={letter.clone()} placeholder={letter} maxlength={MAX_LINE_LEN.to_string()}
                     value={option.map_or("", |option| option.text.in_lang(lang)).to_owned()} onchange={on_text} />
                 <button type="button" class="small" data-testid={format!("slide-correct-{}", index + 1)} hidden={option.is_none()}
-                    aria-pressed={is_correct.to_string()} onclick={on_toggle_correct}>{ self.page.t(key!("lecture.right")) }</button>
+                    aria-pressed={is_correct.to_string()} onclick={on_toggle_correct}>{ self.page.t(key!("lecture.correct")) }</button>
             </div>
         }
     }
@@ -280,10 +280,10 @@ impl SlideForm {
                 <li key={format!("{} {text}", caption.at.0)}>
                     <NumberField id={format!("slide-caption-{}-time", index + 1)} label={self.page.t(key!("lecture.stop_at"))} unit="ms" min={0} max={MAX_TIME_MS} step={50}
                         value={ms(caption.at)} on_change={on_time} />
-                    <textarea rows="2" data-testid={format!("slide-caption-{}", index + 1)} aria-label={self.page.t(key!("lecture.stop"))} maxlength={MAX_CARD_LEN.to_string()}
+                    <textarea rows="2" data-testid={format!("slide-caption-{}", index + 1)} aria-label={self.page.t(key!("lecture.stop_caption"))} maxlength={MAX_CARD_LEN.to_string()}
                         value={text} onchange={on_text} />
-                    <button type="button" class="quiet square" data-testid={format!("slide-caption-{}-remove", index + 1)} aria-label={self.page.t(key!("lecture.stop_drop"))}
-                        title={self.page.t(key!("lecture.stop_drop"))} onclick={on_remove}>{ outline_icon(Icon::Close) }</button>
+                    <button type="button" class="quiet square" data-testid={format!("slide-caption-{}-remove", index + 1)} aria-label={self.page.t(key!("lecture.remove_stop"))}
+                        title={self.page.t(key!("lecture.remove_stop"))} onclick={on_remove}>{ outline_icon(Icon::Close) }</button>
                 </li>
             }
         };

@@ -48,7 +48,7 @@ pub(crate) fn presentation_header(session: &Session, page: &AppContext) -> Html 
             { card.map(|text| html! { <p data-testid="slide-subtitle">{ inline_markup(text.in_lang(page.lang)) }</p> }) }
             { session.active_run().mode.detour().map(|detour| html! {
                 <p class="detour" data-testid="detour">
-                    { render(&msg!("presentation.detour", what = detour.description.clone()), page.lang) }
+                    { render(&msg!("presentation.detour", action = detour.description.clone()), page.lang) }
                     <Button id="detour-back" class="primary" intent={Intent::Learn(LearnIntent::DiscardChanges)}>{ page.t(key!("presentation.back")) }</Button>
                 </p>
             }) }
@@ -58,7 +58,7 @@ pub(crate) fn presentation_header(session: &Session, page: &AppContext) -> Html 
                 }) }
                 <Button id="present-add-slide" intent={Intent::Lecture(LectureIntent::AddSlide)} hint={page.t(key!("lecture.add_hint"))}>{ page.t(key!("lecture.add")) }</Button>
                 <Button id="speaker-open" intent={Intent::Learn(LearnIntent::OpenSpeakerWindow)}>{ page.t(key!("keys.speaker")) }</Button>
-                <Button id="present-end" intent={Intent::View(View::Learn)} hint={page.t(key!("keys.end"))}>
+                <Button id="present-end" intent={Intent::View(View::Learn)} hint={page.t(key!("keys.end_presentation"))}>
                     { outline_icon(Icon::Close) }{ page.t(key!("presentation.end")) }
                 </Button>
             </div>

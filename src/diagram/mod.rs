@@ -182,10 +182,10 @@ fn selection_summary(info: &DiagramInfo, lang: Lang, handlers: &DiagramHandlers)
                         { render(&event.description, lang) }
                     </span>
                     <span class="diagram-causes">
-                        { render(&msg!("diagram.led", count = *past_count as u32), lang) }
+                        { render(&msg!("diagram.causal_past", count = *past_count as u32), lang) }
                     </span>
                     <span class="diagram-effects">
-                        { render(&msg!("diagram.followed", count = *future_count as u32), lang) }
+                        { render(&msg!("diagram.causal_future", count = *future_count as u32), lang) }
                     </span>
                     <button type="button" class="small" data-testid="diagram-seek"
                         onclick={move |_| handlers.seek_to_selected()}>

@@ -263,8 +263,8 @@ impl DiagramPainter {
             DiagramHit::Message(edge) => {
                 let message = run.message(edge.arrow.message)?;
                 let label = msg!(
-                    "diagram.way",
-                    what = message.view.label,
+                    "diagram.message",
+                    message = message.view.label,
                     from = peer_label(message.key.from),
                     to = peer_label(message.key.to),
                     sent = message.sent_at,

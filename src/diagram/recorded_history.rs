@@ -53,9 +53,9 @@ pub(crate) fn RecordedLanes(props: &RecordedLanesProps) -> Html {
         return html! {};
     };
     let caption = msg!(
-        "diagram.real",
-        with = recorded.setup.as_str(),
-        on = recorded.date.as_str()
+        "diagram.recorded",
+        setup = recorded.setup.as_str(),
+        date = recorded.date.as_str()
     );
     let lines = sheet.lifelines();
     let mut clients: Vec<_> = recorded.operations.iter().map(|op| op.client).collect();
@@ -116,7 +116,7 @@ pub(crate) fn RecordedLanes(props: &RecordedLanesProps) -> Html {
 fn time_scale_note(recorded: &RecordedHistory, lang: Lang) -> String {
     let stretch = format!("{}", recorded.time_scale);
     render(
-        &msg!("diagram.real.stretch", stretch = stretch.as_str()),
+        &msg!("diagram.recorded.time_scale", duration = stretch.as_str()),
         lang,
     )
 }

@@ -103,16 +103,16 @@ fn row(page: &AppContext, tree: &BranchTree, depth: usize, branch: &BranchSummar
     let (name, number) = (branch_name(branch, lang), id.0);
     let mut details = Vec::new();
     if let Some((_, fork)) = branch.parent {
-        details.push(render(&msg!("branches.forked", at = fork.at), lang));
+        details.push(render(&msg!("branches.forked", time = fork.at), lang));
     }
-    details.push(render(&msg!("branches.until", at = branch.end.at), lang));
+    details.push(render(&msg!("branches.until", time = branch.end.at), lang));
     let has_children = tree
         .branches
         .iter()
         .any(|other| other.parent.is_some_and(|(parent, _)| parent == id));
     let undeletable_reason = match branch.parent {
-        None => Some(key!("branches.first_stays")),
-        Some(_) if has_children => Some(key!("branches.others_left")),
+        None => Some(key!("branches.cannot_delete_root")),
+        Some(_) if has_children => Some(key!("branches.has_children")),
         Some(_) => None,
     };
     let header = if tree.dialog.renaming() == Some(id) {
@@ -122,7 +122,7 @@ fn row(page: &AppContext, tree: &BranchTree, depth: usize, branch: &BranchSummar
             <div class="branch-name">
                 <b>{ name.clone() }</b>
                 if is_current {
-                    <span class="branch-current">{ t(lang, key!("branches.here")) }</span>
+                    <span class="branch-current">{ t(lang, key!("branches.current")) }</span>
                 }
             </div>
         }
@@ -177,7 +177,7 @@ fn rename_form(page: &AppContext, branch: &BranchSummary) -> Html {
                 aria-label={t(lang, key!("branches.name"))} data-testid="branch-name-field" {onfocus}
                 value={branch_name(branch, lang)} />
             <button type="submit" class="small primary" data-testid="branch-save-name">
-                { t(lang, key!("branches.keep_name")) }
+                { t(lang, key!("branches.save_name")) }
             </button>
         </form>
     }
@@ -188,9 +188,9 @@ fn retention_text(retention: Retention, lang: Lang) -> String {
     let size = (retention.bytes / 1_000_000).max(1) as u32;
     let count = |events: usize| format_thousands(events as u64);
     let message = msg!(
-        "branches.kept",
+        "branches.memory",
         events = &*count(retention.events),
-        most = &*count(retention.max_events),
+        max = &*count(retention.max_events),
         size = size
     );
     let mut text = render(&message, lang);
@@ -198,8 +198,8 @@ fn retention_text(retention: Retention, lang: Lang) -> String {
         text.push(' ');
         text += &render(
             &msg!(
-                "branches.gone",
-                gone = &*format_thousands(retention.discarded)
+                "branches.evicted",
+                count = &*format_thousands(retention.discarded)
             ),
             lang,
         );

@@ -142,7 +142,7 @@ impl Component for ExperimentPanel {
                         <option key={experiment.id} selected={index == self.experiment}>{ t(lang, experiment.question) }</option>
                     }) }
                 </select>
-                <figure ref={self.figure.clone()} data-testid="experiment-plot" title={t(lang, key!("experiment.point"))}
+                <figure ref={self.figure.clone()} data-testid="experiment-plot" title={t(lang, key!("experiment.chart_hint"))}
                     onpointermove={link.callback(|event: PointerEvent| Msg::PointerMoved(event.client_x()))}
                     onclick={link.callback(|_| Msg::OpenRun(1))}>
                     { Html::from_html_unchecked(picture.into()) }
@@ -288,7 +288,7 @@ impl ExperimentPanel {
         let link = ctx.link();
         if self.worker.is_none() {
             let error = self.error.as_ref().map(|error| {
-                let error = msg!("experiment.failed", why = error.as_str());
+                let error = msg!("experiment.failed", reason = error.as_str());
                 html! { <p role="alert" class="invalid">{ render(&error, lang) }</p> }
             });
             return html! {
@@ -299,7 +299,7 @@ impl ExperimentPanel {
                 </>
             };
         }
-        let progress = msg!("experiment.progress", count = self.runs, of = SEEDS);
+        let progress = msg!("experiment.progress", count = self.runs, total = SEEDS);
         let pause = if self.paused {
             key!("search.resume")
         } else {

@@ -45,18 +45,18 @@ fn slide_options(page: &AppContext, sharing: &ShareState) -> Html {
     html! {
         <div class="slides">
             <p>{ inline_markup(page.t(key!("slides.web"))) }</p>
-            <div class="share-row">{ share("share-embed", "primary", key!("share.frame"), ShareIntent::CopyEmbedCode) }</div>
+            <div class="share-row">{ share("share-embed", "primary", key!("share.embed"), ShareIntent::CopyEmbedCode) }</div>
             <p>{ inline_markup(page.t(key!("slides.office"))) }</p>
             <div class="share-row">
-                { export("slides-gif", key!("slides.film"), ExportKind::Gif) }
+                { export("slides-gif", key!("slides.animation"), ExportKind::Gif) }
                 { share("share-copy", "", key!("share.copy"), ShareIntent::Copy) }
             </div>
-            <p>{ inline_markup(page.t(key!("slides.paper"))) }</p>
+            <p>{ inline_markup(page.t(key!("slides.still"))) }</p>
             <div class="share-row">{ export("slides-picture", key!("slides.picture"), ExportKind::Stage) }</div>
             { single_file_url().map(|url| html! {
                 <>
                     <p>{ inline_markup(page.t(key!("slides.offline"))) }</p>
-                    <a class="download" href={url} download="quorate.html">{ page.t(key!("bar.one_file")) }</a>
+                    <a class="download" href={url} download="quorate.html">{ page.t(key!("bar.download_offline")) }</a>
                 </>
             }) }
             <p class="share-status" role="status" data-testid="share-status">{ copy_status(sharing.copy_status).map(|key| page.t(key)) }</p>
@@ -83,11 +83,11 @@ fn body(page: &AppContext, sharing: &ShareState) -> Html {
     let link = sharing.link();
     let code = qr::encode(&link);
     let (large, size) = if sharing.qr_enlarged {
-        (Some("large"), key!("share.small"))
+        (Some("large"), key!("share.shrink"))
     } else {
-        (None, key!("share.large"))
+        (None, key!("share.enlarge"))
     };
-    let status = copy_status(sharing.copy_status).unwrap_or(key!("share.what"));
+    let status = copy_status(sharing.copy_status).unwrap_or(key!("share.description"));
     let option = |id: &'static str, on: bool, intent: fn(bool) -> ShareIntent, label: String| {
         html! {
             <Switch {id} {on} onchange={page.callback(Intent::Share(intent(!on)))}>{ label }</Switch>
@@ -108,8 +108,8 @@ fn body(page: &AppContext, sharing: &ShareState) -> Html {
                     <Button id="share-copy" intent={Intent::Share(ShareIntent::Copy)} class="primary">
                         { t(lang, key!("share.copy")) }
                     </Button>
-                    <Button id="share-embed" intent={Intent::Share(ShareIntent::CopyEmbedCode)} hint={page.t(key!("share.frame_hint"))}>
-                        { t(lang, key!("share.frame")) }
+                    <Button id="share-embed" intent={Intent::Share(ShareIntent::CopyEmbedCode)} hint={page.t(key!("share.embed_hint"))}>
+                        { t(lang, key!("share.embed")) }
                     </Button>
                     if code.is_some() {
                         <Button id="share-large" intent={Intent::Share(ShareIntent::EnlargeQrCode(!sharing.qr_enlarged))}
@@ -120,13 +120,13 @@ fn body(page: &AppContext, sharing: &ShareState) -> Html {
                 </div>
                 <p class="share-status" role="status" data-testid="share-status">{ t(lang, status) }</p>
                 if !is_reachable_url(&link) {
-                    <p class="share-unreachable" data-testid="share-unreachable">{ inline_markup(t(lang, key!("share.far"))) }</p>
+                    <p class="share-unreachable" data-testid="share-unreachable">{ inline_markup(t(lang, key!("share.local_only"))) }</p>
                 }
                 if !is_reachable_url(&sharing.own_page) {
                     { public_url_field(page, &link) }
                 }
                 <fieldset class="share-choices">
-                    <legend>{ t(lang, key!("share.with")) }</legend>
+                    <legend>{ t(lang, key!("share.include")) }</legend>
                     if sharing.branch_count > 1 {
                         { option(
                             "share-branches",
@@ -160,7 +160,7 @@ fn public_url_field(page: &AppContext, link: &str) -> Html {
         Intent::Share(ShareIntent::SetPublicUrl(input.value()))
     });
     html! {
-        <label class="form-field">{ page.t(key!("share.public")) }
+        <label class="form-field">{ page.t(key!("share.public_url")) }
             <input type="url" class="share-link" data-testid="share-public" placeholder="https://" value={current} {onchange} />
         </label>
     }
@@ -183,7 +183,7 @@ pub(crate) fn qr_code(code: &QrPath, link: &str, lang: Lang) -> Html {
     let side = code.side.to_string();
     html! {
         <svg class="share-code" viewBox={format!("0 0 {side} {side}")} role="img"
-            aria-label={t(lang, key!("share.code"))} data-testid="share-code"
+            aria-label={t(lang, key!("share.qr_code"))} data-testid="share-code"
             data-length={link.len().to_string()} shape-rendering="crispEdges">
             <rect width={side.clone()} height={side} fill="#fff" />
             <path d={code.path.clone()} fill="#000" />
@@ -195,16 +195,16 @@ pub(crate) fn qr_code(code: &QrPath, link: &str, lang: Lang) -> Html {
 fn too_long(sharing: &ShareState, link: &str, lang: Lang) -> Html {
     let (count, max) = (link.len() as u32, qr::MAX_BYTES as u32);
     let reason = if sharing.is_within_limit() {
-        msg!("share.no_code", n = count, most = max)
+        msg!("share.too_long_for_qr", n = count, max = max)
     } else {
-        msg!("share.no_link", n = count)
+        msg!("share.too_long", n = count)
     };
     html! {
         <div class="share-too-long" role="note" data-testid="share-too-long">
             <p>{ render(&reason, lang) }</p>
             if sharing.branch_count > 1 && sharing.with_branches {
                 <Button id="share-omit-branches" intent={Intent::Share(ShareIntent::IncludeBranches(false))}>
-                    { t(lang, key!("share.lighter")) }
+                    { t(lang, key!("share.omit_branches")) }
                 </Button>
             }
         </div>

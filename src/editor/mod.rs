@@ -105,8 +105,11 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
     let help = BUILTIN_HELP.iter().find(|(name, _)| *name == *word);
     let status = match (&props.error, help) {
         (Some((line, reason)), _) => {
-            let line =
-                quorate_core::msg!("editor.runtime_error", line = *line, why = reason.clone());
+            let line = quorate_core::msg!(
+                "editor.runtime_error",
+                line = *line,
+                reason = reason.clone()
+            );
             html! { <p class="editor-status error" data-testid="program-status">{ inline_markup(&render(&line, lang)) }</p> }
         }
         (None, _) if props.verification_status.is_some() => html! {
@@ -128,7 +131,7 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
             let description = description.or(props.description.as_deref());
             html! {
                 <div class="editor-status" data-testid="program-status">
-                    { inline_markup(description.unwrap_or(page.t(key!("editor.type")))) }{ " " }
+                    { inline_markup(description.unwrap_or(page.t(key!("editor.typing_hint")))) }{ " " }
                     <details class="builtin-help">
                         <summary>{ page.t(key!("editor.builtins")) }</summary>
                         <dl>

@@ -74,7 +74,7 @@ pub(crate) fn GifButton(props: &GifButtonProps) -> Html {
                 let saved =
                     gif.map(|gif| gif.map(|gif| file_io::save_bytes(&name, "image/gif", &gif)));
                 if !matches!(saved, Ok(None | Some(Ok(())))) {
-                    page.dispatch(Intent::Files(FilesIntent::Failed(msg!("file.unsaved"))));
+                    page.dispatch(Intent::Files(FilesIntent::Failed(msg!("file.save_failed"))));
                 }
             });
         }
@@ -85,15 +85,15 @@ pub(crate) fn GifButton(props: &GifButtonProps) -> Html {
                 <>
                     <button key="stop" type="button" data-testid="gif-cancel"
                         onclick={move |_| cancelled.set(true)}>
-                        { t(lang, key!("export.film.stop")) }
+                        { t(lang, key!("export.animation.stop")) }
                     </button>
                     <p class="files-progress" role="status" data-testid="gif-progress">
-                        { render(&msg!("export.film.done", done = progress as u32, all = total as u32), lang) }
+                        { render(&msg!("export.animation.progress", done = progress as u32, total = total as u32), lang) }
                     </p>
                 </>
             } else {
                 <button key="make" type="button" class="primary" data-testid="save-export" onclick={start}>
-                    { t(lang, key!("export.film.make")) }
+                    { t(lang, key!("export.animation.start")) }
                 </button>
             }
         </div>

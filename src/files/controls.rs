@@ -35,7 +35,7 @@ pub(crate) fn format_list(
     };
     html! {
         <fieldset class="files-formats">
-            <legend class="sr-only">{ t(lang, key!("export.what")) }</legend>
+            <legend class="sr-only">{ t(lang, key!("export.format")) }</legend>
             { for ExportKind::ALL.map(option) }
         </fieldset>
     }
@@ -67,10 +67,10 @@ pub(crate) fn options(
             }
             if current.kind == ExportKind::Gif {
                 <>
-                    <NumberField id="export-seconds" label={t(lang, key!("export.film.length"))} min={1} max={30}
+                    <NumberField id="export-seconds" label={t(lang, key!("export.animation.length"))} min={1} max={30}
                         value={current.seconds}
                         on_change={on_change.reform(move |seconds| ExportOptions { seconds, ..current })} />
-                    { switch("export-captions", t(lang, key!("export.film.tells")), current.narrate, toggle_captions) }
+                    { switch("export-captions", t(lang, key!("export.animation.narrate")), current.narrate, toggle_captions) }
                 </>
             }
             if current.kind == ExportKind::Sequence {
@@ -109,7 +109,7 @@ fn range_controls(
     };
     html! {
         <fieldset class="files-range">
-            <legend>{ t(lang, key!("export.part")) }</legend>
+            <legend>{ t(lang, key!("export.range")) }</legend>
             <div class="segmented">{ for RangeMode::ALL.map(button) }</div>
             if current.range_mode == RangeMode::LastEvents {
                 <NumberField id="export-last-count" label={t(lang, key!("export.last"))} min={1} max={MAX_EVENTS}

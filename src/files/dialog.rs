@@ -61,7 +61,7 @@ fn open_section(error: Option<&LocalizedMsg>, lang: Lang) -> Html {
             <span>{ t(lang, key!("export.drop")) }</span>
             if let Some(reason) = error {
                 <p class="files-error" role="alert" data-testid="file-error">
-                    { render(&msg!("file.rejected", why = reason.clone()), lang) }
+                    { render(&msg!("file.rejected", reason = reason.clone()), lang) }
                 </p>
             }
         </div>
@@ -80,7 +80,8 @@ fn Output(props: &OutputProps) -> Html {
     let export = &props.export;
     let (options, theme) = (export.options, export.settings.theme);
     let canvas = use_node_ref();
-    let on_error = page.callback::<()>(Intent::Files(FilesIntent::Failed(msg!("file.unsaved"))));
+    let on_error =
+        page.callback::<()>(Intent::Files(FilesIntent::Failed(msg!("file.save_failed"))));
     let save = {
         let (export, on_error) = (export.clone(), on_error.clone());
         move |_: MouseEvent| {

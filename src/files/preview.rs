@@ -62,7 +62,7 @@ pub(crate) fn Preview(props: &PreviewProps) -> Html {
                         { end.map_or_else(|| text.to_string(), |index| text[..index].to_owned()) }
                     </pre>
                     if let Some(count) = omitted {
-                        <p class="files-truncated">{ render(&msg!("export.more", count = count), lang) }</p>
+                        <p class="files-truncated">{ render(&msg!("export.truncated", count = count), lang) }</p>
                     }
                 </div>
             }

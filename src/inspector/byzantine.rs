@@ -54,7 +54,7 @@ pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
                 <dl data-testid="twins">
                     for (index, (to, report)) in props.detail.twins.iter().enumerate() {
                         <div key={index} class={classes!("field", twin_class(index))}>
-                            <dt>{ render(&msg!("node.told", to = peer_list(*to, lang).as_str()), lang) }</dt>
+                            <dt>{ render(&msg!("node.twin_peers", to = peer_list(*to, lang).as_str()), lang) }</dt>
                             <dd>
                                 { render(&report.role, lang) }
                                 { report.caption.iter().map(|message| format!(" · {}", render(message, lang))).collect::<String>() }

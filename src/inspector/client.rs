@@ -91,21 +91,21 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
         move |event: Event| target.set((selected_index(&event) as u8).checked_sub(1).map(NodeId))
     };
     let (class, state) = match detail.pending {
-        Some(_) => ("pending", key!("client.waits")),
+        Some(_) => ("pending", key!("client.waiting")),
         None => ("neutral", key!("client.idle")),
     };
     html! {
         <>
             <div class="panel-head">
-                <h2>{ render_capitalized(&msg!("peer.client", who = detail.id), lang) }</h2>
+                <h2>{ render_capitalized(&msg!("peer.client", client = detail.id), lang) }</h2>
                 <span class={classes!("pill", class)}>{ t(lang, state) }</span>
             </div>
             <dl hidden={detail.pending.is_none() && detail.queued == 0}>
                 if let Some((pending, node, tries)) = detail.pending {
                     <>
-                        { row(t(lang, key!("client.waits_for")), format_command(pending, lang)) }
-                        { row(t(lang, key!("client.asked")), render(&msg!("peer.node", who = node), lang)) }
-                        { row(t(lang, key!("client.tries")), tries.to_string()) }
+                        { row(t(lang, key!("client.pending_request")), format_command(pending, lang)) }
+                        { row(t(lang, key!("client.last_contacted")), render(&msg!("peer.node", node = node), lang)) }
+                        { row(t(lang, key!("client.attempts")), tries.to_string()) }
                     </>
                 }
                 { row(t(lang, key!("client.queued")), detail.queued.to_string()) }
@@ -123,12 +123,12 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
                 <NumberField id="request-value" label={t(lang, key!("client.value"))} min={0} max={MAX_VALUE} {value}
                     on_change={on_value} {on_invalid} />
                 <div class="param">
-                    <label for="request-node">{ t(lang, key!("client.at")) }</label>
+                    <label for="request-node">{ t(lang, key!("client.target")) }</label>
                     <select id="request-node" data-testid="request-node" onchange={on_target}>
                         <option selected={target.is_none()}>{ t(lang, key!("client.any_node")) }</option>
                         for node in (0..props.nodes).map(NodeId) {
                             <option key={node.0} selected={*target == Some(node)}>
-                                { render_capitalized(&msg!("peer.node", who = node), lang) }
+                                { render_capitalized(&msg!("peer.node", node = node), lang) }
                             </option>
                         }
                     </select>

@@ -97,7 +97,7 @@ fn direction_row(fault: LinkFault, lang: Lang) -> Html {
     } else if fault.degradation != LinkOverride::default() {
         ("pending", key!("link.is_degraded"))
     } else {
-        ("success", key!("link.is_fine"))
+        ("success", key!("link.is_healthy"))
     };
     html! {
         <div class="row direction">

@@ -62,7 +62,7 @@ pub(crate) fn MessagePanel(props: &MessagePanelProps) -> Html {
                 </Button>
                 <Button id="delay" intent={Intent::ApplyAction(Action::Delay { message: key, by: DELAY_BY })}
                     disabled={settled}>
-                    { render(&msg!("message.delay", by = DELAY_BY), lang) }
+                    { render(&msg!("message.delay", duration = DELAY_BY), lang) }
                 </Button>
                 <Button id="duplicate" intent={Intent::ApplyAction(Action::Duplicate(key))} disabled={settled}>
                     { t(lang, key!("message.duplicate")) }
@@ -98,20 +98,20 @@ fn delivery_status(
             let remaining = due.saturating_sub(now);
             (
                 "pending",
-                render(&msg!("delivery.in_flight", left = remaining), lang),
+                render(&msg!("delivery.in_flight", duration = remaining), lang),
             )
         }
         DeliveryStatus::Deferred => ("pending", t(lang, key!("delivery.queued")).to_owned()),
         DeliveryStatus::Delivered(at) => (
             "success",
-            render(&msg!("delivery.delivered", at = at), lang),
+            render(&msg!("delivery.delivered", time = at), lang),
         ),
         DeliveryStatus::Lost(at, loss) => {
             let reason = match loss {
-                LossReason::Random => msg!("delivery.lost_randomly", at = at),
-                LossReason::Cut => msg!("delivery.lost_by_cut", at = at),
-                LossReason::ReceiverDown => msg!("delivery.lost_receiver_down", at = at),
-                LossReason::Dropped => msg!("delivery.lost_dropped", at = at),
+                LossReason::Random => msg!("delivery.lost_randomly", time = at),
+                LossReason::Cut => msg!("delivery.lost_by_cut", time = at),
+                LossReason::ReceiverDown => msg!("delivery.lost_receiver_down", time = at),
+                LossReason::Dropped => msg!("delivery.lost_dropped", time = at),
             };
             ("danger", render(&reason, lang))
         }

@@ -85,9 +85,9 @@ pub fn Inspector(props: &InspectorProps) -> Html {
 
 fn empty_state(lang: Lang, partitioning: bool) -> Html {
     let hint = if partitioning {
-        key!("inspect.splitting")
+        key!("inspect.partitioning")
     } else {
-        key!("inspect.nothing")
+        key!("inspect.empty")
     };
     html! {
         <div class="empty">
@@ -102,8 +102,8 @@ pub(crate) fn title(selection: Selection, lang: Lang) -> String {
     match selection {
         Selection::Nothing => String::new(),
         Selection::Nodes(nodes) if nodes.is_empty() => String::new(),
-        Selection::Node(id) => render_capitalized(&msg!("peer.node", who = id), lang),
-        Selection::Client(id) => render_capitalized(&msg!("peer.client", who = id), lang),
+        Selection::Node(id) => render_capitalized(&msg!("peer.node", node = id), lang),
+        Selection::Client(id) => render_capitalized(&msg!("peer.client", client = id), lang),
         Selection::Link(a, b) => format!("{} – {}", peer_name(a, lang), peer_name(b, lang)),
         Selection::Message(_) => t(lang, key!("inspect.message")).to_owned(),
         Selection::Nodes(_) => render(&msg!("inspect.nodes", nodes = selection.nodes()), lang),

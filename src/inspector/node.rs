@@ -54,7 +54,7 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
     html! {
         <>
             <div class="panel-head">
-                <h2>{ render_capitalized(&msg!("peer.node", who = id), lang) }</h2>
+                <h2>{ render_capitalized(&msg!("peer.node", node = id), lang) }</h2>
                 <span class={classes!("pill", color_class(detail.view.tone))} data-testid="role"
                     hidden={detail.status == NodeStatus::Down}>
                     { render(&detail.view.role, lang) }
@@ -99,7 +99,7 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
                     <div key={index} class="field timer">
                         <dt>{ render(name, lang) }</dt>
                         <dd>
-                            { render(&msg!("node.timer_left", left = due.saturating_sub(now)), lang) }
+                            { render(&msg!("node.timer_left", duration = due.saturating_sub(now)), lang) }
                             <Button id={FIRE_TIMER_IDS[index.min(3)]} class="tiny" hint={t(lang, key!("node.fire_timer_hint"))}
                                 intent={Intent::ApplyAction(Action::FireTimer { node: id, timer: index as u8 })}
                                 disabled={detail.status != NodeStatus::Up}>
@@ -109,7 +109,7 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
                     </div>
                 }
                 if detail.status == NodeStatus::Down {
-                    { row(t(lang, key!("node.seen_on_disk")), t(lang, if detail.disk_lost { key!("stage.disk_lost") } else { key!("node.disk_only") })) }
+                    { row(t(lang, key!("node.data")), t(lang, if detail.disk_lost { key!("stage.disk_lost") } else { key!("node.durable_only") })) }
                 }
             </dl>
             if !detail.admin_commands.is_empty() && detail.status == NodeStatus::Up {

@@ -28,9 +28,9 @@ fn property_row(state: &PropertyState, lang: Lang) -> Html {
     let (class, status_id, key) = match state.status {
         PropertyStatus::Holds => ("success", "holds", key!("properties.holds")),
         PropertyStatus::Pending => ("pending", "pending", key!("properties.pending")),
-        PropertyStatus::Blocked => ("pending", "blocked", key!("properties.waits")),
+        PropertyStatus::Blocked => ("pending", "blocked", key!("properties.blocked")),
         PropertyStatus::Reached => ("success", "reached", key!("properties.reached")),
-        PropertyStatus::Violated => ("danger", "violated", key!("properties.broken")),
+        PropertyStatus::Violated => ("danger", "violated", key!("properties.violated")),
         PropertyStatus::NotGuaranteed => (
             "neutral",
             "not-guaranteed",
@@ -56,8 +56,8 @@ fn property_row(state: &PropertyState, lang: Lang) -> Html {
             if let Some(position) = state.violated_at {
                 <Button id="jump-to-violation" intent={seek_to_violation(position)} class="small">
                     { render(&match state.status {
-                        PropertyStatus::NotGuaranteed => msg!("properties.jump_there", at = position.at),
-                        _ => msg!("properties.jump", at = position.at),
+                        PropertyStatus::NotGuaranteed => msg!("properties.jump_there", time = position.at),
+                        _ => msg!("properties.jump", time = position.at),
                     }, lang) }
                 </Button>
             }
@@ -93,7 +93,7 @@ fn history_row(op: &ClientOp, many_clients: bool, lang: Lang) -> Html {
             (Command::Read { .. }, None) => (
                 "success",
                 "answered",
-                t(lang, key!("history.nothing_there")).to_owned(),
+                t(lang, key!("history.no_value")).to_owned(),
             ),
             _ => (
                 "success",
@@ -119,7 +119,7 @@ fn history_row(op: &ClientOp, many_clients: bool, lang: Lang) -> Html {
         Some((_, Response::Indeterminate)) => (
             "pending",
             "indeterminate",
-            t(lang, key!("history.unsure")).to_owned(),
+            t(lang, key!("history.outcome_unknown")).to_owned(),
         ),
         Some((_, Response::Redirect(_) | Response::Busy)) => (
             "pending",
@@ -138,13 +138,13 @@ fn history_row(op: &ClientOp, many_clients: bool, lang: Lang) -> Html {
     let timing = match op.answered {
         Some((at, _)) => render(
             &msg!(
-                "history.took",
-                at = op.invoked_at,
-                span = at.saturating_sub(op.invoked_at)
+                "history.completed_at",
+                time = op.invoked_at,
+                duration = at.saturating_sub(op.invoked_at)
             ),
             lang,
         ),
-        None => render(&msg!("history.since", at = op.invoked_at), lang),
+        None => render(&msg!("history.invoked_at", time = op.invoked_at), lang),
     };
     html! {
         <li key={format!("{}-{}", op.client.0, op.number)}
@@ -157,15 +157,15 @@ fn history_row(op: &ClientOp, many_clients: bool, lang: Lang) -> Html {
                 { description }
                 <span class="muted small-text">{ latency_text(op, lang) }</span>
                 if op.in_conflict {
-                    <span class="anomaly-label">{ t(lang, key!("history.clash")) }</span>
+                    <span class="anomaly-label">{ t(lang, key!("history.conflict")) }</span>
                 }
             </span>
             <span class="row-end">
                 // Jumps to the response message, whose causes explain the result.
                 if op.answered.is_some() {
                     <Button id="show-response" intent={Intent::ShowResponse(op.client, op.number)}
-                        class="tiny" hint={t(lang, key!("history.look_hint"))}>
-                        { t(lang, key!("history.look")) }
+                        class="tiny" hint={t(lang, key!("history.show_hint"))}>
+                        { t(lang, key!("history.show")) }
                     </Button>
                 }
                 <span class={classes!("pill", class)}>{ state }</span>

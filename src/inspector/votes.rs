@@ -34,12 +34,12 @@ fn is_byzantine(stage: &ClusterView, node: NodeId) -> bool {
 fn vote_status(tally: &Tally, stage: &ClusterView, node: NodeId) -> (&'static str, TextKey) {
     let condition = stage.nodes.get(node.index()).map(|node| node.status);
     match condition {
-        _ if tally.yes.contains(node) => ("success", key!("ballot.yes")),
-        _ if tally.no.contains(node) => ("danger", key!("ballot.no")),
-        _ if tally.possible.contains(node) => ("pending", key!("ballot.asked")),
-        Some(NodeStatus::Down) => ("unavailable", key!("ballot.down")),
-        Some(NodeStatus::Paused) => ("unavailable", key!("ballot.paused")),
-        _ if stage.is_partitioned() => ("unavailable", key!("ballot.cut_off")),
-        _ => ("unavailable", key!("ballot.silent")),
+        _ if tally.yes.contains(node) => ("success", key!("vote_state.yes")),
+        _ if tally.no.contains(node) => ("danger", key!("vote_state.no")),
+        _ if tally.possible.contains(node) => ("pending", key!("vote_state.asked")),
+        Some(NodeStatus::Down) => ("unavailable", key!("vote_state.down")),
+        Some(NodeStatus::Paused) => ("unavailable", key!("vote_state.paused")),
+        _ if stage.is_partitioned() => ("unavailable", key!("vote_state.cut_off")),
+        _ => ("unavailable", key!("vote_state.silent")),
     }
 }

@@ -26,9 +26,9 @@ pub(crate) fn card(
     let lang = page.lang;
     let toggle_label = |apart: bool| {
         if apart {
-            key!("intersection.apart")
+            key!("intersection.separate")
         } else {
-            key!("intersection.together")
+            key!("intersection.recombine")
         }
     };
     let apart = groups.is_separated();
@@ -89,7 +89,7 @@ fn candidates(groups: &QuorumPicker, page: &AppContext) -> Html {
         <>
             <div class="glyphs">{ for quorums.iter().map(button) }</div>
             <p class="tried">
-                <span data-testid="intersection-tried">{ render(&msg!("intersection.tried", n = n, of = total), page.lang) }</span>
+                <span data-testid="intersection-tried">{ render(&msg!("intersection.tried", n = n, total = total), page.lang) }</span>
                 <Button id="intersection-reset" class="link" intent={Intent::Intersection(IntersectionIntent::Reset)}>{ page.t(key!("intersection.reset")) }</Button>
             </p>
         </>
@@ -152,7 +152,7 @@ fn next_button(groups: &QuorumPicker, from_intro: bool, page: &AppContext) -> Ht
             let emphasized = groups.tried.len() >= ATTEMPTS_BEFORE_SKIP;
             button(
                 "intersection-try-remaining",
-                key!("intersection.rest"),
+                key!("intersection.try_remaining"),
                 emphasized,
                 Intent::Intersection(IntersectionIntent::TryRemaining),
             )

@@ -19,8 +19,8 @@ pub(crate) fn intersection_summary(spec: &ProtocolInfo, lang: Lang) -> Html {
         .iter()
         .position(|rule| !rule.is_guaranteed());
     let (class, text) = match first_disjoint {
-        None => ("guaranteed", key!("intersection.given")),
-        Some(_) => ("not-guaranteed", key!("intersection.not_given")),
+        None => ("guaranteed", key!("intersection.guaranteed")),
+        Some(_) => ("not-guaranteed", key!("intersection.not_guaranteed")),
     };
     let intent = Intent::Intersection(IntersectionIntent::OpenForRun(
         first_disjoint.unwrap_or_default(),

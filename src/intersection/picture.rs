@@ -261,11 +261,11 @@ impl IntersectionPicture {
             Membership::Neither => ("", msg!("intersection.node", node = name_arg(props, id))),
             Membership::First => (
                 "quorum-a",
-                msg!("intersection.node.one", node = name_arg(props, id)),
+                msg!("intersection.node.first", node = name_arg(props, id)),
             ),
             Membership::Second => (
                 "quorum-b",
-                msg!("intersection.node.other", node = name_arg(props, id)),
+                msg!("intersection.node.second", node = name_arg(props, id)),
             ),
             Membership::Both => (
                 "quorum-a quorum-b",

@@ -166,20 +166,20 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
                     </Button>
                     if props.user_lectures.is_empty() {
                         <Button id="lecture-create" class="lesson lecture" intent={Intent::Lecture(LectureIntent::Open(true))}>
-                            { outline_icon(Icon::Bookmark) }<span>{ page.t(key!("lecture.make")) }</span>
+                            { outline_icon(Icon::Bookmark) }<span>{ page.t(key!("lecture.create")) }</span>
                         </Button>
                     }
                     <div class="head">
                         <h3>{ page.t(key!("library.lessons")) }</h3>
-                        <span>{ render(&msg!("library.done", count = props.progress.count() as u32, of = lesson_count()), page.lang) }</span>
+                        <span>{ render(&msg!("library.done", count = props.progress.count() as u32, total = lesson_count()), page.lang) }</span>
                     </div>
                     <ol>{ for lessons }</ol>
                 </section>
                 <div class="library-results">
-                    <div class="views library-tabs" role="group" aria-label={page.t(key!("library.shelves"))} hidden={is_searching}>
-                        { tab(LibraryTab::Systems, key!("library.shelf.systems"), "library-tab-systems") }
-                        { tab(LibraryTab::Runs, key!("library.shelf.runs"), "library-tab-runs") }
-                        { tab(LibraryTab::Articles, key!("library.shelf.articles"), "library-tab-articles") }
+                    <div class="views library-tabs" role="group" aria-label={page.t(key!("library.sections"))} hidden={is_searching}>
+                        { tab(LibraryTab::Systems, key!("library.section.systems"), "library-tab-systems") }
+                        { tab(LibraryTab::Runs, key!("library.section.runs"), "library-tab-runs") }
+                        { tab(LibraryTab::Articles, key!("library.section.articles"), "library-tab-articles") }
                     </div>
                     { for groups.into_iter().map(|(group_tab, title, id, presets)| html! {
                         <section key={id} data-testid={id} hidden={presets.is_empty() || !is_searching && group_tab != *tab_state}>
@@ -187,7 +187,7 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
                             <ul class={id}>{ for presets }</ul>
                         </section>
                     }) }
-                    <p class="muted" data-testid="library-no-results" hidden={!no_results}>{ page.t(key!("library.nothing")) }</p>
+                    <p class="muted" data-testid="library-no-results" hidden={!no_results}>{ page.t(key!("library.no_results")) }</p>
                 </div>
             </div>
         </Dialog>
@@ -211,7 +211,7 @@ fn lessons(props: &LibraryProps, query: &str, page: &AppContext) -> Vec<Html> {
                     class={classes!("lesson", done.then_some("done"), is_current.then_some("current"))}>
                     <i>{ if done { outline_icon(Icon::Check) } else { html! { lesson.number } } }</i>
                     <span>{ lesson.title.in_lang(lang) }</span>
-                    <small>{ if is_current { page.t(key!("library.here")) } else { "" } }</small>
+                    <small>{ if is_current { page.t(key!("library.continue")) } else { "" } }</small>
                 </Button>
             </li>
         }

@@ -65,7 +65,7 @@ fn card(system: &'static RealSystem, page: &AppContext) -> Html {
                 DemoRef::Run(scenario) => Intent::OpenRealSystem(&system.name, scenario),
                 step => demo_intent(step),
             };
-            html! { <Button {id} {intent} hint={page.t(key!("library.see"))}>{ content }</Button> }
+            html! { <Button {id} {intent} hint={page.t(key!("library.open_run"))}>{ content }</Button> }
         }
         None => html! { <div data-testid={id}>{ content }</div> },
     };
@@ -77,14 +77,14 @@ fn experiment_summary(system: &RealSystem, page: &AppContext) -> Option<Html> {
     let summary = |experiment: &PartitionTest| {
         let (writes, confirmed, lost) = (experiment.writes, experiment.confirmed, experiment.lost);
         let summary = msg!(
-            "library.tried.came",
-            with = experiment.setup.as_str(),
+            "library.measured.result",
+            setup = experiment.setup.as_str(),
             confirmed = confirmed,
             lost = lost
         );
         let method = msg!(
-            "library.tried.how",
-            on = experiment.date.as_str(),
+            "library.measured.method",
+            date = experiment.date.as_str(),
             writes = writes
         );
         (render(&summary, page.lang), render(&method, page.lang))
@@ -93,7 +93,7 @@ fn experiment_summary(system: &RealSystem, page: &AppContext) -> Option<Html> {
     let (_, method) = results.first()?;
     Some(html! {
         <small class="tried" title={method.clone()}>
-            <b>{ page.t(key!("library.tried")) }</b>
+            <b>{ page.t(key!("library.measured")) }</b>
             { for results.iter().map(|(summary, _)| html! { <span>{ summary }</span> }) }
         </small>
     })
@@ -107,7 +107,7 @@ pub(crate) fn claim_items(query: &str, page: &AppContext) -> Vec<Html> {
             let id = format!("{id}-{}", claim.id);
             demo.map(|demo| html! { <Button {id} class="link" intent={demo_intent(demo)}>{ page.t(key) }</Button> })
         };
-        let see = link("claim", claim.demo(), key!("library.see"));
+        let see = link("claim", claim.demo(), key!("library.open_run"));
         let code = link("code", claim.code_demo(), key!("library.code"));
         html! {
             <li key={claim.id.clone()}>

@@ -34,15 +34,15 @@ pub(crate) fn bounds_form(page: &AppContext, state: &SearchState) -> Html {
     let start_time = format_duration(job.from, lang);
     html! {
         <div class="search-bounds">
-            <p>{ inline_markup(&render(&msg!("search.intro", at = &*start_time), lang)) }</p>
-            <h3 class="eyebrow">{ t(lang, key!("search.allow")) }</h3>
+            <p>{ inline_markup(&render(&msg!("search.intro", time = &*start_time), lang)) }</p>
+            <h3 class="eyebrow">{ t(lang, key!("search.budgets")) }</h3>
             { for applicable_of(&labels::PRIMARY_BUDGETS).map(budget) }
             <NumberField id="search-requests" label={t(lang, key!("search.requests"))} min={0} max={MAX_REQUESTS}
                 value={u32::from(job.extra_requests)}
                 on_change={change(page, |count| SearchIntent::SetRequests(count as u8))} />
             <details class="search-advanced">
                 <summary>{ t(lang, key!("search.advanced")) }</summary>
-                <p class="muted small-text">{ t(lang, key!("search.advanced.why")) }</p>
+                <p class="muted small-text">{ t(lang, key!("search.advanced.hint")) }</p>
                 { for applicable_of(&labels::LIVENESS_BUDGETS).map(budget) }
                 <NumberField id="search-max-states" label={t(lang, key!("search.states"))} min={KILOSTATE_RANGE.0}
                     max={KILOSTATE_RANGE.1} step={100} value={job.max_states / 1_000}
@@ -86,7 +86,7 @@ fn warnings(subject: &SearchTarget, lang: Lang) -> Html {
             let note = msg!(
                 "search.rule_needs_faults",
                 rule = t(lang, rule.name),
-                what = &*list
+                faults = &*list
             );
             notes.push(render(&note, lang));
         }

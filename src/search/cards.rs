@@ -37,7 +37,7 @@ fn card(subject: &SearchTarget, index: usize, counterexample: &Counterexample, l
         <section key={index} class="search-card violated" data-testid="counterexample"
             data-property={counterexample.property.as_str()}>
             <h3><span class="search-icon" aria-hidden="true">{ "✕" }</span>{ t(lang, key!("search.found")) }</h3>
-            <p class="search-property">{ render_capitalized(&msg!("bar.broken", promise = property), lang) }</p>
+            <p class="search-property">{ render_capitalized(&msg!("bar.violated", property = property), lang) }</p>
             <p class="muted">
                 { render(&msg!("search.found.steps", count = count), lang) }
                 if counterexample.is_liveness {
@@ -74,9 +74,9 @@ pub(crate) fn coverage(state: &SearchState, lang: Lang) -> Html {
         return html! { <div hidden=true /> };
     };
     let no_result_key = match coverage {
-        coverage if coverage.is_complete() => key!("search.not_found.all"),
+        coverage if coverage.is_complete() => key!("search.not_found.exhaustive"),
         coverage if coverage.was_cancelled() => key!("search.not_found.stopped"),
-        _ => key!("search.not_found.part"),
+        _ => key!("search.not_found.partial"),
     };
     html! {
         <section class="search-card" data-testid="search-coverage">
@@ -147,7 +147,7 @@ fn not_covered(
 /// Explains a worker failure and shows its error message.
 pub(crate) fn failure(error: &WorkerFailure, lang: Lang) -> Html {
     let reason = if error.had_started {
-        key!("search.failed.why")
+        key!("search.failed.out_of_memory")
     } else {
         key!("search.failed.load")
     };
@@ -156,7 +156,7 @@ pub(crate) fn failure(error: &WorkerFailure, lang: Lang) -> Html {
             <h3>{ t(lang, key!("search.failed")) }</h3>
             <p>{ t(lang, reason) }</p>
             <p class="muted small-text" hidden={error.message.is_empty()}>
-                { render(&msg!("search.failed.error", what = &*error.message), lang) }
+                { render(&msg!("search.failed.error", error = &*error.message), lang) }
             </p>
         </section>
     }

@@ -69,7 +69,7 @@ fn other_run_notice(state: &SearchState, is_current_run: bool, lang: Lang) -> Ht
         <div class="search-origin" hidden={other.is_none()}>
             if let Some(subject) = other {
                 <p>
-                    { render(&msg!("search.other_run", at = subject.job.from), lang) }
+                    { render(&msg!("search.other_run", time = subject.job.from), lang) }
                     { " " }
                     <Button id="search-go-to-run" intent={Intent::Search(SearchIntent::GoToSearchedRun)} class="small">
                         { t(lang, key!("search.go_to_origin")) }
@@ -95,12 +95,12 @@ fn progress_panel(state: &SearchState, lang: Lang) -> Html {
         pass = u32::from(progress.pass),
         passes = u32::from(progress.pass_count),
         topic = t(lang, labels::property_group_label(progress.group)),
-        way = t(lang, labels::strategy_label(progress.strategy))
+        strategy = t(lang, labels::strategy_label(progress.strategy))
     );
     html! {
         <div class="search-progress" data-testid="search-progress">
             <p class="search-status">{ render(&searching, lang) }</p>
-            <progress max="100" value={percent.to_string()} aria-label={t(lang, key!("search.count.share"))} />
+            <progress max="100" value={percent.to_string()} aria-label={t(lang, key!("search.count.progress"))} />
             { statistics(&progress, state, lang) }
         </div>
     }
@@ -108,8 +108,8 @@ fn progress_panel(state: &SearchState, lang: Lang) -> Html {
 
 fn statistics(progress: &SearchProgress, state: &SearchState, lang: Lang) -> Html {
     let limit = msg!(
-        "search.count.of",
-        most = &*labels::format_thousands(progress.max_states.into())
+        "search.count.limit",
+        max = &*labels::format_thousands(progress.max_states.into())
     );
     let speed = state.states_per_second.map_or_else(
         || "–".to_owned(),

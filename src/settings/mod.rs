@@ -102,7 +102,7 @@ fn clients(form: &SettingsForm) -> Html {
                 hint={t(lang, key!("clients.timeout_hint"))} unit={t(lang, key!("unit.ms"))} min={100} max={60_000}
                 step={100} value={millis(clients.timeout)}
                 on_change={change(|clients, span| clients.timeout = Micros::from_millis(span.into()))} />
-            <NumberField id="request-interval" label={t(lang, key!("clients.busy"))} hint={t(lang, key!("clients.busy_hint"))}
+            <NumberField id="request-interval" label={t(lang, key!("clients.think_time"))} hint={t(lang, key!("clients.think_time_hint"))}
                 unit={t(lang, key!("unit.ms"))} min={0} max={60_000} step={100}
                 value={clients.request_interval.map_or(0, millis)}
                 on_change={change(|clients, every| {
@@ -174,7 +174,7 @@ fn about(spec: &ProtocolInfo, lang: Lang) -> Html {
     html! {
         <>
             <details class="collapsible" data-testid="protocol-description">
-                <summary><h2 class="eyebrow">{ t(lang, key!("settings.essay")) }</h2></summary>
+                <summary><h2 class="eyebrow">{ t(lang, key!("settings.about_protocol")) }</h2></summary>
                 for (index, paragraph) in essay.split(" // ").enumerate() {
                     <p key={index}>{ inline_markup(paragraph) }</p>
                 }

@@ -61,7 +61,7 @@ pub(crate) fn network(form: &SettingsForm) -> Html {
     html! {
         <>
             <div class="param">
-                <label for="delay-distribution">{ t(lang, key!("network.shape")) }</label>
+                <label for="delay-distribution">{ t(lang, key!("network.distribution")) }</label>
                 <select id="delay-distribution" data-testid="delay-distribution" data-selected-index={selected.to_string()}
                     onchange={on_distribution}>
                     for (index, key) in DISTRIBUTION_NAMES.iter().enumerate() {

@@ -116,7 +116,11 @@ fn field_error(form: &SettingsForm, id: &str) -> Option<String> {
     }
     let other = form.spec.params.iter().find(|param| param.id == error.id)?;
     let name = t(form.page.lang, other.name);
-    let reason = msg!("error.then", other = name, why = error.reason.clone());
+    let reason = msg!(
+        "error.conflicting_param",
+        other = name,
+        reason = error.reason.clone()
+    );
     (error.changed.as_deref() == Some(id)).then(|| render(&reason, form.page.lang))
 }
 

@@ -90,12 +90,12 @@ fn property_badge(
     let (class, icon, label, short) = match violated.next() {
         Some(_) if hide_spoilers => return Html::default(),
         Some(state) => {
-            let name = msg!("bar.broken", promise = page.t(state.property.name));
+            let name = msg!("bar.violated", property = page.t(state.property.name));
             (
                 "violated",
                 Icon::BrokenShield,
                 name,
-                Some(msg!("bar.broken.short")),
+                Some(msg!("bar.violated.short")),
             )
         }
         None => {
@@ -105,13 +105,21 @@ fn property_badge(
                 .count() as u32;
             let count = properties.len() as u32 - not_guaranteed;
             let (label, short) = match not_guaranteed {
-                0 => (msg!("bar.hold", count = count), None),
+                0 => (msg!("bar.properties_hold", count = count), None),
                 _ => {
-                    let label = msg!("bar.hold_not", count = count, not = not_guaranteed);
+                    let label = msg!(
+                        "bar.properties_partly_hold",
+                        count = count,
+                        not_guaranteed = not_guaranteed
+                    );
                     let total = count + not_guaranteed;
                     (
                         label,
-                        Some(msg!("bar.hold_not.short", count = count, of = total)),
+                        Some(msg!(
+                            "bar.properties_partly_hold.short",
+                            count = count,
+                            total = total
+                        )),
                     )
                 }
             };
@@ -157,7 +165,7 @@ fn menu(theme: Theme, open: bool, page: &AppContext) -> Html {
                 <Button id="theme" intent={Intent::Theme(theme.next())}>{ page.t(name) }<kbd>{ "T" }</kbd></Button>
                 <hr />
                 { open.then(single_file_url).flatten().map(|url| html! {
-                    <a class="download" href={url} download="quorate.html" data-testid="one-file">{ page.t(key!("bar.one_file")) }</a>
+                    <a class="download" href={url} download="quorate.html" data-testid="one-file">{ page.t(key!("bar.download_offline")) }</a>
                 }) }
                 <Button id="help" intent={Intent::OpenTool(Tool::Help)}>{ page.t(key!("header.help")) }<kbd>{ "?" }</kbd></Button>
             </div>

@@ -75,7 +75,7 @@ fn speed_picker(chosen: Speed, automatic: bool, page: &AppContext) -> Html {
         <select class="speed-picker" data-testid="speed" data-selected-index={(chosen as usize).to_string()} data-auto-speed={automatic.to_string()}
             title={page.t(key!("playback.speed"))} aria-label={page.t(key!("playback.speed"))} {onchange}>
             { for Speed::ALL.into_iter().map(option) }
-            <option key="pace">{ if automatic { "✓ " } else { "" } }{ page.t(key!("playback.pace")) }</option>
+            <option key="pace">{ if automatic { "✓ " } else { "" } }{ page.t(key!("playback.auto_speed")) }</option>
         </select>
     }
 }

@@ -54,8 +54,8 @@ pub fn StatusLineView(props: &StatusLineProps) -> Html {
     let (heading, body) = match (props.awaiting_answer, props.audience_prompt) {
         (true, Some(prompt)) => (page.t(prompt).to_owned(), String::new()),
         (true, None) => (
-            page.t(key!("status.guess")).to_owned(),
-            page.t(key!("status.guess.then")).to_owned(),
+            page.t(key!("status.quiz")).to_owned(),
+            page.t(key!("status.quiz.body")).to_owned(),
         ),
         (false, _) => (format(&status.headline), format(&status.body)),
     };

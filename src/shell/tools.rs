@@ -53,7 +53,7 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
     html! {
         <nav class="tools floating left" aria-label={page.t(key!("tools.label"))} data-testid="tools">
             { tool("tool-kill", Icon::Kill, kill, key!("tools.kill_hint"), Intent::ArmTool(PendingTool::Kill), props.pointer.armed() == Some(PendingTool::Kill)) }
-            { tool("tool-partition", Icon::Partition, key!("tools.split"), key!("tools.split_hint"), Intent::PartitionMode(!props.pointer.is_partitioning()), props.pointer.is_partitioning()) }
+            { tool("tool-partition", Icon::Partition, key!("tools.partition"), key!("tools.partition_hint"), Intent::PartitionMode(!props.pointer.is_partitioning()), props.pointer.is_partitioning()) }
             { tool("tool-cut", Icon::Cut, key!("tools.cut"), key!("tools.cut_hint"), Intent::ArmTool(PendingTool::Cut), props.pointer.armed() == Some(PendingTool::Cut)) }
             { tool("request", Icon::Request, key!("tools.request"), key!("tools.request_hint"), Intent::WriteNextValue, false) }
             <hr />
@@ -75,7 +75,7 @@ pub(crate) fn layout_switcher(current: LayoutName, has_logs: bool, lang: Lang) -
     let layout = |layout: LayoutName| {
         let name = match layout {
             LayoutName::Ring => key!("layout.ring"),
-            LayoutName::Chart => key!("layout.chart"),
+            LayoutName::Chart => key!("layout.flow"),
             LayoutName::Logs => key!("layout.logs"),
         };
         html! {
@@ -104,14 +104,14 @@ pub(crate) fn FaultSummary(props: &FaultSummaryProps) -> Html {
         let is_proper_subset =
             !selected.is_empty() && usize::from(selected.len()) < stage.nodes.len();
         let prompt = if selected.is_empty() {
-            t(lang, key!("tools.choose")).to_owned()
+            t(lang, key!("tools.choose_partition")).to_owned()
         } else {
-            render(&msg!("tools.chosen", nodes = selected), lang)
+            render(&msg!("tools.selected_nodes", nodes = selected), lang)
         };
         return html! {
             <div class="faults prompt" data-testid="partition-prompt">
                 <span>{ prompt }</span>
-                <Button id="partition-confirm" intent={Intent::PartitionSelection} disabled={!is_proper_subset}>{ t(lang, key!("tools.cut_off")) }</Button>
+                <Button id="partition-confirm" intent={Intent::PartitionSelection} disabled={!is_proper_subset}>{ t(lang, key!("tools.apply_partition")) }</Button>
                 <Button id="partition-cancel" class="quiet" intent={Intent::PartitionMode(false)}>{ t(lang, key!("tools.cancel")) }</Button>
             </div>
         };
@@ -162,7 +162,9 @@ fn describe_faults(stage: &ClusterView) -> Vec<LocalizedMsg> {
         messages.push(msg!("faults.paused", nodes = paused));
     }
     match first_faulty_link(stage) {
-        _ if !partitioned.is_empty() => messages.push(msg!("faults.apart", nodes = partitioned)),
+        _ if !partitioned.is_empty() => {
+            messages.push(msg!("faults.partitioned", nodes = partitioned))
+        }
         Some((from, to)) if stage.faults.len() <= 2 => {
             messages.push(msg!("faults.link", from = from, to = to));
         }

@@ -71,7 +71,7 @@ fn parts(node: &NodeDetail, stage: &ClusterView, in_selection: bool, lang: Lang)
         parts.push(tally_text(tally, lang));
     }
     if in_selection {
-        parts.push(t(lang, key!("stage.chosen")).to_owned());
+        parts.push(t(lang, key!("stage.selected_for_partition")).to_owned());
     }
     parts
 }
@@ -81,7 +81,7 @@ pub(crate) fn client_aria_label(client: &ClientDetail, lang: Lang) -> String {
     match client.pending {
         Some((command, node, _)) => {
             parts.push(render(
-                &msg!("stage.asks", what = command, node = node),
+                &msg!("stage.pending_request", command = command, node = node),
                 lang,
             ));
         }

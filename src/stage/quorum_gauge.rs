@@ -28,7 +28,7 @@ pub(crate) fn QuorumGaugeView(props: &QuorumGaugeProps) -> Html {
         title = tally.title.clone(),
         have = seating.yes_votes,
         need = seating.required,
-        seats = seating.seats.len() as u32
+        voters = seating.seats.len() as u32
     );
     let height = format_coord(f64::from(size) * seating.bounds.h / seating.bounds.w);
     html! {

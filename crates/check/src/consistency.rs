@@ -260,23 +260,27 @@ impl ConsistencyMonitor {
         let id = |ticket: OperationId| self.invocations[ticket].id;
         let shown = |value: Value| self.value_label(key, value);
         let generic_conflict = || {
-            let reason = msg!("anomaly.no_order", who = id(blocked).client);
+            let reason = msg!("anomaly.no_order", client = id(blocked).client);
             (reason, vec![id(blocked)])
         };
         match *conflict {
             Conflict::NeverWritten { .. } if self.pruned => generic_conflict(),
             Conflict::NeverWritten { value } => {
                 let client = id(blocked).client;
-                let reason = msg!("anomaly.never_written", who = client, what = shown(value));
+                let reason = msg!(
+                    "anomaly.never_written",
+                    client = client,
+                    value = shown(value)
+                );
                 (reason, vec![id(blocked)])
             }
             Conflict::NotYetWritten { value, write } => {
                 let (client, writer) = (id(blocked).client, id(write).client);
                 let label = shown(value);
                 let reason = msg!(
-                    "anomaly.not_yet",
-                    who = client,
-                    what = label,
+                    "anomaly.future_read",
+                    client = client,
+                    value = label,
                     writer = writer
                 );
                 (reason, vec![id(blocked), id(write)])
@@ -288,14 +292,14 @@ impl ConsistencyMonitor {
                     Command::Read { .. } => {
                         msg!(
                             "anomaly.had_read",
-                            who = id(newer_op).client,
-                            what = shown(new)
+                            client = id(newer_op).client,
+                            value = shown(new)
                         )
                     }
                     _ => msg!(
                         "anomaly.had_written",
-                        who = id(newer_op).client,
-                        what = shown(new)
+                        client = id(newer_op).client,
+                        value = shown(new)
                     ),
                 };
                 let client = id(blocked).client;
@@ -303,16 +307,16 @@ impl ConsistencyMonitor {
                     Command::CompareAndSwap { .. } => {
                         msg!(
                             "anomaly.stale_swap",
-                            who = client,
-                            what = shown(old),
-                            first = first
+                            client = client,
+                            value = shown(old),
+                            earlier_op = first
                         )
                     }
                     _ => msg!(
                         "anomaly.stale",
-                        who = client,
-                        what = shown(old),
-                        first = first
+                        client = client,
+                        value = shown(old),
+                        earlier_op = first
                     ),
                 };
                 (reason, vec![id(blocked), id(newer_op)])
@@ -320,10 +324,10 @@ impl ConsistencyMonitor {
             Conflict::SwappedTwice { value, other } => {
                 let (client, other_client) = (id(blocked).client, id(other).client);
                 let reason = msg!(
-                    "anomaly.twice",
-                    who = client,
-                    with = other_client,
-                    what = shown(value)
+                    "anomaly.double_swap",
+                    client = client,
+                    other_client = other_client,
+                    value = shown(value)
                 );
                 (reason, vec![id(blocked), id(other)])
             }
@@ -339,8 +343,8 @@ impl ConsistencyMonitor {
             &self.registers
         };
         match checker.history().values.text(value).parse() {
-            Ok(value) => msg!("anomaly.value", what = Command::Write { key, value }),
-            Err(_) => msg!("anomaly.nothing", key = &*key.letter().to_string()),
+            Ok(value) => msg!("anomaly.value", value = Command::Write { key, value }),
+            Err(_) => msg!("anomaly.no_value", key = &*key.letter().to_string()),
         }
     }
 }

@@ -185,9 +185,9 @@ impl Monitor {
                 at: world.now(),
                 message: msg!(
                     "violation.final",
-                    who = node,
-                    what = decree.command,
-                    place = label
+                    node = node,
+                    command = decree.command,
+                    position = label
                 ),
             });
         }
@@ -217,8 +217,8 @@ impl Monitor {
                 at: world.now(),
                 message: msg!(
                     "violation.one_leader",
-                    one = first,
-                    other = node,
+                    node = first,
+                    other_node = node,
                     term = term
                 ),
             });
@@ -239,11 +239,11 @@ impl Monitor {
             if self.agreement.is_none() {
                 let reason = msg!(
                     "violation.agreement",
-                    one = decision.decided_by,
-                    this = world.protocol.labels().decision_label(decision.value),
-                    other = node,
-                    that = world.protocol.labels().decision_label(value),
-                    place = world.protocol.labels().slot_label(slot),
+                    node = decision.decided_by,
+                    value = world.protocol.labels().decision_label(decision.value),
+                    other_node = node,
+                    other_value = world.protocol.labels().decision_label(value),
+                    position = world.protocol.labels().slot_label(slot),
                 );
                 self.agreement = Some(Violation {
                     step: world.steps(),
@@ -377,14 +377,14 @@ impl Monitor {
         let reason = if holders.is_empty() {
             msg!(
                 "violation.survival.none",
-                what = command,
-                place = world.protocol.labels().slot_label(slot)
+                command = command,
+                position = world.protocol.labels().slot_label(slot)
             )
         } else {
             msg!(
                 "violation.survival",
-                what = command,
-                place = world.protocol.labels().slot_label(slot),
+                command = command,
+                position = world.protocol.labels().slot_label(slot),
                 holders = holders,
                 group = group,
             )

@@ -58,16 +58,16 @@ impl ExpectedValue {
     /// Returns the localized error message.
     pub fn message(self) -> LocalizedMsg {
         match self {
-            Self::Node => msg!("file.node", most = MAX_NODES),
-            Self::Client => msg!("file.client", last = ClientId(MAX_CLIENTS - 1)),
+            Self::Node => msg!("file.expected_node", max = MAX_NODES),
+            Self::Client => msg!("file.expected_client", last = ClientId(MAX_CLIENTS - 1)),
             Self::Key => {
                 let letters: Vec<String> = (0..Key::COUNT)
                     .map(|key| Key(key).letter().to_string())
                     .collect();
-                msg!("file.key", known = letters.join(", "))
+                msg!("file.expected_key", known = letters.join(", "))
             }
-            Self::Time => msg!("file.time"),
-            Self::Parameter => msg!("file.setting", most = u32::MAX),
+            Self::Time => msg!("file.expected_time"),
+            Self::Parameter => msg!("file.expected_param_value", max = u32::MAX),
             Self::LessonStep => msg!("lesson.unknown_step"),
             Self::LessonStepNumber => msg!("lesson.step_out_of_range"),
         }

@@ -105,7 +105,7 @@ pub const EXPERIMENTS: [Experiment; 7] = [
         x_label: key!("experiment.nodes"),
         y_label: key!("experiment.availability.y_axis"),
         unit: AxisUnit::Nines,
-        sliders: &[slider("up", key!("experiment.slider.up"), (50, 99), 90)],
+        sliders: &[slider("up", key!("experiment.slider.uptime"), (50, 99), 90)],
         x_values: |_| (1..=11).collect(),
         curves: &[
             Curve {

@@ -205,7 +205,8 @@ impl Lecture {
                 // Built-in lessons are verified by their own tests.
                 SlideContent::BuiltIn(_) => Vec::new(),
             };
-            let with_slide_number = move |error| msg!("lesson.slide", number = number, why = error);
+            let with_slide_number =
+                move |error| msg!("lesson.slide", number = number, reason = error);
             errors.into_iter().map(with_slide_number)
         });
         errors.collect()

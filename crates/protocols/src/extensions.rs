@@ -16,7 +16,7 @@ pub trait DecisionLabels {
     }
 
     fn decision_label(&self, decree: LogCommand) -> LocalizedMsg {
-        msg!("anomaly.value", what = decree.command)
+        msg!("anomaly.value", value = decree.command)
     }
 }
 

@@ -195,7 +195,7 @@ pub fn number_field(name: LocalizedMsg, n: impl Into<i64>) -> InspectorField {
 
 /// Creates an inspector row that shows a node.
 pub(crate) fn node_field(name: LocalizedMsg, node: NodeId) -> InspectorField {
-    let value = quorate_core::msg!("plain.node", who = node);
+    let value = quorate_core::msg!("plain.node", node = node);
     InspectorField { name, value }
 }
 

@@ -168,7 +168,10 @@ impl<'a> ParamReader<'a> {
                 Micros::from_millis(min.into()),
                 Micros::from_millis(max.into()),
             );
-            ParamError::new(param_key.id, msg!("error.span", min = min, max = max))
+            ParamError::new(
+                param_key.id,
+                msg!("error.out_of_range", min = min, max = max),
+            )
         })?;
         self.record(
             param_key,

@@ -161,7 +161,7 @@ impl ParamError {
             id @ (PROTOCOL | DISABLED_RULES) => format!("/{id}"),
             id => format!("/params/{id}"),
         };
-        msg!("error.param", field = field.as_str(), why = self.reason)
+        msg!("error.param", field = field.as_str(), reason = self.reason)
     }
 
     pub(crate) fn new(id: &str, reason: LocalizedMsg) -> ParamError {

@@ -182,7 +182,7 @@ impl ExperimentPlot<'_> {
             let above = point(self.width - 4.0, top - 12.0);
             picture.text(
                 above,
-                t(lang, key!("experiment.down")),
+                t(lang, key!("experiment.downtime")),
                 right_aligned.bold(),
             );
         }
@@ -335,12 +335,12 @@ pub fn format_measured(measured: Estimate, unit: AxisUnit) -> String {
 
 /// Labels for the yearly downtime at 0%, 90%, 99%, ... availability.
 const DOWNTIME_LABELS: [TextKey; 6] = [
-    key!("experiment.down.0"),
-    key!("experiment.down.1"),
-    key!("experiment.down.2"),
-    key!("experiment.down.3"),
-    key!("experiment.down.4"),
-    key!("experiment.down.5"),
+    key!("experiment.downtime.0"),
+    key!("experiment.downtime.1"),
+    key!("experiment.downtime.2"),
+    key!("experiment.downtime.3"),
+    key!("experiment.downtime.4"),
+    key!("experiment.downtime.5"),
 ];
 
 /// The scale of the y axis.

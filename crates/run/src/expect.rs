@@ -34,7 +34,7 @@ pub fn check_expectations(run: &mut Run, expect: &Expectations) -> Vec<Localized
                 failures.push(mismatch(id, expected, status.as_str()));
             }
             None if status == PropertyStatus::Violated && state.property.is_invariant() => {
-                failures.push(msg!("file.unmet.violated", what = id));
+                failures.push(msg!("file.unmet.violated", property = id));
             }
             _ => {}
         }
@@ -74,7 +74,7 @@ pub fn check_assertions_at(run: &mut Run, facts: &Assertions, end: Micros) -> Ve
     run.seek_to_time(at);
     let failures = check_assertions(run, facts).into_iter();
     failures
-        .map(|reason| msg!("file.unmet.at", at = at, why = reason))
+        .map(|reason| msg!("file.unmet.at", time = at, reason = reason))
         .collect()
 }
 
@@ -102,7 +102,7 @@ pub fn check_assertions(run: &Run, facts: &Assertions) -> Vec<LocalizedMsg> {
         if found != *expected {
             failures.push(msg!(
                 "file.unmet.answers",
-                who = *client,
+                client = *client,
                 expected = *expected,
                 found = found
             ));
@@ -161,7 +161,7 @@ fn unknown_property(id: &str, properties: &[PropertyState]) -> LocalizedMsg {
         .collect();
     msg!(
         "file.unmet.unknown",
-        what = sanitize(id).as_str(),
+        property = sanitize(id).as_str(),
         known = known.join(", ").as_str()
     )
 }
@@ -179,13 +179,13 @@ fn event_mismatch(event: &ExpectedEvent, occurred: bool) -> LocalizedMsg {
             let subject = match outcome {
                 ExpectedResponse::Done => msg!("message.done"),
                 ExpectedResponse::Failed => msg!("message.failed"),
-                ExpectedResponse::Unknown => msg!("message.unsure"),
+                ExpectedResponse::Unknown => msg!("message.outcome_unknown"),
             };
             let reason = msg!(
                 "file.unmet.response",
-                who = client,
+                client = client,
                 happened = occurred_flag,
-                what = subject
+                response = subject
             );
             (node, reason)
         }
@@ -196,7 +196,7 @@ fn event_mismatch(event: &ExpectedEvent, occurred: bool) -> LocalizedMsg {
         } => {
             let reason = msg!(
                 "file.unmet.read",
-                who = client,
+                client = client,
                 happened = occurred_flag,
                 value = value
             );
@@ -208,22 +208,26 @@ fn event_mismatch(event: &ExpectedEvent, occurred: bool) -> LocalizedMsg {
                 node,
                 msg!(
                     "file.unmet.decided",
-                    what = subject,
+                    command = subject,
                     happened = occurred_flag
                 ),
             )
         }
         ExpectedEvent::Elected { node, term: None } => {
             return match node {
-                Some(node) => msg!("file.unmet.led_by", node = node, happened = occurred_flag),
-                None => msg!("file.unmet.led", happened = occurred_flag),
+                Some(node) => msg!(
+                    "file.unmet.node_elected",
+                    node = node,
+                    happened = occurred_flag
+                ),
+                None => msg!("file.unmet.elected", happened = occurred_flag),
             };
         }
-        _ if occurred => return msg!("file.unmet.happened", what = json_spelling(event).as_str()),
-        _ => return msg!("file.unmet.missing", what = json_spelling(event).as_str()),
+        _ if occurred => return msg!("file.unmet.happened", event = json_spelling(event).as_str()),
+        _ => return msg!("file.unmet.missing", event = json_spelling(event).as_str()),
     };
     match node {
-        Some(node) => msg!("file.unmet.at_node", node = node, why = reason),
+        Some(node) => msg!("file.unmet.at_node", node = node, reason = reason),
         None => reason,
     }
 }
@@ -307,8 +311,8 @@ fn json_spelling(value: &impl Serialize) -> String {
 
 fn mismatch(field: &str, expected: &str, found: &str) -> LocalizedMsg {
     msg!(
-        "file.unmet.other",
-        what = field,
+        "file.unmet.mismatch",
+        field = field,
         expected = expected,
         found = found
     )

@@ -32,7 +32,7 @@ pub fn find_no_ops(file: &ScenarioFile) -> Vec<LocalizedMsg> {
 }
 
 fn no_effect(path: &str, reason: LocalizedMsg) -> LocalizedMsg {
-    msg!("file.no_effect", place = path, why = reason)
+    msg!("file.no_effect", path = path, reason = reason)
 }
 
 /// Returns a warning for each caption scheduled after `end`.
@@ -59,7 +59,7 @@ fn find_unused_settings(file: &ScenarioFile) -> Vec<LocalizedMsg> {
     let rules = file.disabled_rules.iter().enumerate();
     let rules = rules.filter(|(_, id)| !is_known(id));
     let paths = params.chain(rules.map(|(index, _)| format!("/disabled_rules/{index}")));
-    let told = paths.map(|path| no_effect(&path, msg!("file.by_settings")));
+    let told = paths.map(|path| no_effect(&path, msg!("file.inactive_param")));
     told.collect()
 }
 

@@ -118,7 +118,7 @@ impl Intro {
         let is_partitioned = cluster.is_partitioned();
         if !playing {
             return IntroPrompt::new(PromptTone::Neutral, msg!("intro.paused"))
-                .with_detail(msg!("intro.space"));
+                .with_detail(msg!("intro.resume_hint"));
         }
         if is_partitioned {
             let sizes = cluster
@@ -130,7 +130,7 @@ impl Intro {
             return if usize::from(largest_side) >= quorum_size {
                 let prompt = IntroPrompt::new(
                     PromptTone::Success,
-                    msg!("intro.side_goes_on", n = u32::from(largest_side)),
+                    msg!("intro.side_continues", n = u32::from(largest_side)),
                 );
                 match rest {
                     0 => prompt,
@@ -156,10 +156,10 @@ impl Intro {
             }
             _ if self.demo_crashed_node.is_some() => {
                 IntroPrompt::new(PromptTone::Neutral, msg!("intro.failed"))
-                    .with_detail(msg!("intro.goes_on_by_itself"))
+                    .with_detail(msg!("intro.continues_after_demo_crash"))
             }
             _ if self.was_partitioned => {
-                IntroPrompt::new(PromptTone::Success, msg!("intro.whole")).with_explanation()
+                IntroPrompt::new(PromptTone::Success, msg!("intro.healed")).with_explanation()
             }
             5 if self.has_lost_quorum => IntroPrompt {
                 shows_partition_hint: true,
@@ -167,12 +167,14 @@ impl Intro {
                     .with_detail(msg!("intro.draw"))
                     .with_explanation()
             },
-            _ if self.has_lost_quorum => IntroPrompt::new(PromptTone::Success, msg!("intro.kept"))
-                .with_detail(msg!("intro.others"))
-                .with_explanation(),
+            _ if self.has_lost_quorum => {
+                IntroPrompt::new(PromptTone::Success, msg!("intro.nothing_lost"))
+                    .with_detail(msg!("intro.others"))
+                    .with_explanation()
+            }
             3 => IntroPrompt::new(PromptTone::Neutral, msg!("intro.still"))
                 .with_detail(msg!("intro.one_more")),
-            4 => IntroPrompt::new(PromptTone::Neutral, msg!("intro.goes_on"))
+            4 => IntroPrompt::new(PromptTone::Neutral, msg!("intro.continues"))
                 .with_detail(msg!("intro.another")),
             _ if self.has_interacted => {
                 IntroPrompt::new(PromptTone::Neutral, msg!("intro.how_many"))

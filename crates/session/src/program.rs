@@ -115,7 +115,7 @@ pub fn missing_handler_warning(text: &str) -> Option<TextKey> {
     let program = compile(text).ok()?;
     let has_method = |name| program.method_named(name).is_some();
     match program.method_named("write") {
-        Some(write) if !program.may_return_true(write) => Some(key!("editor.unconfirmed")),
+        Some(write) if !program.may_return_true(write) => Some(key!("editor.never_acknowledged")),
         // Single-value consensus reports its result through `decide`.
         Some(_) => {
             (!has_method("read") && !text.contains("decide(")).then_some(key!("editor.no_read"))

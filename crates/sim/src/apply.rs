@@ -29,16 +29,16 @@ impl<P: Protocol> World<P> {
             | Action::Equivocate { node, .. }
                 if self.protocol.is_external_service(node) =>
             {
-                Err(msg!("rejected.service", who = node))
+                Err(msg!("rejected.service", node = node))
             }
             Action::LoseDisk(node) if self.nodes[node.index()].disk_lost => {
-                Err(msg!("rejected.disk_lost", who = node))
+                Err(msg!("rejected.disk_lost", node = node))
             }
             Action::Kill(node) if status(node) == NodeStatus::Down => {
-                Err(msg!("rejected.down", who = node))
+                Err(msg!("rejected.down", node = node))
             }
             Action::Restart(node) if status(node) != NodeStatus::Down => {
-                Err(msg!("rejected.not_down", who = node))
+                Err(msg!("rejected.not_down", node = node))
             }
             Action::Pause(node)
             | Action::Skew { node, .. }
@@ -47,15 +47,15 @@ impl<P: Protocol> World<P> {
             | Action::Equivocate { node, .. }
                 if status(node) == NodeStatus::Down =>
             {
-                Err(msg!("rejected.down", who = node))
+                Err(msg!("rejected.down", node = node))
             }
             Action::Pause(node) | Action::FireTimer { node, .. } | Action::Admin { node, .. }
                 if status(node) == NodeStatus::Paused =>
             {
-                Err(msg!("rejected.paused", who = node))
+                Err(msg!("rejected.paused", node = node))
             }
             Action::Resume(node) if status(node) != NodeStatus::Paused => {
-                Err(msg!("rejected.not_paused", who = node))
+                Err(msg!("rejected.not_paused", node = node))
             }
             Action::Skew { permille, .. } if !(MIN_SKEW..=MAX_SKEW).contains(&permille) => {
                 Err(msg!("rejected.skew"))
@@ -66,7 +66,7 @@ impl<P: Protocol> World<P> {
             Action::Equivocate { node, to }
                 if to.is_empty() || self.nodes[node.index()].twin_count() >= MAX_TWINS =>
             {
-                Err(msg!("rejected.equivocate", most = MAX_TWINS as u32))
+                Err(msg!("rejected.equivocate", max = MAX_TWINS as u32))
             }
             Action::Partition(group) if group.is_empty() || group.len() == self.protocol.size() => {
                 Err(msg!("rejected.partition"))

@@ -159,10 +159,10 @@ mod tests {
     #[test]
     fn arguments_must_match_placeholders_in_any_order() {
         let key = key!("error.param");
-        assert!(key.accepts(&["field", "why"]));
-        assert!(key.accepts(&["why", "field"]));
+        assert!(key.accepts(&["field", "reason"]));
+        assert!(key.accepts(&["reason", "field"]));
         assert!(!key.accepts(&["field"]));
         assert!(!key.accepts(&["field", "field"]));
-        assert!(!key.accepts(&["field", "why", "extra"]));
+        assert!(!key.accepts(&["field", "reason", "extra"]));
     }
 }

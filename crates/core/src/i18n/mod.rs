@@ -172,10 +172,10 @@ pub fn render_capitalized(message: &LocalizedMsg, lang: Lang) -> String {
 /// Formats a client command, such as "x = 7" or "read x".
 pub fn format_command(command: Command, lang: Lang) -> String {
     match command {
-        Command::Noop => t(lang, key!("op.nothing")).to_owned(),
+        Command::Noop => t(lang, key!("op.noop")).to_owned(),
         Command::Reconfigure { .. } => match command.new_voters() {
             Some(nodes) => render(&msg!("op.voters", nodes = nodes), lang),
-            None => t(lang, key!("op.members")).to_owned(),
+            None => t(lang, key!("op.reconfigure")).to_owned(),
         },
         Command::Write { key, value } => format_assignment(key, value),
         Command::Read { key } => render(&msg!("op.read", key = key.letter().to_string()), lang),

@@ -61,10 +61,10 @@ impl Lecture {
         check_optional_text("/title", &self.title, MAX_LINE_LEN)?;
         ensure_field("/slides", !self.slides.is_empty(), || msg!("file.missing"))?;
         ensure_field("/slides", self.slides.len() <= MAX_SLIDES, || {
-            msg!("error.too_many", most = MAX_SLIDES as u32)
+            msg!("error.too_many", max = MAX_SLIDES as u32)
         })?;
         ensure_field("/closing", self.closing.len() <= MAX_TAKEAWAYS, || {
-            msg!("error.too_many", most = MAX_TAKEAWAYS as u32)
+            msg!("error.too_many", max = MAX_TAKEAWAYS as u32)
         })?;
         for (index, text) in self.closing.iter().enumerate() {
             check_optional_text(&format!("/closing/{index}"), text, MAX_LINE_LEN)?;
@@ -247,7 +247,7 @@ impl ClassifyExercise {
 pub(crate) fn check_id(id: &str) -> Result<(), LocalizedMsg> {
     let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
     let is_valid = (1..=40).contains(&id.len()) && id.chars().all(is_allowed);
-    ensure_field("/id", is_valid, || msg!("lesson.id"))
+    ensure_field("/id", is_valid, || msg!("lesson.invalid_id"))
 }
 
 pub(crate) fn check_scenario(scenario: &Scenario) -> Result<(), LocalizedMsg> {
@@ -269,7 +269,7 @@ fn check_optional_text(path: &str, text: &LocalizedString, max: usize) -> Result
 pub(crate) fn check_plain_line(path: &str, text: &LocalizedString) -> Result<(), LocalizedMsg> {
     check_markup(path, text, MAX_LINE_LEN)?;
     let is_plain = !text.en.contains("**") && !text.zh.contains("**");
-    ensure_field(path, is_plain, || msg!("lesson.plain"))
+    ensure_field(path, is_plain, || msg!("lesson.markup_not_allowed"))
 }
 
 /// Validates text with inline markup: `**` and backticks must be balanced.

@@ -40,7 +40,7 @@ pub fn verify_lesson(lesson: &Lesson) -> Vec<LocalizedMsg> {
     errors.extend(
         challenge_errors
             .chain(parameter_error)
-            .map(|error| msg!("lesson.task", why = error)),
+            .map(|error| msg!("lesson.exercise", reason = error)),
     );
     errors
 }
@@ -51,7 +51,8 @@ pub fn verify_steps(lesson: &Lesson, advance: AdvanceFn) -> Vec<LocalizedMsg> {
     for (number, step) in lesson.steps.iter().enumerate() {
         let number = number as u32 + 1;
         let step_errors = verify_step(step, advance).into_iter();
-        errors.extend(step_errors.map(|error| msg!("lesson.step", number = number, why = error)));
+        errors
+            .extend(step_errors.map(|error| msg!("lesson.step", number = number, reason = error)));
     }
     errors
 }
@@ -88,7 +89,7 @@ fn verify_challenge(challenge: &Challenge) -> Result<(), LocalizedMsg> {
     let mut run = open(&challenge.run)?;
     run.advance_to(challenge.from);
     if challenge.evaluate(&run) != ChallengeStatus::Unsolved {
-        return Err(msg!("lesson.done_before"));
+        return Err(msg!("lesson.already_solved"));
     }
     if challenge.is_impossible() {
         return Ok(());
@@ -96,7 +97,7 @@ fn verify_challenge(challenge: &Challenge) -> Result<(), LocalizedMsg> {
     match status_after(challenge, &challenge.solution)? {
         ChallengeStatus::Solved { actions } if actions == challenge.par => {}
         ChallengeStatus::Solved { actions } => {
-            return Err(msg!("lesson.not_par", count = actions as u32));
+            return Err(msg!("lesson.par_mismatch", count = actions as u32));
         }
         ChallengeStatus::Unsolved | ChallengeStatus::ForbiddenAction(_) => {
             return Err(msg!("lesson.unsolved"));
@@ -161,7 +162,7 @@ pub(crate) fn verify_step(step: &LessonStep, advance: AdvanceFn) -> Vec<Localize
                 errors.push(msg!(
                     "lesson.wrongly_marked_correct",
                     number = number,
-                    why = error
+                    reason = error
                 ));
             }
             None if !option.correct => {

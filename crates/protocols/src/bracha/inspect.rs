@@ -121,9 +121,9 @@ impl Inspect for Bracha {
             Message::Vote { kind, decree, .. } => {
                 let command = decree.command;
                 let text = match kind {
-                    VoteKind::Initial => msg!("broadcast.message.send", what = command),
-                    VoteKind::Echo => msg!("broadcast.message.echo", what = command),
-                    VoteKind::Ready => msg!("broadcast.message.ready", what = command),
+                    VoteKind::Initial => msg!("broadcast.message.send", command = command),
+                    VoteKind::Echo => msg!("broadcast.message.echo", command = command),
+                    VoteKind::Ready => msg!("broadcast.message.ready", command = command),
                 };
                 match kind {
                     VoteKind::Initial => (text, SemanticColor::Accent, Some(SEND)),
@@ -163,7 +163,11 @@ impl Inspect for Bracha {
 impl DecisionLabels for Bracha {
     fn slot_label(&self, slot: Slot) -> LocalizedMsg {
         let number = slot / u32::from(self.size()) + 1;
-        msg!("broadcast.place", who = self.sender(slot), number = number)
+        msg!(
+            "broadcast.position",
+            node = self.sender(slot),
+            number = number
+        )
     }
 }
 
@@ -188,8 +192,8 @@ impl Bracha {
         Some(VoteCount {
             subject: (kind, slot, decree),
             title: match instance.ready {
-                None => msg!("broadcast.counts.echoes", what = command),
-                Some(_) => msg!("broadcast.counts.readies", what = command),
+                None => msg!("broadcast.counts.echoes", command = command),
+                Some(_) => msg!("broadcast.counts.readies", command = command),
             },
             phase,
             term: 0,

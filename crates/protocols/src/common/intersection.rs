@@ -39,9 +39,12 @@ impl QuorumIntersection {
         nodes: u8,
     ) -> QuorumIntersection {
         QuorumIntersection {
-            first: (key!("raft.meeting.elect"), Quorum::of_size(election_quorum)),
+            first: (
+                key!("raft.quorum.election"),
+                Quorum::of_size(election_quorum),
+            ),
             second: (
-                key!("raft.meeting.commit"),
+                key!("raft.quorum.commit"),
                 Quorum::of_size(replication_quorum),
             ),
             nodes,

@@ -255,7 +255,7 @@ pub(crate) fn append_label<X>(
 ) -> Option<LocalizedMsg> {
     match entries {
         [] => None,
-        [entry] => Some(msg!("log.message.append", what = entry_label(entry))),
+        [entry] => Some(msg!("log.message.append", entry = entry_label(entry))),
         many => Some(msg!("log.message.append_many", count = many.len() as u32)),
     }
 }

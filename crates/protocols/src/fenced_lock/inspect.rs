@@ -58,7 +58,7 @@ impl Inspect for FencedLock {
             let caption = match durable.holder {
                 Some(holder) => msg!(
                     "lock.caption.held",
-                    who = holder,
+                    node = holder,
                     number = durable.last_token
                 ),
                 None => msg!("lock.caption.free"),
@@ -120,11 +120,11 @@ impl Inspect for FencedLock {
                 (text, SemanticColor::Neutral, LOCK)
             }
             Message::Write { token, command, .. } => {
-                let text = msg!("lock.message.write", what = *command, number = *token);
+                let text = msg!("lock.message.write", command = *command, number = *token);
                 (text, SemanticColor::Accent, WRITE)
             }
             Message::WriteResult(_, Response::Failed) => {
-                (msg!("lock.message.late"), SemanticColor::No, WRITE)
+                (msg!("lock.message.stale_token"), SemanticColor::No, WRITE)
             }
             Message::WriteResult(..) => (msg!("lock.message.written"), SemanticColor::Yes, WRITE),
         };
@@ -144,7 +144,7 @@ impl Inspect for FencedLock {
         match timer {
             Timer::Lease => msg!("lock.timer.lease"),
             Timer::Prepare => msg!("lock.timer.ready"),
-            Timer::Retry => msg!("lock.timer.again"),
+            Timer::Retry => msg!("lock.timer.retry"),
         }
     }
 }

@@ -163,7 +163,7 @@ impl Protocol for FencedLock {
 
     fn invariant_violation(&self, durable: &Durable) -> Option<LocalizedMsg> {
         let command = durable.stale_write?;
-        Some(msg!("violation.fenced", what = command))
+        Some(msg!("violation.fenced", command = command))
     }
 
     /// The store never fails, so its data cannot be lost.

@@ -68,7 +68,7 @@ impl Inspect for KafkaIsr {
                 key!("insync.simplified.eligible"),
                 key!("insync.simplified.reads"),
                 key!("insync.simplified.disk"),
-                key!("settings.honest"),
+                key!("settings.crash_faults_only"),
             ],
             phases: PHASES.to_vec(),
             properties: vec![ONE_LEADER, AGREEMENT, SURVIVAL, COMMITS],
@@ -92,9 +92,11 @@ impl Inspect for KafkaIsr {
                 (msg!("raft.role.leader"), SemanticColor::Accent)
             }
             Role::Follower | Role::Restarted if state.isr.contains(me) => {
-                (msg!("insync.role.listed"), SemanticColor::Neutral)
+                (msg!("insync.role.in_sync"), SemanticColor::Neutral)
             }
-            Role::Follower | Role::Restarted => (msg!("insync.role.behind"), SemanticColor::Wait),
+            Role::Follower | Role::Restarted => {
+                (msg!("insync.role.out_of_sync"), SemanticColor::Wait)
+            }
         };
         // Use bare node numbers, because the caption must fit next to the node.
         let isr: Vec<_> = state
@@ -144,7 +146,7 @@ impl Inspect for KafkaIsr {
             ),
             Message::FetchResponse { entries, .. } => {
                 match append_label(entries, |entry| {
-                    msg!("plain.command", what = entry.decree.command)
+                    msg!("plain.command", command = entry.decree.command)
                 }) {
                     Some(text) => (text, SemanticColor::Accent, Some(REPLICATE_PHASE)),
                     None => (msg!("insync.message.nothing"), SemanticColor::Neutral, None),
@@ -169,7 +171,7 @@ impl Inspect for KafkaIsr {
             ),
             Message::LeaderAndIsr(state) => {
                 let text = match state.leader {
-                    Some(leader) => msg!("insync.message.follow", who = leader, list = state.isr),
+                    Some(leader) => msg!("insync.message.follow", node = leader, list = state.isr),
                     None => msg!("insync.message.nobody", list = state.isr),
                 };
                 (text, SemanticColor::Accent, Some(ISR_PHASE))
@@ -194,8 +196,8 @@ impl Inspect for KafkaIsr {
             Timer::Heartbeat => msg!("insync.timer.alive"),
             Timer::Fetch => msg!("insync.timer.fetch"),
             Timer::LongPoll => msg!("insync.timer.poll"),
-            Timer::ReplicaLag(node) => msg!("insync.timer.late", who = node),
-            Timer::SessionExpiry(node) => msg!("insync.timer.gone", who = node),
+            Timer::ReplicaLag(node) => msg!("insync.timer.replica_lag", node = node),
+            Timer::SessionExpiry(node) => msg!("insync.timer.session_timeout", node = node),
         }
     }
 }
@@ -216,7 +218,11 @@ fn replication_count(
     let isr = durable.leader_and_isr.isr;
     Some(VoteCount {
         subject: slot,
-        title: msg!("log.counts.copies", what = decree.command, slot = slot + 1),
+        title: msg!(
+            "log.counts.copies",
+            command = decree.command,
+            slot = slot + 1
+        ),
         phase: REPLICATE_PHASE,
         term: durable.leader_and_isr.leader_epoch.into(),
         request: decree.request,

@@ -154,11 +154,11 @@ impl Inspect for Nakamoto {
             (NodeSet::EMPTY, Some(min_stake_percent)) => {
                 msg!(
                     "chain.caption.leak",
-                    who = penalized,
+                    nodes = penalized,
                     percent = min_stake_percent
                 )
             }
-            (slashed, _) => msg!("chain.caption.guilty", who = slashed),
+            (slashed, _) => msg!("chain.caption.slashed", nodes = slashed),
         };
         let tone = counts
             .first()
@@ -194,7 +194,7 @@ impl Inspect for Nakamoto {
         Some(LogView {
             first_slot,
             entries,
-            term_label: |miner| msg!("chain.mined_by", who = NodeId(miner as u8 - 1)),
+            term_label: |miner| msg!("chain.mined_by", node = NodeId(miner as u8 - 1)),
             commit_index: durable.confirmed_height.min(durable.tip.common_height(tip)),
         })
     }
@@ -202,7 +202,7 @@ impl Inspect for Nakamoto {
     fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
             Message::Payment(payment) => {
-                let text = msg!("chain.message.payment", what = payment.command());
+                let text = msg!("chain.message.payment", command = payment.command());
                 (text, SemanticColor::Neutral, MINE_PHASE)
             }
             Message::Vote(target) => {
@@ -213,7 +213,7 @@ impl Inspect for Nakamoto {
                 let (height, command) = (tip.height, tip.log_command().command);
                 let text = match command {
                     Command::Noop => msg!("chain.message.empty", height = height),
-                    _ => msg!("chain.message.block", height = height, what = command),
+                    _ => msg!("chain.message.block", height = height, command = command),
                 };
                 (text, SemanticColor::Accent, CONFIRM_PHASE)
             }
@@ -298,7 +298,7 @@ impl Nakamoto {
             let need = self.votes_needed(&tip.finality);
             (label, need, (yes, NodeSet::all(self.nodes)))
         } else {
-            let label = msg!("tally.blocks", what = payment.command());
+            let label = msg!("tally.blocks", command = payment.command());
             (
                 label,
                 self.confirmations,

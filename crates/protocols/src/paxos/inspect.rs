@@ -99,7 +99,7 @@ pub struct PaxosVote(pub usize, pub Ballot, pub Slot);
 impl Ballot {
     /// Formats the ballot as round and node, such as `3.2`.
     pub(super) fn label(self) -> LocalizedMsg {
-        msg!("paxos.ballot", round = self.round, who = self.node)
+        msg!("paxos.ballot", round = self.round, node = self.node)
     }
 }
 
@@ -150,7 +150,7 @@ impl Config {
                 let title = decree.command;
                 msg!(
                     "paxos.counts.accepted",
-                    what = title,
+                    value = title,
                     ballot = ballot.label()
                 )
             }
@@ -159,7 +159,7 @@ impl Config {
         let (title, quorum_size, weighted_voter) = match self.quorum(&subject) {
             Quorum::Votes { required, weight } => (title, required, Some((NodeId(0), weight))),
             // The quorum size is taken from `explicit_quorums` instead.
-            Quorum::Sets(_) => (msg!("paxos.counts.line", what = title), 0, None),
+            Quorum::Sets(_) => (msg!("paxos.counts.grid", title = title), 0, None),
         };
         VoteCount {
             subject,
@@ -179,5 +179,5 @@ impl Config {
 /// Formats an accepted value, such as `3.2: x = 7`.
 pub(super) fn accepted_label((ballot, decree): AcceptedValue) -> LocalizedMsg {
     let label = decree.command;
-    msg!("paxos.in_ballot", ballot = ballot.label(), what = label)
+    msg!("paxos.in_ballot", ballot = ballot.label(), value = label)
 }

@@ -80,8 +80,8 @@ impl Quorums {
     /// Returns the intersection requirement between Q1 and Q2.
     pub(crate) fn intersection(&self) -> QuorumIntersection {
         QuorumIntersection {
-            first: (key!("paxos.meeting.promise"), self.phase1()),
-            second: (key!("paxos.meeting.accept"), self.phase2()),
+            first: (key!("paxos.quorum.phase1"), self.phase1()),
+            second: (key!("paxos.quorum.phase2"), self.phase2()),
             nodes: self.nodes,
             max_byzantine: 0,
         }

@@ -133,20 +133,20 @@ impl Inspect for Pbft {
     fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
             Message::Request { command, .. } => (
-                msg!("message.request", what = *command),
+                msg!("message.request", command = *command),
                 SemanticColor::Client,
                 Some(1),
             ),
             Message::PrePrepare { decree, .. } => {
-                let text = msg!("pbft.message.pre_prepare", what = decree.command);
+                let text = msg!("pbft.message.pre_prepare", command = decree.command);
                 (text, SemanticColor::Accent, Some(PROPOSE))
             }
             Message::Prepare { decree, .. } => {
-                let text = msg!("pbft.message.prepare", what = decree.command);
+                let text = msg!("pbft.message.prepare", command = decree.command);
                 (text, SemanticColor::Wait, Some(PREPARE))
             }
             Message::Commit { decree, .. } => {
-                let text = msg!("pbft.message.commit", what = decree.command);
+                let text = msg!("pbft.message.commit", command = decree.command);
                 (text, SemanticColor::Yes, Some(COMMIT))
             }
             Message::ViewChange(view_change) => {
@@ -234,13 +234,13 @@ impl Pbft {
                 (
                     COMMIT,
                     &slot_votes.commits,
-                    msg!("pbft.counts.commits", what = command),
+                    msg!("pbft.counts.commits", command = command),
                 )
             } else {
                 (
                     PREPARE,
                     &slot_votes.prepares,
-                    msg!("pbft.counts.prepares", what = command),
+                    msg!("pbft.counts.prepares", command = command),
                 )
             };
             let conflicting = votes

@@ -113,7 +113,7 @@ impl Inspect for PrimaryBackup {
                 key!("primary.simplified.candidate"),
                 key!("primary.simplified.reads"),
                 key!("primary.simplified.disk"),
-                key!("settings.honest"),
+                key!("settings.crash_faults_only"),
             ],
             phases,
             properties: vec![
@@ -168,7 +168,7 @@ impl Inspect for PrimaryBackup {
                 (role, SemanticColor::Wait, None, Some(count))
             }
             Role::Replica => {
-                let caption = durable.disk_lost.then(|| msg!("primary.caption.blank"));
+                let caption = durable.disk_lost.then(|| msg!("primary.caption.data_lost"));
                 (
                     msg!("primary.role.replica"),
                     SemanticColor::Neutral,
@@ -178,7 +178,9 @@ impl Inspect for PrimaryBackup {
             }
             Role::Sentinel => {
                 let caption = match (volatile.primary_suspected, durable.primary) {
-                    (false, Some(primary)) => msg!("primary.caption.hears", who = primary),
+                    (false, Some(primary)) => {
+                        msg!("primary.caption.current_primary", node = primary)
+                    }
                     _ => msg!("primary.caption.silent"),
                 };
                 (
@@ -221,7 +223,7 @@ impl Inspect for PrimaryBackup {
         let replication_phase = Some(self.replication_phase());
         let (text, tone, phase) = match body {
             MessageBody::Heartbeat => (
-                msg!("message.i_lead", term = *term),
+                msg!("message.leader_announcement", term = *term),
                 SemanticColor::Neutral,
                 None,
             ),
@@ -236,7 +238,7 @@ impl Inspect for PrimaryBackup {
                 None => (msg!("insync.message.nothing"), SemanticColor::Neutral, None),
             },
             MessageBody::FullResync(..) => (
-                msg!("primary.message.instead"),
+                msg!("primary.message.full_resync"),
                 SemanticColor::No,
                 replication_phase,
             ),
@@ -249,13 +251,13 @@ impl Inspect for PrimaryBackup {
                 (text, SemanticColor::Wait, phase)
             }
             MessageBody::Vote { granted: false, .. } => {
-                (msg!("message.refuse"), SemanticColor::No, Some(ELECT))
+                (msg!("message.vote_denied"), SemanticColor::No, Some(ELECT))
             }
             MessageBody::Vote { pre_vote, .. } => {
                 let text = if *pre_vote {
                     msg!("raft.message.pre_vote_granted")
                 } else {
-                    msg!("message.support")
+                    msg!("message.vote_granted")
                 };
                 (text, SemanticColor::Yes, Some(ELECT))
             }
@@ -289,10 +291,10 @@ impl Inspect for PrimaryBackup {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Election => msg!("primary.timer.silence"),
+            Timer::Election => msg!("primary.timer.election"),
             Timer::Heartbeat => msg!("timer.heartbeat"),
             Timer::AckTimeout => msg!("primary.timer.give_up"),
-            Timer::PeerTimeout(node) => msg!("primary.timer.lost", who = node),
+            Timer::PeerTimeout(node) => msg!("primary.timer.lost", node = node),
         }
     }
 }
@@ -310,7 +312,11 @@ impl PrimaryBackup {
         let decree = durable.log.get(slot)?.decree;
         Some(VoteCount {
             subject: VoteSubject::Acks(slot),
-            title: msg!("log.counts.copies", what = decree.command, slot = slot + 1),
+            title: msg!(
+                "log.counts.copies",
+                command = decree.command,
+                slot = slot + 1
+            ),
             phase: self.replication_phase(),
             term: durable.term.into(),
             request: decree.request,
@@ -332,7 +338,7 @@ impl PrimaryBackup {
         let members = self.voters();
         VoteCount {
             subject: VoteSubject::Votes { pre_vote },
-            title: msg!("raft.counts.votes", who = me, term = term),
+            title: msg!("raft.counts.votes", node = me, term = term),
             phase: ELECT,
             term: term.into(),
             request: None,
@@ -346,5 +352,5 @@ impl PrimaryBackup {
 }
 
 fn entry_label(entry: &Entry) -> LocalizedMsg {
-    msg!("plain.command", what = entry.decree.command)
+    msg!("plain.command", command = entry.decree.command)
 }

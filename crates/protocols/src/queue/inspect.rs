@@ -59,7 +59,7 @@ impl Inspect for WorkQueue {
             let count = durable.pending.len() as u32;
             let caption = match volatile.assigned_to {
                 Some(consumer) if count > 0 => {
-                    msg!("queue.caption.with", count = count, who = consumer)
+                    msg!("queue.caption.with", count = count, node = consumer)
                 }
                 _ => msg!("queue.caption.empty"),
             };
@@ -84,7 +84,7 @@ impl Inspect for WorkQueue {
         } else {
             let caption = volatile
                 .job
-                .map(|(_, command)| msg!("queue.caption.at", what = command));
+                .map(|(_, command)| msg!("queue.caption.at", command = command));
             let tone = match caption {
                 Some(_) => SemanticColor::Accent,
                 None => SemanticColor::Neutral,
@@ -103,12 +103,12 @@ impl Inspect for WorkQueue {
     fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
             Message::Deliver(_, command) => (
-                msg!("queue.message.work", what = *command),
+                msg!("queue.message.work", command = *command),
                 SemanticColor::Accent,
                 WORK,
             ),
             Message::Apply(_, command) => (
-                msg!("queue.message.effect", what = *command),
+                msg!("queue.message.effect", command = *command),
                 SemanticColor::Neutral,
                 WORK,
             ),
@@ -129,9 +129,9 @@ impl Inspect for WorkQueue {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Redeliver => msg!("queue.timer.late"),
+            Timer::Redeliver => msg!("queue.timer.redeliver"),
             Timer::Process => msg!("queue.timer.ready"),
-            Timer::Retry => msg!("queue.timer.again"),
+            Timer::Retry => msg!("queue.timer.retry"),
         }
     }
 }

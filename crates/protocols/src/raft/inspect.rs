@@ -55,10 +55,10 @@ impl Inspect for Raft {
             simplifications: &[
                 key!("raft.simplified.snapshot"),
                 key!("raft.simplified.batches"),
-                key!("raft.simplified.first_members"),
+                key!("raft.simplified.initial_members"),
                 key!("raft.simplified.removed"),
-                key!("raft.simplified.orders"),
-                key!("settings.honest"),
+                key!("raft.simplified.admin_commands"),
+                key!("settings.crash_faults_only"),
             ],
             phases: PHASES.to_vec(),
             properties,
@@ -82,7 +82,7 @@ impl Inspect for Raft {
     ) -> NodeReport<RaftVote> {
         let (term, members) = (durable.current_term, durable.log.members());
         let votes = |tally: &VoteTally, pre_vote| {
-            let title = msg!("raft.counts.votes", who = me, term = term);
+            let title = msg!("raft.counts.votes", node = me, term = term);
             let subject = RaftVote::Election { term, pre_vote };
             vec![vote_count(
                 subject,
@@ -97,7 +97,7 @@ impl Inspect for Raft {
             Role::Leader(leader) => {
                 let count = replication_count(me, durable, volatile, leader);
                 (
-                    msg!("raft.role.leads", term = term),
+                    msg!("raft.role.leader_of_term", term = term),
                     SemanticColor::Accent,
                     count.into_iter().collect(),
                 )
@@ -123,7 +123,7 @@ impl Inspect for Raft {
                 Vec::new(),
             ),
             Role::Follower => (
-                msg!("raft.role.outside"),
+                msg!("raft.role.non_member"),
                 SemanticColor::Neutral,
                 Vec::new(),
             ),
@@ -171,7 +171,7 @@ impl Inspect for Raft {
             fields,
         };
         let term_field = |value: u32| number_field(msg!("field.term"), value);
-        let index_field = |end: Slot| number_field(msg!("raft.field.end"), end);
+        let index_field = |end: Slot| number_field(msg!("raft.field.last_index"), end);
         match message {
             Message::RequestVote {
                 term,
@@ -184,9 +184,10 @@ impl Inspect for Raft {
                     VoteReason::ElectionTimeout => {
                         (msg!("message.elect", term = *term), Some(ELECT))
                     }
-                    VoteReason::LeadershipTransfer => {
-                        (msg!("raft.message.handed_over", term = *term), Some(ELECT))
-                    }
+                    VoteReason::LeadershipTransfer => (
+                        msg!("raft.message.transfer_vote", term = *term),
+                        Some(ELECT),
+                    ),
                 };
                 let last_term_field = number_field(msg!("raft.field.last_term"), *last_log_term);
                 label(
@@ -207,9 +208,9 @@ impl Inspect for Raft {
                 ..
             } => {
                 let (text, tone) = match (vote_granted, pre_vote) {
-                    (true, false) => (msg!("message.support"), SemanticColor::Yes),
+                    (true, false) => (msg!("message.vote_granted"), SemanticColor::Yes),
                     (true, true) => (msg!("raft.message.pre_vote_granted"), SemanticColor::Yes),
-                    (false, _) => (msg!("message.refuse"), SemanticColor::No),
+                    (false, _) => (msg!("message.vote_denied"), SemanticColor::No),
                 };
                 label(text, tone, Some(ELECT), vec![term_field(*term)])
             }
@@ -224,7 +225,7 @@ impl Inspect for Raft {
                 let (text, tone, phase) = match append_label(entries, entry_label) {
                     Some(text) => (text, SemanticColor::Accent, Some(REPLICATE)),
                     None => (
-                        msg!("message.i_lead", term = *term),
+                        msg!("message.leader_announcement", term = *term),
                         SemanticColor::Neutral,
                         None,
                     ),
@@ -256,7 +257,7 @@ impl Inspect for Raft {
                 ..
             } => {
                 let text = if conflict_index < prev_log_index {
-                    msg!("raft.message.differ", slot = *prev_log_index)
+                    msg!("raft.message.mismatch", slot = *prev_log_index)
                 } else {
                     msg!("message.outdated", term = *term)
                 };
@@ -311,7 +312,7 @@ impl Inspect for Raft {
             Timer::Election => msg!("raft.timer.election"),
             Timer::Heartbeat => msg!("timer.heartbeat"),
             Timer::CheckQuorum => msg!("raft.timer.quorum"),
-            Timer::LeaderContact => msg!("raft.timer.loyalty"),
+            Timer::LeaderContact => msg!("raft.timer.leader_timeout"),
             Timer::LeadershipTransfer => msg!("raft.timer.transfer"),
         }
     }
@@ -370,7 +371,7 @@ fn replication_count(
     );
     let title = msg!(
         "log.counts.copies",
-        what = entry_label(log_entry),
+        command = entry_label(log_entry),
         slot = slot + 1
     );
     let subject = RaftVote::Replication(slot);
@@ -422,8 +423,8 @@ fn vote_count(
 fn entry_label(entry: &Entry) -> LocalizedMsg {
     match (&entry.extra, entry.decree.command) {
         (Some(members), _) => membership_label(members),
-        (None, Command::Noop) => msg!("raft.entry.blank", term = entry.term),
-        (None, command) => msg!("plain.command", what = command),
+        (None, Command::Noop) => msg!("raft.entry.noop", term = entry.term),
+        (None, command) => msg!("plain.command", command = command),
     }
 }
 
@@ -474,7 +475,7 @@ fn node_fields(durable: &Durable, volatile: &Volatile) -> Vec<InspectorField> {
                 .map(|node| node_field(msg!("raft.field.transferee"), node)),
         );
         fields.extend(leader.target_members.as_deref().map(|goal| InspectorField {
-            name: msg!("raft.field.goal"),
+            name: msg!("raft.field.target_members"),
             value: membership_label(goal),
         }));
         if !leader.pending_reads.is_empty() {
@@ -492,7 +493,7 @@ fn node_fields(durable: &Durable, volatile: &Volatile) -> Vec<InspectorField> {
     }
     if volatile.has_recent_leader {
         fields.push(InspectorField {
-            name: msg!("raft.field.loyal"),
+            name: msg!("raft.field.leader_active"),
             value: msg!("raft.yes"),
         });
     }

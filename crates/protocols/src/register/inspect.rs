@@ -32,8 +32,8 @@ impl Inspect for Register {
     type VoteSubject = (RequestId, Option<Version>);
 
     fn info(&self) -> ProtocolInfo {
-        let write = (key!("register.meeting.write"), self.acks_needed());
-        let read = (key!("register.meeting.read"), self.replies_needed());
+        let write = (key!("register.quorum.write"), self.acks_needed());
+        let read = (key!("register.quorum.read"), self.replies_needed());
         let overlap = |first: (TextKey, u8), second: (TextKey, u8)| QuorumIntersection {
             first: (first.0, Quorum::of_size(first.1)),
             second: (second.0, Quorum::of_size(second.1)),
@@ -43,7 +43,7 @@ impl Inspect for Register {
         ProtocolInfo {
             simplifications: &[
                 key!("register.simplified.members"),
-                key!("settings.honest"),
+                key!("settings.crash_faults_only"),
                 key!("register.simplified.siblings"),
                 key!("register.simplified.values"),
                 key!("register.simplified.coordinator"),
@@ -78,17 +78,17 @@ impl Inspect for Register {
                 (OpPhase::Store(item), Some(_)) => {
                     msg!(
                         "register.counts.copies",
-                        what = self.value_label(op.key, item)
+                        value = self.value_label(op.key, item)
                     )
                 }
                 (OpPhase::Store(item), None) => {
                     msg!(
                         "register.counts.written_back",
-                        what = self.value_label(op.key, item)
+                        value = self.value_label(op.key, item)
                     )
                 }
-                (_, Some(_)) => msg!("register.counts.versions", what = op.command()),
-                (_, None) => msg!("register.counts.replies", what = op.command()),
+                (_, Some(_)) => msg!("register.counts.versions", command = op.command()),
+                (_, None) => msg!("register.counts.replies", command = op.command()),
             };
             let (version, phase) = match op.phase {
                 OpPhase::Store(item) => (Some(item.version), STORE_PHASE),
@@ -127,7 +127,7 @@ impl Inspect for Register {
             Message::Query { key, .. } => {
                 let command = Command::Read { key: *key };
                 (
-                    msg!("register.message.ask", what = command),
+                    msg!("register.message.query", command = command),
                     SemanticColor::Accent,
                     Some(QUERY_PHASE),
                 )
@@ -137,12 +137,12 @@ impl Inspect for Register {
                     Some(item) => {
                         let version = self.version_label(item.version);
                         msg!(
-                            "register.message.tell",
+                            "register.message.query_reply",
                             value = item.value,
                             version = version
                         )
                     }
-                    None => msg!("register.message.nothing"),
+                    None => msg!("register.message.no_value"),
                 };
                 (text, SemanticColor::Yes, Some(QUERY_PHASE))
             }
@@ -154,7 +154,7 @@ impl Inspect for Register {
             } => {
                 let label = self.value_label(*key, *item);
                 let text = match intended_for {
-                    Some(node) => msg!("register.held_for", what = label, who = *node),
+                    Some(node) => msg!("register.hinted_value", value = label, node = *node),
                     None => label,
                 };
                 (text, SemanticColor::Accent, Some(STORE_PHASE))
@@ -168,7 +168,7 @@ impl Inspect for Register {
                 let text = match items.as_slice() {
                     [(key, item)] => msg!(
                         "register.message.newer",
-                        what = self.value_label(*key, *item)
+                        value = self.value_label(*key, *item)
                     ),
                     many => msg!("register.message.newer_many", count = many.len() as u32),
                 };
@@ -176,7 +176,7 @@ impl Inspect for Register {
             }
             Message::Handoff { key, item } => {
                 let label = self.value_label(*key, *item);
-                let text = msg!("register.message.handoff", what = label);
+                let text = msg!("register.message.handoff", value = label);
                 (text, SemanticColor::Neutral, Some(STORE_PHASE))
             }
             Message::HandoffAck { .. } => (
@@ -210,10 +210,10 @@ impl Inspect for Register {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Timeout(client) => msg!("register.timer.late", who = client),
-            Timer::Speculate(client) => msg!("register.timer.slow", who = client),
+            Timer::Timeout(client) => msg!("register.timer.retry", client = client),
+            Timer::Speculate(client) => msg!("register.timer.speculative_retry", client = client),
             Timer::Handoff => msg!("register.timer.handoff"),
-            Timer::AntiEntropy => msg!("register.timer.compare"),
+            Timer::AntiEntropy => msg!("register.timer.anti_entropy"),
         }
     }
 }
@@ -225,7 +225,7 @@ impl Register {
             let siblings = &durable.values[key_index(key)];
             let label = self.value_label(key, siblings.newest()?);
             Some(match siblings.siblings().first() {
-                Some(sibling) => msg!("register.siblings", what = label, value = sibling.value),
+                Some(sibling) => msg!("register.siblings", label = label, value = sibling.value),
                 None => label,
             })
         });
@@ -233,9 +233,9 @@ impl Register {
             let hint = durable.hints.first()?;
             let label = self.value_label(hint.key, hint.item);
             Some(msg!(
-                "register.held_for",
-                what = label,
-                who = hint.intended_for
+                "register.hinted_value",
+                value = label,
+                node = hint.intended_for
             ))
         })
     }
@@ -250,14 +250,14 @@ impl Register {
                 fields.push(InspectorField {
                     name: msg!(
                         "register.field.version",
-                        what = Command::Write { key, value }
+                        command = Command::Write { key, value }
                     ),
                     value: self.version_label(item.version),
                 });
             }
         }
         fields.extend(durable.hints.iter().map(|hint| InspectorField {
-            name: msg!("register.field.hint", who = hint.intended_for),
+            name: msg!("register.field.hint", node = hint.intended_for),
             value: self.value_label(hint.key, hint.item),
         }));
         fields
@@ -267,8 +267,12 @@ impl Register {
     fn version_label(&self, version: Version) -> LocalizedMsg {
         let (timestamp, node) = (version.timestamp, version.node);
         match self.versioning {
-            Versioning::Counter => msg!("register.version", n = timestamp, who = node),
-            Versioning::Clock => msg!("register.version.clock", at = Micros(timestamp), who = node),
+            Versioning::Counter => msg!("register.version", n = timestamp, node = node),
+            Versioning::Clock => msg!(
+                "register.version.clock",
+                time = Micros(timestamp),
+                node = node
+            ),
         }
     }
 
@@ -279,6 +283,10 @@ impl Register {
             Command::Write { key, value },
             self.version_label(item.version),
         );
-        msg!("register.item", what = command, version = version)
+        msg!(
+            "register.versioned_value",
+            command = command,
+            version = version
+        )
     }
 }

@@ -43,7 +43,7 @@ pub(crate) fn read_config(reader: &mut ParamReader<'_>) -> Result<ScriptedProtoc
             "editor.compile_error",
             line = line,
             column = column,
-            why = error.message
+            reason = error.message
         );
         ParamError::new("program", reason)
     })?;
@@ -61,7 +61,7 @@ const ASK: usize = 1;
 
 /// Wraps untranslated text from the program in a message.
 fn verbatim(text: &str) -> LocalizedMsg {
-    msg!("editor.value", what = text)
+    msg!("editor.value", value = text)
 }
 
 fn node_set(bits: u128) -> NodeSet {
@@ -91,7 +91,7 @@ fn reply_count(
     let quorum = u32::from(yes.len()) + pending_call.missing?;
     Some(VoteCount {
         subject: (replies.call_id, pending_call.filter),
-        title: msg!("editor.answers", what = method),
+        title: msg!("editor.answers", method = method),
         phase: ASK,
         term: replies.call_id.into(),
         request: None,
@@ -176,7 +176,11 @@ impl Inspect for ScriptedProtocol {
         for task in memory.coroutine_views(program, durable) {
             let locals = task.locals.iter();
             let locals = locals.map(|(name, value)| format!("{name} = {value}"));
-            let location = msg!("editor.at", what = task.method, line = task.line as u32);
+            let location = msg!(
+                "editor.task_position",
+                method = task.method,
+                line = task.line as u32
+            );
             fields.push(field(location, &locals.collect::<Vec<_>>().join(", ")));
         }
         NodeReport {
@@ -266,7 +270,7 @@ impl DecisionLabels for ScriptedProtocol {
     fn slot_label(&self, slot: Slot) -> LocalizedMsg {
         match &*self.program.interned_text(slot) {
             "" => msg!("editor.global_subject"),
-            subject => msg!("editor.subject", what = subject),
+            subject => msg!("editor.subject", subject = subject),
         }
     }
 
@@ -275,10 +279,10 @@ impl DecisionLabels for ScriptedProtocol {
             Command::Write { value, .. } => {
                 msg!(
                     "editor.value",
-                    what = self.program.interned_text(value).as_str()
+                    value = self.program.interned_text(value).as_str()
                 )
             }
-            other => msg!("anomaly.value", what = other),
+            other => msg!("anomaly.value", value = other),
         }
     }
 }

@@ -212,9 +212,9 @@ impl Protocol for ScriptedProtocol {
         let line = line as u32;
         let reason = fault.message.clone();
         Some(if fault.is_assertion {
-            msg!("editor.assertion_failed", line = line, why = reason)
+            msg!("editor.assertion_failed", line = line, reason = reason)
         } else {
-            msg!("editor.runtime_error", line = line, why = reason)
+            msg!("editor.runtime_error", line = line, reason = reason)
         })
     }
 
@@ -357,7 +357,7 @@ impl StepContext<'_, ScriptedProtocol> {
                 .unwrap_or(SourceOffset(0)),
             message: msg!(
                 "editor.invalid_read",
-                what = &*display_string(&[], returned)
+                value = &*display_string(&[], returned)
             ),
             is_assertion: false,
         });

@@ -33,7 +33,10 @@ pub fn node_view<P: Inspect>(
         let keys = (0..Key::COUNT).map(Key);
         keys.filter_map(|key| {
             let value = protocol.local_value(state.durable, state.volatile, key)?;
-            Some(msg!("plain.command", what = Command::Write { key, value }))
+            Some(msg!(
+                "plain.command",
+                command = Command::Write { key, value }
+            ))
         })
     };
     if state.status == NodeStatus::Down {
@@ -66,7 +69,7 @@ pub fn node_view<P: Inspect>(
             need = tally.quorum_size
         );
         fields.push(InspectorField {
-            name: msg!("field.counts", what = tally.title.clone()),
+            name: msg!("field.counts", title = tally.title.clone()),
             value,
         });
     }
@@ -117,7 +120,7 @@ pub fn message_view<P: Inspect>(
             (label.text, label.tone, label.phase.is_none(), label.fields)
         }
         MessageBody::Request { id, command } => {
-            let label = msg!("message.request", what = *command);
+            let label = msg!("message.request", command = *command);
             let request_field = number_field(msg!("field.request"), id.number);
             (label, SemanticColor::Client, false, vec![request_field])
         }
@@ -141,18 +144,18 @@ fn response_label(
 ) -> (LocalizedMsg, SemanticColor) {
     match response {
         Response::Done { value: None } if matches!(request_command, Some(Command::Read { .. })) => {
-            (msg!("history.nothing_there"), SemanticColor::Yes)
+            (msg!("history.no_value"), SemanticColor::Yes)
         }
         Response::Done { value: None } => (msg!("message.done"), SemanticColor::Yes),
         Response::Done { value: Some(value) } => {
             (msg!("message.value", value = value), SemanticColor::Yes)
         }
-        Response::Redirect(node) => (msg!("message.redirect", who = node), SemanticColor::Wait),
+        Response::Redirect(node) => (msg!("message.redirect", node = node), SemanticColor::Wait),
         Response::Busy => (msg!("message.busy"), SemanticColor::Wait),
         Response::Swapped { succeeded: true } => (msg!("message.swapped"), SemanticColor::Yes),
         Response::Swapped { succeeded: false } => (msg!("message.not_swapped"), SemanticColor::No),
         Response::Failed => (msg!("message.failed"), SemanticColor::No),
-        Response::Indeterminate => (msg!("message.unsure"), SemanticColor::No),
+        Response::Indeterminate => (msg!("message.outcome_unknown"), SemanticColor::No),
     }
 }
 
@@ -174,7 +177,7 @@ fn log_view_model(log: &LogView) -> LogViewModel {
 fn uncommitted_caption(log: &LogView) -> Option<LocalizedMsg> {
     let end = log.first_slot + log.entries.len() as Slot;
     let (_, command) = log.entries.last().filter(|_| end > log.commit_index)?;
-    (*command != Command::Noop).then(|| msg!("caption.open", what = *command))
+    (*command != Command::Noop).then(|| msg!("caption.uncommitted", command = *command))
 }
 
 /// Returns the inspector rows for the log's length and its last entries.
@@ -194,7 +197,7 @@ fn log_fields(log: &LogView) -> Vec<InspectorField> {
             slot = slot + 1,
             attempt = (log.term_label)(*term)
         ),
-        value: msg!("plain.command", what = *command),
+        value: msg!("plain.command", command = *command),
     }));
     fields
 }

@@ -55,7 +55,7 @@ pub fn summarize<P: Inspect>(protocol: &P, cluster: &ClusterSnapshot<'_, P>) -> 
     let headline = if info.has_leader && !leaders.contains(node) {
         msg!("status.electing")
     } else {
-        msg!("present.phase", name = info.phases[last_phase].name)
+        msg!("status.phase", name = info.phases[last_phase].name)
     };
     let best_case = Tally {
         possible: tally.members,
@@ -168,7 +168,7 @@ fn vote_status(headline: LocalizedMsg, tally: &Tally, connected: NodeSet) -> Sta
     let (kind, headline) = if tally.is_reachable() {
         (StatusKind::Working, headline)
     } else if next_attempt.is_reachable() {
-        (StatusKind::Working, msg!("present.refused"))
+        (StatusKind::Working, msg!("status.rejected"))
     } else {
         (StatusKind::Blocked, msg!("status.blocked"))
     };
@@ -184,8 +184,8 @@ fn vote_status(headline: LocalizedMsg, tally: &Tally, connected: NodeSet) -> Sta
 fn tally_label(tally: &Tally) -> LocalizedMsg {
     let (title, count) = (tally.title.clone(), tally.yes_weight());
     msg!(
-        "present.count",
-        what = title,
+        "status.tally",
+        title = title,
         have = count,
         need = tally.quorum_size
     )
@@ -208,7 +208,7 @@ fn idle_summary<P: Inspect>(
     let message_progress = PhaseChartState::from_messages(protocol, &info.phases, cluster);
     let (progress, verdict, tally) = match &cluster.last_decision {
         _ if info.has_leader && leader.is_none() => {
-            let (headline, body) = (msg!("present.no_leader"), msg!("present.no_leader.body"));
+            let (headline, body) = (msg!("status.no_leader"), msg!("status.no_leader.body"));
             let verdict = verdict(StatusKind::Working, headline, body);
             (PhaseChartState::NONE, verdict, None)
         }
@@ -232,7 +232,7 @@ fn idle_summary<P: Inspect>(
             let late = late_voters(protocol, decision, required, cluster);
             let may_lose_commits = info.may_lose_commits();
             let tally = Tally {
-                title: msg!("tally.kept", what = command),
+                title: msg!("tally.durable_copies", command = command),
                 members,
                 yes: decision.holders.difference(late).intersection(members),
                 no: NodeSet::EMPTY,
@@ -242,16 +242,22 @@ fn idle_summary<P: Inspect>(
                 counts_blocks: false,
             };
             let body = match decision.holders {
-                NodeSet::EMPTY if info.has_opaque_storage => msg!("present.told", what = command),
-                NodeSet::EMPTY => msg!("present.nowhere", what = command),
+                NodeSet::EMPTY if info.has_opaque_storage => {
+                    msg!("status.acknowledged", command = command)
+                }
+                NodeSet::EMPTY => msg!("status.lost.body", command = command),
                 // The configuration allows committed values to be lost, so warn while this one is
                 // at risk.
                 holders if may_lose_commits && protocol.quorum_disjoint_from(holders).is_some() => {
-                    msg!("present.at_risk", what = command, holders = holders)
+                    msg!("status.at_risk", command = command, holders = holders)
                 }
                 holders => {
                     let holders = holders.difference(late);
-                    msg!("present.committed", what = command, holders = holders)
+                    msg!(
+                        "status.committed.body",
+                        command = command,
+                        holders = holders
+                    )
                 }
             };
             // In a leader-based protocol, a decision that no node stores is lost.
@@ -270,8 +276,8 @@ fn idle_summary<P: Inspect>(
         }
         None => {
             let body = match leader {
-                Some(leader) => msg!("present.ready.led", who = leader),
-                None => msg!("present.ready"),
+                Some(leader) => msg!("status.idle.with_leader", node = leader),
+                None => msg!("status.idle.body"),
             };
             let verdict = verdict(StatusKind::Idle, msg!("status.idle"), body);
             (message_progress, verdict, None)
@@ -312,7 +318,7 @@ fn chain_status<P: Inspect>(
     let count = end.saturating_sub(decision.slot?);
     let (yes, members) = block_seats(count, required);
     let tally = Tally {
-        title: msg!("tally.blocks", what = command),
+        title: msg!("tally.blocks", command = command),
         members,
         yes,
         no: NodeSet::EMPTY,
@@ -323,8 +329,8 @@ fn chain_status<P: Inspect>(
     };
     let verdict = StatusLine {
         kind: StatusKind::Committed,
-        headline: msg!("status.for_now"),
-        body: msg!("present.in_a_chain", what = command, have = count),
+        headline: msg!("status.provisional"),
+        body: msg!("status.provisional.body", command = command, have = count),
         detail: None,
     };
     Some((verdict, tally))
@@ -395,23 +401,25 @@ fn with_pending_requests<P: Inspect>(
             let command = in_transit.map_or(oldest, |(_, command)| command);
             let (headline, body) = match in_transit {
                 Some(_) => (
-                    msg!("status.asked"),
-                    msg!("status.asked.body", what = *command),
+                    msg!("status.request_sent"),
+                    msg!("status.request_sent.body", command = *command),
                 ),
                 None => {
                     let is_processing = |node: &NodeId| {
                         protocol.is_processing(cluster.nodes[node.index()].volatile, *id)
                     };
                     let body = match cluster.up().iter().find(is_processing) {
-                        Some(node) => msg!("status.waiting.for", who = node, what = *command),
-                        None => msg!("status.waiting.body", what = *command),
+                        Some(node) => {
+                            msg!("status.waiting.on_node", node = node, command = *command)
+                        }
+                        None => msg!("status.waiting.body", command = *command),
                     };
                     (msg!("status.waiting"), body)
                 }
             };
             // No node stores the new value yet, so show the previous gauge with empty seats.
             summary.tally = summary.tally.map(|previous| Tally {
-                title: msg!("tally.kept", what = *command),
+                title: msg!("tally.durable_copies", command = *command),
                 yes: NodeSet::EMPTY,
                 possible: if previous.counts_blocks {
                     previous.members

@@ -130,7 +130,7 @@ pub(super) fn protocol_info(config: &Config) -> ProtocolInfo {
                 key!("vote.simplified.members"),
                 key!("vote.simplified.values"),
                 key!("vote.simplified.compaction"),
-                key!("settings.honest"),
+                key!("settings.crash_faults_only"),
             ]
         } else {
             &[
@@ -138,7 +138,7 @@ pub(super) fn protocol_info(config: &Config) -> ProtocolInfo {
                 key!("vote.simplified.split_slots"),
                 key!("vote.simplified.members"),
                 key!("vote.simplified.compaction"),
-                key!("settings.honest"),
+                key!("settings.crash_faults_only"),
             ]
         },
         phases: match config.mode {
@@ -167,7 +167,7 @@ pub(super) fn voter_report<Q>(role: LocalizedMsg, undecided: Option<LogCommand>)
             Some(_) => SemanticColor::Yes,
             None => SemanticColor::Neutral,
         },
-        caption: undecided.map(|decree| msg!("caption.voted", what = decree.command)),
+        caption: undecided.map(|decree| msg!("caption.voted", command = decree.command)),
         counts: Vec::new(),
         fields: Vec::new(),
     }
@@ -183,9 +183,9 @@ pub(super) fn vote_count<Q>(
 ) -> VoteCount<Q> {
     let replies = yes.union(no).len();
     let title = if config.disabled.count_replies_only {
-        msg!("tally.replies", what = decree.command)
+        msg!("tally.replies", command = decree.command)
     } else {
-        msg!("tally.votes", what = decree.command)
+        msg!("tally.votes", command = decree.command)
     };
     VoteCount {
         subject,

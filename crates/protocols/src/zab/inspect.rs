@@ -89,7 +89,7 @@ impl Inspect for Zab {
                 key!("zab.simplified.history"),
                 key!("zab.simplified.sessions"),
                 key!("zab.simplified.observers"),
-                key!("settings.honest"),
+                key!("settings.crash_faults_only"),
             ],
             phases: PHASES.to_vec(),
             properties: vec![
@@ -129,7 +129,7 @@ impl Inspect for Zab {
         };
         let (role, tone, counts) = match &volatile.role {
             Role::Looking { best, joined, .. } => {
-                let label = msg!("zab.counts.followers", who = me);
+                let label = msg!("zab.counts.followers", node = me);
                 let is_candidate = voters.contains(me) && best.1 == me;
                 let counts =
                     is_candidate.then(|| count(VoteSubject::Followers, label, ELECT, *joined));
@@ -146,10 +146,10 @@ impl Inspect for Zab {
                     let yes = replicas_of(me, slot, acks.iter().copied());
                     let command = entry.decree.command;
                     if entry.term < durable.accepted_epoch || command == Command::Noop {
-                        let label = msg!("zab.counts.history", who = me);
+                        let label = msg!("zab.counts.history", node = me);
                         return count(VoteSubject::Acks(slot), label, SYNC, yes);
                     }
-                    let label = msg!("log.counts.copies", what = command, slot = slot + 1);
+                    let label = msg!("log.counts.copies", command = command, slot = slot + 1);
                     let ack_count = count(VoteSubject::Acks(slot), label, BROADCAST, yes);
                     VoteCount {
                         request: entry.decree.request,
@@ -170,7 +170,7 @@ impl Inspect for Zab {
         });
         let caption = match stored {
             _ if voters.contains(me) => None,
-            Some(command) => Some(msg!("zab.caption.observer", what = command)),
+            Some(command) => Some(msg!("zab.caption.observer", command = command)),
             None => Some(msg!("zab.role.observer")),
         };
         let mut fields = vec![number_field(
@@ -214,13 +214,15 @@ impl Inspect for Zab {
                 msg!("zab.message.accepted", zxid = zxid_label(*last_zxid))
             }
             MessageBody::NewLeader(log) => msg!("zab.message.history", end = log.end()),
-            MessageBody::Propose(_, entry) => msg!("message.propose", what = entry.decree.command),
+            MessageBody::Propose(_, entry) => {
+                msg!("message.propose", command = entry.decree.command)
+            }
             MessageBody::AckLeader(end) | MessageBody::Ack(end) => {
                 msg!("zab.message.ack", end = *end)
             }
             MessageBody::Commit(up_to) => msg!("zab.message.commit", end = *up_to),
             MessageBody::Ping(..) => msg!("zab.message.ping", epoch = *epoch),
-            MessageBody::Forward(_, command) => msg!("message.request", what = *command),
+            MessageBody::Forward(_, command) => msg!("message.request", command = *command),
             MessageBody::Sync(..) => msg!("zab.message.sync"),
             MessageBody::SyncReply(.., up_to) => msg!("zab.message.synced", end = *up_to),
         };
@@ -263,7 +265,7 @@ impl Inspect for Zab {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Liveness => msg!("zab.timer.silence"),
+            Timer::Liveness => msg!("zab.timer.election"),
             Timer::Ping => msg!("timer.heartbeat"),
         }
     }

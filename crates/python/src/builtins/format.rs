@@ -18,13 +18,16 @@ pub(crate) fn format_value(vm: &mut Vm<'_>, val: &Val, spec: &Val) -> RuntimeRes
             let text = match (format.precision, as_float(val)) {
                 (Some(precision), Some(number)) => format!("{number:.precision$}"),
                 (Some(_), None) => {
-                    return Err(msg!("python.expected_number", what = vm.type_name(val)));
+                    return Err(msg!(
+                        "python.expected_number",
+                        type_name = vm.type_name(val)
+                    ));
                 }
                 (None, _) => vm.stringify(val, &**spec == "r")?,
             };
             vm.new_str(&format.pad(&text))
         }
-        None => Err(msg!("python.format", how = &**spec)),
+        None => Err(msg!("python.format", format = &**spec)),
     }
 }
 

@@ -23,7 +23,7 @@ pub(crate) fn len(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let value = args.first();
     match length(&vm.heap, value) {
         Some(length) => Ok(Val::Int(length)),
-        None => Err(msg!("python.not_iterable", what = vm.type_name(value))),
+        None => Err(msg!("python.not_iterable", type_name = vm.type_name(value))),
     }
 }
 

@@ -19,7 +19,7 @@ pub(crate) fn resolve_index(vm: &Vm<'_>, subscript: &Val, length: usize) -> Runt
         _ => Err(msg!(
             "python.index_out_of_range",
             length = length as u32,
-            at = number
+            index = number
         )),
     }
 }
@@ -67,7 +67,7 @@ pub(crate) fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeR
             },
             Obj::Set(_) => Err(msg!(
                 "python.not_subscriptable",
-                what = vm.type_name(container)
+                type_name = vm.type_name(container)
             )),
             obj => {
                 let items = obj.items().unwrap_or_default();
@@ -76,14 +76,17 @@ pub(crate) fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeR
         },
         _ => Err(msg!(
             "python.not_subscriptable",
-            what = vm.type_name(container)
+            type_name = vm.type_name(container)
         )),
     }
 }
 
 pub(crate) fn set(vm: &mut Vm<'_>, container: &Val, subscript: Val, val: Val) -> RuntimeResult<()> {
     let Val::Ref(address) = container else {
-        return Err(msg!("python.immutable", what = vm.type_name(container)));
+        return Err(msg!(
+            "python.immutable",
+            type_name = vm.type_name(container)
+        ));
     };
     match &vm.heap[*address as usize] {
         Obj::List(items) => {
@@ -106,14 +109,22 @@ pub(crate) fn set(vm: &mut Vm<'_>, container: &Val, subscript: Val, val: Val) ->
                 }
             }
         }
-        _ => return Err(msg!("python.immutable", what = vm.type_name(container))),
+        _ => {
+            return Err(msg!(
+                "python.immutable",
+                type_name = vm.type_name(container)
+            ));
+        }
     }
     Ok(())
 }
 
 pub(crate) fn delete(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResult<()> {
     let Val::Ref(address) = container else {
-        return Err(msg!("python.immutable", what = vm.type_name(container)));
+        return Err(msg!(
+            "python.immutable",
+            type_name = vm.type_name(container)
+        ));
     };
     let position = match &vm.heap[*address as usize] {
         Obj::List(items) => resolve_index(vm, subscript, items.len())?,
@@ -121,7 +132,12 @@ pub(crate) fn delete(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> Runti
             Some(position) => position,
             None => return key_error(vm, subscript),
         },
-        _ => return Err(msg!("python.immutable", what = vm.type_name(container))),
+        _ => {
+            return Err(msg!(
+                "python.immutable",
+                type_name = vm.type_name(container)
+            ));
+        }
     };
     match vm.object_mut(*address) {
         Obj::List(items) => drop(items.remove(position)),

@@ -92,7 +92,7 @@ pub(crate) fn position_of(vm: &Vm<'_>, args: &CallArgs) -> RuntimeResult<usize> 
         Some(position) => Ok(position),
         None => {
             let repr = vm.stringify(args.second(), true)?;
-            Err(msg!("python.not_in", what = repr))
+            Err(msg!("python.not_in", value = repr))
         }
     }
 }

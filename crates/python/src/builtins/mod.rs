@@ -167,7 +167,7 @@ pub(crate) fn call_method(
         } else {
             msg!(
                 "python.no_attribute",
-                what = vm.type_name(&receiver),
+                type_name = vm.type_name(&receiver),
                 name = name_str
             )
         });
@@ -220,10 +220,10 @@ fn run(
             let message = msg!(
                 "python.no_such_argument",
                 name = builtin.name,
-                odd = name_str
+                argument = name_str
             );
             return Err(match builtin.keywords {
-                [only] => msg!("python.did_you_mean", why = message, near = *only),
+                [only] => msg!("python.did_you_mean", reason = message, suggestion = *only),
                 _ => message,
             });
         };
@@ -235,8 +235,8 @@ fn run(
         return Err(msg!(
             "python.too_few",
             name = name,
-            least = min_args,
-            have = arg_count as u32
+            min = min_args,
+            found = arg_count as u32
         ));
     }
     if arg_count > builtin.max_args {
@@ -244,8 +244,8 @@ fn run(
         return Err(msg!(
             "python.too_many",
             name = name,
-            most = max_args,
-            have = arg_count as u32
+            max = max_args,
+            found = arg_count as u32
         ));
     }
     (builtin.run)(

@@ -24,7 +24,7 @@ pub(crate) fn ask(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let mut nodes = Vec::new();
     for target in targets {
         let Val::Node(node) = target else {
-            return Err(msg!("python.ask_nodes", what = vm.type_name(&target)));
+            return Err(msg!("python.ask_nodes", type_name = vm.type_name(&target)));
         };
         if !nodes.contains(&node) {
             nodes.push(node);
@@ -48,7 +48,7 @@ pub(crate) fn delay_range(vm: &Vm<'_>, delay: &Val) -> RuntimeResult<(i64, i64)>
         // A zero delay could let a loop spin without advancing simulated time.
         Ok((min.max(1), max))
     } else {
-        Err(msg!("python.time"))
+        Err(msg!("python.invalid_duration"))
     }
 }
 
@@ -98,7 +98,7 @@ fn canonical_dict_repr(vm: &Vm<'_>, pairs: &[(Val, Val)]) -> RuntimeResult<Strin
 
 pub(crate) fn lead(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let term = vm.expect_int(args.first())?;
-    let term = u32::try_from(term).map_err(|_| msg!("python.term"))?;
+    let term = u32::try_from(term).map_err(|_| msg!("python.invalid_term"))?;
     vm.emit_observable(VmOutput::Lead(term));
     Ok(Val::None)
 }

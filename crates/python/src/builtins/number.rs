@@ -62,7 +62,10 @@ pub(crate) fn float(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
         },
         Some(value) => match as_float(value) {
             Some(number) => float_value(number),
-            None => Err(msg!("python.expected_number", what = vm.type_name(value))),
+            None => Err(msg!(
+                "python.expected_number",
+                type_name = vm.type_name(value)
+            )),
         },
     }
 }

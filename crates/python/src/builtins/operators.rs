@@ -53,7 +53,7 @@ pub(crate) fn binary_op(
         (Val::Str(x), Val::Str(y)) if operator == BinaryOp::Add => vm.new_str(&format!("{x}{y}")),
         (Val::Str(_), other) | (other, Val::Str(_)) if operator == BinaryOp::Add => Err(msg!(
             "python.string_concatenation",
-            what = vm.type_name(other)
+            type_name = vm.type_name(other)
         )),
         (Val::Str(_), _) if operator == BinaryOp::Remainder => Err(msg!("python.use_f_string")),
         (Val::Tuple(x), Val::Tuple(y)) if operator == BinaryOp::Add => {
@@ -66,7 +66,12 @@ pub(crate) fn binary_op(
 
 fn unsupported_operands(vm: &Vm<'_>, operator: BinaryOp, a: &Val, b: &Val) -> LocalizedMsg {
     let (a, b) = (vm.type_name(a), vm.type_name(b));
-    msg!("python.no_operator", sign = operator.symbol(), a = a, b = b)
+    msg!(
+        "python.no_operator",
+        symbol = operator.symbol(),
+        a = a,
+        b = b
+    )
 }
 
 fn int_op(operator: BinaryOp, a: i64, b: i64) -> RuntimeResult<Val> {
@@ -252,7 +257,10 @@ pub(crate) fn compare(vm: &Vm<'_>, comparison: CompareOp, a: &Val, b: &Val) -> R
 fn contains(vm: &Vm<'_>, val: &Val, container: &Val) -> RuntimeResult<bool> {
     match (val, container) {
         (Val::Str(part), Val::Str(container)) => Ok(container.contains(&**part)),
-        (_, Val::Str(_)) => Err(msg!("python.expected_string", what = vm.type_name(val))),
+        (_, Val::Str(_)) => Err(msg!(
+            "python.expected_string",
+            type_name = vm.type_name(val)
+        )),
         _ => Ok(vm.contains(&vm.items(container)?, val)),
     }
 }

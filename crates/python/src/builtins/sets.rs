@@ -41,7 +41,7 @@ pub(crate) fn new(vm: &mut Vm<'_>, items: Vec<Val>) -> RuntimeResult<Val> {
 /// Returns an error unless `val` is immutable and can therefore be a dict key or set element.
 pub(crate) fn check_hashable(vm: &Vm<'_>, val: &Val) -> RuntimeResult<()> {
     match val {
-        Val::Ref(_) => Err(msg!("python.unhashable", what = vm.type_name(val))),
+        Val::Ref(_) => Err(msg!("python.unhashable", type_name = vm.type_name(val))),
         Val::Tuple(items) => items.iter().try_for_each(|item| check_hashable(vm, item)),
         _ => Ok(()),
     }

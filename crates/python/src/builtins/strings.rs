@@ -25,7 +25,10 @@ pub(crate) const METHODS: &[Builtin] = &[
 fn expect_str<'a>(vm: &Vm<'_>, val: &'a Val) -> RuntimeResult<&'a str> {
     match val {
         Val::Str(text) => Ok(text),
-        _ => Err(msg!("python.expected_string", what = vm.type_name(val))),
+        _ => Err(msg!(
+            "python.expected_string",
+            type_name = vm.type_name(val)
+        )),
     }
 }
 

@@ -31,7 +31,7 @@ pub fn compile(source: &str) -> CompileResult<Program> {
         let max_chars = MAX_SOURCE_CHARS as u32;
         return compile_error(
             SourceOffset(offset as u32),
-            msg!("python.program_too_long", most = max_chars),
+            msg!("python.program_too_long", max = max_chars),
         );
     }
     let top_level = TopLevel::from_ast(parse(source)?)?;

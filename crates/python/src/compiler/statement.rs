@@ -133,8 +133,8 @@ impl Compiler {
         name: &str,
     ) -> CompileResult<Instruction> {
         match BUILTIN_ATTRIBUTES.contains(&name) {
-            true if name == "disk" => compile_error(offset, msg!("python.disk")),
-            true => compile_error(offset, msg!("python.id")),
+            true if name == "disk" => compile_error(offset, msg!("python.assign_to_disk")),
+            true => compile_error(offset, msg!("python.assign_to_id")),
             false => Ok(Instruction::SetAttribute(self.intern(name))),
         }
     }

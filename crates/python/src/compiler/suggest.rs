@@ -13,7 +13,11 @@ pub(crate) fn with_suggestion<'a>(
     candidates: impl Iterator<Item = &'a str>,
 ) -> LocalizedMsg {
     match closest_name(word, candidates) {
-        Some(suggestion) => msg!("python.did_you_mean", why = message, near = suggestion),
+        Some(suggestion) => msg!(
+            "python.did_you_mean",
+            reason = message,
+            suggestion = suggestion
+        ),
         None => message,
     }
 }

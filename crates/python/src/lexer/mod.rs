@@ -227,11 +227,14 @@ impl Lexer<'_> {
             let punct = punct.trim_end();
             return compile_error(
                 offset,
-                msg!("python.symbol.foreign", sign = punct, python = *python),
+                msg!("python.symbol.foreign", symbol = punct, python = *python),
             );
         }
         let Some(punct) = PUNCTUATION.iter().find(|punct| next.starts_with(**punct)) else {
-            return compile_error(offset, msg!("python.symbol.unknown", sign = ch.to_string()));
+            return compile_error(
+                offset,
+                msg!("python.symbol.unknown", symbol = ch.to_string()),
+            );
         };
         self.skip(punct.len());
         match ch {

@@ -117,7 +117,7 @@ impl Parser {
 
     /// Describes the next token for an error message.
     fn describe_next(&self) -> LocalizedMsg {
-        let quoted = |token_text: &str| msg!("python.found.this", what = token_text);
+        let quoted = |token_text: &str| msg!("python.found.token", token = token_text);
         match self.peek() {
             Token::Identifier(word) => quoted(word),
             Token::Punct(punct) => quoted(punct),
@@ -149,7 +149,7 @@ impl Parser {
     fn expected_error<T>(&self, expected: &str) -> CompileResult<T> {
         let message = msg!(
             "python.missing",
-            what = expected,
+            token = expected,
             found = self.describe_next()
         );
         compile_error(self.offset(), message)

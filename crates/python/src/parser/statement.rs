@@ -115,7 +115,7 @@ impl Parser {
             return Ok(Vec::new());
         }
         if matches!(self.peek(), Token::Identifier(word) if word == "if") {
-            let message = msg!("python.symbol.foreign", sign = "else if", python = "elif");
+            let message = msg!("python.symbol.foreign", symbol = "else if", python = "elif");
             return compile_error(self.offset(), message);
         }
         self.parse_block()

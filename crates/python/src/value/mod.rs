@@ -215,7 +215,7 @@ pub(crate) fn type_name(heap: &[Obj], val: &Val) -> LocalizedMsg {
         Val::Function(_) | Val::Closure(_) | Val::Builtin(_) | Val::BoundMethod(_) => {
             msg!("python.kind.function")
         }
-        Val::RpcTargets(..) => msg!("python.kind.asked"),
+        Val::RpcTargets(..) => msg!("python.kind.ask"),
         Val::Busy => msg!("python.kind.busy"),
         Val::Ref(address) => match &heap[*address as usize] {
             Obj::List(_) | Obj::Free => msg!("python.kind.list"),

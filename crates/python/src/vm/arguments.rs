@@ -27,7 +27,12 @@ impl Vm<'_> {
             Val::BoundMethod(callee) => {
                 return self.call_method(callee.0.clone(), callee.1, args, keywords, false);
             }
-            other => return Err(msg!("python.not_a_function", what = self.type_name(other))),
+            other => {
+                return Err(msg!(
+                    "python.not_a_function",
+                    type_name = self.type_name(other)
+                ));
+            }
         };
         let args = self.bind_arguments(self.program.code(code), args, keywords)?;
         Ok(Flow::Enter(self.new_frame(code, args, captured)))
@@ -55,7 +60,7 @@ impl Vm<'_> {
             let name = self.program.resolve(name);
             return Err(msg!(
                 "python.no_attribute",
-                what = self.type_name(&receiver),
+                type_name = self.type_name(&receiver),
                 name = name
             ));
         };
@@ -115,9 +120,9 @@ impl Vm<'_> {
             msg!(
                 "python.argument_count",
                 name = name,
-                want = params.len() as u32,
+                expected = params.len() as u32,
                 names = params.join(", "),
-                have = arg_count as u32,
+                found = arg_count as u32,
             )
         }
     }

@@ -51,7 +51,7 @@ impl Vm<'_> {
         if size <= MAX_COLLECTION_LEN {
             Ok(())
         } else {
-            Err(msg!("python.too_large", most = MAX_COLLECTION_LEN as u32))
+            Err(msg!("python.too_large", max = MAX_COLLECTION_LEN as u32))
         }
     }
 
@@ -100,7 +100,10 @@ impl Vm<'_> {
     /// Returns the items of an iterable: its elements, characters or dict keys.
     pub(crate) fn items(&self, iterable: &Val) -> RuntimeResult<Vec<Val>> {
         let Some(length) = value::length(&self.heap, iterable) else {
-            return Err(msg!("python.not_iterable", what = self.type_name(iterable)));
+            return Err(msg!(
+                "python.not_iterable",
+                type_name = self.type_name(iterable)
+            ));
         };
         self.charge_allocation(usize::try_from(length).unwrap_or(usize::MAX))?;
         Ok(match iterable {
@@ -125,7 +128,7 @@ impl Vm<'_> {
     }
 
     pub(crate) fn expect_int(&self, val: &Val) -> RuntimeResult<i64> {
-        as_int(val).ok_or_else(|| msg!("python.expected_int", what = self.type_name(val)))
+        as_int(val).ok_or_else(|| msg!("python.expected_int", type_name = self.type_name(val)))
     }
 
     /// Returns `repr(val)` if `quoted` is set, and `str(val)` otherwise.

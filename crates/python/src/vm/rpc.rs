@@ -64,7 +64,7 @@ impl Vm<'_> {
     ) -> RuntimeResult<()> {
         self.memory.messages_sent += targets.len() as u32;
         if self.memory.messages_sent > MAX_MESSAGES {
-            return Err(msg!("python.many_messages", most = MAX_MESSAGES));
+            return Err(msg!("python.many_messages", max = MAX_MESSAGES));
         }
         let payload = self.pack(args, targets.len())?;
         for to in targets.iter().copied().filter(|to| *to != self.me) {

@@ -150,8 +150,8 @@ impl Vm<'_> {
                     let actual = items.len() as u32;
                     return Err(msg!(
                         "python.unpack",
-                        want = u32::from(count),
-                        have = actual
+                        expected = u32::from(count),
+                        found = actual
                     ));
                 }
                 frame.vals.extend(items.into_iter().rev());
@@ -203,7 +203,7 @@ impl Vm<'_> {
             }
             _ => Err(msg!(
                 "python.no_attribute",
-                what = self.type_name(&object),
+                type_name = self.type_name(&object),
                 name = name_str
             )),
         }
@@ -214,7 +214,7 @@ impl Vm<'_> {
             let name = self.program.resolve(name);
             return Err(match object {
                 Val::Node(_) => msg!("python.remote_attribute", name = name),
-                _ => msg!("python.no_attributes", what = self.type_name(object)),
+                _ => msg!("python.no_attributes", type_name = self.type_name(object)),
             });
         }
         let attributes = &mut self.memory.attributes;
@@ -254,14 +254,14 @@ impl Vm<'_> {
         if has_message {
             let message = self.stringify(&frame.pop(), false)?;
             self.assertion_failed = true;
-            return Ok(msg!("python.assertion_message", what = message));
+            return Ok(msg!("python.assertion_message", message = message));
         }
         let rest = &self.program.source[self.offset.0 as usize..];
         let line = rest.lines().next().unwrap_or_default();
         let line = line.split('#').next().unwrap_or_default();
         let condition = line.trim_start_matches("assert").trim();
         self.assertion_failed = true;
-        Ok(msg!("python.assertion_failed", what = condition))
+        Ok(msg!("python.assertion_failed", condition = condition))
     }
 }
 

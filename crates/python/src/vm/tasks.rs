@@ -14,7 +14,7 @@ const MAX_COROUTINES: usize = 200;
 impl Vm<'_> {
     pub(super) fn spawn(&mut self, code: u16, args: Vec<Val>, caller: Caller) {
         if self.memory.coroutines.len() >= MAX_COROUTINES {
-            return self.record_error(msg!("python.many_tasks", most = MAX_COROUTINES as u32));
+            return self.record_error(msg!("python.many_tasks", max = MAX_COROUTINES as u32));
         }
         match self.bind_arguments(self.program.code(code), args, &[]) {
             Ok(args) => self.memory.coroutines.push(Coroutine {

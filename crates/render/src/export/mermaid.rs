@@ -35,7 +35,7 @@ pub(crate) fn sequence_diagram(
     let stage = run.cluster_view();
     for client in 0..stage.clients.len() as u8 {
         let participant = Endpoint::Client(ClientId(client));
-        let name = render_capitalized(&msg!("peer.client", who = ClientId(client)), lang);
+        let name = render_capitalized(&msg!("peer.client", client = ClientId(client)), lang);
         let _ = writeln!(
             out,
             "    actor {} as {}",
@@ -44,7 +44,7 @@ pub(crate) fn sequence_diagram(
         );
     }
     for node in 0..stage.nodes.len() as u8 {
-        let name = render_capitalized(&msg!("peer.node", who = NodeId(node)), lang);
+        let name = render_capitalized(&msg!("peer.node", node = NodeId(node)), lang);
         let participant = participant_id(Endpoint::Node(NodeId(node)));
         let _ = writeln!(out, "    participant {participant} as {}", escape(&name));
     }
@@ -63,7 +63,7 @@ pub(crate) fn sequence_diagram(
         }
     }
     if omitted > 0 {
-        let text = render(&msg!("export.left_out", count = omitted as u32), lang);
+        let text = render(&msg!("export.omitted", count = omitted as u32), lang);
         note_over_all(&mut out, stage.nodes.len(), &text);
     }
     out

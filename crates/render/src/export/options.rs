@@ -62,14 +62,14 @@ impl ExportKind {
     /// Returns the message keys of the name and the description.
     pub fn text_keys(self) -> (TextKey, TextKey) {
         match self {
-            ExportKind::Scenario => (key!("export.scenario"), key!("export.scenario.for")),
-            ExportKind::Stage => (key!("export.stage"), key!("export.stage.for")),
-            ExportKind::Diagram => (key!("export.diagram"), key!("export.diagram.for")),
-            ExportKind::Sequence => (key!("export.sequence"), key!("export.sequence.for")),
-            ExportKind::Phases => (key!("export.phases"), key!("export.phases.for")),
-            ExportKind::History => (key!("export.history"), key!("export.history.for")),
-            ExportKind::Run => (key!("export.run"), key!("export.run.for")),
-            ExportKind::Gif => (key!("export.film"), key!("export.film.for")),
+            ExportKind::Scenario => (key!("export.scenario"), key!("export.scenario.hint")),
+            ExportKind::Stage => (key!("export.stage"), key!("export.stage.hint")),
+            ExportKind::Diagram => (key!("export.diagram"), key!("export.diagram.hint")),
+            ExportKind::Sequence => (key!("export.sequence"), key!("export.sequence.hint")),
+            ExportKind::Phases => (key!("export.phases"), key!("export.phases.hint")),
+            ExportKind::History => (key!("export.history"), key!("export.history.hint")),
+            ExportKind::Run => (key!("export.run"), key!("export.run.hint")),
+            ExportKind::Gif => (key!("export.animation"), key!("export.animation.hint")),
         }
     }
 
@@ -128,10 +128,10 @@ pub enum RangeMode {
 
 impl RangeMode {
     pub const ALL: [(RangeMode, &'static str, TextKey); 4] = [
-        (RangeMode::UpToCursor, "all", key!("export.part.so_far")),
-        (RangeMode::Visible, "shown", key!("export.part.shown")),
-        (RangeMode::LastEvents, "last", key!("export.part.last")),
-        (RangeMode::Between, "between", key!("export.part.between")),
+        (RangeMode::UpToCursor, "all", key!("export.range.so_far")),
+        (RangeMode::Visible, "shown", key!("export.range.visible")),
+        (RangeMode::LastEvents, "last", key!("export.range.last")),
+        (RangeMode::Between, "between", key!("export.range.between")),
     ];
 }
 

@@ -142,8 +142,8 @@ fn hide_answer(summary: &mut ClusterSummary, is_asked: bool) {
     status.detail = None;
     if is_asked || matches!(status.kind, StatusKind::Blocked | StatusKind::Broken) {
         status.kind = StatusKind::Idle;
-        status.headline = msg!("status.guess");
-        status.body = msg!("status.guess.then");
+        status.headline = msg!("status.quiz");
+        status.body = msg!("status.quiz.body");
         summary.tally = None;
     }
 }

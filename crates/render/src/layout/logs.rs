@@ -238,8 +238,8 @@ impl LogTable {
             })
             .collect();
         for (state, key) in [
-            (SlotState::Missing, key!("logs.coming")),
-            (SlotState::Conflicting, key!("logs.doomed")),
+            (SlotState::Missing, key!("logs.in_flight")),
+            (SlotState::Conflicting, key!("logs.conflicting")),
         ] {
             if self.cells.iter().any(|slot| slot.state == state) {
                 entries.push(legend_entry(state, None, t(lang, key).to_owned()));

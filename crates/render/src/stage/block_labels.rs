@@ -179,7 +179,7 @@ impl BlockTreePainter<'_> {
         let left = (placement.center + point(-side_offset, 5.0), Anchor::End);
         Some(LabelRequest {
             texts: if is_reverted {
-                vec![t(self.lang, key!("blocks.undone")).to_owned()]
+                vec![t(self.lang, key!("blocks.orphaned")).to_owned()]
             } else {
                 self.confirmation_texts(placement, block)?
             },
@@ -205,7 +205,7 @@ impl BlockTreePainter<'_> {
         let tips = self.tips_containing(block);
         if self.tree.confirmation_depth.is_none() {
             let is_final = tips.into_iter().any(|tip| tip.confirmed >= block.height);
-            return (!is_final).then(|| vec![t(self.lang, key!("blocks.open")).to_owned()]);
+            return (!is_final).then(|| vec![t(self.lang, key!("blocks.not_final")).to_owned()]);
         }
         let tip_height = tips.into_iter().map(|tip| tip.height).max()?;
         let count = tip_height + 1 - block.height;

@@ -192,7 +192,7 @@ fn draw_availability_label(
         .fold(point(0.0, 0.0), |sum, disc| sum + disc.center);
     let center = sum * (1.0 / (discs.len() as f64).max(1.0));
     let (count, total) = (u32::from(up), layout.nodes.len() as u32);
-    let count = render(&msg!("stage.side", count = count, of = total), lang);
+    let count = render(&msg!("stage.side", count = count, total = total), lang);
     let color = if is_available {
         ColorToken::Success
     } else {
@@ -200,11 +200,11 @@ fn draw_availability_label(
     };
     let has_leader = !side.intersection(network.leaders).is_empty();
     let status = match (is_available, network.leader_commits_alone) {
-        (true, true) if has_leader => key!("stage.side.confirms"),
-        (true, false) => key!("stage.side.can"),
-        (false, false) => key!("stage.side.cannot"),
-        (true, true) => key!("stage.side.can_choose"),
-        (false, true) => key!("stage.side.cannot_choose"),
+        (true, true) if has_leader => key!("stage.side.accepts_writes"),
+        (true, false) => key!("stage.side.can_commit"),
+        (false, false) => key!("stage.side.cannot_commit"),
+        (true, true) => key!("stage.side.can_elect"),
+        (false, true) => key!("stage.side.cannot_elect"),
     };
     let status = t(lang, status);
     let label_width = text_width(&count, 20.0).max(text_width(status, 14.0));

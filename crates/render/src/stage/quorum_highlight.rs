@@ -223,7 +223,11 @@ impl HighlightPainter<'_> {
         if !is_settled || !self.uses_hull() {
             return None;
         }
-        let count = msg!("stage.side", count = u32::from(have), of = u32::from(total));
+        let count = msg!(
+            "stage.side",
+            count = u32::from(have),
+            total = u32::from(total)
+        );
         let status = match (state, self.formation.need.saturating_sub(have)) {
             (QuorumState::Decided, _) => Some(msg!("area.decided")),
             (QuorumState::Unreachable, 1) => Some(msg!("area.one_short")),

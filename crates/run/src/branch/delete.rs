@@ -16,7 +16,7 @@ impl Run {
             .get(index)
             .and_then(|branch| branch.fork_point)
         else {
-            return Err(msg!("branches.first_stays"));
+            return Err(msg!("branches.cannot_delete_root"));
         };
         let is_child = |branch: &super::Branch| {
             branch
@@ -24,7 +24,7 @@ impl Run {
                 .is_some_and(|fork_point| fork_point.parent == index)
         };
         if self.branches.iter().any(is_child) {
-            return Err(msg!("branches.others_left"));
+            return Err(msg!("branches.has_children"));
         }
         if self.current == index {
             self.switch_to(fork_point.parent);

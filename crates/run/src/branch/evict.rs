@@ -29,7 +29,7 @@ impl Run {
                 return Ok(());
             }
         }
-        Err(msg!("rejected.branches", most = MAX_BRANCHES as u32))
+        Err(msg!("rejected.branches", max = MAX_BRANCHES as u32))
     }
 
     /// Returns the fork points that reattach a branch's children to its parent, or `None` if the

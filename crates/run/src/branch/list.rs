@@ -50,7 +50,7 @@ impl Run {
     /// Returns the user's name for a branch, or a default such as "node 2 killed at 318 ms".
     fn branch_name(&self, branch: &Branch) -> Option<LocalizedMsg> {
         if let Some(name) = &branch.name {
-            return Some(msg!("sheet.branch", words = name.as_str()));
+            return Some(msg!("branch.custom_name", name = name.as_str()));
         }
         let fork_point = branch.fork_point?;
         let plan = match fork_point.cause {
@@ -59,10 +59,10 @@ impl Run {
         };
         let entry = plan.get(fork_point.shared_len)?;
         let label = crate::view_model::timeline::describe_action(&entry.action);
-        let label = msg!("branch.name", what = label, at = entry.at);
+        let label = msg!("branch.name", action = label, time = entry.at);
         Some(match fork_point.cause {
             ForkCause::Added => label,
-            ForkCause::Omitted => msg!("branch.without", what = label),
+            ForkCause::Omitted => msg!("branch.without", action = label),
         })
     }
 }

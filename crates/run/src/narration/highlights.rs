@@ -103,7 +103,11 @@ impl Run {
                 at: next
                     .saturating_sub(GROUPING_WINDOW)
                     .saturating_sub(GROUPING_WINDOW),
-                highlight: Highlight::Other(msg!("narration.waits", who = who, what = what)),
+                highlight: Highlight::Other(msg!(
+                    "narration.stalled",
+                    client = who,
+                    command = what
+                )),
             })
         });
         highlights.collect()
@@ -135,7 +139,7 @@ impl Run {
                 state.leader = Some(who);
                 is_new_leader.then(|| {
                     let role = self.protocol.info().leader_name();
-                    Highlight::Other(msg!("narration.leads", who = who, role = role))
+                    Highlight::Other(msg!("narration.elected", node = who, role = role))
                 })
             }
             // A new leader's no-op only commits earlier entries, and reads are reported when
@@ -145,12 +149,12 @@ impl Run {
                     Command::Noop | Command::Read { .. } => None,
                     _ => report_once(msg!(
                         "narration.decided",
-                        what = self.protocol.labels().decision_label(entry)
+                        value = self.protocol.labels().decision_label(entry)
                     )),
                 }
             }
             MarkerEvent::Protocol(_, ProtocolEvent::WriteCommitted { command }) => {
-                report_once(msg!("narration.wrote", what = command))
+                report_once(msg!("narration.wrote", command = command))
             }
             MarkerEvent::Protocol(
                 who,
@@ -173,8 +177,8 @@ impl Run {
                 Some(match self.acknowledged_client(who, entry.request?) {
                     Some(client) => Highlight::Other(msg!(
                         "narration.lost",
-                        who = who,
-                        what = command,
+                        node = who,
+                        command = command,
                         client = client
                     )),
                     None => {
@@ -195,26 +199,26 @@ impl Run {
                                     Some(newer) => {
                                         msg!(
                                             "narration.stale_read",
-                                            who = who,
-                                            what = found,
+                                            client = who,
+                                            value = found,
                                             newer = newer
                                         )
                                     }
-                                    None => msg!("narration.reads", who = who, what = found),
+                                    None => msg!("narration.reads", client = who, value = found),
                                 }
                             }
-                            None => msg!("narration.reads_nothing", who = who),
+                            None => msg!("narration.reads_nothing", client = who),
                         }))
                     }
                     Response::Failed => Some(Highlight::Other(msg!(
                         "narration.failed",
-                        who = who,
-                        what = what
+                        client = who,
+                        command = what
                     ))),
                     Response::Indeterminate => Some(Highlight::Other(msg!(
                         "narration.timed_out",
-                        who = who,
-                        what = what
+                        client = who,
+                        command = what
                     ))),
                     _ => None,
                 }
@@ -348,11 +352,11 @@ impl Highlight {
                 msg!("narration.partitioned", nodes = nodes)
             }
             Highlight::Nodes(nodes, NodeEvent::RolledBack(what)) => {
-                msg!("narration.undone", nodes = nodes, what = what)
+                msg!("narration.discarded", nodes = nodes, command = what)
             }
-            Highlight::BlockMined(node) => msg!("narration.block", who = node),
-            Highlight::Violation(name) => msg!("narration.violation", promise = name),
-            Highlight::Action(what) => msg!("narration.action", what = what),
+            Highlight::BlockMined(node) => msg!("narration.block", node = node),
+            Highlight::Violation(name) => msg!("narration.violation", property = name),
+            Highlight::Action(what) => msg!("narration.action", action = what),
             Highlight::Routine(message) | Highlight::Other(message) => message,
         }
     }

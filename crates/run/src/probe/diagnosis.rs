@@ -94,58 +94,63 @@ impl Diagnosis {
         }
         if self.stranded {
             let others = if self.accepting.is_empty() {
-                msg!("diagnosis.others")
+                msg!("diagnosis.others_succeed")
             } else {
                 self.describe_accepting()
             };
             return msg!(
                 "diagnosis.both",
-                one = self.describe_repairs(),
-                other = others
+                first = self.describe_repairs(),
+                second = others
             );
         }
         let tolerance = match self.critical.is_empty() {
-            true if self.any_node_suffices => msg!("diagnosis.alone"),
-            true if self.all_up && self.tolerated_failures == 1 => msg!("diagnosis.one_can_fail"),
-            true if self.all_up => msg!("diagnosis.can_fail", spare = self.tolerated_failures),
-            true if self.tolerated_failures == 1 => msg!("diagnosis.one_spare"),
-            true => msg!("diagnosis.spare", spare = self.tolerated_failures),
-            false => msg!("diagnosis.vital", vital = self.critical),
+            true if self.any_node_suffices => msg!("diagnosis.any_node_suffices"),
+            true if self.all_up && self.tolerated_failures == 1 => msg!("diagnosis.tolerates_one"),
+            true if self.all_up => msg!("diagnosis.tolerates", count = self.tolerated_failures),
+            true if self.tolerated_failures == 1 => msg!("diagnosis.tolerates_one_more"),
+            true => msg!("diagnosis.tolerates_more", count = self.tolerated_failures),
+            false => msg!("diagnosis.critical_nodes", nodes = self.critical),
         };
         if self.accepting.is_empty() {
             tolerance
         } else {
             msg!(
                 "diagnosis.both",
-                one = self.describe_accepting(),
-                other = tolerance
+                first = self.describe_accepting(),
+                second = tolerance
             )
         }
     }
 
     fn describe_accepting(&self) -> LocalizedMsg {
         match self.leader_role.clone() {
-            Some(role) => msg!("diagnosis.able_led", able = self.accepting, role = role),
-            None => msg!("diagnosis.able", able = self.accepting),
+            Some(role) => msg!(
+                "diagnosis.electing_nodes",
+                nodes = self.accepting,
+                role = role
+            ),
+            None => msg!("diagnosis.accepting_nodes", nodes = self.accepting),
         }
     }
 
     fn describe_repairs(&self) -> LocalizedMsg {
         let subject = match self.request {
-            Some(request) => msg!("diagnosis.request", what = request),
+            Some(request) => msg!("diagnosis.request", command = request),
             None => msg!("diagnosis.any_request"),
         };
         let help = self.repair_phrases().into_iter();
-        let help = help.reduce(|first, second| msg!("diagnosis.or", one = first, other = second));
+        let help =
+            help.reduce(|first, second| msg!("diagnosis.or", first = first, second = second));
         let help = help.or(self.combined_repair.map(CombinedRepair::to_message));
         let blocked = match help {
-            Some(help) => msg!("diagnosis.blocked", what = subject, help = help),
-            None => msg!("diagnosis.hopeless", what = subject),
+            Some(help) => msg!("diagnosis.blocked", request = subject, repairs = help),
+            None => msg!("diagnosis.no_repair", request = subject),
         };
         match self.blocker {
             Some(Blocker { node, heard_by }) => {
-                let reason = msg!("diagnosis.held_up", who = node, heard_by = heard_by);
-                msg!("diagnosis.both", one = reason, other = blocked)
+                let reason = msg!("diagnosis.one_way_leader", node = node, heard_by = heard_by);
+                msg!("diagnosis.both", first = reason, second = blocked)
             }
             None => blocked,
         }
@@ -203,8 +208,8 @@ impl CombinedRepair {
         if self.heal {
             msg!(
                 "diagnosis.and",
-                one = msg!("diagnosis.heal_all"),
-                other = revival
+                first = msg!("diagnosis.heal_all"),
+                second = revival
             )
         } else {
             revival

@@ -72,10 +72,10 @@ impl Counterexample {
             at: position.at,
             reason: match describe_divergence(&run) {
                 Some((first_side, second_side)) => msg!(
-                    "violation.on_disks",
-                    why = violated.reason,
-                    this = first_side,
-                    that = second_side
+                    "violation.with_stored_values",
+                    reason = violated.reason,
+                    first = first_side,
+                    second = second_side
                 ),
                 None => violated.reason,
             },
@@ -101,13 +101,13 @@ fn describe_divergence(run: &Run) -> Option<(LocalizedMsg, LocalizedMsg)> {
     let (key, first_side, second_side) = differing?;
     let describe = |(who, value): (NodeSet, Option<u32>)| match value {
         Some(value) => msg!(
-            "violation.has",
-            who = who,
-            what = Command::Write { key, value }
+            "violation.stored_value",
+            nodes = who,
+            value = Command::Write { key, value }
         ),
         None => msg!(
-            "violation.has_none",
-            who = who,
+            "violation.no_stored_value",
+            nodes = who,
             key = key.letter().to_string().as_str()
         ),
     };
@@ -166,8 +166,8 @@ impl TraceStep {
 
     pub fn to_message(self) -> LocalizedMsg {
         let peer = |peer: Endpoint| match peer {
-            Endpoint::Node(node) => msg!("peer.node", who = node),
-            Endpoint::Client(client) => msg!("peer.client", who = client),
+            Endpoint::Node(node) => msg!("peer.node", node = node),
+            Endpoint::Client(client) => msg!("peer.client", client = client),
         };
         match self {
             TraceStep::Delivered(from, to) => {
@@ -179,27 +179,27 @@ impl TraceStep {
             TraceStep::Duplicated(from, to) => {
                 msg!("search.step.duplicated", from = peer(from), to = peer(to))
             }
-            TraceStep::TimerFired(node) => msg!("search.step.timer_fired", who = node),
-            TraceStep::Killed(node) => msg!("search.step.killed", who = node),
-            TraceStep::Restarted(node) => msg!("search.step.restarted", who = node),
-            TraceStep::LostDisk(node) => msg!("action.lose_disk", who = node),
-            TraceStep::Paused(node) => msg!("search.step.paused", who = node),
-            TraceStep::Resumed(node) => msg!("search.step.resumed", who = node),
-            TraceStep::Requested(client) => msg!("search.step.request", who = client),
-            TraceStep::Retried(client) => msg!("search.step.retry", who = client),
+            TraceStep::TimerFired(node) => msg!("search.step.timer_fired", node = node),
+            TraceStep::Killed(node) => msg!("search.step.killed", node = node),
+            TraceStep::Restarted(node) => msg!("search.step.restarted", node = node),
+            TraceStep::LostDisk(node) => msg!("action.lose_disk", node = node),
+            TraceStep::Paused(node) => msg!("search.step.paused", node = node),
+            TraceStep::Resumed(node) => msg!("search.step.resumed", node = node),
+            TraceStep::Requested(client) => msg!("search.step.request", client = client),
+            TraceStep::Retried(client) => msg!("search.step.retry", client = client),
             TraceStep::Cut(from, to) => msg!("search.step.cut", from = from, to = to),
-            TraceStep::AdminCommand(node) => msg!("search.step.admin_command", who = node),
+            TraceStep::AdminCommand(node) => msg!("search.step.admin_command", node = node),
             TraceStep::Equivocated(node, to) => {
-                msg!("search.step.equivocated", who = node, to = to)
+                msg!("search.step.equivocated", node = node, to = to)
             }
-            TraceStep::TimePassed(None) => msg!("search.step.time"),
-            TraceStep::TimePassed(Some(node)) => msg!("search.step.time_late", who = node),
+            TraceStep::TimePassed(None) => msg!("search.step.tick"),
+            TraceStep::TimePassed(Some(node)) => msg!("search.step.tick_missed", node = node),
             TraceStep::ClockSkewed(node, permille) => {
                 let percent = u32::from(permille.unsigned_abs()) / 10;
                 if permille > 0 {
-                    msg!("search.step.clock_slow", who = node, percent = percent)
+                    msg!("search.step.clock_slow", node = node, percent = percent)
                 } else {
-                    msg!("search.step.clock_fast", who = node, percent = percent)
+                    msg!("search.step.clock_fast", node = node, percent = percent)
                 }
             }
         }

@@ -22,7 +22,7 @@ impl Run {
                 step,
                 at: Micros::ZERO,
                 kind: EventKind::Other,
-                description: msg!("event.thinned"),
+                description: msg!("event.evicted"),
             };
         };
         let is_delivered =
@@ -44,21 +44,21 @@ impl Run {
                     );
                     let description = self.message_view(message).label;
                     if is_delivered(message) {
-                        msg!("event.arrived", what = description, from = from, to = to)
+                        msg!("event.arrived", message = description, from = from, to = to)
                     } else {
-                        msg!("event.lost", what = description, from = from, to = to)
+                        msg!("event.lost", message = description, from = from, to = to)
                     }
                 }
-                None => msg!("event.thinned"),
+                None => msg!("event.evicted"),
             },
             SimEvent::TimerFired(node, timer) => {
                 msg!(
                     "event.timer_fired",
-                    who = node,
-                    what = self.protocol.timer_label(timer)
+                    node = node,
+                    timer = self.protocol.timer_label(timer)
                 )
             }
-            SimEvent::ClientRequest(client) => msg!("event.request", who = client),
+            SimEvent::ClientRequest(client) => msg!("event.request", client = client),
             SimEvent::Action(action) => timeline::describe_action(&action),
         };
         EventSummary {

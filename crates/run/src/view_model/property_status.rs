@@ -34,7 +34,10 @@ impl Run {
             PropertyId::Final => invariant_status(&monitor.revoked, holds_message(monitor.commits)),
             PropertyId::OneLeader => invariant_status(
                 &monitor.election_safety,
-                msg!("property.held_leaders", count = monitor.terms_with_leader),
+                msg!(
+                    "property.leaders_checked",
+                    count = monitor.terms_with_leader
+                ),
             ),
             PropertyId::Linearizable => self.linearizability_status(),
             PropertyId::Sequential => self.sequential_consistency_status(),
@@ -49,7 +52,7 @@ impl Run {
                 msg!("property.writes", count = monitor.writes),
                 None,
             ),
-            PropertyId::Commits => (PropertyStatus::Pending, msg!("property.not_yet"), None),
+            PropertyId::Commits => (PropertyStatus::Pending, msg!("property.not_reached"), None),
             PropertyId::Answered => self.response_status(),
             PropertyId::ValueSeen
             | PropertyId::Steady
@@ -69,7 +72,11 @@ impl Run {
             .map(|position: RunPosition| monitor.lost_disks(position.at));
         let reason = match lost_disks {
             Some(lost_disks) if !lost_disks.is_empty() => {
-                msg!("violation.disk", why = reason, who = lost_disks)
+                msg!(
+                    "violation.after_disk_loss",
+                    reason = reason,
+                    nodes = lost_disks
+                )
             }
             _ => reason,
         };
@@ -93,7 +100,7 @@ impl Run {
 
     fn linearizability_status(&self) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
         let Some(monitor) = &self.branch().trace.consistency else {
-            return (PropertyStatus::Pending, msg!("property.not_yet"), None);
+            return (PropertyStatus::Pending, msg!("property.not_reached"), None);
         };
         match monitor.violation() {
             Some(violation) if violation.step <= self.cursor.world.steps() => {
@@ -122,7 +129,7 @@ impl Run {
 
     fn sequential_consistency_status(&self) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
         let Some(monitor) = &self.branch().trace.consistency else {
-            return (PropertyStatus::Pending, msg!("property.not_yet"), None);
+            return (PropertyStatus::Pending, msg!("property.not_reached"), None);
         };
         match monitor.sequential() {
             (Consistency::Violated, Some((step, at))) if step <= self.cursor.world.steps() => {
@@ -166,7 +173,7 @@ impl Run {
     fn convergence_status(&self) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
         let Cursor { world, monitor, .. } = &self.cursor;
         let Some((key, node_a, node_b)) = monitor.find_divergence(world) else {
-            return (PropertyStatus::Holds, msg!("property.same"), None);
+            return (PropertyStatus::Holds, msg!("property.converged"), None);
         };
         let describe = |node: NodeId| {
             let slot = &world.nodes[node.index()];
@@ -174,17 +181,17 @@ impl Run {
                 .protocol
                 .local_value(&slot.durable, &slot.volatile, key)
             {
-                Some(value) => msg!("anomaly.value", what = Command::Write { key, value }),
-                None => msg!("anomaly.nothing", key = &*key.letter().to_string()),
+                Some(value) => msg!("anomaly.value", value = Command::Write { key, value }),
+                None => msg!("anomaly.no_value", key = &*key.letter().to_string()),
             }
         };
         let (value_a, value_b) = (describe(node_a), describe(node_b));
         let reason = msg!(
-            "property.differ",
-            one = node_a,
-            this = value_a,
-            other = node_b,
-            that = value_b
+            "property.diverged",
+            node = node_a,
+            value = value_a,
+            other_node = node_b,
+            other_value = value_b
         );
         let all_up = world.nodes.iter().all(|slot| slot.status == NodeStatus::Up);
         let has_pending = world
@@ -230,11 +237,11 @@ impl Run {
         }
         let reason = match self.prognosis() {
             Prognosis::Answered => None,
-            Prognosis::NoQuorum => Some(msg!("property.no_quorum", open = pending)),
+            Prognosis::NoQuorum => Some(msg!("property.no_quorum", count = pending)),
             Prognosis::BlockedBy(node) => {
-                Some(msg!("property.one_way", open = pending, who = node))
+                Some(msg!("property.one_way", count = pending, node = node))
             }
-            Prognosis::Partitioned => Some(msg!("property.links_cut", open = pending)),
+            Prognosis::Partitioned => Some(msg!("property.links_cut", count = pending)),
         };
         if let Some(reason) = reason {
             return (PropertyStatus::Blocked, reason, None);
@@ -255,8 +262,8 @@ impl Run {
             Some(operation) => {
                 let reason = msg!(
                     "property.overdue",
-                    what = operation.command,
-                    within = timeout
+                    command = operation.command,
+                    duration = timeout
                 );
                 let at = due(operation.invoked_at);
                 (
@@ -267,7 +274,7 @@ impl Run {
             }
             None => (
                 PropertyStatus::Pending,
-                msg!("property.open", open = pending),
+                msg!("property.pending_requests", count = pending),
                 None,
             ),
         }
@@ -316,7 +323,7 @@ pub fn first_new_violation<'a>(
 }
 
 fn holds_message(commits: u64) -> LocalizedMsg {
-    msg!("property.held", count = commits)
+    msg!("property.decisions_checked", count = commits)
 }
 
 fn invariant_status(

@@ -27,7 +27,7 @@ fn with_violation(summary: &ClusterSummary, properties: &[PropertyState]) -> Clu
         let previous = &summary.status;
         summary.status = StatusLine {
             kind: StatusKind::Broken,
-            headline: msg!("status.broken"),
+            headline: msg!("status.violated"),
             body: state.reason.clone(),
             detail: Some(msg!(
                 "status.broken.more",
@@ -56,7 +56,7 @@ fn with_diagnosis(summary: &ClusterSummary, diagnosis: Option<&Diagnosis>) -> Cl
         (true, previous, _) => {
             // A blocked tally explains the problem; any other status is out of date.
             if previous != StatusKind::Blocked {
-                status.body = msg!("diagnosis.stuck");
+                status.body = msg!("diagnosis.unavailable");
                 *tally = None;
             }
             status.kind = StatusKind::Blocked;

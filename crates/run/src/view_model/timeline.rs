@@ -15,18 +15,18 @@ use crate::record::{MarkerEvent, TraceMarker};
 /// Returns the display name of an endpoint.
 pub(crate) fn peer(peer: Endpoint) -> LocalizedMsg {
     match peer {
-        Endpoint::Node(node) => msg!("peer.node", who = node),
-        Endpoint::Client(client) => msg!("peer.client", who = client),
+        Endpoint::Node(node) => msg!("peer.node", node = node),
+        Endpoint::Client(client) => msg!("peer.client", client = client),
     }
 }
 
 /// Describes an admin command.
 pub(crate) fn describe_command(command: AdminCommand) -> LocalizedMsg {
     match command {
-        AdminCommand::TransferLeadership(to) => msg!("admin.transfer_leadership", who = to),
-        AdminCommand::AddLearner(node) => msg!("admin.add_learner", who = node),
-        AdminCommand::AddVoter(node) => msg!("admin.add_voter", who = node),
-        AdminCommand::Remove(node) => msg!("admin.remove", who = node),
+        AdminCommand::TransferLeadership(to) => msg!("admin.transfer_leadership", node = to),
+        AdminCommand::AddLearner(node) => msg!("admin.add_learner", node = node),
+        AdminCommand::AddVoter(node) => msg!("admin.add_voter", node = node),
+        AdminCommand::Remove(node) => msg!("admin.remove", node = node),
         AdminCommand::SetVoters(nodes) => msg!("admin.voters", nodes = nodes),
     }
 }
@@ -34,11 +34,11 @@ pub(crate) fn describe_command(command: AdminCommand) -> LocalizedMsg {
 /// Describes an action that has been performed.
 pub fn describe_action(action: &Action) -> LocalizedMsg {
     match *action {
-        Action::Kill(node) => msg!("action.kill", who = node),
-        Action::Restart(node) => msg!("action.restart", who = node),
-        Action::Pause(node) => msg!("action.pause", who = node),
-        Action::Resume(node) => msg!("action.resume", who = node),
-        Action::Skew { node, .. } => msg!("action.skew", who = node),
+        Action::Kill(node) => msg!("action.kill", node = node),
+        Action::Restart(node) => msg!("action.restart", node = node),
+        Action::Pause(node) => msg!("action.pause", node = node),
+        Action::Resume(node) => msg!("action.resume", node = node),
+        Action::Skew { node, .. } => msg!("action.skew", node = node),
         Action::Cut {
             from,
             to,
@@ -53,7 +53,7 @@ pub fn describe_action(action: &Action) -> LocalizedMsg {
         }
         Action::Heal { from, to, .. } => msg!("action.heal", from = peer(from), to = peer(to)),
         Action::Partition(group) => msg!("action.partition", group = group),
-        Action::Isolate(node) => msg!("action.isolate", who = node),
+        Action::Isolate(node) => msg!("action.isolate", node = node),
         Action::HealAll => msg!("action.heal_all"),
         Action::Degrade { a, b, .. } => msg!("action.degrade_link", from = peer(a), to = peer(b)),
         Action::Drop(key) => msg!("action.drop", from = peer(key.from), to = peer(key.to)),
@@ -71,16 +71,16 @@ pub fn describe_action(action: &Action) -> LocalizedMsg {
         Action::Request {
             client, command, ..
         } => {
-            msg!("action.request", who = client, what = command)
+            msg!("action.request", client = client, command = command)
         }
-        Action::FireTimer { node, .. } => msg!("action.fire_timer", who = node),
-        Action::Equivocate { node, .. } => msg!("action.equivocate", who = node),
+        Action::FireTimer { node, .. } => msg!("action.fire_timer", node = node),
+        Action::Equivocate { node, .. } => msg!("action.equivocate", node = node),
         Action::Admin { node, command } => msg!(
             "action.admin_command",
-            who = node,
-            what = self::describe_command(command)
+            node = node,
+            command = self::describe_command(command)
         ),
-        Action::LoseDisk(node) => msg!("action.lose_disk", who = node),
+        Action::LoseDisk(node) => msg!("action.lose_disk", node = node),
     }
 }
 
@@ -121,21 +121,21 @@ pub(crate) fn timeline_marker(
         ) => {
             let description = msg!(
                 "marker.decided",
-                who = n,
-                what = protocol.labels().decision_label(entry),
-                place = protocol.labels().slot_label(slot)
+                node = n,
+                value = protocol.labels().decision_label(entry),
+                position = protocol.labels().slot_label(slot)
             );
             (node(n), MarkerKind::Decided, description)
         }
         MarkerEvent::Protocol(n, ProtocolEvent::WriteCommitted { command }) => (
             node(n),
             MarkerKind::Decided,
-            msg!("marker.wrote", who = n, what = command),
+            msg!("marker.wrote", node = n, command = command),
         ),
         MarkerEvent::Protocol(n, ProtocolEvent::BecameLeader { term }) => (
             node(n),
             MarkerKind::Elected,
-            msg!("marker.leads", who = n, term = term),
+            msg!("marker.elected", node = n, term = term),
         ),
         MarkerEvent::Protocol(
             n,
@@ -149,23 +149,23 @@ pub(crate) fn timeline_marker(
             MarkerKind::GaveUp,
             msg!(
                 "marker.rolled_back",
-                who = n,
-                what = entry.command,
-                place = protocol.labels().slot_label(slot)
+                node = n,
+                command = entry.command,
+                position = protocol.labels().slot_label(slot)
             ),
         ),
         MarkerEvent::Protocol(n, ProtocolEvent::Discarded { decree: entry }) => (
             node(n),
             MarkerKind::GaveUp,
-            msg!("marker.dropped", who = n, what = entry.command),
+            msg!("marker.discarded", node = n, command = entry.command),
         ),
         MarkerEvent::Protocol(n, ProtocolEvent::Abandoned { slot }) => (
             node(n),
             MarkerKind::GaveUp,
             msg!(
                 "marker.gave_up",
-                who = n,
-                place = protocol.labels().slot_label(slot)
+                node = n,
+                position = protocol.labels().slot_label(slot)
             ),
         ),
         MarkerEvent::Protocol(
@@ -179,12 +179,12 @@ pub(crate) fn timeline_marker(
         MarkerEvent::Invoked(id, command) => (
             Some(Endpoint::Client(id.client)),
             MarkerKind::Requested,
-            msg!("marker.asked", who = id.client, what = command),
+            msg!("marker.request", client = id.client, command = command),
         ),
         MarkerEvent::Completed(id) => (
             Some(Endpoint::Client(id.client)),
             MarkerKind::Answered,
-            msg!("marker.answered", who = id.client),
+            msg!("marker.response", client = id.client),
         ),
     };
     Some(TimelineMarker {

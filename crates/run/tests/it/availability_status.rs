@@ -111,7 +111,7 @@ fn stalled_request_is_reported() {
     wait(&mut run, 1);
     assert_eq!(
         run.cluster_view().summary.status.headline.key,
-        key!("status.asked")
+        key!("status.request_sent")
     );
     wait(&mut run, 1_000);
     assert_eq!(
@@ -145,9 +145,9 @@ fn request_in_progress_is_reported() {
     }
     status_keys.dedup();
     let expected = [
-        key!("status.asked.body"),
-        key!("status.waiting.for"),
-        key!("present.committed"),
+        key!("status.request_sent.body"),
+        key!("status.waiting.on_node"),
+        key!("status.committed.body"),
     ];
     assert_eq!(status_keys, expected);
 }
@@ -176,7 +176,7 @@ fn replica_count_is_monotonic_with_delayed_messages() {
             let summary = run.cluster_view().summary;
             let tally = summary
                 .tally
-                .filter(|tally| tally.title.key == key!("tally.kept"));
+                .filter(|tally| tally.title.key == key!("tally.durable_copies"));
             let count = tally.map_or(previous, |tally| tally.yes.len());
             assert!(count >= previous, "{mode}: from {previous} to {count}");
             previous = count;

@@ -151,7 +151,7 @@ impl LectureStore {
         let before = self.lectures.clone();
         let lecture = self.selected_mut();
         if lecture.slides.len() >= MAX_SLIDES {
-            return Err(msg!("error.too_many", most = MAX_SLIDES as u32));
+            return Err(msg!("error.too_many", max = MAX_SLIDES as u32));
         }
         lecture.slides.push(slide);
         self.selected_slide = lecture.slides.len() - 1;

@@ -193,7 +193,10 @@ impl<'a> LessonState<'a> {
         };
         let system = stage.real_system.map(|name| name.in_lang(lang));
         match system.filter(|name| !title.contains(name)) {
-            Some(name) => render(&msg!("run.of", system = name, title = title), lang),
+            Some(name) => render(
+                &msg!("run.system_title", system = name, title = title),
+                lang,
+            ),
             None => title.to_owned(),
         }
     }

@@ -95,7 +95,7 @@ fn question_step(
         options: options.iter().map(choice).collect(),
         outcome: LocalizedString::default(),
         explanation: localize(&msg!(
-            "review.why",
+            "review.explanation",
             nodes = u32::from(nodes),
             need = quorum_size
         )),
@@ -124,7 +124,7 @@ fn crash_question(nodes: u8, down: u8) -> LessonStep {
             nodes = u32::from(nodes),
             down = u32::from(down)
         )),
-        prompt: localize(&msg!("review.kills.ask")),
+        prompt: localize(&msg!("review.kills.question")),
         outcome: localize(&outcome),
         ..question_step(nodes, crashes.collect(), vec![request(0, 0, 7)], &options)
     }
@@ -154,10 +154,10 @@ fn partition_question(nodes: u8, split_off: u8) -> LessonStep {
         card: localize(&msg!(
             "review.split",
             nodes = u32::from(nodes),
-            one = u32::from(rest),
-            other = u32::from(split_off)
+            first = u32::from(rest),
+            second = u32::from(split_off)
         )),
-        prompt: localize(&msg!("review.split.ask")),
+        prompt: localize(&msg!("review.split.question")),
         outcome: localize(&outcome),
         ..question_step(
             nodes,

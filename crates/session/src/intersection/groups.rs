@@ -472,8 +472,8 @@ impl QuorumPicker {
 /// Returns a rule with write and read quorums of the given sizes.
 fn read_write_rule(nodes: u8, write: u8, read: u8) -> QuorumIntersection {
     QuorumIntersection {
-        first: (key!("register.meeting.write"), Quorum::of_size(write)),
-        second: (key!("register.meeting.read"), Quorum::of_size(read)),
+        first: (key!("register.quorum.write"), Quorum::of_size(write)),
+        second: (key!("register.quorum.read"), Quorum::of_size(read)),
         nodes,
         max_byzantine: 0,
     }

@@ -41,9 +41,9 @@ impl QuorumPicker {
         let [is_first_complete, _] = self.completeness();
         let heading = match (self.step, self.run_rule) {
             (TutorialStep::ThreeOfFive, _) if self.is_done() => msg!("intersection.three.none"),
-            (TutorialStep::ThreeOfFive, _) => msg!("intersection.three.head"),
-            (TutorialStep::TwoOfFive, _) => msg!("intersection.two.head"),
-            (TutorialStep::CustomRule, None) => msg!("intersection.rules.head"),
+            (TutorialStep::ThreeOfFive, _) => msg!("intersection.three.heading"),
+            (TutorialStep::TwoOfFive, _) => msg!("intersection.two.heading"),
+            (TutorialStep::CustomRule, None) => msg!("intersection.rules.heading"),
             (TutorialStep::CustomRule, Some(_)) => msg!("intersection.rules.run"),
             (TutorialStep::Read, _) => msg!("intersection.read"),
             (TutorialStep::Vote, _) => msg!("intersection.vote"),
@@ -59,19 +59,19 @@ impl QuorumPicker {
             return match (self.step, is_first_complete) {
                 (TutorialStep::ThreeOfFive, false) => prompt(
                     msg!("intersection.three.first"),
-                    msg!("intersection.three.first.say"),
+                    msg!("intersection.three.first.prompt"),
                 ),
                 (TutorialStep::ThreeOfFive, true) => prompt(
                     msg!("intersection.three.second"),
-                    msg!("intersection.three.second.say"),
+                    msg!("intersection.three.second.prompt"),
                 ),
                 (TutorialStep::TwoOfFive, false) => prompt(
                     msg!("intersection.two.first"),
-                    msg!("intersection.two.first.say"),
+                    msg!("intersection.two.first.prompt"),
                 ),
                 (TutorialStep::TwoOfFive, true) => prompt(
                     msg!("intersection.two.second"),
-                    msg!("intersection.two.second.say"),
+                    msg!("intersection.two.second.prompt"),
                 ),
                 (TutorialStep::CustomRule, false) => prompt(
                     msg!("intersection.rules.hint"),
@@ -82,12 +82,12 @@ impl QuorumPicker {
                     msg!("intersection.rules.second"),
                 ),
                 (TutorialStep::Read, _) => prompt(
-                    msg!("intersection.read.ask"),
-                    msg!("intersection.read.ask.say"),
+                    msg!("intersection.read.task"),
+                    msg!("intersection.read.prompt"),
                 ),
                 (TutorialStep::Vote, _) => prompt(
-                    msg!("intersection.vote.ask"),
-                    msg!("intersection.vote.ask.say"),
+                    msg!("intersection.vote.task"),
+                    msg!("intersection.vote.prompt"),
                 ),
             };
         }
@@ -101,7 +101,7 @@ impl QuorumPicker {
             TutorialStep::ThreeOfFive if self.is_done() => CardText {
                 detail: Some(msg!("intersection.three.letters")),
                 ..result(
-                    msg!("intersection.three.why"),
+                    msg!("intersection.three.explanation"),
                     msg!("intersection.three.always"),
                     Some(true),
                 )
@@ -112,8 +112,8 @@ impl QuorumPicker {
                 None,
             ),
             TutorialStep::TwoOfFive if is_disjoint => result(
-                msg!("intersection.two.split"),
-                msg!("intersection.two.apart"),
+                msg!("intersection.two.split_brain"),
+                msg!("intersection.two.disjoint"),
                 Some(false),
             ),
             TutorialStep::TwoOfFive => result(
@@ -126,16 +126,20 @@ impl QuorumPicker {
                 match self.trial.as_ref().map(|trial| trial.outcome) {
                     Some(TrialOutcome::Read(Some(value))) => {
                         let write = Command::Write { key: Key(0), value };
-                        let read = msg!("intersection.read.result", what = write);
+                        let read = msg!("intersection.read.result", value = write);
                         result(
-                            msg!("intersection.read.why", nodes = nodes),
+                            msg!("intersection.read.explanation", nodes = nodes),
                             read,
                             Some(true),
                         )
                     }
                     Some(TrialOutcome::Votes { yes, need }) if yes.len() < need => {
                         let votes = msg!("intersection.vote.result", yes = yes.len(), need = need);
-                        result(msg!("intersection.vote.why", nodes = nodes), votes, None)
+                        result(
+                            msg!("intersection.vote.explanation", nodes = nodes),
+                            votes,
+                            None,
+                        )
                     }
                     _ => result(
                         msg!("intersection.vote.again"),
@@ -188,14 +192,18 @@ impl QuorumPicker {
             }
             _ if f > 0 => msg!("intersection.byzantine.few", count = min_shared, f = f),
             QuorumSystemKind::Sizes if always_intersects => {
-                msg!("intersection.more", a = a, b = b, n = n)
+                msg!("intersection.sum_greater", a = a, b = b, n = n)
             }
-            QuorumSystemKind::Sizes if a + b == n => msg!("intersection.just", a = a, b = b, n = n),
-            QuorumSystemKind::Sizes => msg!("intersection.less", a = a, b = b, n = n),
+            QuorumSystemKind::Sizes if a + b == n => {
+                msg!("intersection.sum_equal", a = a, b = b, n = n)
+            }
+            QuorumSystemKind::Sizes => msg!("intersection.sum_less", a = a, b = b, n = n),
             QuorumSystemKind::Weights | QuorumSystemKind::Grid if always_intersects => {
-                msg!("intersection.must")
+                msg!("intersection.must_overlap")
             }
-            QuorumSystemKind::Weights | QuorumSystemKind::Grid => msg!("intersection.need_not"),
+            QuorumSystemKind::Weights | QuorumSystemKind::Grid => {
+                msg!("intersection.may_be_disjoint")
+            }
         }
     }
 
@@ -213,15 +221,15 @@ impl QuorumPicker {
                 let disjoint_pairs = binomial(n, a) * binomial(n - a, b);
                 msg!(
                     "intersection.pairs",
-                    apart = disjoint_pairs,
-                    all = binomial(n, a) * binomial(n, b)
+                    disjoint = disjoint_pairs,
+                    total = binomial(n, a) * binomial(n, b)
                 )
             }
             true if a + b > n + 1 && self.run_rule.is_none() => msg!("intersection.smaller"),
-            true if a.abs_diff(b) > 1 => msg!("intersection.without_each", f = n - a, g = n - b),
+            true if a.abs_diff(b) > 1 => msg!("intersection.tolerates_each", f = n - a, g = n - b),
             true if n > 2 && n.is_multiple_of(2) => {
                 msg!(
-                    "intersection.without_too",
+                    "intersection.tolerates_same_as_fewer",
                     n = n,
                     f = tolerated_failures,
                     fewer = n - 1
@@ -230,7 +238,7 @@ impl QuorumPicker {
             true if self.run_rule.is_none() => {
                 msg!("intersection.one_more", n = n, f = tolerated_failures)
             }
-            true => msg!("intersection.without", n = n, f = tolerated_failures),
+            true => msg!("intersection.tolerates", n = n, f = tolerated_failures),
         })
     }
 
@@ -239,13 +247,15 @@ impl QuorumPicker {
         let trial = self.trial.as_ref()?;
         let caption = trial.node_states.get(node.index())?.as_ref();
         let arg = |name| caption?.args.iter().find(|(arg_name, _)| *arg_name == name);
-        let value_label = arg("what").map(|(_, arg)| msg!("intersection.has", what = arg.clone()));
-        let version = arg("version").map(|(_, arg)| msg!("intersection.has", what = arg.clone()));
+        let value_label =
+            arg("command").map(|(_, arg)| msg!("intersection.node_value", value = arg.clone()));
+        let version =
+            arg("version").map(|(_, arg)| msg!("intersection.node_value", value = arg.clone()));
         let voted = match trial.outcome {
             TrialOutcome::Votes { yes, .. } if self.is_revealed() && yes.contains(node) => {
                 Some(msg!(
-                    "intersection.has",
-                    what = Command::Write {
+                    "intersection.node_value",
+                    value = Command::Write {
                         key: Key(0),
                         value: 9
                     }
@@ -276,13 +286,15 @@ impl QuorumPicker {
         Some(match trial.outcome {
             TrialOutcome::Read(Some(value)) if self.is_revealed() => {
                 let read = Command::Write { key: Key(0), value };
-                msg!("intersection.has", what = read)
+                msg!("intersection.node_value", value = read)
             }
-            TrialOutcome::Read(_) => msg!("intersection.has", what = "x = ?"),
+            TrialOutcome::Read(_) => msg!("intersection.node_value", value = "x = ?"),
             TrialOutcome::Votes { yes, need } if self.is_revealed() => {
-                msg!("intersection.votes_of", yes = yes.len(), need = need)
+                msg!("intersection.vote_count", yes = yes.len(), need = need)
             }
-            TrialOutcome::Votes { .. } => msg!("intersection.has", what = conflicting_write),
+            TrialOutcome::Votes { .. } => {
+                msg!("intersection.node_value", value = conflicting_write)
+            }
         })
     }
 
@@ -306,7 +318,7 @@ impl QuorumPicker {
                         "intersection.need",
                         name = name,
                         need = *required,
-                        of = rule.nodes
+                        total = rule.nodes
                     )
                 }
                 Quorum::Votes { required, weight } => {
@@ -314,7 +326,7 @@ impl QuorumPicker {
                         "intersection.need.votes",
                         name = name,
                         need = *required,
-                        of = rule.nodes - 1 + weight
+                        total = rule.nodes - 1 + weight
                     )
                 }
                 Quorum::Sets(lines) if is_row(lines) => msg!("intersection.need.row", name = name),

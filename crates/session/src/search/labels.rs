@@ -82,12 +82,12 @@ pub fn coverage_summary(pass: &PassReport, lang: Lang) -> String {
         return render_capitalized(&msg!("search.covered.none", topic = group), lang);
     }
     let message = msg!(
-        "search.covered.line",
+        "search.covered.pass",
         topic = group,
-        way = t(lang, strategy_label(pass.strategy)),
+        strategy = t(lang, strategy_label(pass.strategy)),
         states = &*format_thousands(pass.states.into()),
         depth = pass.depth.saturating_sub(1),
-        ended = stop_reason
+        stop_reason = stop_reason
     );
     render_capitalized(&message, lang)
 }
@@ -98,7 +98,7 @@ pub fn format_budgets(budgets: &Budgets, applicable: &[BudgetKind], lang: Lang) 
     let items = kinds.filter(|kind| applicable.contains(kind)).map(|kind| {
         let label = t(lang, budget_label(*kind));
         let count = u32::from(budgets.get(*kind));
-        render(&msg!("search.limit", what = label, count = count), lang)
+        render(&msg!("search.limit", label = label, count = count), lang)
     });
     join_list(&items.collect::<Vec<_>>(), lang)
 }
@@ -115,7 +115,7 @@ pub fn format_budget_kinds(selected: &[BudgetKind], lang: Lang) -> String {
 /// Returns the name of a property. Workers report only its id.
 pub fn property_name(spec: &ProtocolInfo, id: PropertyId) -> LocalizedMsg {
     let property = spec.properties.iter().find(|property| property.id == id);
-    LocalizedMsg::from(property.map_or(key!("event.thinned"), |property| property.name))
+    LocalizedMsg::from(property.map_or(key!("event.evicted"), |property| property.name))
 }
 
 pub fn format_properties(spec: &ProtocolInfo, ids: &[PropertyId], lang: Lang) -> String {

@@ -41,7 +41,7 @@ impl CounterexampleReplay {
         lang: Lang,
     ) -> Result<CounterexampleReplay, LocalizedMsg> {
         let property = labels::property_name(&subject.protocol, counterexample.property);
-        let branch_name = render(&msg!("search.branch", promise = property), lang);
+        let branch_name = render(&msg!("search.branch", property = property), lang);
         run.graft(
             (subject.job.from, schedule.until),
             &schedule.plan,

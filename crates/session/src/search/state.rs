@@ -225,7 +225,7 @@ impl SearchState {
                     labels::property_name(&self.target.as_ref()?.protocol, counterexample.property);
                 Some((
                     ToastKind::Violation,
-                    msg!("search.found.announce", promise = property),
+                    msg!("search.found.announce", property = property),
                 ))
             }
             FromWorker::Done(_) => Some((ToastKind::Info, msg!("search.done.announce"))),

@@ -348,7 +348,7 @@ impl Session {
                 n = (self.lectures.selected_slide() + 1) as u32
             );
             let open = Some((
-                key!("lecture.see"),
+                key!("lecture.open_editor"),
                 Intent::Lecture(LectureIntent::Open(true)),
             ));
             self.toasts.add(ToastKind::Info, text, open);

@@ -108,7 +108,7 @@ impl Session {
     }
 
     fn reject_link(&mut self, error: LocalizedMsg) {
-        self.toasts.error(msg!("toast.bad_link", why = error));
+        self.toasts.error(msg!("toast.bad_link", reason = error));
     }
 
     /// Opens the comparison and the task that a link names.
@@ -140,7 +140,7 @@ impl Session {
         }
         if info.truncated {
             self.toasts
-                .add(ToastKind::Info, msg!("sheet.cut_short"), None);
+                .add(ToastKind::Info, msg!("share.replay_incomplete"), None);
         }
     }
 
@@ -208,7 +208,7 @@ impl Session {
                 let text = msg!("export.saved", name = name);
                 self.toasts.add(ToastKind::Info, text, None);
             }
-            FilesIntent::Saved(_, false) => self.report_file_error(msg!("file.unsaved")),
+            FilesIntent::Saved(_, false) => self.report_file_error(msg!("file.save_failed")),
             FilesIntent::Copied(true) => {
                 self.modal.close(Modal::Files);
                 self.toasts
@@ -226,7 +226,7 @@ impl Session {
         self.files.set_error(Some(error.clone()));
         if self.modal != Modal::Files {
             self.toasts
-                .add_persistent(msg!("file.rejected", why = error));
+                .add_persistent(msg!("file.rejected", reason = error));
         }
     }
 

@@ -88,7 +88,7 @@ impl Session {
             Intent::TogglePlay | Intent::Play(true) | Intent::StepForward | Intent::GoToEnd
         );
         if plays && self.lesson().is_asking() {
-            return self.apply(Intent::ShowError(msg!("learn.first")));
+            return self.apply(Intent::ShowError(msg!("learn.guess_first")));
         }
         if self.panel == Some(Panel::Menu) && !matches!(intent, Intent::CloseToast(_)) {
             self.panel = None;
@@ -366,7 +366,7 @@ impl Session {
         let run = self.active_run.focused().run();
         let message = run.response_message(client, request);
         let found = message.and_then(|message| Some((message, run.message(message)?.due)));
-        let (message, due) = found.ok_or_else(|| msg!("toast.no_answer_kept"))?;
+        let (message, due) = found.ok_or_else(|| msg!("toast.response_evicted"))?;
         self.seek(|run| run.seek_to_time(due));
         self.select(Selection::Message(message));
         Ok(())

@@ -45,7 +45,7 @@ pub fn parse_command(
     let integer_field = |field: &'static str, max: u64| {
         let value = number_field(field).filter(|value| (0.0..=max as f64).contains(value));
         let value = value.map(|value| value as u64);
-        value.ok_or_else(|| msg!("embed.number", field = field, most = max))
+        value.ok_or_else(|| msg!("embed.number", field = field, max = max))
     };
     Ok(match name {
         "play" => EmbedCommand::Play(true),
@@ -105,7 +105,7 @@ pub(crate) fn check_branch(
         return Ok(branch);
     }
     let max = branches.len().saturating_sub(1) as u32;
-    Err(msg!("embed.number", field = "lane", most = max))
+    Err(msg!("embed.number", field = "lane", max = max))
 }
 
 /// Returns what a key does in an embedded page, given that it would mean `intent` elsewhere. Clicker keys

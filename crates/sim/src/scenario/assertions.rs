@@ -180,7 +180,7 @@ pub fn validate_assertions(
     until: Micros,
 ) -> Result<(), LocalizedMsg> {
     ensure_field(path, assertions.len() <= MAX_ASSERTIONS, || {
-        msg!("error.too_many", most = MAX_ASSERTIONS as u32)
+        msg!("error.too_many", max = MAX_ASSERTIONS as u32)
     })?;
     let mut numbered = assertions.iter().enumerate();
     numbered

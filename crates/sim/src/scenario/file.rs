@@ -218,7 +218,7 @@ impl ScenarioFile {
         }
         let check_count = |name, count, max| {
             ensure_field(name, count <= max, || {
-                msg!("error.too_many", most = max as u32)
+                msg!("error.too_many", max = max as u32)
             })
         };
         check_count("/params", self.params.len(), MAX_NAMES)?;
@@ -227,7 +227,7 @@ impl ScenarioFile {
         ensure_field(
             "/compare_with",
             self.compare_with.as_ref().is_none_or(is_known),
-            || msg!("file.no_run"),
+            || msg!("file.unknown_scenario"),
         )?;
         validate_captions(&self.captions)?;
         if let Some(question) = &self.question {
@@ -244,7 +244,7 @@ impl Expectations {
         ensure_time_in_range("/expect/until", self.until, Micros::ZERO, MAX_TIME)?;
         let within_limit = self.properties.len() <= MAX_NAMES;
         ensure_field("/expect/properties", within_limit, || {
-            msg!("error.too_many", most = MAX_NAMES as u32)
+            msg!("error.too_many", max = MAX_NAMES as u32)
         })?;
         validate_statuses("/expect/properties", &self.properties)?;
         validate_assertions("/expect/assertions", &self.assertions, self.until)?;
@@ -262,7 +262,7 @@ impl Expectations {
 /// Checks that the captions are sorted by time and have valid text.
 pub fn validate_captions(captions: &[Caption]) -> Result<(), LocalizedMsg> {
     ensure_field("/captions", captions.len() <= MAX_CAPTIONS, || {
-        msg!("error.too_many", most = MAX_CAPTIONS as u32)
+        msg!("error.too_many", max = MAX_CAPTIONS as u32)
     })?;
     let unsorted = captions.windows(2).position(|pair| pair[0].at > pair[1].at);
     if let Some(unsorted) = unsorted {
@@ -289,12 +289,12 @@ pub fn validate_text(path: &str, en: &str, zh: &str, max: usize) -> Result<(), L
         ensure_field(path, length <= max, || {
             msg!(
                 "file.text_too_long",
-                most = max as u32,
+                max = max as u32,
                 found = length as u32
             )
         })?;
         ensure_field(path, text.chars().all(|c| !c.is_control()), || {
-            msg!("file.control")
+            msg!("file.control_character")
         })?;
     }
     Ok(())

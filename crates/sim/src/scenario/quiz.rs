@@ -95,7 +95,7 @@ impl Quiz {
 pub fn validate_options(path: &str, options: &[QuizOption]) -> Result<(), LocalizedMsg> {
     let correct = options.iter().filter(|option| option.correct).count();
     let is_valid = (2..=MAX_OPTIONS).contains(&options.len()) && correct == 1;
-    ensure_field(path, is_valid, || msg!("lesson.options"))
+    ensure_field(path, is_valid, || msg!("lesson.invalid_options"))
 }
 
 /// The texts of a scenario file, as a permalink carries them.

@@ -161,7 +161,7 @@ impl BranchTree {
         })?;
         for (index, branch) in self.branches.iter().enumerate() {
             ensure_field("/branches/plan", branch.plan.len() <= MAX_ACTIONS, || {
-                msg!("error.too_many", most = MAX_ACTIONS as u32)
+                msg!("error.too_many", max = MAX_ACTIONS as u32)
             })?;
             let mut last = false;
             for entry in &branch.plan {
@@ -217,6 +217,6 @@ pub fn validate_branch_name(name: &str) -> Result<(), LocalizedMsg> {
     ensure_field(
         "/branches/name",
         is_valid && !name.trim().is_empty(),
-        || msg!("sheet.name_long", most = MAX_BRANCH_NAME_CHARS as u32),
+        || msg!("branch.invalid_name", max = MAX_BRANCH_NAME_CHARS as u32),
     )
 }

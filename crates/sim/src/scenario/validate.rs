@@ -66,7 +66,7 @@ impl Scenario {
         ensure_in_range("/clients/keys", keys, 1, Key::COUNT.into())?;
         self.validate_delay()?;
         ensure_field("/plan", self.plan.len() <= MAX_ACTIONS, || {
-            msg!("error.too_many", most = MAX_ACTIONS as u32)
+            msg!("error.too_many", max = MAX_ACTIONS as u32)
         })?;
         ensure_field(
             "/plan",
@@ -82,7 +82,7 @@ impl Scenario {
         let check_id = |path: &'static str, word: &str| {
             let is_valid = word.len() <= MAX_ID_LEN && !word.chars().any(char::is_control);
             ensure_field(path, is_valid, || {
-                msg!("sheet.name_long", most = MAX_ID_LEN as u32)
+                msg!("branch.invalid_name", max = MAX_ID_LEN as u32)
             })
         };
         check_id("/protocol", &self.protocol)?;
@@ -92,7 +92,7 @@ impl Scenario {
             ("/disabled_rules", self.disabled_rules.len()),
         ] {
             ensure_field(path, count <= MAX_ID_LEN, || {
-                msg!("error.too_many", most = max)
+                msg!("error.too_many", max = max)
             })?;
         }
         for (id, value) in self.params.iter() {
@@ -137,7 +137,7 @@ impl Scenario {
 /// Checks that this program supports the format version of a scenario or lesson.
 pub fn validate_version(version: u16) -> Result<(), LocalizedMsg> {
     ensure_field("/version", (1..=VERSION).contains(&version), || {
-        msg!("error.version", known = u32::from(VERSION))
+        msg!("error.unsupported_version", known = u32::from(VERSION))
     })
 }
 
@@ -162,7 +162,7 @@ pub(super) fn validate_timed_action(timed_action: &TimedAction) -> Result<(), Lo
             None => Err(msg!(
                 "error.param",
                 field = "/plan/action/request/command",
-                why = msg!("error.choice")
+                reason = msg!("error.invalid_choice")
             )),
         },
         Action::Delay { by, .. } => {
@@ -197,7 +197,7 @@ pub fn ensure_field(
     if condition {
         Ok(())
     } else {
-        Err(msg!("error.param", field = path, why = reason()))
+        Err(msg!("error.param", field = path, reason = reason()))
     }
 }
 
@@ -215,7 +215,7 @@ pub fn ensure_time_in_range(
     max: Micros,
 ) -> Result<(), LocalizedMsg> {
     ensure_field(path, value >= min && value <= max, || {
-        msg!("error.span", min = min, max = max)
+        msg!("error.out_of_range", min = min, max = max)
     })
 }
 

@@ -80,7 +80,7 @@ fn missing_next_lesson(lesson: &Lesson, path: &Path) -> Option<LocalizedMsg> {
         return None;
     }
     let reason = msg!("file.not_found", name = next.as_str());
-    Some(msg!("error.param", field = "/next", why = reason))
+    Some(msg!("error.param", field = "/next", reason = reason))
 }
 
 fn verify_lecture(bytes: &[u8]) -> Result<Verification, LocalizedMsg> {

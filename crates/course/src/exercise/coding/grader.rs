@@ -106,7 +106,7 @@ impl CodingTask {
             Err(reason) => return Some(Grade::Invalid { line: 1, reason }),
         };
         if !run.advance_bounded(self.expect.until) {
-            return Some(failure(msg!("exercise.too_many")));
+            return Some(failure(msg!("exercise.too_many_messages")));
         }
         let unmet = check_expectations(&mut run, &self.expect)
             .into_iter()
@@ -141,7 +141,7 @@ impl CodingTask {
             .any(|op| op.answered.is_some());
         (!is_answered).then(|| Grade::ScenarioFailed {
             property: None,
-            reason: msg!("exercise.slower", delay = delay),
+            reason: msg!("exercise.slow_network", delay = delay),
             line: None,
             delay: Some(delay),
         })
@@ -186,13 +186,17 @@ impl CodingTask {
             }
             let is_solution = expected == "solved";
             errors.push(match grade.reason() {
-                None => msg!("error.param", field = path, why = msg!("exercise.already")),
+                None => msg!(
+                    "error.param",
+                    field = path,
+                    reason = msg!("exercise.already_solved")
+                ),
                 Some(reason) if is_solution || matches!(grade, Grade::Invalid { .. }) => {
-                    msg!("error.param", field = path, why = reason)
+                    msg!("error.param", field = path, reason = reason)
                 }
                 Some(_) => msg!(
-                    "file.unmet.other",
-                    what = path,
+                    "file.unmet.mismatch",
+                    field = path,
                     expected = expected,
                     found = actual
                 ),
@@ -253,7 +257,7 @@ impl Grade {
             Grade::Invalid { line, reason } => Some(msg!(
                 "editor.runtime_error",
                 line = *line,
-                why = reason.clone()
+                reason = reason.clone()
             )),
             Grade::ScenarioFailed { reason, .. } | Grade::CounterexampleFound { reason, .. } => {
                 Some(reason.clone())
@@ -301,7 +305,7 @@ fn find_counterexample(
                 || {
                     msg!(
                         "search.found.announce",
-                        promise = counterexample.property.as_str()
+                        property = counterexample.property.as_str()
                     )
                 },
                 |violation| violation.reason,

@@ -226,7 +226,7 @@ impl CodingTask {
             &self.solution
         };
         let spec = protocol_info(&self.scenario(reference)).map_err(|error| match &*error.id {
-            PROGRAM_PARAM => msg!("error.param", field = "/solution", why = error.reason),
+            PROGRAM_PARAM => msg!("error.param", field = "/solution", reason = error.reason),
             _ => prefix_path(error.into_message(), "/run"),
         })?;
         let known: Vec<&str> = spec
@@ -287,7 +287,7 @@ fn check_known_names(path: &str, names: &[&String], known: &[&str]) -> Result<()
     };
     let (found, known) = (parse::sanitize(unknown), known.join(", "));
     let error = msg!("file.unknown_variant", found = found, known = known);
-    Err(msg!("error.param", field = path, why = error))
+    Err(msg!("error.param", field = path, reason = error))
 }
 
 fn validate_failing_program(

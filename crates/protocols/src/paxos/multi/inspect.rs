@@ -27,7 +27,7 @@ impl Inspect for MultiPaxos {
                 key!("paxos.simplified.reads"),
                 key!("paxos.simplified.compaction"),
                 key!("paxos.simplified.members"),
-                key!("settings.honest"),
+                key!("settings.crash_faults_only"),
             ],
             phases: vec![
                 phase!(paxos, lead),
@@ -128,7 +128,7 @@ impl Inspect for MultiPaxos {
                 decree,
             } => {
                 let label = accepted_label((*ballot, *decree));
-                let text = msg!("paxos.message.accept", what = label);
+                let text = msg!("paxos.message.accept", value = label);
                 (text, SemanticColor::Accent, Some(ACCEPT), slot_field(slot))
             }
             Message::Accepted { ballot, slot } => {
@@ -186,9 +186,9 @@ impl Inspect for MultiPaxos {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Election => msg!("paxos.timer.silence"),
+            Timer::Election => msg!("paxos.timer.election"),
             Timer::Heartbeat => msg!("timer.heartbeat"),
-            Timer::Retransmit => msg!("paxos.timer.again"),
+            Timer::Retransmit => msg!("paxos.timer.retry"),
         }
     }
 

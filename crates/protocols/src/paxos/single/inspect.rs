@@ -20,10 +20,10 @@ impl Inspect for SinglePaxos {
         ProtocolInfo {
             simplifications: &[
                 key!("paxos.simplified.roles"),
-                key!("paxos.simplified.once"),
-                key!("paxos.simplified.told"),
+                key!("paxos.simplified.single_decree"),
+                key!("paxos.simplified.learners"),
                 key!("paxos.simplified.members"),
-                key!("settings.honest"),
+                key!("settings.crash_faults_only"),
             ],
             phases: vec![
                 Phase::REQUEST,
@@ -75,7 +75,7 @@ impl Inspect for SinglePaxos {
         let (role, tone) = match accepted {
             _ if !counts.is_empty() => (msg!("role.proposer"), SemanticColor::Accent),
             _ if !volatile.proposals.is_empty() => {
-                (msg!("paxos.role.backs_off"), SemanticColor::Wait)
+                (msg!("paxos.role.backing_off"), SemanticColor::Wait)
             }
             Some(_) => (msg!("paxos.role.acceptor"), SemanticColor::Yes),
             None => (msg!("paxos.role.acceptor"), SemanticColor::Neutral),
@@ -115,7 +115,7 @@ impl Inspect for SinglePaxos {
                 let text = match accepted {
                     None => msg!("paxos.message.promise", ballot = ballot.label()),
                     Some(accepted) => msg!(
-                        "paxos.message.promise_but",
+                        "paxos.message.promise_with_value",
                         ballot = ballot.label(),
                         accepted = accepted_label(accepted)
                     ),
@@ -128,7 +128,7 @@ impl Inspect for SinglePaxos {
                 decree,
             } => {
                 let label = accepted_label((ballot, decree));
-                let text = msg!("paxos.message.accept", what = label);
+                let text = msg!("paxos.message.accept", value = label);
                 (text, SemanticColor::Accent, ACCEPT, key)
             }
             Message::Accepted { key, ballot } => {
@@ -140,7 +140,7 @@ impl Inspect for SinglePaxos {
                 (text, SemanticColor::No, PREPARE, key)
             }
             Message::Chosen { key, decree } => {
-                let text = msg!("paxos.message.chosen", what = decree.command);
+                let text = msg!("paxos.message.chosen", command = decree.command);
                 (text, SemanticColor::Neutral, CHOSEN, key)
             }
         };
@@ -174,14 +174,17 @@ impl Inspect for SinglePaxos {
     }
 
     fn timer_label(&self, _: Timer) -> LocalizedMsg {
-        msg!("paxos.timer.again")
+        msg!("paxos.timer.retry")
     }
 }
 
 impl DecisionLabels for SinglePaxos {
     fn slot_label(&self, slot: Slot) -> LocalizedMsg {
         let key = Key(u8::try_from(slot).unwrap_or(u8::MAX) % Key::COUNT);
-        msg!("paxos.place.key", key = key.letter().to_string().as_str())
+        msg!(
+            "paxos.position.key",
+            key = key.letter().to_string().as_str()
+        )
     }
 }
 

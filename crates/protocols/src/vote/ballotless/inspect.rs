@@ -92,11 +92,11 @@ impl Inspect for BallotlessVote {
                 None,
             ),
             Message::Propose { slot, decree } => {
-                let text = msg!("message.propose", what = decree.command);
+                let text = msg!("message.propose", command = decree.command);
                 (text, SemanticColor::Accent, Some(propose_phase), Some(slot))
             }
             Message::Confirm { slot, decree } => {
-                let text = msg!("message.confirm", what = decree.command);
+                let text = msg!("message.confirm", command = decree.command);
                 (text, SemanticColor::Yes, Some(vote_phase), Some(slot))
             }
             Message::Closed { slot } => (
@@ -106,7 +106,7 @@ impl Inspect for BallotlessVote {
                 Some(slot),
             ),
             Message::Decided { slot, decree } => {
-                let text = msg!("message.is_decided", what = decree.command);
+                let text = msg!("message.is_decided", command = decree.command);
                 (text, SemanticColor::Neutral, Some(decide_phase), Some(slot))
             }
             Message::SyncRequest(_) => (
@@ -148,8 +148,8 @@ impl Inspect for BallotlessVote {
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
             Timer::Retransmit => msg!("timer.votes"),
-            Timer::Repropose => msg!("timer.again"),
-            Timer::Sync => msg!("timer.compare"),
+            Timer::Repropose => msg!("timer.retry"),
+            Timer::Sync => msg!("timer.anti_entropy"),
         }
     }
 }

@@ -74,7 +74,7 @@ impl Inspect for CoordinatorVote {
                 let subject = CoordinatorSubject::Election(term);
                 let voters = (*supporters, *rejected_by);
                 report.counts.push(VoteCount {
-                    title: msg!("raft.counts.votes", who = me, term = term),
+                    title: msg!("raft.counts.votes", node = me, term = term),
                     term: term.into(),
                     quorum_size: majority(self.0.nodes),
                     ..vote_count(&self.0, subject, LogCommand::NOOP, COLLECT, voters)
@@ -102,11 +102,15 @@ impl Inspect for CoordinatorVote {
     fn describe_message(&self, message: &Message) -> MessageReport {
         let (text, tone, phase) = match message {
             Message::Propose { decree, .. } => {
-                let text = msg!("message.ask", what = decree.command);
+                let text = msg!("message.vote_request", command = decree.command);
                 (text, SemanticColor::Accent, Some(COLLECT))
             }
             Message::Vote { .. } => (msg!("message.yes"), SemanticColor::Yes, Some(COLLECT)),
-            Message::Reject { .. } => (msg!("message.refuse"), SemanticColor::No, Some(COLLECT)),
+            Message::Reject { .. } => (
+                msg!("message.vote_denied"),
+                SemanticColor::No,
+                Some(COLLECT),
+            ),
             Message::Commit { .. } => {
                 (msg!("message.commit"), SemanticColor::Neutral, Some(COMMIT))
             }
@@ -121,14 +125,18 @@ impl Inspect for CoordinatorVote {
                 let text = msg!("message.elect", term = *term);
                 (text, SemanticColor::Wait, Some(COLLECT))
             }
-            Message::Support { .. } => (msg!("message.support"), SemanticColor::Yes, Some(COLLECT)),
+            Message::Support { .. } => (
+                msg!("message.vote_granted"),
+                SemanticColor::Yes,
+                Some(COLLECT),
+            ),
             Message::LeaderQuery => (
-                msg!("message.who_leads"),
+                msg!("message.leader_query"),
                 SemanticColor::Wait,
                 Some(COLLECT),
             ),
             Message::LeaderClaim { term } => {
-                let text = msg!("message.i_lead", term = *term);
+                let text = msg!("message.leader_announcement", term = *term);
                 (text, SemanticColor::Wait, Some(COLLECT))
             }
         };

@@ -21,7 +21,7 @@ fn lint_warnings_appear_only_for_locally_opened_lessons() {
     let end = start + file[start..].find(',').expect("another field follows");
     let file = format!("{}420{}", &file[..start], &file[end..]);
     for (query, expected_toast) in [
-        (&[][..], Some(key!("file.micros"))),
+        (&[][..], Some(key!("file.bare_microseconds"))),
         (&[("lesson", "course/week-2.json")], None),
     ] {
         let mut user = open_with_query(query);

@@ -36,7 +36,7 @@ fn tutorial_explains_picked_quorums() {
     toggle_nodes(&mut user, &[0, 1, 2]);
     assert_eq!(
         card_text(&user.session).caption.key,
-        key!("intersection.three.second.say")
+        key!("intersection.three.second.prompt")
     );
     // Toggling a node twice removes it again. Letter and digit keys also pick nodes.
     toggle_nodes(&mut user, &[0, 0]);
@@ -44,7 +44,7 @@ fn tutorial_explains_picked_quorums() {
     // The shared nodes are revealed only after the separation animation.
     assert_eq!(
         card_text(&user.session).caption.key,
-        key!("intersection.three.second.say")
+        key!("intersection.three.second.prompt")
     );
     user.wait_for("the shared nodes to be revealed", |session| {
         card_text(session).caption.key == key!("intersection.shares")

@@ -56,7 +56,7 @@ fn all_lessons_play_to_completion() {
                 assert_eq!(user.now(), step.ask_at, "{label}");
                 // Playback is blocked until the question is answered, and a toast explains why.
                 user.press_keys(&[" "]);
-                assert_eq!(user.toast_key(), Some(key!("learn.first")), "{label}");
+                assert_eq!(user.toast_key(), Some(key!("learn.guess_first")), "{label}");
                 assert!(
                     user.session.lesson().is_answer_hidden() && !user.session.active_run().playing
                 );

@@ -123,7 +123,11 @@ fn edited_program_runs_and_verification_finds_counterexample() {
         .verification()
         .status(user.session.active_run())
         .expect("verification has a status");
-    assert_eq!(status.key, key!("violation.on_disks"), "{status:?}");
+    assert_eq!(
+        status.key,
+        key!("violation.with_stored_values"),
+        "{status:?}"
+    );
     let line = user
         .session
         .search()
@@ -290,7 +294,7 @@ fn incomplete_program_gets_warning() {
         let read = "    def read(self, key):\n        return self.disk.get(key)\n";
         let program =
             format!("class Node:\n{read}    def write(self, key, value):\n        {body}\n");
-        let expected = never_confirms.then_some(key!("editor.unconfirmed"));
+        let expected = never_confirms.then_some(key!("editor.never_acknowledged"));
         assert_eq!(missing_handler_warning(&program), expected, "{body}");
     }
     // A missing `write` or `read` method also produces a warning.
@@ -382,7 +386,7 @@ fn fixed_sleep_fails_under_longer_message_delay() {
         .verification()
         .status(user.session.active_run())
         .expect("verification has a status");
-    assert_eq!(status.key, key!("exercise.slower"));
+    assert_eq!(status.key, key!("exercise.slow_network"));
     assert_eq!(user.session.active_run().program(), Some(&*program));
     let delay = |user: &TestUser| user.session.active_run().base.network.delay;
     assert_ne!(delay(&user), task.run.network.delay);

@@ -149,7 +149,7 @@ impl Generator<'_> {
             1 => Browse,
             // Valid files are a step of their own, which prints the path instead of the bytes.
             1 => Read(self.truncated_file()),
-            1 => Failed(msg!("file.unsaved")),
+            1 => Failed(msg!("file.save_failed")),
             1 => Dragging(self.bool()),
             1 => Save,
             1 => Saved(self.text(), self.bool()),

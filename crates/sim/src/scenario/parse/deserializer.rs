@@ -172,8 +172,8 @@ impl Value {
         let found = format!("\"{}\"", sanitize(text));
         let suggestion = format!("{{ \"{name}\": {found} }}");
         Err(ParseError::new(msg!(
-            "file.instead",
-            plain = suggestion.as_str(),
+            "file.wrong_character",
+            expected = suggestion.as_str(),
             found = found.as_str()
         )))
     }

@@ -43,7 +43,7 @@ impl ParseError {
         msg!(
             "error.param",
             field = self.path.as_str(),
-            why = self.message
+            reason = self.message
         )
     }
 }

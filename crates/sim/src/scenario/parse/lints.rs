@@ -56,7 +56,11 @@ fn lint_value(
             let time = TIME_FIELDS.iter().find(|(field, _)| path.ends_with(field));
             if time.is_some_and(|(_, min)| (1..*min).contains(number)) {
                 let number = number.to_string();
-                warnings.push(msg!("file.micros", place = path, number = number.as_str()));
+                warnings.push(msg!(
+                    "file.bare_microseconds",
+                    path = path,
+                    number = number.as_str()
+                ));
             }
         }
         Value::Array(items) => {
@@ -66,8 +70,8 @@ fn lint_value(
         }
         Value::Object(fields) => {
             match (languages(value), title_languages) {
-                ([false, true], [true, _]) => warnings.push(msg!("file.no_english", place = path)),
-                ([true, false], [_, true]) => warnings.push(msg!("file.no_chinese", place = path)),
+                ([false, true], [true, _]) => warnings.push(msg!("file.no_english", path = path)),
+                ([true, false], [_, true]) => warnings.push(msg!("file.no_chinese", path = path)),
                 _ => {}
             }
             for (name, child) in fields {

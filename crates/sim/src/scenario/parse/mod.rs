@@ -44,7 +44,7 @@ pub fn deserialize<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, LocalizedMsg>
 fn parse_json(bytes: &[u8]) -> Result<Value, LocalizedMsg> {
     if bytes.len() > MAX_FILE_BYTES {
         let max = (MAX_FILE_BYTES >> 20) as u32;
-        return Err(msg!("file.too_large", most = max));
+        return Err(msg!("file.too_large", max = max));
     }
     let text = std::str::from_utf8(bytes).map_err(|_| msg!("file.not_text"))?;
     // Some editors prepend a byte order mark.

@@ -281,7 +281,7 @@ fn unpack_tree(
         return Err(msg!(
             "error.param",
             field = "/branches",
-            why = msg!("error.too_many", most = MAX_BRANCHES as u32)
+            reason = msg!("error.too_many", max = MAX_BRANCHES as u32)
         ));
     }
     let mut tree = BranchTree::from_scenario(trunk);

@@ -147,7 +147,7 @@ fn invalid_link_error() -> LocalizedMsg {
 /// Decodes base64 after checking the length limit.
 fn decode_base64(text: &str) -> Result<Vec<u8>, LocalizedMsg> {
     if text.len() > MAX_LINK_BYTES {
-        return Err(msg!("error.link_long"));
+        return Err(msg!("error.link_too_long"));
     }
     URL_SAFE_NO_PAD
         .decode(text.trim())

@@ -93,7 +93,7 @@ fn syntax_error(text: &str, error: &serde_json::Error) -> LocalizedMsg {
         "file.invalid_json",
         line = line as u32,
         column = column as u32,
-        why = reason
+        reason = reason
     )
 }
 
@@ -116,7 +116,11 @@ fn unexpected_token(next: char, rest: &str, after_string: bool) -> LocalizedMsg 
     let found = sanitize(&rest[..token_end.unwrap_or(rest.len()).max(next.len_utf8())]);
     match replacement {
         "" => msg!("file.unexpected", found = found.as_str()),
-        _ => msg!("file.instead", found = found.as_str(), plain = replacement),
+        _ => msg!(
+            "file.wrong_character",
+            found = found.as_str(),
+            expected = replacement
+        ),
     }
 }
 
@@ -158,10 +162,10 @@ impl<'de> DeserializeSeed<'de> for ValueParser<'_> {
     fn deserialize<D: Deserializer<'de>>(mut self, input: D) -> Result<Value, D::Error> {
         self.state.values += 1;
         if self.state.values > MAX_VALUES {
-            return self.fail(msg!("file.too_many", most = MAX_VALUES as u32));
+            return self.fail(msg!("file.too_many", max = MAX_VALUES as u32));
         }
         if self.remaining_depth == 0 {
-            return self.fail(msg!("file.too_deep", most = MAX_DEPTH as u32));
+            return self.fail(msg!("file.too_deep", max = MAX_DEPTH as u32));
         }
         input.deserialize_any(self)
     }
@@ -196,7 +200,7 @@ impl<'de> Visitor<'de> for ValueParser<'_> {
 
     fn visit_str<E: Error>(mut self, text: &str) -> Result<Value, E> {
         if text.len() > MAX_STRING_BYTES {
-            self.fail(msg!("file.long_text", most = MAX_STRING_BYTES as u32))
+            self.fail(msg!("file.string_too_long", max = MAX_STRING_BYTES as u32))
         } else {
             Ok(Value::String(text.to_owned()))
         }
@@ -221,7 +225,7 @@ impl<'de> Visitor<'de> for ValueParser<'_> {
         while let Some(name) = input.next_key::<String>()? {
             // This limit also bounds the quadratic search for duplicates.
             if fields.len() >= MAX_FIELDS {
-                return self.fail(msg!("file.too_many", most = MAX_FIELDS as u32));
+                return self.fail(msg!("file.too_many", max = MAX_FIELDS as u32));
             }
             let value = if fields.iter().any(|(existing, _)| *existing == name) {
                 self.fail(msg!("file.duplicate"))
