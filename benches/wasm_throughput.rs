@@ -27,7 +27,7 @@ fn throughput() {
         report(&format!("events_per_second_{nodes}"), rate);
     }
     report("worst_seek_ms", worst_seek_ms());
-    report("explorer_states_per_second", median::<3>(states_per_second));
+    report("checker_states_per_second", median::<3>(states_per_second));
 }
 
 fn events_per_second(nodes: u32) -> f64 {
@@ -41,6 +41,7 @@ fn worst_seek_ms() -> f64 {
     let mut run = busy_cluster(5);
     advance_to_event(&mut run, 100_000);
     let end = run.end().at;
+    // 73 is coprime to 200, so this visits each of 199 evenly spaced times once, out of order.
     (1..200)
         .map(|i| Micros(end.0 * (i * 73 % 200) / 200))
         .map(|time| elapsed_ms(|| run.seek_to_time(time)))
@@ -51,8 +52,8 @@ fn worst_seek_ms() -> f64 {
 fn states_per_second() -> f64 {
     const STATES: u32 = 1_194_428;
     let model = register::model(Paxos { servers: 3 }, 3, Budgets::NONE);
-    let mut explorer = ModelChecker::new(model, SearchStrategy::BreadthFirst, Limits::NONE);
-    let ms = elapsed_ms(|| assert_eq!(explorer.run(u64::MAX).unique, STATES));
+    let mut checker = ModelChecker::new(model, SearchStrategy::BreadthFirst, Limits::NONE);
+    let ms = elapsed_ms(|| assert_eq!(checker.run(u64::MAX).unique, STATES));
     f64::from(STATES) / ms * 1_000.0
 }
 

@@ -181,7 +181,7 @@ async function measureSearch(page) {
     rates.push(states.reduce((sum, count) => sum + count) / seconds);
     await page.keyboard.press("Escape");
   }
-  report("hunt_states_per_second", Math.round(median(rates)));
+  report("search_states_per_second", Math.round(median(rates)));
 }
 
 /** Runs in the page and exposes the module's linear memory as `wasmMemory`. */

@@ -48,7 +48,7 @@ pub const WASM_AS_SHIPPED: &[Metric] = &[
     metric("events_per_second_5", "Simulator events/s, wasm as shipped, 5 nodes", Some(AtLeast(1e6))),
     metric("events_per_second_31", "Simulator events/s, wasm as shipped, 31 nodes", None),
     metric("worst_seek_ms", "Worst seek in 100,000 events, wasm as shipped, ms", Some(AtMost(16.0))),
-    metric("explorer_states_per_second", "Model checker states/s, wasm as shipped", None),
+    metric("checker_states_per_second", "Model checker states/s, wasm as shipped", None),
 ];
 
 /// Wasm with the `release` profile.
@@ -57,13 +57,13 @@ pub const WASM_OPT_LEVEL_3: &[Metric] = &[
     metric("events_per_second_5", "Simulator events/s, wasm at opt-level 3, 5 nodes", None),
     metric("events_per_second_31", "Simulator events/s, wasm at opt-level 3, 31 nodes", None),
     metric("worst_seek_ms", "Worst seek in 100,000 events, wasm at opt-level 3, ms", None),
-    metric("explorer_states_per_second", "Model checker states/s, wasm at opt-level 3", Some(AtLeast(2e5))),
+    metric("checker_states_per_second", "Model checker states/s, wasm at opt-level 3", Some(AtLeast(2e5))),
 ];
 
 /// The release build, as measured by `tests/e2e/measure.mjs`.
 #[rustfmt::skip]
 pub const PAGE: &[Metric] = &[
-    metric("hunt_states_per_second", "Counterexample search in the worker, states/s", Some(AtLeast(2e5))),
+    metric("search_states_per_second", "Counterexample search in the worker, states/s", Some(AtLeast(2e5))),
     metric("frame_task_5", "Main thread per frame, 5 nodes, ms", Some(AtMost(2.0))),
     metric("frame_script_5", "Script per frame, 5 nodes, ms", None),
     metric("frame_task_15", "Main thread per frame, 15 nodes, ms", None),

@@ -22,6 +22,9 @@ const INPUTS: [&str; 10] = [
     "xtask/src",
 ];
 
+/// Separates the flags in `CARGO_ENCODED_RUSTFLAGS`.
+const RUSTFLAGS_SEPARATOR: &str = "\x1f";
+
 #[derive(Default, Hash, clap::Args)]
 pub struct Args {
     /// The path that the app is served from [default: relative URLs, which work under any path]
@@ -51,7 +54,7 @@ pub fn release(sh: &Shell, args: &Args) -> Result<()> {
     }
 
     let public_url = args.public_url.as_deref().unwrap_or(".");
-    let trunk = trunk(sh, "build", true)?
+    let trunk = trunk(sh, "build", TrunkMode::Release)?
         .args(["--cargo-profile", "page"])
         .arg(format!(
             "--public-url={}/",
@@ -72,20 +75,25 @@ pub fn release(sh: &Shell, args: &Args) -> Result<()> {
     Ok(sh.write_file(stamp_file, stamp()?)?)
 }
 
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum TrunkMode {
+    Debug,
+    /// Minifies the assets and runs wasm-opt.
+    Release,
+}
+
 /// Installs Trunk and the tools it calls, and returns a Trunk command that downloads nothing.
-///
-/// `release` selects Trunk's release mode, which minifies assets and runs wasm-opt.
-pub fn trunk<'a>(sh: &'a Shell, subcommand: &str, release: bool) -> Result<Cmd<'a>> {
+pub fn trunk<'a>(sh: &'a Shell, subcommand: &str, mode: TrunkMode) -> Result<Cmd<'a>> {
     tools::wasm_target(sh)?;
     let trunk = tools::trunk(sh)?.join("trunk");
     let mut tool_dirs = Vec::new();
-    if release {
+    if mode == TrunkMode::Release {
         tool_dirs.push(tools::wasm_opt(sh)?);
     }
     tool_dirs.push(tools::wasm_bindgen(sh)?);
     tools::fetch_crates(sh)?;
 
-    let release = release.then_some("--release");
+    let release = (mode == TrunkMode::Release).then_some("--release");
     // Trunk rejects NO_COLOR=1 as an invalid boolean.
     let no_color = sh.var_os("NO_COLOR").map(|_| "--color=never");
     Ok(cmd!(sh, "{trunk} {subcommand} {release...} {no_color...}")
@@ -105,7 +113,7 @@ fn remap_path_flags() -> Result<String> {
         (paths::target(), "target"),
     ];
     let flags = mappings.map(|(from, to)| format!("--remap-path-prefix={}={to}", from.display()));
-    Ok(flags.join("\x1f"))
+    Ok(flags.join(RUSTFLAGS_SEPARATOR))
 }
 
 /// Removes the CSP nonce placeholders, which only Trunk's development server fills in.

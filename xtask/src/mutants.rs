@@ -36,9 +36,11 @@ fn active_mutant() -> usize {
 }
 "#;
 
+const NO_MUTANT: usize = 0;
+
 /// A test target added to the copy, so that the crate's other tests need not be compiled.
 const TEST_TARGET: &str = "crates/run/tests/mutants.rs";
-const TEST_TARGET_SOURCE: &str = r#"#[path = "it/known_bugs/mod.rs"] mod known_bugs;"#;
+const TEST_TARGET_SOURCE: &str = r#"#[path = "prefix/known_bugs/mod.rs"] mod known_bugs;"#;
 
 /// The module of the tests that the mutant list names.
 const TEST_MODULE: &str = "known_bugs::correct_protocols";
@@ -83,7 +85,7 @@ pub fn check(sh: &Shell, filter: &str, counts: &mut TestCounts) -> Result<()> {
     // A failure proves nothing unless the same test exists and passes without the mutant.
     let tests: BTreeSet<_> = selected.iter().map(|(_, mutant)| &mutant.test).collect();
     let mut baseline = TestCounts::default();
-    baseline.run(cargo_test(sh, 0).args(&tests), libtest)?;
+    baseline.run(cargo_test(sh, NO_MUTANT).args(&tests), libtest)?;
     ensure!(
         baseline.passed as usize == tests.len(),
         "some of these tests do not exist: {tests:?}"
@@ -251,7 +253,11 @@ mod tests {
         ] {
             let count = mutants
                 .iter()
-                .filter(|mutant| prefixes.iter().any(|it| mutant.name.starts_with(it)))
+                .filter(|mutant| {
+                    prefixes
+                        .iter()
+                        .any(|prefix| mutant.name.starts_with(prefix))
+                })
                 .count();
             assert!(count >= 3, "{prefixes:?} has {count} mutants");
         }

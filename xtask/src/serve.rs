@@ -5,7 +5,8 @@ use std::net::{IpAddr, SocketAddr, TcpListener};
 use anyhow::{Context as _, Result};
 use xshell::{Cmd, Shell};
 
-use crate::{build, paths, system};
+use crate::build::{self, TrunkMode};
+use crate::{paths, system};
 
 const DEFAULT_PORT: u16 = 8080;
 
@@ -28,7 +29,12 @@ pub fn run(sh: &Shell, args: &Args) -> Result<()> {
         && system::install(sh, &[system::NODE])
             .inspect_err(|error| eprintln!("warning: serving without wasm-opt: {error:#}"))
             .is_ok();
-    let trunk = build::trunk(sh, "serve", use_wasm_opt)?
+    let mode = if use_wasm_opt {
+        TrunkMode::Release
+    } else {
+        TrunkMode::Debug
+    };
+    let trunk = build::trunk(sh, "serve", mode)?
         .args(args.release.then_some("--cargo-profile=page"))
         .args(["--address", &args.host.to_string()])
         .args(["--port", &port.to_string()])

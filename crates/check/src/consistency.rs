@@ -16,8 +16,8 @@ use quorate_linearizability::{Action, Conflict, Model, Value};
 /// The search budget for checking one response.
 const MAX_STEPS_PER_RESPONSE: u64 = 20_000;
 
-/// A longer history is pruned to the operations that the checker still needs and the [`RETAINED_OPERATIONS`]
-/// most recent ones.
+/// A longer history is pruned to the operations that the checker still needs and the
+/// [`RETAINED_OPERATIONS`] most recent ones.
 const MAX_OPERATIONS: usize = 6_000;
 const RETAINED_OPERATIONS: usize = 1_000;
 
@@ -29,7 +29,9 @@ const MAX_SEQUENTIAL_STATES: usize = 3_000;
 /// A linearizability violation.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ConsistencyViolation {
+    /// The number of events simulated when the violation was detected.
     pub step: u64,
+    /// The simulated time of the detection.
     pub at: Micros,
     pub message: LocalizedMsg,
     /// The conflicting operations, starting with the one that could not be linearized.
@@ -61,7 +63,7 @@ pub struct ConsistencyMonitor {
     strings: IncrementalChecker,
     /// Whether each key has been appended to, in which case `strings` determines its result.
     appended: [bool; Key::COUNT as usize],
-    /// The invocations, indexed by ticket.
+    /// The invocations, indexed by operation id.
     invocations: Vec<Invocation>,
     /// Operations that have neither completed nor been abandoned; at most one per client.
     pending: Vec<OperationId>,
@@ -94,11 +96,6 @@ impl Default for ConsistencyMonitor {
 }
 
 impl ConsistencyMonitor {
-    /// Returns a monitor with an empty history.
-    pub fn begin() -> Option<ConsistencyMonitor> {
-        Some(ConsistencyMonitor::default())
-    }
-
     /// Returns the first linearizability violation.
     pub fn violation(&self) -> Option<&ConsistencyViolation> {
         self.violation.as_ref()
@@ -143,57 +140,61 @@ impl ConsistencyMonitor {
         let index = usize::from(key.0 % Key::COUNT);
         self.appended[index] |= matches!(command, Command::Append { .. });
         let (client, key_id) = (id.client.0.into(), key.0.into());
-        let action = action(&mut self.registers, Model::Cas, command, None);
-        let ticket = self.registers.record_call(client, key_id, action);
-        let action = self::action(&mut self.strings, Model::Kv, command, None);
-        assert_eq!(ticket, self.strings.record_call(client, key_id, action));
-        assert_eq!(ticket, self.invocations.len(), "tickets are consecutive");
+        let action = to_action(&mut self.registers, Model::Cas, command, None);
+        let op_id = self.registers.record_call(client, key_id, action);
+        let action = to_action(&mut self.strings, Model::Kv, command, None);
+        assert_eq!(op_id, self.strings.record_call(client, key_id, action));
+        assert_eq!(
+            op_id,
+            self.invocations.len(),
+            "operation ids are consecutive"
+        );
         self.invocations.push(Invocation { id, command });
-        self.pending.push(ticket);
+        self.pending.push(op_id);
     }
 
     /// Records and checks the outcome of a request. `Response::Indeterminate` means that the client gave
     /// up.
     pub fn on_response(&mut self, id: RequestId, response: Response, step: u64, at: Micros) {
-        let is_request = |ticket: &OperationId| self.invocations[*ticket].id == id;
+        let is_request = |op_id: &OperationId| self.invocations[*op_id].id == id;
         let Some(index) = self.pending.iter().position(is_request) else {
             return;
         };
-        let ticket = self.pending.swap_remove(index);
-        let command = self.invocations[ticket].command;
+        let op_id = self.pending.swap_remove(index);
+        let command = self.invocations[op_id].command;
         self.response_count += 1;
-        let settle = |checker: &mut IncrementalChecker, model| -> KeyStatus {
-            let key_state = match response {
-                Response::Indeterminate => checker.abandon(ticket),
-                Response::Failed => checker.record_failure(ticket),
+        let record_outcome = |checker: &mut IncrementalChecker, model| -> KeyStatus {
+            let status = match response {
+                Response::Indeterminate => checker.abandon(op_id),
+                Response::Failed => checker.record_failure(op_id),
                 _ => {
-                    let action = action(checker, model, command, Some(response));
-                    checker.record_response(ticket, action)
+                    let action = to_action(checker, model, command, Some(response));
+                    checker.record_response(op_id, action)
                 }
             };
-            key_state.clone()
+            status.clone()
         };
-        let as_register = settle(&mut self.registers, Model::Cas);
-        let as_string = settle(&mut self.strings, Model::Kv);
+        let as_register = record_outcome(&mut self.registers, Model::Cas);
+        let as_string = record_outcome(&mut self.strings, Model::Kv);
         let key = command.key().expect("only keyed commands are recorded");
         let index = usize::from(key.0 % Key::COUNT);
-        let key_state = if self.appended[index] {
+        let status = if self.appended[index] {
             as_string
         } else {
             as_register
         };
-        match key_state {
+        match status {
             KeyStatus::Linearizable => {}
             KeyStatus::Undecided => self.inconclusive = true,
             KeyStatus::NotLinearizable {
                 failed_op,
                 conflict,
             } if self.violation.is_none() => {
-                let (reason, operations) = self.describe_conflict(key, failed_op, &conflict);
+                let (message, operations) = self.describe_conflict(key, failed_op, &conflict);
                 self.violation = Some(ConsistencyViolation {
                     step,
                     at,
-                    message: reason,
+                    message,
                     operations,
                 });
             }
@@ -223,28 +224,28 @@ impl ConsistencyMonitor {
         self.sequential = Err((verdict, step, at));
     }
 
-    /// Drops old operations that the checkers no longer need, and renumbers the tickets.
+    /// Drops old operations that the checkers no longer need, and renumbers the rest.
     fn prune(&mut self) {
         let total = self.invocations.len();
-        let mut kept: Vec<OperationId> =
+        let mut retained: Vec<OperationId> =
             (total.saturating_sub(RETAINED_OPERATIONS)..total).collect();
-        kept.extend(
+        retained.extend(
             self.registers
                 .needed_operations()
                 .chain(self.strings.needed_operations()),
         );
-        kept.extend(&self.pending);
-        kept.sort();
-        kept.dedup();
-        self.registers.retain(&kept);
-        self.strings.retain(&kept);
-        self.invocations = kept
+        retained.extend(&self.pending);
+        retained.sort();
+        retained.dedup();
+        self.registers.retain(&retained);
+        self.strings.retain(&retained);
+        self.invocations = retained
             .iter()
-            .map(|&ticket| self.invocations[ticket])
+            .map(|&op_id| self.invocations[op_id])
             .collect();
-        for ticket in &mut self.pending {
-            *ticket = kept
-                .binary_search(ticket)
+        for op_id in &mut self.pending {
+            *op_id = retained
+                .binary_search(op_id)
                 .expect("pending operations are retained");
         }
         self.pruned = true;
@@ -254,82 +255,82 @@ impl ConsistencyMonitor {
     fn describe_conflict(
         &self,
         key: Key,
-        blocked: OperationId,
+        failed_op: OperationId,
         conflict: &Conflict,
     ) -> (LocalizedMsg, Vec<RequestId>) {
-        let id = |ticket: OperationId| self.invocations[ticket].id;
-        let shown = |value: Value| self.value_label(key, value);
+        let id = |op_id: OperationId| self.invocations[op_id].id;
+        let label_of = |value: Value| self.value_label(key, value);
         let generic_conflict = || {
-            let reason = msg!("anomaly.no_order", client = id(blocked).client);
-            (reason, vec![id(blocked)])
+            let reason = msg!("anomaly.no_order", client = id(failed_op).client);
+            (reason, vec![id(failed_op)])
         };
         match *conflict {
             Conflict::NeverWritten { .. } if self.pruned => generic_conflict(),
             Conflict::NeverWritten { value } => {
-                let client = id(blocked).client;
+                let client = id(failed_op).client;
                 let reason = msg!(
                     "anomaly.never_written",
                     client = client,
-                    value = shown(value)
+                    value = label_of(value)
                 );
-                (reason, vec![id(blocked)])
+                (reason, vec![id(failed_op)])
             }
             Conflict::NotYetWritten { value, write } => {
-                let (client, writer) = (id(blocked).client, id(write).client);
-                let label = shown(value);
+                let (client, writer) = (id(failed_op).client, id(write).client);
+                let label = label_of(value);
                 let reason = msg!(
                     "anomaly.future_read",
                     client = client,
                     value = label,
                     writer = writer
                 );
-                (reason, vec![id(blocked), id(write)])
+                (reason, vec![id(failed_op), id(write)])
             }
             Conflict::StaleRead {
                 old, new, newer_op, ..
             } => {
-                let first = match self.invocations[newer_op].command {
+                let newer_effect = match self.invocations[newer_op].command {
                     Command::Read { .. } => {
                         msg!(
                             "anomaly.had_read",
                             client = id(newer_op).client,
-                            value = shown(new)
+                            value = label_of(new)
                         )
                     }
                     _ => msg!(
                         "anomaly.had_written",
                         client = id(newer_op).client,
-                        value = shown(new)
+                        value = label_of(new)
                     ),
                 };
-                let client = id(blocked).client;
-                let reason = match self.invocations[blocked].command {
+                let client = id(failed_op).client;
+                let reason = match self.invocations[failed_op].command {
                     Command::CompareAndSwap { .. } => {
                         msg!(
                             "anomaly.stale_swap",
                             client = client,
-                            value = shown(old),
-                            earlier_op = first
+                            value = label_of(old),
+                            earlier_op = newer_effect
                         )
                     }
                     _ => msg!(
                         "anomaly.stale",
                         client = client,
-                        value = shown(old),
-                        earlier_op = first
+                        value = label_of(old),
+                        earlier_op = newer_effect
                     ),
                 };
-                (reason, vec![id(blocked), id(newer_op)])
+                (reason, vec![id(failed_op), id(newer_op)])
             }
             Conflict::SwappedTwice { value, other } => {
-                let (client, other_client) = (id(blocked).client, id(other).client);
+                let (client, other_client) = (id(failed_op).client, id(other).client);
                 let reason = msg!(
                     "anomaly.double_swap",
                     client = client,
                     other_client = other_client,
-                    value = shown(value)
+                    value = label_of(value)
                 );
-                (reason, vec![id(blocked), id(other)])
+                (reason, vec![id(failed_op), id(other)])
             }
             Conflict::NoValidOrder => generic_conflict(),
         }
@@ -351,7 +352,7 @@ impl ConsistencyMonitor {
 
 /// Converts a command and its response to an action of `model`. The register model treats an append
 /// as a no-op, since its result is ignored for keys that are appended to.
-fn action(
+fn to_action(
     checker: &mut IncrementalChecker,
     model: Model,
     command: Command,

@@ -16,7 +16,7 @@ pub struct Membership {
     /// Never empty.
     pub voters: NodeSet,
     /// The second voter set during joint consensus; empty otherwise.
-    pub joining: NodeSet,
+    pub new_voters: NodeSet,
 }
 
 impl Membership {
@@ -27,13 +27,14 @@ impl Membership {
 
     /// Returns whether `group` is a quorum. Joint consensus requires a majority of both sets.
     pub(crate) fn is_quorum(self, group: NodeSet) -> bool {
-        let has_majority = |set: NodeSet| group.intersection(set).len() >= majority(set.len());
-        has_majority(self.voters) && (self.joining.is_empty() || has_majority(self.joining))
+        let has_majority =
+            |node_set: NodeSet| group.intersection(node_set).len() >= majority(node_set.len());
+        has_majority(self.voters) && (self.new_voters.is_empty() || has_majority(self.new_voters))
     }
 
     /// Returns all voters outside `excluded`, if they form a quorum.
     fn quorum_without(self, excluded: NodeSet) -> Option<NodeSet> {
-        let rest = self.voters.union(self.joining).difference(excluded);
+        let rest = self.voters.union(self.new_voters).difference(excluded);
         self.is_quorum(rest).then_some(rest)
     }
 }
@@ -86,50 +87,64 @@ mod tests {
     use super::*;
     use crate::models::paxos::Paxos;
 
-    fn set(nodes: &[u8]) -> NodeSet {
+    fn node_set(nodes: &[u8]) -> NodeSet {
         nodes.iter().copied().map(NodeId).collect()
     }
 
-    fn membership(voters: &[u8], joining: &[u8]) -> Option<Membership> {
+    fn membership(voters: &[u8], new_voters: &[u8]) -> Option<Membership> {
         Some(Membership {
             below: 1,
-            voters: set(voters),
-            joining: set(joining),
+            voters: node_set(voters),
+            new_voters: node_set(new_voters),
         })
     }
 
-    fn violation(
+    fn overwriting_quorum(
         membership: Option<Membership>,
         holders: &[u8],
         byzantine: &[u8],
     ) -> Option<NodeSet> {
         let protocol = Paxos { servers: 5 };
-        survival_violation(&protocol, membership, set(holders), set(byzantine))
+        survival_violation(
+            &protocol,
+            membership,
+            node_set(holders),
+            node_set(byzantine),
+        )
     }
 
     #[test]
     fn value_on_minority_violates_survival() {
-        assert_eq!(violation(None, &[0, 1], &[]), Some(set(&[2, 3, 4])));
-        assert_eq!(violation(None, &[0, 1, 2], &[]), None);
+        assert_eq!(
+            overwriting_quorum(None, &[0, 1], &[]),
+            Some(node_set(&[2, 3, 4]))
+        );
+        assert_eq!(overwriting_quorum(None, &[0, 1, 2], &[]), None);
     }
 
     #[test]
     fn byzantine_node_does_not_complete_a_quorum() {
-        assert_eq!(violation(None, &[0, 1], &[4]), None);
+        assert_eq!(overwriting_quorum(None, &[0, 1], &[4]), None);
     }
 
     #[test]
     fn non_voters_are_ignored_after_membership_change() {
         let three_voters = membership(&[0, 1, 2], &[]);
-        assert_eq!(violation(three_voters, &[0, 1], &[]), None);
-        assert_eq!(violation(three_voters, &[0, 3, 4], &[]), Some(set(&[1, 2])));
+        assert_eq!(overwriting_quorum(three_voters, &[0, 1], &[]), None);
+        assert_eq!(
+            overwriting_quorum(three_voters, &[0, 3, 4], &[]),
+            Some(node_set(&[1, 2]))
+        );
     }
 
     #[test]
     fn value_on_majority_of_either_set_survives_joint_consensus() {
         let joint = membership(&[0, 1, 2], &[2, 3, 4]);
-        assert_eq!(violation(joint, &[0, 1], &[]), None);
-        assert_eq!(violation(joint, &[3, 4], &[]), None);
-        assert_eq!(violation(joint, &[0, 4], &[]), Some(set(&[1, 2, 3])));
+        assert_eq!(overwriting_quorum(joint, &[0, 1], &[]), None);
+        assert_eq!(overwriting_quorum(joint, &[3, 4], &[]), None);
+        assert_eq!(
+            overwriting_quorum(joint, &[0, 4], &[]),
+            Some(node_set(&[1, 2, 3]))
+        );
     }
 }

@@ -1,5 +1,8 @@
 //! Two models of a Byzantine node: twins of an honest node, which works for any protocol, and a
 //! node that has sent every message from a given set.
+//!
+//! *Twins* are honest copies of one node that each talk to different peers, so that the node as a
+//! whole equivocates.
 
 use quorate_core::ids::{Endpoint, EndpointSet, NodeId, NodeSet};
 use quorate_protocols::{MessageBody, Protocol};
@@ -30,19 +33,19 @@ impl TwinRouting<'_> {
 /// together with every second client.
 pub(super) fn twin_peer_sets(node: NodeId, nodes: u8, clients: u8) -> Vec<EndpointSet> {
     let others: Vec<NodeId> = NodeSet::all(nodes).without(node).iter().collect();
-    let clients = byzantine::default_twin_peers(node, 0, clients);
-    let members = |bits: u32| {
+    let client_peers = byzantine::default_twin_peers(node, 0, clients);
+    let members = |mask: u32| {
         others
             .iter()
             .enumerate()
-            .filter(move |(index, _)| bits >> index & 1 == 1)
+            .filter(move |(index, _)| mask >> index & 1 == 1)
     };
-    let is_half = |bits: &u32| {
-        [others.len() / 2, others.len().div_ceil(2)].contains(&(bits.count_ones() as usize))
+    let is_half = |mask: &u32| {
+        [others.len() / 2, others.len().div_ceil(2)].contains(&(mask.count_ones() as usize))
     };
     let masks = (1..1u32 << others.len().min(MAX_SPLIT_NODES)).filter(is_half);
     masks
-        .map(|bits| members(bits).fold(clients, |to, (_, node)| to.with((*node).into())))
+        .map(|mask| members(mask).fold(client_peers, |peers, (_, node)| peers.with((*node).into())))
         .collect()
 }
 

@@ -1,4 +1,7 @@
-//! Successor generation and state encoding for the cluster model.
+//! Successor generation for the cluster model.
+//!
+//! An *actor* is a node or a client. Actor states, messages, history variables and fault states are
+//! all referred to by their interned `u32` ids.
 
 use quorate_core::ids::NodeId;
 use quorate_protocols::Protocol;
@@ -6,84 +9,15 @@ use smallvec::SmallVec;
 
 use super::budgets::{BudgetKind, FaultState};
 use super::clients::ClientModel;
+use super::global_state::Successor;
 use super::local::LocalState;
 use super::transition_cache::{
     ADMIN, CachedTransition, EQUIVOCATE, INVOKE, KILL, LOSE_DISK, PAUSE, RESTART, RESUME, RETRY,
     TICK, timer_event,
 };
-use super::{Cluster, GlobalState, Transition};
+use super::{Cluster, Transition};
 use crate::model_checker::SuccessorSink;
 use crate::model_checker::fingerprint::Fingerprint;
-use crate::model_checker::frontier::write_varint;
-
-impl GlobalState {
-    pub(super) fn write(&self, bytes: &mut Vec<u8>) {
-        write_header(&self.actors, self.history, self.faults, bytes);
-        write_messages(&self.in_flight, bytes);
-    }
-}
-
-/// A successor, represented as a delta from its parent so that it is only encoded if it is new.
-struct Successor<'a> {
-    parent: &'a GlobalState,
-    /// The changed actors, as `(actor index, state id)`.
-    actors: &'a [(u8, u32)],
-    history: u32,
-    faults: u32,
-    /// The message that was delivered or dropped.
-    consumed: Option<u32>,
-    sent: &'a [u32],
-}
-
-impl Successor<'_> {
-    fn write(&self, bytes: &mut Vec<u8>) {
-        let mut actors: SmallVec<[u32; 16]> = SmallVec::from_slice(&self.parent.actors);
-        for &(actor, state_id) in self.actors {
-            actors[usize::from(actor)] = state_id;
-        }
-        write_header(&actors, self.history, self.faults, bytes);
-        let mut in_flight: SmallVec<[(u32, u32); 48]> =
-            SmallVec::from_slice(&self.parent.in_flight);
-        let find = |in_flight: &[(u32, u32)], id| {
-            in_flight.binary_search_by_key(&id, |entry: &(u32, u32)| entry.0)
-        };
-        if let Some(consumed) = self.consumed {
-            let index = find(&in_flight, consumed).expect("the consumed message is in flight");
-            in_flight[index].1 -= 1;
-            if in_flight[index].1 == 0 {
-                in_flight.remove(index);
-            }
-        }
-        for &sent in self.sent {
-            match find(&in_flight, sent) {
-                Ok(index) => in_flight[index].1 += 1,
-                Err(index) => in_flight.insert(index, (sent, 1)),
-            }
-        }
-        write_messages(&in_flight, bytes);
-    }
-}
-
-fn write_header(actors: &[u32], history: u32, faults: u32, bytes: &mut Vec<u8>) {
-    for &state_id in actors {
-        write_varint(state_id, bytes);
-    }
-    write_varint(history, bytes);
-    write_varint(faults, bytes);
-}
-
-/// Encodes each message id as the delta from the previous one. The lowest bit is set if a count
-/// follows.
-fn write_messages(in_flight: &[(u32, u32)], bytes: &mut Vec<u8>) {
-    let mut previous = 0;
-    for &(id, count) in in_flight {
-        write_varint((id - previous) << 1 | u32::from(count > 1), bytes);
-        if count > 1 {
-            write_varint(count, bytes);
-        }
-        previous = id;
-    }
-}
 
 impl<P: Protocol, C: ClientModel> Cluster<P, C> {
     /// Emits every successor of the loaded state.
@@ -94,26 +28,34 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
             .cuts
             .is_empty();
         for index in 0..self.current.in_flight.len() {
-            let (id, _) = self.current.in_flight[index];
-            if has_cuts && self.is_cut_off(id) {
+            let (message_id, _) = self.current.in_flight[index];
+            if has_cuts && self.is_cut_off(message_id) {
                 continue;
             }
-            let actor = self.cache.receivers[id as usize];
-            let effect = self.cache.get(self.current.actors[usize::from(actor)], id);
-            if !effect.is_no_op {
-                self.emit_actor_step(Transition::Deliver(id), actor, effect, None, sink);
+            let actor = self.cache.receivers[message_id as usize];
+            let cached_step = self
+                .cache
+                .get(self.current.actors[usize::from(actor)], message_id);
+            if !cached_step.is_no_op {
+                self.emit_actor_step(
+                    Transition::Deliver(message_id),
+                    actor,
+                    cached_step,
+                    None,
+                    sink,
+                );
             }
         }
         for actor in 0..self.cache.actor_count() {
             self.emit_local_events(actor, sink);
         }
         for index in 0..self.current.in_flight.len() {
-            let (id, _) = self.current.in_flight[index];
+            let (message_id, _) = self.current.in_flight[index];
             if let Some(faults) = self.spend(BudgetKind::Drop) {
-                self.emit_network_fault(Transition::Drop(id), faults, sink);
+                self.emit_network_fault(Transition::Drop(message_id), faults, sink);
             }
             if let Some(faults) = self.spend(BudgetKind::Duplicate) {
-                self.emit_network_fault(Transition::Duplicate(id), faults, sink);
+                self.emit_network_fault(Transition::Duplicate(message_id), faults, sink);
             }
         }
         self.emit_admin_commands(sink);
@@ -121,8 +63,8 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         self.emit_ticks(sink);
     }
 
-    fn is_cut_off(&self, id: u32) -> bool {
-        let envelope = self.cache.envelopes.resolve(id);
+    fn is_cut_off(&self, message_id: u32) -> bool {
+        let envelope = self.cache.envelopes.resolve(message_id);
         let faults = self.fault_states.resolve(self.current.faults);
         faults.is_cut(envelope.from, envelope.to)
     }
@@ -159,8 +101,8 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
                             let expired = timers.filter(|armed| armed.ticks_left == 0);
                             local_events.extend(expired.map(|armed| {
                                 let fingerprinter = &self.cache.fingerprinter;
-                                let id = self.cache.timers.intern(armed.timer, fingerprinter);
-                                (timer_event(id, twin_index), Some(BudgetKind::Timeout))
+                                let timer_id = self.cache.timers.intern(armed.timer, fingerprinter);
+                                (timer_event(timer_id, twin_index), Some(BudgetKind::Timeout))
                             }));
                         }
                         local_events.extend(can_fail.then_some((PAUSE, Some(BudgetKind::Pause))));
@@ -190,9 +132,15 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
                     None => continue,
                 },
             };
-            let effect = self.cache.get(state_id, event);
-            if !effect.is_no_op {
-                self.emit_actor_step(Transition::Event(actor, event), actor, effect, faults, sink);
+            let cached_step = self.cache.get(state_id, event);
+            if !cached_step.is_no_op {
+                self.emit_actor_step(
+                    Transition::Event(actor, event),
+                    actor,
+                    cached_step,
+                    faults,
+                    sink,
+                );
             }
         }
     }
@@ -208,13 +156,13 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
             let (node, _) = self.cache.admin_commands[command_index];
             let state_id = self.current.actors[node.index()];
             let event = ADMIN + command_index as u32;
-            let effect = self.cache.get(state_id, event);
-            if effect.is_no_op {
+            let cached_step = self.cache.get(state_id, event);
+            if cached_step.is_no_op {
                 continue; // has no effect now, but may have one later
             }
             if let Some(faults) = self.spend_on(BudgetKind::Admin, faults) {
                 let transition = Transition::Event(node.0, event);
-                self.emit_actor_step(transition, node.0, effect, Some(faults), sink);
+                self.emit_actor_step(transition, node.0, cached_step, Some(faults), sink);
             }
         }
     }
@@ -244,8 +192,8 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         if self.cache.tick.is_none() || self.budgets.get(BudgetKind::Tick) == 0 {
             return;
         }
-        let n = self.cache.protocol.size();
-        for lagging in std::iter::once(None).chain((0..n).map(Some)) {
+        let node_count = self.cache.protocol.size();
+        for lagging in std::iter::once(None).chain((0..node_count).map(Some)) {
             let faults = self.fault_states.resolve(self.current.faults).clone();
             let Some(spent) = faults.spent.spend(BudgetKind::Tick, &self.budgets) else {
                 self.exhausted_budgets |= 1 << BudgetKind::Tick as u32;
@@ -262,12 +210,12 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
                 .fingerprint
                 .wrapping_add(self.fault_delta(faults));
             let mut actors: SmallVec<[(u8, u32); 16]> = SmallVec::new();
-            for actor in (0..n).filter(|actor| Some(*actor) != lagging) {
-                let effect = self
+            for actor in (0..node_count).filter(|actor| Some(*actor) != lagging) {
+                let cached_step = self
                     .cache
                     .get(self.current.actors[usize::from(actor)], TICK);
-                fingerprint = fingerprint.wrapping_add(effect.fingerprint_delta);
-                actors.push((actor, effect.next_state));
+                fingerprint = fingerprint.wrapping_add(cached_step.fingerprint_delta);
+                actors.push((actor, cached_step.next_state));
             }
             let next = Successor {
                 parent: &self.current,
@@ -319,16 +267,16 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         &mut self,
         transition: Transition,
         actor: u8,
-        effect: CachedTransition,
+        cached_step: CachedTransition,
         faults: Option<u32>,
         sink: &mut impl SuccessorSink<Transition>,
     ) {
         let mut fingerprint = self
             .current
             .fingerprint
-            .wrapping_add(effect.fingerprint_delta);
+            .wrapping_add(cached_step.fingerprint_delta);
         let mut history = self.current.history;
-        if let Some(events) = effect.events {
+        if let Some(events) = cached_step.events {
             history = self.update_history(history, events);
             let previous = self.histories.fingerprint(self.current.history);
             fingerprint = fingerprint
@@ -339,14 +287,14 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         fingerprint = fingerprint.wrapping_add(self.fault_delta(faults));
         let next = Successor {
             parent: &self.current,
-            actors: &[(actor, effect.next_state)],
+            actors: &[(actor, cached_step.next_state)],
             history,
             faults,
             consumed: match transition {
-                Transition::Deliver(id) => Some(id),
+                Transition::Deliver(message_id) => Some(message_id),
                 _ => None,
             },
-            sent: self.cache.sends(&effect),
+            sent: self.cache.sends(&cached_step),
         };
         sink.add(transition, fingerprint, |bytes| next.write(bytes));
     }
@@ -359,17 +307,21 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         faults: u32,
         sink: &mut impl SuccessorSink<Transition>,
     ) {
-        let fingerprint = |id| self.cache.envelopes.fingerprint(id);
+        let fingerprint = |message_id| self.cache.envelopes.fingerprint(message_id);
         let (consumed, sent, fingerprint) = match transition {
-            Transition::Drop(id) => (
-                Some(id),
+            Transition::Drop(message_id) => (
+                Some(message_id),
                 None,
-                self.current.fingerprint.wrapping_sub(fingerprint(id)),
+                self.current
+                    .fingerprint
+                    .wrapping_sub(fingerprint(message_id)),
             ),
-            Transition::Duplicate(id) => (
+            Transition::Duplicate(message_id) => (
                 None,
-                Some(id),
-                self.current.fingerprint.wrapping_add(fingerprint(id)),
+                Some(message_id),
+                self.current
+                    .fingerprint
+                    .wrapping_add(fingerprint(message_id)),
             ),
             _ => (None, None, self.current.fingerprint),
         };
@@ -406,12 +358,12 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         if let Some(cached) = self.history_updates.get(history, events) {
             return cached;
         }
-        let mut after = self.histories.resolve(history).clone();
+        let mut updated = self.histories.resolve(history).clone();
         for event in self.cache.event_lists.resolve(events) {
-            after.apply(*event);
+            updated.apply(*event);
         }
-        let after = self.histories.intern(after, &self.cache.fingerprinter);
-        self.history_updates.insert(history, events, after);
-        after
+        let updated = self.histories.intern(updated, &self.cache.fingerprinter);
+        self.history_updates.insert(history, events, updated);
+        updated
     }
 }

@@ -13,8 +13,8 @@ use crate::predicates::Membership;
 
 /// An update to the history variables.
 ///
-/// Unlike the monitor's [`MonitorEvent`](crate::monitor::MonitorEvent), it omits everything that properties do not
-/// depend on, such as which node decided, so that equivalent transitions share a cache entry.
+/// Unlike [`MonitorEvent`](crate::monitor::MonitorEvent), it omits everything that properties do
+/// not depend on, such as which node decided, so that equivalent transitions share a cache entry.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum HistoryEvent {
     Decided {
@@ -58,7 +58,7 @@ impl HistoryEvent {
             } if below > 0 => Some(HistoryEvent::Reconfigured(Membership {
                 below,
                 voters,
-                joining: new_voters,
+                new_voters,
             })),
             _ => None,
         }
@@ -70,7 +70,7 @@ impl HistoryEvent {
             | HistoryEvent::WriteCompleted
             | HistoryEvent::Reconfigured(_) => tracked.decisions,
             HistoryEvent::LeaderElected { .. } => tracked.leaders,
-            HistoryEvent::Invoked { .. } | HistoryEvent::Completed { .. } => tracked.history,
+            HistoryEvent::Invoked { .. } | HistoryEvent::Completed { .. } => tracked.client_ops,
         }
     }
 }
@@ -118,7 +118,7 @@ impl HistoryVars {
     pub(crate) fn apply(&mut self, event: HistoryEvent) {
         match event {
             HistoryEvent::Decided { slot, value } => {
-                match self.decided.binary_search_by_key(&slot, |entry| entry.0) {
+                match self.decided.binary_search_by_key(&slot, |(slot, _)| *slot) {
                     Ok(index) => self.agreement_violated |= self.decided[index].1 != value,
                     Err(index) => self.decided.insert(index, (slot, value)),
                 }
@@ -132,7 +132,7 @@ impl HistoryVars {
             }
             HistoryEvent::WriteCompleted => self.write_completed = true,
             HistoryEvent::LeaderElected { node, term } => {
-                match self.leaders.binary_search_by_key(&term, |entry| entry.0) {
+                match self.leaders.binary_search_by_key(&term, |(term, _)| *term) {
                     Ok(index) => self.election_safety_violated |= self.leaders[index].1 != node,
                     Err(index) => self.leaders.insert(index, (term, node)),
                 }
@@ -140,11 +140,11 @@ impl HistoryVars {
             }
             HistoryEvent::Invoked { id, command } => {
                 let completed_count =
-                    |op: &Vec<ClientOp>| op.iter().filter(|op| op.is_completed()).count();
+                    |ops: &Vec<ClientOp>| ops.iter().filter(|op| op.is_completed()).count();
                 let completed_before = self
                     .client_ops
                     .iter()
-                    .map(|op| completed_count(op) as u8)
+                    .map(|ops| completed_count(ops) as u8)
                     .collect();
                 self.client_ops[id.client.index()].push(ClientOp {
                     command,
@@ -162,13 +162,14 @@ impl HistoryVars {
     }
 
     pub(crate) fn is_linearizable(&self) -> bool {
-        let (_, verdict) = quorate_linearizability::check(self.history(), u64::MAX);
-        matches!(verdict, CheckResult::Linearizable { .. })
+        let (_, result) = quorate_linearizability::check(self.history(), u64::MAX);
+        matches!(result, CheckResult::Linearizable { .. })
     }
 
     /// Builds a history with synthetic timestamps.
     ///
     /// The total number of completed operations is monotonic, so it serves as the invocation time.
+    /// It is doubled to leave room for responses.
     /// A response is placed just before the first invocation that counts it.
     fn history(&self) -> History {
         let invocation_time = |op: &ClientOp| {
@@ -179,10 +180,10 @@ impl HistoryVars {
                 .sum::<i64>()
         };
         let all_ops = || self.client_ops.iter().flatten();
-        let swaps = all_ops().any(|op| matches!(op.command, Command::CompareAndSwap { .. }));
-        let appends = all_ops().any(|op| matches!(op.command, Command::Append { .. }));
+        let has_swaps = all_ops().any(|op| matches!(op.command, Command::CompareAndSwap { .. }));
+        let has_appends = all_ops().any(|op| matches!(op.command, Command::Append { .. }));
         // A workload that mixes both uses the string model, and its swaps are ignored.
-        let mut history = History::new(match (appends, swaps) {
+        let mut history = History::new(match (has_appends, has_swaps) {
             (true, _) => Model::Kv,
             (false, true) => Model::Cas,
             (false, false) => Model::Register,
@@ -192,8 +193,8 @@ impl HistoryVars {
             for op in client_ops {
                 let later_ops =
                     all_ops().filter(|later| later.completed_before[client] > completed_so_far);
-                let next = later_ops.map(invocation_time).min().unwrap_or(i64::MAX);
-                let returned = op.is_completed().then_some(next - 1);
+                let next_invocation = later_ops.map(invocation_time).min().unwrap_or(i64::MAX);
+                let returned = op.is_completed().then_some(next_invocation - 1);
                 completed_so_far += u8::from(op.is_completed());
                 let (Some(key), Some(action)) = (op.command.key(), op.action(&mut history)) else {
                     continue;
@@ -223,7 +224,7 @@ impl ClientOp {
     /// Converts the operation for the linearizability checker. Returns `None` if it neither changed
     /// nor observed anything.
     fn action(&self, history: &mut History) -> Option<Action> {
-        let strings = history.model == Model::Kv;
+        let is_string_model = history.model == Model::Kv;
         let mut intern = |value: Option<u32>| match value {
             None => quorate_linearizability::history::INITIAL_VALUE,
             Some(value) => history.values.intern(&value.to_string()),
@@ -239,11 +240,11 @@ impl ClientOp {
             }
             (Command::Read { .. }, _) => Action::Read(None),
             (Command::Append { digit, .. }, _) => Action::Append(intern(Some(digit))),
-            (Command::CompareAndSwap { .. }, _) if strings => return None,
-            (Command::CompareAndSwap { from, to, .. }, answer) => Action::Cas {
+            (Command::CompareAndSwap { .. }, _) if is_string_model => return None,
+            (Command::CompareAndSwap { from, to, .. }, response) => Action::Cas {
                 from: intern(from),
                 to: intern(Some(to)),
-                succeeded: match answer {
+                succeeded: match response {
                     Some(Response::Swapped { succeeded }) => Some(succeeded),
                     _ => None,
                 },

@@ -25,8 +25,9 @@ use super::{Cluster, Envelope, GlobalState, insert_message};
 pub(super) struct InitialHistory(Vec<HistoryEvent>);
 
 impl<P: Protocol> Observer<P> for InitialHistory {
-    fn on_protocol_event(&mut self, node: NodeId, note: ProtocolEvent) {
-        self.0.extend(HistoryEvent::from_protocol_event(node, note));
+    fn on_protocol_event(&mut self, node: NodeId, event: ProtocolEvent) {
+        self.0
+            .extend(HistoryEvent::from_protocol_event(node, event));
     }
     fn on_request(&mut self, id: RequestId, command: Command) {
         self.0.push(HistoryEvent::Invoked { id, command });
@@ -91,22 +92,27 @@ impl<P: Protocol> Cluster<P, ScriptedClients> {
         events.for_each(|event| history.apply(event));
         let mut start = GlobalState::default();
         for node in (0..world.protocol.size()).map(NodeId) {
-            let slot = &world.nodes[node.index()];
-            let local = self.convert_node(slot, slot.status, slot.clock(world.now()), world.now());
+            let sim_node = &world.nodes[node.index()];
+            let local = self.convert_node(
+                sim_node,
+                sim_node.status,
+                sim_node.clock(world.now()),
+                world.now(),
+            );
             start
                 .actors
                 .push(self.cache.intern_actor(node.0, LocalState::Node(local)));
         }
         let mut in_flight: Vec<Envelope<P>> = world
             .in_flight()
-            .map(|flight| Envelope {
-                from: flight.key.from,
-                to: flight.key.to,
-                body: flight.body.clone(),
+            .map(|message| Envelope {
+                from: message.key.from,
+                to: message.key.to,
+                body: message.body.clone(),
             })
             .collect();
-        for (client, slot) in (0..).map(ClientId).zip(&world.clients) {
-            let mut local = slot.client.clone();
+        for (client, sim_client) in (0..).map(ClientId).zip(&world.clients) {
+            let mut local = sim_client.client.clone();
             for &(command, node) in &self.cache.clients.scripts[client.index()] {
                 local.enqueue(command, node);
             }
@@ -136,13 +142,14 @@ impl<P: Protocol> Cluster<P, ScriptedClients> {
             );
         }
         let faults = world.network.faults().into_iter();
-        let cut = faults.filter(|(.., is_cut, _)| *is_cut);
-        let fault_state = cut.fold(FaultState::default(), |fault_state, (from, to, ..)| match (
-            from, to,
-        ) {
-            (Endpoint::Node(from), Endpoint::Node(to)) => fault_state.with_cut(from, to),
-            _ => fault_state,
-        });
+        let cut_links = faults.filter(|(.., is_cut, _)| *is_cut);
+        let fault_state = cut_links.fold(
+            FaultState::default(),
+            |fault_state, (from, to, ..)| match (from, to) {
+                (Endpoint::Node(from), Endpoint::Node(to)) => fault_state.with_cut(from, to),
+                _ => fault_state,
+            },
+        );
         let fingerprinter = &self.cache.fingerprinter;
         start.history = self.histories.intern(history, fingerprinter);
         start.faults = self.fault_states.intern(fault_state, fingerprinter);
@@ -156,35 +163,35 @@ impl<P: Protocol> Cluster<P, ScriptedClients> {
     /// `status` and `clock` are arguments because a twin shares them with its original node.
     fn convert_node(
         &mut self,
-        slot: &SimNode<P>,
+        sim_node: &SimNode<P>,
         status: NodeStatus,
         clock: Micros,
         now: Micros,
     ) -> NodeLocalState<P> {
-        let unit = self.cache.tick;
-        let units = |duration: Micros| unit.map_or(0, |unit| (duration.0 / unit.0) as u16);
+        let tick = self.cache.tick;
+        let to_ticks = |duration: Micros| tick.map_or(0, |tick| (duration.0 / tick.0) as u16);
         let mut timers: SmallVec<[ArmedTimer<P::Timer>; 4]> = SmallVec::new();
-        for running in &slot.timers {
-            let remaining = running.due.saturating_sub(now);
+        for timer in &sim_node.timers {
+            let remaining = timer.due.saturating_sub(now);
             timers.push(ArmedTimer {
-                timer: running.timer,
+                timer: timer.timer,
                 wait: TimerDuration::Exactly(remaining),
-                ticks_left: units(remaining),
+                ticks_left: to_ticks(remaining),
             });
             self.cache
                 .timers
-                .intern(running.timer, &self.cache.fingerprinter);
+                .intern(timer.timer, &self.cache.fingerprinter);
         }
         timers.sort_unstable_by_key(|armed| armed.timer);
         NodeLocalState {
-            durable: slot.durable.clone(),
+            durable: sim_node.durable.clone(),
             running: (status != NodeStatus::Down).then(|| RunningNode {
-                volatile: slot.volatile.clone(),
+                volatile: sim_node.volatile.clone(),
                 timers,
                 paused: status == NodeStatus::Paused,
-                clock: units(clock),
+                clock: to_ticks(clock),
             }),
-            twins: slot
+            twins: sim_node
                 .twins
                 .iter()
                 .map(|twin| {

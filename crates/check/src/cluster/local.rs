@@ -27,15 +27,14 @@ pub(super) struct NodeLocalState<P: Protocol> {
     pub durable: P::Durable,
     /// `None` while the node is down.
     pub running: Option<RunningNode<P>>,
-    /// The additional twins of a Byzantine node, each with the peers it talks to. See
-    /// `byzantine`.
+    /// The additional twins (honest copies) of a Byzantine node, each with the peers it talks to.
     pub twins: Vec<(EndpointSet, NodeLocalState<P>)>,
 }
 
 impl<P: Protocol> NodeLocalState<P> {
     /// Returns the index of the twin that talks to the peer; 0 is the node itself.
     pub(super) fn twin_for(&self, to: Endpoint) -> usize {
-        byzantine::twin_for(self.twins.iter().map(|twin| twin.0), to)
+        byzantine::twin_for(self.twins.iter().map(|(peers, _)| *peers), to)
     }
 
     /// Returns the number of twins, including the node itself.
@@ -46,14 +45,14 @@ impl<P: Protocol> NodeLocalState<P> {
     pub(super) fn twin(&self, twin_index: usize) -> &NodeLocalState<P> {
         match twin_index.checked_sub(1) {
             None => self,
-            Some(twin) => &self.twins[twin].1,
+            Some(index) => &self.twins[index].1,
         }
     }
 
     pub(super) fn twin_mut(&mut self, twin_index: usize) -> &mut NodeLocalState<P> {
         match twin_index.checked_sub(1) {
             None => self,
-            Some(twin) => &mut self.twins[twin].1,
+            Some(index) => &mut self.twins[index].1,
         }
     }
 }
@@ -90,6 +89,6 @@ impl<P: Protocol> RunningNode<P> {
     }
 
     pub(super) fn cancel_timer(&mut self, timer: P::Timer) {
-        self.timers.retain(|running| running.timer != timer);
+        self.timers.retain(|armed| armed.timer != timer);
     }
 }

@@ -17,67 +17,36 @@ pub mod budgets;
 mod byzantine;
 pub mod clients;
 mod expand;
+mod fair_run;
+mod global_state;
 pub mod history_vars;
 mod initial_state;
 mod liveness;
 mod local;
+mod properties;
 pub mod retime;
 pub mod scenario;
 pub mod schedule;
 pub mod scripted_clients;
 mod transition_cache;
 
-use quorate_core::ids::{ClientId, Endpoint, EndpointSet, NodeId, NodeSet};
+use quorate_core::ids::{ClientId, Endpoint, EndpointSet, NodeId};
 use quorate_core::op::AdminCommand;
 use quorate_protocols::{MessageBody, PropertyId, Protocol};
 
 use crate::model_checker::fingerprint::{Fingerprint, Fingerprinter};
-use crate::model_checker::frontier::read_varint;
 use crate::model_checker::interner::{Interner, PairMap};
 use crate::model_checker::{Model, PropertyBits, SuccessorSink};
-use crate::predicates::{preserves, survival_violation};
 use budgets::{BudgetKind, Budgets, FaultState};
 use clients::ClientModel;
+use global_state::{GlobalState, insert_message};
 use history_vars::HistoryVars;
 use local::LocalState;
+use properties::{HistoryResults, TrackedHistory, is_supported};
 use transition_cache::TransitionCache;
 
-/// Returns whether a cluster model can evaluate the property.
-fn is_supported(property: PropertyId) -> bool {
-    match property {
-        PropertyId::Agreement
-        | PropertyId::Survival
-        | PropertyId::Answered
-        | PropertyId::Commits
-        | PropertyId::OneLeader
-        | PropertyId::SpentOnce
-        | PropertyId::Fenced
-        | PropertyId::Once
-        | PropertyId::Asserted
-        | PropertyId::Linearizable
-        | PropertyId::Converges
-        | PropertyId::ValueSeen
-        | PropertyId::Steady
-        | PropertyId::Undisturbed => true,
-        PropertyId::Final
-        | PropertyId::Sequential
-        | PropertyId::Consistent
-        | PropertyId::AllAbort
-        | PropertyId::AllCommit => false,
-    }
-}
-
-/// The history variables that the checked properties need. Tracking fewer shrinks the state space.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-struct TrackedHistory {
-    decisions: bool,
-    /// The leader of each term.
-    leaders: bool,
-    /// The clients' invocations and responses.
-    history: bool,
-    /// The leader at the time of the last decision.
-    active_leader: bool,
-}
+/// The most admin commands that a model can issue: one per bit of `FaultState::issued_commands`.
+const MAX_ADMIN_COMMANDS: usize = 32;
 
 /// One step of a trace, in a form that is independent of the model's interned ids.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -103,10 +72,11 @@ pub enum Step<P: Protocol> {
     Admin(NodeId, AdminCommand),
     /// One unit of time passes on every clock except that of the given node.
     Tick(Option<NodeId>),
-    /// The node becomes Byzantine: the given peers now talk to a twin of it.
+    /// The node becomes Byzantine: the given peers now talk to a twin (an honest copy) of it.
     Equivocate(NodeId, EndpointSet),
 }
 
+/// A message with its sender and recipient.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Envelope<P: Protocol> {
     pub from: Endpoint,
@@ -122,7 +92,9 @@ pub enum Transition {
     Duplicate(u32),
     /// A local event: the actor index and the event id.
     Event(u8, u32),
+    /// The indices of the link's sender and recipient.
     Cut(u8, u8),
+    /// The index of the node whose clock stalls, if any.
     Tick(Option<u8>),
 }
 
@@ -148,27 +120,6 @@ pub struct Cluster<P: Protocol, C: ClientModel> {
     liveness_in_all_states: bool,
 }
 
-/// Results of the properties that depend only on the history variables.
-#[derive(Clone, Copy, Debug)]
-struct HistoryResults {
-    agreement: bool,
-    election_safety: bool,
-    linearizable: bool,
-    commits: bool,
-}
-
-/// A decoded global state. All components are interned ids.
-#[derive(Clone, PartialEq, Eq, Debug, Default)]
-struct GlobalState {
-    fingerprint: Fingerprint,
-    /// The state of each actor: nodes first, then clients.
-    actors: Vec<u32>,
-    history: u32,
-    faults: u32,
-    /// In-flight messages as `(message id, count)`, sorted by id.
-    in_flight: Vec<(u32, u32)>,
-}
-
 impl<P: Protocol, C: ClientModel> Cluster<P, C> {
     /// Creates a model that checks the given properties. Unsupported ones are ignored.
     pub fn new(
@@ -182,18 +133,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
             .copied()
             .filter(|id| is_supported(*id))
             .collect();
-        let any = |ids: &[PropertyId]| properties.iter().any(|id| ids.contains(id));
-        let tracked = TrackedHistory {
-            decisions: any(&[
-                PropertyId::Agreement,
-                PropertyId::Survival,
-                PropertyId::Commits,
-                PropertyId::Undisturbed,
-            ]),
-            leaders: any(&[PropertyId::OneLeader, PropertyId::Undisturbed]),
-            history: any(&[PropertyId::Linearizable]),
-            active_leader: any(&[PropertyId::Undisturbed]),
-        };
+        let tracked = TrackedHistory::needed_by(&properties);
         Cluster {
             cache: TransitionCache::new(protocol, clients, tracked, Fingerprinter::new(0)),
             budgets,
@@ -209,13 +149,13 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         }
     }
 
-    /// Sets the admin commands that the model may issue, each at most once. At most 32 are allowed.
+    /// Sets the admin commands that the model may issue, each at most once.
     pub(crate) fn with_admin_commands(
         mut self,
         commands: Vec<(NodeId, AdminCommand)>,
     ) -> Cluster<P, C> {
         assert!(
-            commands.len() <= 32,
+            commands.len() <= MAX_ADMIN_COMMANDS,
             "admin commands are tracked in a 32-bit mask"
         );
         self.cache.admin_commands = commands;
@@ -261,63 +201,10 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         }
     }
 
-    /// Evaluates the properties of the given history variables, with caching.
-    fn history_results(&mut self, history: u32) -> HistoryResults {
-        let index = history as usize;
-        if let Some(Some(judged)) = self.history_results.get(index) {
-            return *judged;
-        }
-        let history_vars = self.histories.resolve(history);
-        let judged = HistoryResults {
-            agreement: !history_vars.agreement_violated,
-            election_safety: !history_vars.election_safety_violated,
-            linearizable: history_vars.is_linearizable(),
-            commits: history_vars.write_completed || !history_vars.decided.is_empty(),
-        };
-        self.history_results
-            .resize(self.history_results.len().max(index + 1), None);
-        self.history_results[index] = Some(judged);
-        judged
-    }
-
-    /// Returns whether every quorum contains a copy of every decided value.
-    fn survives(&self) -> bool {
-        let protocol = &self.cache.protocol;
-        let history = self.histories.resolve(self.current.history);
-        history.decided.iter().all(|&(slot, value)| {
-            let (mut holders, mut byzantine) = (NodeSet::EMPTY, NodeSet::EMPTY);
-            for id in (0..protocol.size()).map(NodeId) {
-                let LocalState::Node(node) = self.local(id.0) else {
-                    continue;
-                };
-                if node.twin_count() > 1 {
-                    byzantine.insert(id);
-                } else if preserves(protocol.slot_content(&node.durable, slot), value) {
-                    holders.insert(id);
-                }
-            }
-            survival_violation(protocol, history.membership, holders, byzantine).is_none()
-        })
-    }
-
-    fn invariants_hold(&self) -> bool {
-        let protocol = &self.cache.protocol;
-        (0..protocol.size()).all(|node| match self.local(node) {
-            LocalState::Client(_) => true,
-            LocalState::Node(node) => protocol.invariant_violation(&node.durable).is_none(),
-        })
-    }
-
     /// Returns an actor's local state in the loaded state.
     fn local(&self, actor: u8) -> &LocalState<P, C> {
         let state_id = self.current.actors[usize::from(actor)];
         &self.cache.actor_states.resolve(state_id).local
-    }
-
-    /// Returns whether a response that carries a value is in flight.
-    fn is_value_in_flight(&self) -> bool {
-        let mut in_flight = self.current.in_flight.iter();
-        in_flight.any(|&(id, _)| self.cache.carries_value[id as usize])
     }
 }
 
@@ -341,105 +228,31 @@ impl<P: Protocol, C: ClientModel> Model for Cluster<P, C> {
     }
 
     fn load(&mut self, state: &[u8]) {
-        let mut rest = state;
         let mut current = std::mem::take(&mut self.current);
-        current.actors.clear();
-        current.in_flight.clear();
-        for _ in 0..self.cache.actor_count() {
-            current.actors.push(read_varint(&mut rest));
-        }
-        current.history = read_varint(&mut rest);
-        current.faults = read_varint(&mut rest);
-        let mut id = 0;
-        while !rest.is_empty() {
-            let word = read_varint(&mut rest);
-            id += word >> 1;
-            let count = if word & 1 == 1 {
-                read_varint(&mut rest)
-            } else {
-                1
-            };
-            current.in_flight.push((id, count));
-        }
+        current.read(state, self.cache.actor_count());
         current.fingerprint = self.fingerprint_of(&current);
         self.current = current;
     }
 
     fn evaluate(&mut self) -> PropertyBits {
-        let judged = self.history_results(self.current.history);
-        let mut bits = PropertyBits::default();
-        for index in 0..self.properties.len() {
-            let holds = match self.properties[index] {
-                PropertyId::Agreement => judged.agreement,
-                PropertyId::Survival => self.survives(),
-                PropertyId::OneLeader => judged.election_safety,
-                PropertyId::SpentOnce
-                | PropertyId::Fenced
-                | PropertyId::Once
-                | PropertyId::Asserted => self.invariants_hold(),
-                PropertyId::Commits => judged.commits,
-                PropertyId::Linearizable => judged.linearizable,
-                PropertyId::ValueSeen => self.is_value_in_flight(),
-                // Evaluated by `evaluate_liveness`.
-                PropertyId::Answered
-                | PropertyId::Converges
-                | PropertyId::Steady
-                | PropertyId::Undisturbed => false,
-                PropertyId::Final
-                | PropertyId::Sequential
-                | PropertyId::Consistent
-                | PropertyId::AllAbort
-                | PropertyId::AllCommit => unreachable!("unsupported properties are filtered out"),
-            };
-            bits = bits.with(index, holds);
-        }
-        bits
+        self.evaluate_safety()
+    }
+
+    fn evaluate_liveness(&mut self) -> PropertyBits {
+        self.evaluate_fair_runs()
     }
 
     fn expand(&mut self, sink: &mut impl SuccessorSink<Transition>) {
         self.emit_successors(sink);
     }
 
-    fn evaluate_liveness(&mut self) -> PropertyBits {
-        let mut bits = PropertyBits::default();
-        for (index, property) in self.properties.iter().enumerate() {
-            let holds = match property {
-                PropertyId::Answered => self.is_eventually_answered(),
-                PropertyId::Converges => self.converges(),
-                PropertyId::Steady => self.has_stable_leader(),
-                PropertyId::Undisturbed => self.leader_stays_in_office(),
-                // Not liveness properties.
-                PropertyId::Agreement
-                | PropertyId::Survival
-                | PropertyId::Commits
-                | PropertyId::OneLeader
-                | PropertyId::SpentOnce
-                | PropertyId::Fenced
-                | PropertyId::Once
-                | PropertyId::Asserted
-                | PropertyId::Final
-                | PropertyId::Linearizable
-                | PropertyId::Sequential
-                | PropertyId::ValueSeen
-                | PropertyId::Consistent
-                | PropertyId::AllAbort
-                | PropertyId::AllCommit => true,
-            };
-            bits = bits.with(index, holds);
-        }
-        bits
-    }
-
     fn checks_liveness_in_all_states(&self) -> bool {
         self.liveness_in_all_states
     }
 
+    /// States with the same history variables have made the same progress.
     fn stratum(&self, state: &[u8]) -> u32 {
-        let mut rest = state;
-        for _ in 0..self.cache.actor_count() {
-            read_varint(&mut rest);
-        }
-        read_varint(&mut rest)
+        GlobalState::read_history_id(state, self.cache.actor_count())
     }
 }
 
@@ -479,13 +292,5 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         actors
             .chain(in_flight)
             .fold(rest, Fingerprint::wrapping_add)
-    }
-}
-
-/// Adds one copy of a message to a sorted multiset.
-fn insert_message(in_flight: &mut Vec<(u32, u32)>, id: u32) {
-    match in_flight.binary_search_by_key(&id, |flight| flight.0) {
-        Ok(index) => in_flight[index].1 += 1,
-        Err(index) => in_flight.insert(index, (id, 1)),
     }
 }

@@ -31,13 +31,13 @@ pub fn retime_deliveries<P: Protocol>(
     from: Micros,
     prefix_len: usize,
 ) -> Option<Scenario> {
-    let (before, after) = scheduled.plan.split_at(prefix_len);
+    let (prefix_actions, trace_actions) = scheduled.plan.split_at(prefix_len);
     let prefix = Scenario {
-        plan: before.to_vec(),
+        plan: prefix_actions.to_vec(),
         ..scheduled.clone()
     };
     // Omit the actions that stall the network.
-    let steps = after
+    let steps = trace_actions
         .iter()
         .filter(|step| !matches!(step.action, Action::Degrade { .. } | Action::Delay { .. }));
     let steps: Vec<TimedAction> = steps.copied().collect();
@@ -49,7 +49,7 @@ pub fn retime_deliveries<P: Protocol>(
     let mut retimer = Retimer {
         world: world_at(protocol, &prefix, from, &mut NoopObserver),
         deliveries: deliveries.collect(),
-        end: steps.last()?.at.saturating_add(UNDELIVERED_DELAY),
+        undelivered_arrival: steps.last()?.at.saturating_add(UNDELIVERED_DELAY),
         on_time: BTreeMap::new(),
         plan: prefix.plan.clone(),
     };
@@ -84,7 +84,7 @@ struct Retimer<P: Protocol> {
     world: World<P>,
     deliveries: BTreeMap<MessageKey, Delivery>,
     /// The arrival time of messages that the trace never delivers.
-    end: Micros,
+    undelivered_arrival: Micros,
     /// The messages handled so far, and whether each arrives on time without being forced.
     on_time: BTreeMap<MessageKey, bool>,
     plan: Vec<TimedAction>,
@@ -102,13 +102,13 @@ impl<P: Protocol> Retimer<P> {
     fn disable_loss(&mut self) -> Option<()> {
         let nodes = (0..self.world.protocol.size()).map(|node| Endpoint::Node(NodeId(node)));
         let clients = (0..self.world.clients.len() as u8).map(|c| Endpoint::Client(ClientId(c)));
-        let peers: Vec<Endpoint> = nodes.chain(clients).collect();
+        let endpoints: Vec<Endpoint> = nodes.chain(clients).collect();
         let link_override = LinkOverride {
             slow_percent: None,
             loss_permille: Some(0),
         };
-        for (index, &a) in peers.iter().enumerate() {
-            let others = peers[index + 1..].iter();
+        for (index, &a) in endpoints.iter().enumerate() {
+            let others = endpoints[index + 1..].iter();
             for &b in others.filter(|_| matches!(a, Endpoint::Node(_))) {
                 self.apply(Action::Degrade {
                     a,
@@ -136,17 +136,19 @@ impl<P: Protocol> Retimer<P> {
 
     /// Delays each newly sent message until its scheduled time.
     fn retime_new_messages(&mut self) -> Option<()> {
-        let unseen = |key: &MessageKey| !self.on_time.contains_key(key);
-        let flights = self.world.in_flight();
-        let new = flights.filter(|flight| unseen(&flight.key));
-        let new: Vec<(MessageKey, Micros)> = new.map(|flight| (flight.key, flight.due)).collect();
-        for (message, due) in new {
-            let (target, arrives) = match self.deliveries.get(&message) {
+        let is_unseen = |key: &MessageKey| !self.on_time.contains_key(key);
+        let in_flight = self.world.in_flight();
+        let new_messages = in_flight.filter(|message| is_unseen(&message.key));
+        let new_messages: Vec<(MessageKey, Micros)> = new_messages
+            .map(|message| (message.key, message.due))
+            .collect();
+        for (message, due) in new_messages {
+            let (target, is_on_time) = match self.deliveries.get(&message) {
                 Some(Delivery::DeliverAt(at)) => (*at, due <= *at),
                 Some(Delivery::DropAt(at)) => (at.saturating_add(Micros(1)), false),
-                None => (self.end, false),
+                None => (self.undelivered_arrival, false),
             };
-            self.on_time.insert(message, arrives);
+            self.on_time.insert(message, is_on_time);
             if due < target {
                 let by = target.saturating_sub(due);
                 self.apply(Action::Delay { message, by })?;

@@ -10,12 +10,9 @@ use quorate_protocols::inspect::Inspect;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 
-use super::Cluster;
 use super::budgets::{BudgetKind, Budgets};
 use super::scripted_clients::ScriptedClients;
-
-/// Further admin commands in a scenario are ignored.
-const MAX_ADMIN_COMMANDS: usize = 32;
+use super::{Cluster, MAX_ADMIN_COMMANDS};
 
 /// Returns budgets that suffice for failures of a single node.
 pub fn default_budgets() -> Budgets {
@@ -41,7 +38,7 @@ pub fn model<P: Inspect>(
     scenario: &Scenario,
     budgets: Budgets,
 ) -> Cluster<P, ScriptedClients> {
-    let properties = promises(&protocol);
+    let properties = guaranteed_properties(&protocol);
     build_model(protocol, scenario, budgets, &properties, None)
 }
 
@@ -68,7 +65,7 @@ pub fn model_from<P: Inspect>(
 ) -> Cluster<P, ScriptedClients> {
     let properties = match requested {
         Some(requested) => select_properties(&protocol, requested),
-        None => promises(&protocol),
+        None => guaranteed_properties(&protocol),
     };
     build_model(protocol, scenario, budgets, &properties, Some(from))
 }
@@ -81,7 +78,7 @@ fn select_properties(protocol: &impl Inspect, requested: &[PropertyId]) -> Vec<P
 
 /// Returns all properties that can be checked for the protocol.
 pub fn checkable_properties(protocol: &impl Inspect) -> Vec<PropertyId> {
-    let mut properties = promises(protocol);
+    let mut properties = guaranteed_properties(protocol);
     for id in OPTIONAL_PROPERTIES {
         if !properties.contains(&id) {
             properties.push(id);
@@ -90,7 +87,7 @@ pub fn checkable_properties(protocol: &impl Inspect) -> Vec<PropertyId> {
     properties
 }
 
-fn promises(protocol: &impl Inspect) -> Vec<PropertyId> {
+fn guaranteed_properties(protocol: &impl Inspect) -> Vec<PropertyId> {
     // Exclude convergence: where it is only probabilistic, every search would report it first.
     let properties = protocol.info().properties.into_iter();
     properties
@@ -135,19 +132,20 @@ fn build_model<P: Inspect>(
     }
 }
 
+/// Returns the scenario's admin commands, ignoring any beyond [`MAX_ADMIN_COMMANDS`].
 fn admin_commands(scenario: &Scenario) -> Vec<(NodeId, AdminCommand)> {
-    let orders = scenario
+    let commands = scenario
         .plan
         .iter()
         .filter_map(|timed_action| match timed_action.action {
             Action::Admin { node, command } => Some((node, command)),
             _ => None,
         });
-    orders.take(MAX_ADMIN_COMMANDS).collect()
+    commands.take(MAX_ADMIN_COMMANDS).collect()
 }
 
-/// Returns each client's requests. If there are none and `add_default_writes` is set, each client writes one
-/// value.
+/// Returns each client's requests. If there are none and `add_default_writes` is set, each
+/// client writes one value.
 fn scripts(scenario: &Scenario, add_default_writes: bool) -> Vec<Vec<(Command, Option<NodeId>)>> {
     let mut scripts = vec![Vec::new(); scenario.clients.count.into()];
     for timed_action in &scenario.plan {
@@ -162,11 +160,8 @@ fn scripts(scenario: &Scenario, add_default_writes: bool) -> Vec<Vec<(Command, O
         }
     }
     if add_default_writes && scripts.iter().all(Vec::is_empty) {
-        for (client, script) in (1..).zip(&mut scripts) {
-            let write = Command::Write {
-                key: Key(0),
-                value: client,
-            };
+        for (value, script) in (1..).zip(&mut scripts) {
+            let write = Command::Write { key: Key(0), value };
             script.push((write, None));
         }
     }

@@ -38,8 +38,8 @@ const DRIFT_TIME: Micros = Micros::from_millis(5_000);
 /// The largest delay factor of a link, in percent.
 const MAX_SLOW_PERCENT: u32 = 10_000;
 
-/// Clock skews to try, in permille: half speed and double speed.
-const SKEWS: [i16; 2] = [1_000, -500];
+/// Clock skews to try, in thousandths by which timers run longer: half and double clock speed.
+const SKEWS_PERMILLE: [i16; 2] = [1_000, -500];
 
 /// Returns a scenario that replays the trace, or `None` if a step has no equivalent action or a
 /// timer always fires too early.
@@ -97,12 +97,12 @@ pub fn schedule_trace_with<P: Protocol, T>(
         Step::Tick(lagging) => *lagging,
         _ => None,
     });
-    let mut skews = vec![lagging.map(|node| (node, SKEWS[0]))];
+    let mut skews = vec![lagging.map(|node| (node, SKEWS_PERMILLE[0]))];
     if lagging.is_none() {
         let nodes = (0..protocol.size()).map(NodeId);
-        skews.extend(nodes.flat_map(|node| SKEWS.map(|skew| Some((node, skew)))));
+        skews.extend(nodes.flat_map(|node| SKEWS_PERMILLE.map(|skew| Some((node, skew)))));
     }
-    let scheduled = |clock_skew: Option<(NodeId, i16)>, interval| {
+    let try_schedule = |clock_skew: Option<(NodeId, i16)>, interval| {
         let mut builder = ScheduleBuilder {
             world: world_at(protocol, &base, from.unwrap_or_default(), &mut NoopObserver),
             interval,
@@ -136,7 +136,7 @@ pub fn schedule_trace_with<P: Protocol, T>(
     let mut candidates = skews
         .iter()
         .flat_map(|&clock_skew| STEP_INTERVALS.map(|interval| (clock_skew, interval)));
-    candidates.find_map(|(clock_skew, interval)| scheduled(clock_skew, interval))
+    candidates.find_map(|(clock_skew, interval)| try_schedule(clock_skew, interval))
 }
 
 struct ScheduleBuilder<P: Protocol> {
@@ -166,13 +166,13 @@ impl<P: Protocol> ScheduleBuilder<P> {
     fn stall_network(&mut self) -> Option<()> {
         let nodes = (0..self.world.protocol.size()).map(|node| Endpoint::Node(NodeId(node)));
         let clients = (0..self.world.clients.len() as u8).map(|c| Endpoint::Client(ClientId(c)));
-        let peers: Vec<Endpoint> = nodes.chain(clients).collect();
+        let endpoints: Vec<Endpoint> = nodes.chain(clients).collect();
         let link_override = LinkOverride {
             slow_percent: Some(MAX_SLOW_PERCENT),
             loss_permille: Some(0),
         };
-        for (index, &a) in peers.iter().enumerate() {
-            let others = peers[index + 1..].iter();
+        for (index, &a) in endpoints.iter().enumerate() {
+            let others = endpoints[index + 1..].iter();
             for &b in others.filter(|b| matches!((a, b), (Endpoint::Node(_), _))) {
                 self.apply_now(Action::Degrade {
                     a,
@@ -252,11 +252,11 @@ impl<P: Protocol> ScheduleBuilder<P> {
 
     /// Returns whether the timer has already fired by itself, which can happen in a timed model.
     fn has_fired(&self, node: NodeId, timer: &P::Timer, twin_index: u8) -> bool {
-        let mut running = self.world.nodes[node.index()]
+        let mut armed_timers = self.world.nodes[node.index()]
             .twin(twin_index.into())
             .timers
             .iter();
-        self.tick.is_some() && running.all(|entry| entry.timer != *timer)
+        self.tick.is_some() && armed_timers.all(|armed| armed.timer != *timer)
     }
 
     /// Returns the client's next scripted request.
@@ -277,20 +277,20 @@ impl<P: Protocol> ScheduleBuilder<P> {
             Step::Drop(envelope) => Action::Drop(self.find_message(envelope)?),
             Step::Duplicate(envelope) => Action::Duplicate(self.find_message(envelope)?),
             Step::FireTimer(node, timer, twin_index) => {
-                let slot = &self.world.nodes[node.index()];
-                let before = (0..usize::from(*twin_index))
-                    .map(|twin_index| slot.twin(twin_index).timers.len());
-                let mut timers: Vec<P::Timer> = slot
+                let sim_node = &self.world.nodes[node.index()];
+                let earlier_twins_timers = (0..usize::from(*twin_index))
+                    .map(|twin_index| sim_node.twin(twin_index).timers.len());
+                let mut timers: Vec<P::Timer> = sim_node
                     .twin((*twin_index).into())
                     .timers
                     .iter()
-                    .map(|running| running.timer)
+                    .map(|armed| armed.timer)
                     .collect();
                 timers.sort_unstable();
-                let index = timers.iter().position(|running| running == timer)?;
+                let index = timers.iter().position(|armed| armed == timer)?;
                 Action::FireTimer {
                     node: *node,
-                    timer: (before.sum::<usize>() + index) as u8,
+                    timer: (earlier_twins_timers.sum::<usize>() + index) as u8,
                 }
             }
             Step::Equivocate(node, to) => Action::Equivocate {
@@ -307,9 +307,9 @@ impl<P: Protocol> ScheduleBuilder<P> {
                 to: (*to).into(),
                 both: false,
             },
-            Step::Admin(node, order) => Action::Admin {
+            Step::Admin(node, command) => Action::Admin {
                 node: *node,
-                command: *order,
+                command: *command,
             },
             // A client timeout cannot be forced, and the caller handles the other two.
             Step::Invoke(_) | Step::Retry(_) | Step::Tick(_) => return None,
@@ -321,14 +321,15 @@ impl<P: Protocol> ScheduleBuilder<P> {
     /// With a skewed clock, timestamps in messages differ from those in the search, so this falls
     /// back to the oldest message on the link.
     fn find_message(&self, envelope: &Envelope<P>) -> Option<MessageKey> {
-        let flights = || {
-            let ends = (envelope.from, envelope.to);
-            let flights = self.world.in_flight();
-            flights.filter(move |flight| (flight.key.from, flight.key.to) == ends)
+        let on_link = || {
+            let link = (envelope.from, envelope.to);
+            self.world
+                .in_flight()
+                .filter(move |message| (message.key.from, message.key.to) == link)
         };
-        let same = flights().filter(|flight| flight.body == envelope.body);
-        let any = flights().filter(|_| self.has_skew);
-        let key = same.map(|flight| flight.key).min();
-        key.or(any.map(|flight| flight.key).min())
+        let identical = on_link().filter(|message| message.body == envelope.body);
+        let fallback = on_link().filter(|_| self.has_skew);
+        let key = identical.map(|message| message.key).min();
+        key.or(fallback.map(|message| message.key).min())
     }
 }

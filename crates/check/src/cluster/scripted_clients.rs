@@ -28,12 +28,19 @@ pub struct ScriptedClients {
     pub explicit_invocations: bool,
 }
 
+/// Whether a request is being sent for the first time, which counts as its invocation.
+#[derive(Clone, Copy, PartialEq)]
+enum Attempt {
+    First,
+    Later,
+}
+
 impl ScriptedClients {
     fn apply_output(
         &self,
         client: &mut Client,
         action: ClientAction,
-        is_first_attempt: bool,
+        attempt: Attempt,
         output: &mut ClientOutput,
     ) {
         match action {
@@ -41,7 +48,7 @@ impl ScriptedClients {
                 let pending = client
                     .pending
                     .expect("a sending client has a pending request");
-                if is_first_attempt {
+                if attempt == Attempt::First {
                     output.send(pending.node, pending.id, pending.command);
                 } else {
                     output.resend(pending.node, pending.id, pending.command);
@@ -90,7 +97,7 @@ impl ClientModel for ScriptedClients {
             client.qualify_rejection(reply.response)
         };
         let action = client.on_response(from, reply.id, response);
-        self.apply_output(client, action, false, output);
+        self.apply_output(client, action, Attempt::Later, output);
     }
 
     fn can_invoke(&self, client: &Client) -> bool {
@@ -102,7 +109,7 @@ impl ClientModel for ScriptedClients {
         if let (true, Some(pending)) = (self.may_duplicate, client.pending) {
             client.mark_duplicated(pending.id);
         }
-        self.apply_output(client, action, true, output);
+        self.apply_output(client, action, Attempt::First, output);
     }
 
     fn is_waiting(&self, client: &Client) -> bool {
@@ -121,6 +128,6 @@ impl ClientModel for ScriptedClients {
         } else {
             client.give_up(self.nodes)
         };
-        self.apply_output(client, action, false, output);
+        self.apply_output(client, action, Attempt::Later, output);
     }
 }

@@ -10,15 +10,15 @@ use super::fingerprint::{Fingerprint, Fingerprinter};
 
 /// Returns the fingerprint of a value with all `u32` fields ignored.
 pub(crate) fn fingerprint(value: &impl Hash) -> Fingerprint {
-    let mut writer = ShapeWriter(Vec::new());
-    value.hash(&mut writer);
-    Fingerprinter::new(0).fingerprint(&writer.0)
+    let mut hasher = CounterErasingHasher(Vec::new());
+    value.hash(&mut hasher);
+    Fingerprinter::new(0).fingerprint(&hasher.0)
 }
 
 /// A hasher that records its input, replacing each `u32` by a constant.
-struct ShapeWriter(Vec<u8>);
+struct CounterErasingHasher(Vec<u8>);
 
-impl Hasher for ShapeWriter {
+impl Hasher for CounterErasingHasher {
     fn finish(&self) -> u64 {
         unreachable!("only the recorded bytes are used")
     }

@@ -8,6 +8,8 @@ use super::visited::StateIndex;
 /// The queue allocates chunks of this many bytes and frees each once it is consumed.
 const CHUNK_SIZE: usize = 1 << 16;
 
+const LENGTH_PREFIX_SIZE: usize = size_of::<u16>();
+
 /// A FIFO queue of length-prefixed states. States are indexed in insertion order, so indices need
 /// not be stored.
 #[derive(Debug, Default)]
@@ -22,7 +24,7 @@ pub(crate) struct Queue {
 impl Queue {
     pub(crate) fn push(&mut self, state: &[u8]) {
         let length = u16::try_from(state.len()).expect("an encoded state is shorter than 64 KiB");
-        let needed = state.len() + 2;
+        let needed = state.len() + LENGTH_PREFIX_SIZE;
         let has_room = self
             .chunks
             .back()
@@ -53,7 +55,7 @@ impl Queue {
         }
         let chunk = self.chunks.front().expect("the queue is not empty");
         let length = u16::from_le_bytes([chunk[self.read_offset], chunk[self.read_offset + 1]]);
-        let start = self.read_offset + 2;
+        let start = self.read_offset + LENGTH_PREFIX_SIZE;
         state.clear();
         state.extend_from_slice(&chunk[start..start + usize::from(length)]);
         self.read_offset = start + usize::from(length);

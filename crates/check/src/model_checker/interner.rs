@@ -100,11 +100,11 @@ impl PairMap {
     pub(crate) fn get(&self, a: u32, b: u32) -> Option<u32> {
         let mut slot_index = self.home_slot(a, b);
         loop {
-            let (x, y, id) = self.slots[slot_index];
+            let (stored_a, stored_b, id) = self.slots[slot_index];
             if id == EMPTY {
                 return None;
             }
-            if (x, y) == (a, b) {
+            if (stored_a, stored_b) == (a, b) {
                 return Some(id);
             }
             slot_index = (slot_index + 1) & (self.slots.len() - 1);
@@ -135,6 +135,7 @@ impl PairMap {
     }
 
     fn home_slot(&self, a: u32, b: u32) -> usize {
+        // Fibonacci hashing: the multiplier is 2^64 divided by the golden ratio.
         let word = (u64::from(a) << 32 | u64::from(b)).wrapping_mul(0x9e37_79b9_7f4a_7c15);
         (word >> 32) as usize & (self.slots.len() - 1)
     }

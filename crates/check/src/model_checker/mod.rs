@@ -94,7 +94,7 @@ pub trait Model {
 }
 
 /// Receives the successors of a state.
-pub trait SuccessorSink<C> {
+pub trait SuccessorSink<T> {
     /// Adds a successor. `state` encodes it and is only called if the encoding is needed.
-    fn add(&mut self, transition: C, fingerprint: Fingerprint, state: impl FnOnce(&mut Vec<u8>));
+    fn add(&mut self, transition: T, fingerprint: Fingerprint, state: impl FnOnce(&mut Vec<u8>));
 }

@@ -62,6 +62,7 @@ pub struct SearchStats {
     pub unique: u32,
     /// The number of states generated, including duplicates and initial states.
     pub generated: u64,
+    /// The greatest depth reached; an initial state has depth 1.
     pub depth: u32,
     pub done: bool,
     /// The search has finished and was exhaustive.
@@ -96,7 +97,7 @@ impl<M: Model> ModelChecker<M> {
     pub fn new(mut model: M, strategy: SearchStrategy, limits: Limits) -> ModelChecker<M> {
         let properties = model.properties();
         assert!(
-            properties.len() <= 32,
+            properties.len() <= u32::BITS as usize,
             "at most 32 properties are supported"
         );
         assert!(
@@ -178,8 +179,10 @@ impl<M: Model> ModelChecker<M> {
         for (steps, &index) in path.iter().enumerate() {
             let fingerprint = self.space.visited.fingerprint(index);
             if steps == 0 {
-                let starts = self.model.initial_states();
-                let start = starts.into_iter().find(|start| start.0 == fingerprint);
+                let initial_states = self.model.initial_states();
+                let start = initial_states
+                    .into_iter()
+                    .find(|(initial, _)| *initial == fingerprint);
                 current = start.expect("the path begins at an initial state").1;
                 continue;
             }
@@ -313,15 +316,15 @@ impl<M: Model> ModelChecker<M> {
 
 /// Records a violation unless the property already has one.
 fn record_violation(
-    findings: &mut Vec<PropertyViolation>,
+    violations: &mut Vec<PropertyViolation>,
     property: PropertyId,
     state: StateIndex,
 ) {
-    if findings
+    if violations
         .iter()
         .all(|violation| violation.property != property)
     {
-        findings.push(PropertyViolation {
+        violations.push(PropertyViolation {
             property,
             state: Some(state),
         });
@@ -329,13 +332,13 @@ fn record_violation(
 }
 
 /// A sink that captures the first successor with a given fingerprint.
-struct SuccessorByFingerprint<C> {
+struct SuccessorByFingerprint<T> {
     fingerprint: Fingerprint,
-    found: Option<(C, Vec<u8>)>,
+    found: Option<(T, Vec<u8>)>,
 }
 
-impl<C> SuccessorSink<C> for SuccessorByFingerprint<C> {
-    fn add(&mut self, transition: C, fingerprint: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
+impl<T> SuccessorSink<T> for SuccessorByFingerprint<T> {
+    fn add(&mut self, transition: T, fingerprint: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
         if fingerprint == self.fingerprint && self.found.is_none() {
             let mut bytes = Vec::new();
             state(&mut bytes);

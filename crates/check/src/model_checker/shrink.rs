@@ -72,13 +72,13 @@ fn replay<M: Model>(
 }
 
 /// A sink that captures the successor reached by a given transition.
-struct SuccessorByTransition<C> {
-    transition: C,
+struct SuccessorByTransition<T> {
+    transition: T,
     state: Option<Vec<u8>>,
 }
 
-impl<C: PartialEq> SuccessorSink<C> for SuccessorByTransition<C> {
-    fn add(&mut self, transition: C, _: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
+impl<T: PartialEq> SuccessorSink<T> for SuccessorByTransition<T> {
+    fn add(&mut self, transition: T, _: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
         if transition == self.transition {
             let mut bytes = Vec::new();
             state(&mut bytes);

@@ -169,7 +169,9 @@ impl StateSpace {
             Frontier::RandomWalks(_) => 0,
             Frontier::Beam(beam) => {
                 let states = beam.level.iter().chain(&beam.candidates);
-                states.map(|(_, state)| state.len() + 32).sum()
+                states
+                    .map(|(_, state)| state.len() + size_of::<(StateIndex, Vec<u8>)>())
+                    .sum()
             }
         };
         self.visited.allocated_bytes() + frontier_bytes
@@ -250,8 +252,8 @@ impl RandomWalks {
     }
 }
 
-impl<C> SuccessorSink<C> for StateSpace {
-    fn add(&mut self, _: C, fingerprint: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
+impl<T> SuccessorSink<T> for StateSpace {
+    fn add(&mut self, _: T, fingerprint: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
         if let Frontier::RandomWalks(walks) = &mut self.frontier {
             self.generated += 1;
             self.successors += 1;
@@ -260,10 +262,10 @@ impl<C> SuccessorSink<C> for StateSpace {
             return walks.successors.push((fingerprint, bytes));
         }
         self.successors += 1;
-        let full = self.visited.len() >= self.max_states as usize;
+        let is_full = self.visited.len() >= self.max_states as usize;
         if let Some(reason) = self
             .active_limit
-            .or(full.then_some(SearchCoverage::StateLimit))
+            .or(is_full.then_some(SearchCoverage::StateLimit))
         {
             if self.visited.find(fingerprint).is_none() {
                 self.truncated_by.get_or_insert(reason);

@@ -30,10 +30,10 @@ pub(crate) trait Symmetric: Model {
 pub struct SymmetryReduced<M>(pub M);
 
 /// A sink that stores all successors.
-struct SuccessorList<C>(Vec<(C, Vec<u8>)>);
+struct SuccessorList<T>(Vec<(T, Vec<u8>)>);
 
-impl<C> SuccessorSink<C> for SuccessorList<C> {
-    fn add(&mut self, transition: C, _: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
+impl<T> SuccessorSink<T> for SuccessorList<T> {
+    fn add(&mut self, transition: T, _: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
         let mut bytes = Vec::new();
         state(&mut bytes);
         self.0.push((transition, bytes));

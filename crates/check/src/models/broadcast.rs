@@ -4,11 +4,14 @@
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key, LogCommand, RequestId};
 use quorate_protocols::bracha::{Bracha, DisabledRules, Message, VoteKind};
-use quorate_protocols::{PropertyId, Protocol};
+use quorate_protocols::{PropertyId, Protocol, Slot};
 
 use crate::cluster::Cluster;
 use crate::cluster::budgets::Budgets;
 use crate::cluster::scripted_clients::ScriptedClients;
+
+/// The only broadcast in the model.
+const SLOT: Slot = 0;
 
 /// Returns the model with four nodes, or three if the rule on cluster size is disabled. Node 0 is
 /// the sender.
@@ -16,13 +19,12 @@ pub fn model(
     disabled_rules: DisabledRules,
     byzantine_node: NodeId,
 ) -> Cluster<Bracha, ScriptedClients> {
-    let (f, byzantine) = (1, false);
     let protocol = Bracha {
-        f,
+        f: 1,
         disabled: disabled_rules,
-        byzantine,
+        byzantine: false,
     };
-    let sender = protocol.sender(0);
+    let sender = protocol.sender(SLOT);
     let client = ClientId(0);
     let write = |value| Command::Write { key: Key(0), value };
     let clients = ScriptedClients {
@@ -34,14 +36,14 @@ pub fn model(
         scripts: vec![vec![(write(1), None)]],
         explicit_invocations: false,
     };
-    let first_kind = protocol.first_vote_kind(byzantine_node, 0);
+    let first_kind = protocol.first_vote_kind(byzantine_node, SLOT);
     let mut messages = Vec::new();
     for command in [write(1), write(2)] {
         let request = Some(RequestId { client, number: 1 });
         let decree = LogCommand { request, command };
         messages.extend([first_kind, VoteKind::Ready].map(|kind| Message::Vote {
             kind,
-            slot: 0,
+            slot: SLOT,
             decree,
         }));
     }

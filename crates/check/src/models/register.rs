@@ -8,6 +8,9 @@ use crate::cluster::Cluster;
 use crate::cluster::budgets::Budgets;
 use crate::cluster::clients::{ClientModel, ClientOutput, Reply};
 
+const PUT_STEP: u32 = 1;
+const GET_STEP: u32 = 2;
+
 /// Clients that each put one value at a server and then get from the next server.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct PutThenGet {
@@ -19,8 +22,8 @@ pub struct PutThenGet {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct RegisterClient {
     me: ClientId,
-    /// 1 during the put, 2 during the get, and 3 afterwards.
-    request: u32,
+    /// [`PUT_STEP`], then [`GET_STEP`], and one more when both have completed.
+    step: u32,
 }
 
 impl PutThenGet {
@@ -30,15 +33,15 @@ impl PutThenGet {
     /// clients can share a number and a server may confuse them. The reference state counts depend
     /// on this.
     fn send_request(&self, state: RegisterClient, output: &mut ClientOutput) {
-        let client = u32::from(self.servers) + u32::from(state.me.0);
+        let actor_index = u32::from(self.servers) + u32::from(state.me.0);
         let id = RequestId {
             client: state.me,
-            number: state.request * client,
+            number: state.step * actor_index,
         };
-        let node = NodeId(((client + state.request - 1) % u32::from(self.servers)) as u8);
+        let node = NodeId(((actor_index + state.step - 1) % u32::from(self.servers)) as u8);
         let key = Key(0);
-        let command = match state.request {
-            1 => Command::Write {
+        let command = match state.step {
+            PUT_STEP => Command::Write {
                 key,
                 value: u32::from(state.me.0) + 1,
             },
@@ -56,7 +59,7 @@ impl ClientModel for PutThenGet {
     }
 
     fn start(&self, me: ClientId, output: &mut ClientOutput) -> RegisterClient {
-        let state = RegisterClient { me, request: 1 };
+        let state = RegisterClient { me, step: PUT_STEP };
         self.send_request(state, output);
         state
     }
@@ -68,15 +71,15 @@ impl ClientModel for PutThenGet {
         reply: Reply,
         output: &mut ClientOutput,
     ) {
-        let client = u32::from(self.servers) + u32::from(state.me.0);
-        if !self.is_waiting(state) || reply.id.number != state.request * client {
+        let actor_index = u32::from(self.servers) + u32::from(state.me.0);
+        if !self.is_waiting(state) || reply.id.number != state.step * actor_index {
             return;
         }
         let Response::Done { .. } = reply.response else {
             return;
         };
         output.complete(reply.id, reply.response);
-        state.request += 1;
+        state.step += 1;
         if self.is_waiting(state) {
             self.send_request(*state, output);
         }
@@ -91,7 +94,7 @@ impl ClientModel for PutThenGet {
     }
 
     fn is_waiting(&self, state: &RegisterClient) -> bool {
-        state.request <= 2
+        state.step <= GET_STEP
     }
 
     /// Resends the request to the same server, without recording another invocation.

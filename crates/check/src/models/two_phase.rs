@@ -47,9 +47,9 @@ struct State {
     tm_prepared: u32,
 }
 
+/// The actions of the specification. The argument is the RM's index.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TwoPhaseAction {
-    /// The actions of the specification. The argument is the RM's index.
     TmCommit,
     TmAbort,
     TmRcvPrepared(u8),
@@ -82,6 +82,7 @@ impl TwoPhase {
         sink.add(action, fingerprint, |bytes| self.write(&next, bytes));
     }
 
+    /// Encodes the two bit sets in four bytes each, then the decision and each RM in one byte.
     fn write(&self, state: &State, bytes: &mut Vec<u8>) {
         bytes.extend_from_slice(&state.sent_prepared.to_le_bytes());
         bytes.extend_from_slice(&state.tm_prepared.to_le_bytes());
@@ -178,6 +179,7 @@ impl Model for TwoPhase {
         let managers = &self.current.managers[..usize::from(self.rms)];
         let inconsistent =
             managers.contains(&RmState::Aborted) && managers.contains(&RmState::Committed);
+        // The indices follow the order of `properties`.
         PropertyBits::default()
             .with(0, !inconsistent)
             .with(1, self.all_rms_are(RmState::Aborted))

@@ -7,7 +7,7 @@ use quorate_core::op::{Command, Key, RequestId, Response};
 
 const X: Key = Key(0);
 
-fn id(client: u8, number: u32) -> RequestId {
+fn request_id(client: u8, number: u32) -> RequestId {
     RequestId {
         client: ClientId(client),
         number,
@@ -22,7 +22,9 @@ fn record_operation(
     response: Response,
 ) {
     monitor.on_invoke(id, command);
-    monitor.on_response(id, response, 1, Micros(1));
+    // The step and the time only label a violation.
+    let (step, time) = (1, Micros(1));
+    monitor.on_response(id, response, step, time);
 }
 
 fn write(monitor: &mut ConsistencyMonitor, id: RequestId, value: u32) {
@@ -50,11 +52,11 @@ fn explanation(monitor: &ConsistencyMonitor) -> String {
 #[test]
 fn stale_read_is_explained() {
     let mut monitor = ConsistencyMonitor::default();
-    write(&mut monitor, id(0, 1), 4);
-    write(&mut monitor, id(0, 2), 7);
-    read(&mut monitor, id(0, 3), Some(7));
+    write(&mut monitor, request_id(0, 1), 4);
+    write(&mut monitor, request_id(0, 2), 7);
+    read(&mut monitor, request_id(0, 3), Some(7));
     assert_eq!(monitor.verdict(), Consistency::Consistent);
-    read(&mut monitor, id(1, 1), Some(4));
+    read(&mut monitor, request_id(1, 1), Some(4));
     assert_eq!(
         explanation(&monitor),
         "B read x = 4, although A had already written x = 7."
@@ -63,11 +65,11 @@ fn stale_read_is_explained() {
         .violation
         .clone()
         .expect("the history is not linearizable");
-    assert_eq!(violation.operations, [id(1, 1), id(0, 2)]);
+    assert_eq!(violation.operations, [request_id(1, 1), request_id(0, 2)]);
     // Sequential consistency still holds, because it ignores real-time order between clients.
     assert_eq!(monitor.sequential().0, Consistency::Consistent);
-    read(&mut monitor, id(1, 2), Some(7));
-    read(&mut monitor, id(1, 3), Some(4));
+    read(&mut monitor, request_id(1, 2), Some(7));
+    read(&mut monitor, request_id(1, 3), Some(4));
     assert_eq!(monitor.sequential().0, Consistency::Violated);
 }
 
@@ -75,10 +77,10 @@ fn stale_read_is_explained() {
 fn reading_failed_write_is_violation() {
     let mut monitor = ConsistencyMonitor::default();
     let command = Command::Write { key: X, value: 5 };
-    record_operation(&mut monitor, id(0, 1), command, Response::Failed);
-    read(&mut monitor, id(1, 1), None);
+    record_operation(&mut monitor, request_id(0, 1), command, Response::Failed);
+    read(&mut monitor, request_id(1, 1), None);
     assert_eq!(monitor.verdict(), Consistency::Consistent);
-    read(&mut monitor, id(1, 2), Some(5));
+    read(&mut monitor, request_id(1, 2), Some(5));
     assert_eq!(
         explanation(&monitor),
         "B read x = 5, which was never written."
@@ -89,11 +91,16 @@ fn reading_failed_write_is_violation() {
 fn indeterminate_write_may_take_effect_later() {
     let mut monitor = ConsistencyMonitor::default();
     let command = Command::Write { key: X, value: 5 };
-    record_operation(&mut monitor, id(0, 1), command, Response::Indeterminate);
-    read(&mut monitor, id(1, 1), None);
-    read(&mut monitor, id(1, 2), Some(5));
+    record_operation(
+        &mut monitor,
+        request_id(0, 1),
+        command,
+        Response::Indeterminate,
+    );
+    read(&mut monitor, request_id(1, 1), None);
+    read(&mut monitor, request_id(1, 2), Some(5));
     assert_eq!(monitor.verdict(), Consistency::Consistent);
-    read(&mut monitor, id(1, 3), None);
+    read(&mut monitor, request_id(1, 3), None);
     assert_eq!(monitor.verdict(), Consistency::Violated);
 }
 
@@ -101,20 +108,25 @@ fn indeterminate_write_may_take_effect_later() {
 fn long_history_is_checked_in_bounded_memory() {
     let mut monitor = ConsistencyMonitor::default();
     let unknown = Command::Write { key: X, value: 1 };
-    record_operation(&mut monitor, id(2, 1), unknown, Response::Indeterminate);
+    record_operation(
+        &mut monitor,
+        request_id(2, 1),
+        unknown,
+        Response::Indeterminate,
+    );
     for number in 1..=20_000 {
-        write(&mut monitor, id(0, number), number + 1);
-        read(&mut monitor, id(1, number), Some(number + 1));
+        write(&mut monitor, request_id(0, number), number + 1);
+        read(&mut monitor, request_id(1, number), Some(number + 1));
     }
     assert!(monitor.history_len() <= 6_000, "{}", monitor.history_len());
     assert_eq!(monitor.verdict(), Consistency::Consistent);
-    read(&mut monitor, id(1, 30_000), Some(1));
+    read(&mut monitor, request_id(1, 30_000), Some(1));
     assert_eq!(
         monitor.verdict(),
         Consistency::Consistent,
         "the indeterminate write may take effect late"
     );
-    read(&mut monitor, id(1, 30_001), Some(2));
+    read(&mut monitor, request_id(1, 30_001), Some(2));
     assert_eq!(monitor.verdict(), Consistency::Violated);
 }
 
@@ -125,18 +137,23 @@ fn appends_are_checked_as_concatenation() {
         record_operation(monitor, id, Command::Append { key: X, digit }, done);
     };
     let mut monitor = ConsistencyMonitor::default();
-    write(&mut monitor, id(0, 1), 7);
-    append(&mut monitor, id(0, 2), 3);
-    append(&mut monitor, id(1, 1), 5);
-    read(&mut monitor, id(1, 2), Some(735));
+    write(&mut monitor, request_id(0, 1), 7);
+    append(&mut monitor, request_id(0, 2), 3);
+    append(&mut monitor, request_id(1, 1), 5);
+    read(&mut monitor, request_id(1, 2), Some(735));
     assert_eq!(monitor.verdict(), Consistency::Consistent);
     // An indeterminate append may take effect at any later time.
     let unknown = Command::Append { key: X, digit: 9 };
-    record_operation(&mut monitor, id(2, 1), unknown, Response::Indeterminate);
-    read(&mut monitor, id(1, 3), Some(735));
-    read(&mut monitor, id(0, 3), Some(7359));
+    record_operation(
+        &mut monitor,
+        request_id(2, 1),
+        unknown,
+        Response::Indeterminate,
+    );
+    read(&mut monitor, request_id(1, 3), Some(735));
+    read(&mut monitor, request_id(0, 3), Some(7359));
     assert_eq!(monitor.verdict(), Consistency::Consistent);
-    read(&mut monitor, id(1, 4), Some(735));
+    read(&mut monitor, request_id(1, 4), Some(735));
     assert_eq!(
         monitor.verdict(),
         Consistency::Violated,
@@ -151,12 +168,12 @@ fn lost_append_is_detected() {
     for (client, digit) in [(0, 1), (1, 2)] {
         record_operation(
             &mut monitor,
-            id(client, 1),
+            request_id(client, 1),
             Command::Append { key: X, digit },
             done,
         );
     }
-    read(&mut monitor, id(0, 2), Some(2));
+    read(&mut monitor, request_id(0, 2), Some(2));
     assert_eq!(monitor.verdict(), Consistency::Violated);
     assert_eq!(
         explanation(&monitor),
@@ -173,21 +190,21 @@ fn swaps_and_appends_on_one_key_are_checked_together() {
     let record_all =
         |monitor: &mut ConsistencyMonitor, number, operations: &[(Command, Response)]| {
             for (number, &(command, response)) in (number..).zip(operations) {
-                record_operation(monitor, id(0, number), command, response);
+                record_operation(monitor, request_id(0, number), command, response);
             }
         };
-    let worked = |succeeded| Response::Swapped { succeeded };
+    let swapped = |succeeded| Response::Swapped { succeeded };
     let consistent_history = [
-        (swap(None, 1), worked(true)),
+        (swap(None, 1), swapped(true)),
         (append(2), done),
-        (swap(Some(1), 5), worked(false)),
-        (swap(Some(12), 7), worked(true)),
+        (swap(Some(1), 5), swapped(false)),
+        (swap(Some(12), 7), swapped(true)),
         (append(3), done),
     ];
     record_all(&mut monitor, 1, &consistent_history);
-    read(&mut monitor, id(1, 1), Some(73));
+    read(&mut monitor, request_id(1, 1), Some(73));
     assert_eq!(monitor.verdict(), Consistency::Consistent);
-    record_all(&mut monitor, 6, &[(swap(Some(12), 9), worked(true))]);
+    record_all(&mut monitor, 6, &[(swap(Some(12), 9), swapped(true))]);
     assert_eq!(
         monitor.verdict(),
         Consistency::Violated,

@@ -13,6 +13,8 @@ use quorate_protocols::paxos::{Config, DisabledRules};
 use quorate_test_support::tier;
 
 const X: Key = Key(0);
+/// Agreement and survival.
+const SAFETY_PROPERTY_COUNT: usize = 2;
 
 const MAX_STATES: u32 = 2_600_000;
 
@@ -26,6 +28,7 @@ fn assert_exhaustive_in_soak(stats: SearchStats) {
     assert!(stats.complete || !tier::is_soak(), "{stats:?}");
 }
 
+/// Returns three nodes with quorums of size `q1` in phase 1 and `q2` in phase 2.
 fn config(q1: u8, q2: u8) -> Config {
     Config {
         quorums: Quorums {
@@ -72,13 +75,13 @@ fn explore(
     };
     let mut checker = ModelChecker::new(model, SearchStrategy::BreadthFirst, limits);
     let mut stats = checker.stats();
-    while !stats.done && checker.violations().len() < 2 {
+    while !stats.done && checker.violations().len() < SAFETY_PROPERTY_COUNT {
         stats = checker.run(1_000);
     }
     let violated = checker
         .violations()
         .iter()
-        .map(|counterexample| counterexample.property);
+        .map(|violation| violation.property);
     let mut violated: Vec<_> = violated.collect();
     violated.sort_unstable();
     (stats, violated)
@@ -135,7 +138,7 @@ fn only_disabled_rules_violate_safety() {
     let budgets = Budgets::NONE
         .with(BudgetKind::Kill, 1)
         .with(BudgetKind::Restart, 1);
-    let table = [
+    let cases = [
         (DisabledRules::default(), vec![]),
         (
             DisabledRules {
@@ -152,7 +155,7 @@ fn only_disabled_rules_violate_safety() {
             vec![PropertyId::Agreement, PropertyId::Survival],
         ),
     ];
-    for (disabled_rules, expected) in table {
+    for (disabled_rules, expected) in cases {
         let config = Config {
             disabled: disabled_rules,
             ..config(2, 2)
@@ -182,13 +185,14 @@ fn only_disabled_rules_violate_safety() {
 
 #[test]
 fn single_decree_reads_are_linearizable() {
-    let table = [
+    // Each client's requests, and whether the soak tier can explore all states.
+    let cases = [
         (vec![vec![write(1, 0), read(1)]], true),
         (vec![vec![write(1, 0)], vec![read(1)]], true),
         // Too large to explore completely.
         (vec![vec![write(1, 0)], vec![read(1), read(2)]], false),
     ];
-    for (scripts, complete) in table {
+    for (scripts, is_exhaustible) in cases {
         let name = format!("{scripts:?}");
         let properties = [PropertyId::Linearizable];
         let (stats, violated) = explore(
@@ -200,7 +204,7 @@ fn single_decree_reads_are_linearizable() {
         );
         println!("{name}: {} states", stats.unique);
         assert_eq!(violated, [], "{name}: {stats:?}");
-        if complete {
+        if is_exhaustible {
             assert_exhaustive_in_soak(stats);
         }
     }

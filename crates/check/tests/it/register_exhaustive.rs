@@ -66,7 +66,7 @@ fn hash(value: &impl Hash) -> u64 {
     hasher.finish()
 }
 
-fn id(op: usize) -> RequestId {
+fn request_id(op: usize) -> RequestId {
     RequestId {
         client: ClientId(op as u8),
         number: 1,
@@ -77,7 +77,9 @@ impl GlobalState {
     fn new(register: &Register) -> GlobalState {
         let node = |me: u8| {
             let mut durable = register.initial_durable();
-            let volatile = register.start(NodeId(me), &mut durable, false, &mut Outbox::default());
+            let is_restart = false;
+            let volatile =
+                register.start(NodeId(me), &mut durable, is_restart, &mut Outbox::default());
             (durable, volatile)
         };
         GlobalState {
@@ -120,17 +122,14 @@ impl GlobalState {
 
     /// Returns the states reachable by invoking one operation or delivering one message.
     fn successors(&self, register: &Register, workload: &[Operation]) -> Vec<GlobalState> {
-        let has_event = |op: usize, answered: bool| {
+        let is_invoked = |op: usize| self.history.contains(&(op, None));
+        let has_returned = |op: usize| {
             let mut events = self.history.iter();
-            events.any(|(event_op, response)| *event_op == op && response.is_some() == answered)
+            events.any(|(event_op, response)| *event_op == op && response.is_some())
         };
         let mut next = Vec::new();
         for (op, operation) in workload.iter().enumerate() {
-            if has_event(op, false)
-                || operation
-                    .after
-                    .is_some_and(|before| !has_event(before, true))
-            {
+            if is_invoked(op) || operation.after.is_some_and(|before| !has_returned(before)) {
                 continue;
             }
             let mut state = self.clone();
@@ -140,7 +139,7 @@ impl GlobalState {
                 register,
                 operation.node,
                 Input::Request {
-                    id: id(op),
+                    id: request_id(op),
                     command,
                 },
             );
@@ -159,8 +158,8 @@ impl GlobalState {
         let mut monitor = ConsistencyMonitor::default();
         for &(op, response) in &self.history {
             match response {
-                None => monitor.on_invoke(id(op), workload[op].command),
-                Some(response) => monitor.on_response(id(op), response, 0, Micros::ZERO),
+                None => monitor.on_invoke(request_id(op), workload[op].command),
+                Some(response) => monitor.on_response(request_id(op), response, 0, Micros::ZERO),
             }
         }
         monitor.verdict()
@@ -202,15 +201,15 @@ fn reads_need_intersecting_quorums_and_write_back() {
                     write_back,
                     ..Register::atomic(3)
                 };
-                let (safe, states) = check_linearizable(config, &WRITE_AND_TWO_READS);
+                let (is_linearizable, states) = check_linearizable(config, &WRITE_AND_TWO_READS);
                 println!(
-                    "R={read_quorum} W={write_quorum} write-back {write_back}: {safe}, {states} states"
+                    "R={read_quorum} W={write_quorum} write-back {write_back}: {is_linearizable}, {states} states"
                 );
                 // With R = N a read sees everything that an earlier read saw, even without
                 // write-back.
                 let expected = read_quorum + write_quorum > 3 && (write_back || read_quorum == 3);
                 assert_eq!(
-                    safe, expected,
+                    is_linearizable, expected,
                     "R={read_quorum} W={write_quorum} write-back {write_back}"
                 );
             }
@@ -228,15 +227,15 @@ fn writes_need_intersecting_quorums_and_query_phase() {
                 query_before_write: query_phase,
                 ..Register::atomic(3)
             };
-            let (safe, states) = check_linearizable(config, &TWO_WRITES_AND_A_READ);
+            let (is_linearizable, states) = check_linearizable(config, &TWO_WRITES_AND_A_READ);
             println!(
-                "R={read_quorum} W={write_quorum} query phase {query_phase}: {safe}, {states} states"
+                "R={read_quorum} W={write_quorum} query phase {query_phase}: {is_linearizable}, {states} states"
             );
             // With W = N the coordinator's own replica is always current, so no query phase is
             // needed.
             let expected = read_quorum + write_quorum > 3 && (query_phase || write_quorum == 3);
             assert_eq!(
-                safe, expected,
+                is_linearizable, expected,
                 "R={read_quorum} W={write_quorum} query phase {query_phase}"
             );
         }

@@ -46,7 +46,7 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
 
 fn evaluate(name: &str, assignments: &[(String, String)]) -> Result<f64> {
     let formula = Formula::find(name)
-        .ok_or_else(|| unknown_name("formula", name, FORMULAS.iter().map(|it| it.id)))?;
+        .ok_or_else(|| unknown_name("formula", name, FORMULAS.iter().map(|known| known.id)))?;
     assignments
         .iter()
         .map(|(id, text)| Ok((id.clone(), parse_value(formula, id, text)?)))
@@ -73,9 +73,11 @@ fn parse_value(formula: &Formula, id: &str, text: &str) -> Result<f64, FormulaEr
 
 fn explain(formula: &Formula, error: FormulaError) -> Error {
     match error {
-        FormulaError::UnknownParam(id) => {
-            unknown_name("parameter", &id, formula.params.iter().map(|it| it.id))
-        }
+        FormulaError::UnknownParam(id) => unknown_name(
+            "parameter",
+            &id,
+            formula.params.iter().map(|known| known.id),
+        ),
         FormulaError::OutOfRange(id) => {
             let allowed = find_parameter(formula, id).map(allowed_values);
             anyhow!("{id} must be {}", allowed.unwrap_or_default())

@@ -60,7 +60,7 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
         let properties = run.properties();
         properties
             .iter()
-            .all(|it| it.status != PropertyStatus::Violated)
+            .all(|property| property.status != PropertyStatus::Violated)
     };
     if args.json {
         writeln!(out, "{}", json!(report))?;
@@ -75,7 +75,9 @@ struct Report {
     at_us: u64,
     events: u64,
     verdict: Verdict,
-    advice: Value,
+    /// Why requests are blocked, or how many more failures the cluster tolerates.
+    #[serde(rename = "advice")]
+    diagnosis: Value,
     properties: Vec<Property>,
     history: Vec<Operation>,
     hash: String,
@@ -87,6 +89,7 @@ struct Report {
     unmet: Option<Vec<String>>,
 }
 
+/// The status line that the web app would show at the end of the run.
 #[derive(Serialize)]
 struct Verdict {
     kind: String,
@@ -125,14 +128,15 @@ impl Report {
     fn new(run: &Run, captions: &[Caption], lang: Lang) -> Report {
         let localize = |message: &LocalizedMsg| render(message, lang);
         let end = run.position();
-        let advice = diagnose(run);
+        let diagnosis = diagnose(run);
         let properties = run.properties();
-        let verdict = merge_status(&run.cluster_view().summary, Some(&advice), &properties).status;
+        let verdict =
+            merge_status(&run.cluster_view().summary, Some(&diagnosis), &properties).status;
         let properties = properties.iter().map(|state| Property {
             id: state.property.id.to_string(),
             status: state.status.as_str(),
             explanation: localize(&state.reason),
-            violated_at_us: state.violated_at.map(|moment| moment.at.0),
+            violated_at_us: state.violated_at.map(|position| position.at.0),
         });
         let history = run.history(MAX_OPERATIONS).into_iter().map(|operation| {
             let (outcome, value) = operation.outcome();
@@ -146,7 +150,7 @@ impl Report {
                 value,
             }
         });
-        let shown_captions = captions
+        let reached_captions = captions
             .iter()
             .take_while(|caption| caption.at <= end.at)
             .map(|caption| TimedText {
@@ -165,11 +169,11 @@ impl Report {
                 ),
                 detail: verdict.detail.as_ref().map(localize),
             },
-            advice: json!(advice),
+            diagnosis: json!(diagnosis),
             properties: properties.collect(),
             history: history.collect(),
             hash: format!("{:016x}", run.hash()),
-            captions: (!captions.is_empty()).then(|| shown_captions.collect()),
+            captions: (!captions.is_empty()).then(|| reached_captions.collect()),
             unmet: None,
         }
     }

@@ -1,3 +1,5 @@
+//! Tests of `quorate check`.
+
 use assert_cmd::assert::Assert;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;

@@ -40,7 +40,10 @@ fn history_hash(scenario: &Scenario, until: Micros) -> String {
 #[test]
 fn scenarios_produce_frozen_hashes() {
     let table = support::read(fixture("hashes.txt"));
-    let rows: Vec<&str> = table.lines().filter(|it| !it.starts_with('#')).collect();
+    let rows: Vec<&str> = table
+        .lines()
+        .filter(|line| !line.starts_with('#'))
+        .collect();
     let directories = ["library", "regression", "coverage"];
     let counts = directories.map(|name| files_in(&format!("scenarios/{name}")).len());
     assert_eq!(rows.len(), counts.iter().sum::<usize>());

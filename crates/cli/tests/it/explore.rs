@@ -1,3 +1,5 @@
+//! Tests of `quorate explore`.
+
 use assert_cmd::assert::Assert;
 use predicates::str::contains;
 use serde_json::json;
@@ -62,10 +64,10 @@ fn default_memory_limit_respects_ulimit() {
 fn violation_in_model_comes_with_counterexample_and_exits_with_1() {
     let search = explore(&["single-copy", "--set", "servers=2"]);
     let report = search.code(1).json();
-    let finding = &report["findings"][0];
-    assert_eq!(finding["property"], "linearizable");
-    assert_eq!(finding["steps"], 4);
-    assert_eq!(finding["trace"][0]["do"], "deliver");
+    let violation = &report["findings"][0];
+    assert_eq!(violation["property"], "linearizable");
+    assert_eq!(violation["steps"], 4);
+    assert_eq!(violation["trace"][0]["do"], "deliver");
 }
 
 #[test]

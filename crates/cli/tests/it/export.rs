@@ -1,3 +1,5 @@
+//! Tests of `quorate export`.
+
 use std::fs;
 use std::path::Path;
 

@@ -1,3 +1,5 @@
+//! Tests of `quorate formula`.
+
 use predicates::str::contains;
 
 use crate::support::{AssertExt, quorate};

@@ -1,3 +1,5 @@
+//! Tests of `quorate grade`.
+
 use predicates::str::{contains, starts_with};
 use serde_json::json;
 

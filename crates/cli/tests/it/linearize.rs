@@ -1,3 +1,5 @@
+//! Tests of `quorate linearize`.
+
 use assert_cmd::assert::Assert;
 use predicates::str::contains;
 use serde_json::{Value, json};

@@ -17,7 +17,10 @@ use crate::support::{
     task_solution,
 };
 
+/// The number of programs to grade and of task files to check.
 const COPIES: usize = 500;
+/// The CPU time, in ticks of 10 ms, after which a command has partial results.
+const BUSY_CPU_TICKS: u64 = 15;
 
 const SWEEP: &[&str] = &["sweep", "scenario.json", "--seeds", "11..10000000"];
 const EXPLORE: &[&str] = &["explore", "2pc", "--set", "rms=12"];
@@ -111,7 +114,8 @@ impl Process {
     /// Returns the user CPU time in clock ticks, which are 10 ms each.
     fn cpu_ticks(&self) -> u64 {
         let stat = self.proc_file("stat");
-        let utime = stat.split(' ').nth(13).expect("the field exists");
+        const UTIME_FIELD: usize = 13;
+        let utime = stat.split(' ').nth(UTIME_FIELD).expect("the field exists");
         utime.parse().expect("the field is a number")
     }
 
@@ -120,7 +124,7 @@ impl Process {
     fn wait_until_busy(&self) {
         wait_until(|| self.handles_sigint());
         let start = self.cpu_ticks();
-        wait_until(|| self.cpu_ticks() >= start + 15);
+        wait_until(|| self.cpu_ticks() >= start + BUSY_CPU_TICKS);
     }
 
     fn send_sigint(&self) {
@@ -166,10 +170,11 @@ fn interrupt(args: &[&str], options: &[&str]) -> Assert {
 #[test]
 fn interrupted_sweep_reports_a_prefix_of_the_seeds() {
     let result = interrupt(SWEEP, &["--json", "--jobs", "3"]);
-    let last = 10 + result.json()["runs"].as_u64().unwrap();
+    let first = 11; // as in `SWEEP`
+    let last = first - 1 + result.json()["runs"].as_u64().unwrap();
     let result = result.stderr(contains(format!("seeds {}..10000000 ", last + 1)));
     quorate(&["sweep", &scenario("majority-survives"), "--json"])
-        .arg(format!("--seeds=11..{last}"))
+        .arg(format!("--seeds={first}..{last}"))
         .assert()
         .stdout(result.text());
 }

@@ -1,3 +1,5 @@
+//! Tests of `quorate run`.
+
 use predicates::str::contains;
 use serde_json::json;
 
@@ -60,7 +62,10 @@ fn captions_are_listed_up_to_the_end_of_the_run() {
         let run = quorate(&["run", &file, "--until", until, "--lang", lang, "--json"]).assert();
         let report = run.json();
         let captions = report["captions"].as_array().unwrap();
-        captions.iter().map(|it| it["text"].to_string()).collect()
+        captions
+            .iter()
+            .map(|caption| caption["text"].to_string())
+            .collect()
     };
     let early = captions("500", "en");
     assert_eq!(early.len(), 2, "{early:?}");

@@ -61,7 +61,7 @@ impl Branch {
             .iter()
             .any(|property| property.id == PropertyId::Linearizable)
         {
-            trace.consistency = ConsistencyMonitor::begin();
+            trace.consistency = Some(ConsistencyMonitor::default());
         }
         let end = Cursor::new(Rc::clone(protocol), scenario, &mut trace);
         Branch {

@@ -320,8 +320,7 @@ impl Trace {
             operation.answered = operation.answered_by(steps);
         }
         if trace.consistency.is_some() {
-            trace.consistency =
-                ConsistencyMonitor::begin().map(|monitor| trace.replay_operations(monitor));
+            trace.consistency = Some(trace.replay_operations(ConsistencyMonitor::default()));
         }
         trace.markers.retain(|marker| marker.step < steps);
         trace.votes.retain(|vote| vote.step < steps);

@@ -1,4 +1,4 @@
-//! Memoizes the transitions of individual actors, keyed by state id and event id.
+//! Memoizes the transitions of individual actors (nodes and clients), keyed by state id and event id.
 
 mod node;
 
@@ -13,6 +13,9 @@ use super::local::{ActorState, LocalState};
 use super::{Envelope, Step, TrackedHistory};
 use crate::model_checker::fingerprint::{Fingerprint, Fingerprinter};
 use crate::model_checker::interner::{Interner, PairMap};
+
+/// The most nodes and clients in one model.
+const MAX_ACTORS: usize = 128;
 
 // An event id below `KILL` is the id of a message to deliver. The other events follow.
 pub(super) const KILL: u32 = 1 << 31;
@@ -105,8 +108,8 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
         fingerprinter: Fingerprinter,
     ) -> TransitionCache<P, C> {
         assert!(
-            usize::from(protocol.size()) + usize::from(clients.count()) <= 128,
-            "at most 128 actors are supported"
+            usize::from(protocol.size()) + usize::from(clients.count()) <= MAX_ACTORS,
+            "at most {MAX_ACTORS} actors are supported"
         );
         TransitionCache {
             admin_commands: Vec::new(),
@@ -139,24 +142,24 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
     /// Starts all actors. Returns their state ids, the ids of the messages sent, and the history
     /// events.
     pub(crate) fn start(&mut self) -> (Vec<u32>, Vec<u32>, Vec<HistoryEvent>) {
-        let (mut actor_states, mut outcome) = (Vec::new(), StepOutput::default());
+        let (mut actor_states, mut step_output) = (Vec::new(), StepOutput::default());
         for node in (0..self.protocol.size()).map(NodeId) {
             let durable = self.protocol.initial_durable();
-            let local = self.start_node(node, durable, None, &mut outcome);
+            let local = self.start_node(node, durable, None, &mut step_output);
             actor_states.push(self.intern_actor(node.0, LocalState::Node(local)));
         }
         for client in (0..self.clients.count()).map(ClientId) {
             let mut output = ClientOutput::default();
             let local = self.clients.start(client, &mut output);
-            self.apply_client_output(client, output, &mut outcome);
+            self.apply_client_output(client, output, &mut step_output);
             let actor = self.protocol.size() + client.0;
             actor_states.push(self.intern_actor(actor, LocalState::Client(local)));
         }
         let tracked = self.tracked;
-        outcome
+        step_output
             .events
             .retain(|history_event| history_event.is_tracked(tracked));
-        (actor_states, outcome.sends, outcome.events)
+        (actor_states, step_output.sends, step_output.events)
     }
 
     /// Returns the transition for an actor state and an event, computing it on first use.
@@ -236,39 +239,43 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
 
     fn compute(&mut self, state_id: u32, event: u32) -> CachedTransition {
         let ActorState { actor, mut local } = self.actor_states.resolve(state_id).clone();
-        let mut outcome = StepOutput::default();
+        let mut step_output = StepOutput::default();
         match &mut local {
-            LocalState::Node(node) => self.step_node(NodeId(actor), node, event, &mut outcome),
+            LocalState::Node(node) => self.step_node(NodeId(actor), node, event, &mut step_output),
             LocalState::Client(client) => {
                 let me = ClientId(actor - self.protocol.size());
-                self.step_client(me, client, event, &mut outcome);
+                self.step_client(me, client, event, &mut step_output);
             }
         }
         let tracked = self.tracked;
-        outcome
+        step_output
             .events
             .retain(|history_event| history_event.is_tracked(tracked));
-        let after = self.intern_actor(actor, local);
-        let is_no_op = after == state_id && outcome.sends.is_empty() && outcome.events.is_empty();
+        let next_state = self.intern_actor(actor, local);
+        let is_no_op =
+            next_state == state_id && step_output.sends.is_empty() && step_output.events.is_empty();
         let mut fingerprint_delta = self
             .actor_states
-            .fingerprint(after)
+            .fingerprint(next_state)
             .wrapping_sub(self.actor_states.fingerprint(state_id));
         if event < KILL {
             fingerprint_delta = fingerprint_delta.wrapping_sub(self.envelopes.fingerprint(event));
         }
-        for &sent in &outcome.sends {
+        for &sent in &step_output.sends {
             fingerprint_delta = fingerprint_delta.wrapping_add(self.envelopes.fingerprint(sent));
         }
-        let events = if outcome.events.is_empty() {
+        let events = if step_output.events.is_empty() {
             None
         } else {
-            Some(self.event_lists.intern(outcome.events, &self.fingerprinter))
+            Some(
+                self.event_lists
+                    .intern(step_output.events, &self.fingerprinter),
+            )
         };
         let sends_start = self.sends.len() as u32;
-        self.sends.extend(outcome.sends);
+        self.sends.extend(step_output.sends);
         CachedTransition {
-            next_state: after,
+            next_state,
             sends_start,
             sends_end: self.sends.len() as u32,
             events,
@@ -282,7 +289,7 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
         me: ClientId,
         client: &mut C::Client,
         event: u32,
-        outcome: &mut StepOutput,
+        step_output: &mut StepOutput,
     ) {
         let mut output = ClientOutput::default();
         match event {
@@ -303,21 +310,21 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
                     .on_response(client, from, Reply { id, response }, &mut output);
             }
         }
-        self.apply_client_output(me, output, outcome);
+        self.apply_client_output(me, output, step_output);
     }
 
     fn apply_client_output(
         &mut self,
         me: ClientId,
         output: ClientOutput,
-        outcome: &mut StepOutput,
+        step_output: &mut StepOutput,
     ) {
         for (node, id, command) in output.requests {
             let body = MessageBody::Request { id, command };
-            outcome
+            step_output
                 .sends
                 .push(self.intern_message(me.into(), node.into(), body));
         }
-        outcome.events.extend(output.events);
+        step_output.events.extend(output.events);
     }
 }

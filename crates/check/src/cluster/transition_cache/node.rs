@@ -1,4 +1,7 @@
 //! Computes the transition of a node for one event.
+//!
+//! A Byzantine node consists of several *twins*: honest copies that talk to different peers. An
+//! honest node has a single twin, with index 0.
 
 use quorate_core::ids::{Endpoint, EndpointSet, Micros, NodeId};
 use quorate_protocols::host::Host;
@@ -22,9 +25,9 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
         me: NodeId,
         node: &mut NodeLocalState<P>,
         event: u32,
-        outcome: &mut StepOutput,
+        step_output: &mut StepOutput,
     ) {
-        let twins: Vec<EndpointSet> = node.twins.iter().map(|twin| twin.0).collect();
+        let twin_peers: Vec<EndpointSet> = node.twins.iter().map(|(peers, _)| *peers).collect();
         let all_twins = 0..node.twin_count();
         let (targets, input) = match event {
             KILL => {
@@ -32,21 +35,21 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
             }
             LOSE_DISK => {
                 return all_twins.for_each(|twin_index| {
-                    let instance = node.twin_mut(twin_index);
-                    (instance.durable, instance.running) = (self.protocol.initial_durable(), None);
+                    let twin = node.twin_mut(twin_index);
+                    (twin.durable, twin.running) = (self.protocol.initial_durable(), None);
                 });
             }
             RESTART => {
                 for twin_index in all_twins {
                     let routing = TwinRouting {
-                        twins: &twins,
+                        twins: &twin_peers,
                         twin_index,
                     };
-                    let instance = node.twin_mut(twin_index);
-                    debug_assert!(instance.running.is_none(), "only a crashed node restarts");
-                    let durable = instance.durable.clone();
-                    let restarted = self.start_node(me, durable, Some(routing), outcome);
-                    (instance.durable, instance.running) = (restarted.durable, restarted.running);
+                    let twin = node.twin_mut(twin_index);
+                    debug_assert!(twin.running.is_none(), "only a crashed node restarts");
+                    let durable = twin.durable.clone();
+                    let restarted = self.start_node(me, durable, Some(routing), step_output);
+                    (twin.durable, twin.running) = (restarted.durable, restarted.running);
                 }
                 return;
             }
@@ -75,9 +78,9 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
                 (all_twins, Input::Admin(command))
             }
             twin_event if twin_event >= EQUIVOCATE => {
-                let to = self.twin_peer_sets[me.index()][(twin_event - EQUIVOCATE) as usize];
+                let peers = self.twin_peer_sets[me.index()][(twin_event - EQUIVOCATE) as usize];
                 let twin = node.clone();
-                return node.twins.push((to, twin));
+                return node.twins.push((peers, twin));
             }
             timer if timer >= FIRE_TIMER => {
                 let (timer, twin_index) = decode_timer_event(timer);
@@ -99,21 +102,21 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
             }
         };
         for twin_index in targets {
-            let instance = node.twin_mut(twin_index);
+            let twin = node.twin_mut(twin_index);
             // A crashed or paused node ignores the event, so a message stays in flight.
-            let Some(running) = instance.running.as_mut().filter(|running| !running.paused) else {
+            let Some(running) = twin.running.as_mut().filter(|running| !running.paused) else {
                 return;
             };
             let mut out = Outbox::default();
             let state = State {
-                durable: &mut instance.durable,
+                durable: &mut twin.durable,
                 volatile: &mut running.volatile,
                 // Clocks stay at zero in an untimed model.
                 clock: self.tick.map_or(Micros::ZERO, |tick| {
                     Micros(tick.0 * u64::from(running.clock))
                 }),
             };
-            let protocol = if twins.is_empty() {
+            let protocol = if twin_peers.is_empty() {
                 &self.protocol
             } else {
                 &self.byzantine_protocol
@@ -122,12 +125,12 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
             self.apply_outputs(
                 me,
                 TwinRouting {
-                    twins: &twins,
+                    twins: &twin_peers,
                     twin_index,
                 },
                 running,
                 out,
-                outcome,
+                step_output,
             );
         }
     }
@@ -138,7 +141,7 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
         me: NodeId,
         mut durable: P::Durable,
         restart: Option<TwinRouting<'_>>,
-        outcome: &mut StepOutput,
+        step_output: &mut StepOutput,
     ) -> NodeLocalState<P> {
         let mut out = Outbox::default();
         let volatile = self
@@ -154,7 +157,13 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
             twins: &[],
             twin_index: 0,
         };
-        self.apply_outputs(me, restart.unwrap_or(honest), &mut running, out, outcome);
+        self.apply_outputs(
+            me,
+            restart.unwrap_or(honest),
+            &mut running,
+            out,
+            step_output,
+        );
         if restart.is_none() {
             // Assume that the cluster has been up for a while, so initial timers may fire at once.
             running
@@ -175,14 +184,14 @@ impl<P: Protocol, C: ClientModel> TransitionCache<P, C> {
         routing: TwinRouting<'_>,
         running: &mut RunningNode<P>,
         mut out: Outbox<P>,
-        outcome: &mut StepOutput,
+        step_output: &mut StepOutput,
     ) {
         out.apply(&mut CacheHost {
             cache: self,
             me,
             routing,
             running,
-            outcome,
+            step_output,
         });
         for armed in &running.timers {
             self.timers.intern(armed.timer, &self.fingerprinter);
@@ -205,13 +214,13 @@ struct CacheHost<'a, P: Protocol, C: ClientModel> {
     me: NodeId,
     routing: TwinRouting<'a>,
     running: &'a mut RunningNode<P>,
-    outcome: &'a mut StepOutput,
+    step_output: &'a mut StepOutput,
 }
 
 impl<P: Protocol, C: ClientModel> Host<P> for CacheHost<'_, P, C> {
     fn send(&mut self, to: Endpoint, body: MessageBody<P>) {
         let id = self.cache.intern_message(self.me.into(), to, body);
-        self.outcome.sends.push(id);
+        self.step_output.sends.push(id);
     }
 
     fn set_timer(&mut self, timer: P::Timer, wait: TimerDuration) {
@@ -227,10 +236,10 @@ impl<P: Protocol, C: ClientModel> Host<P> for CacheHost<'_, P, C> {
         self.running.cancel_timer(timer);
     }
 
-    fn on_event(&mut self, note: ProtocolEvent) {
-        self.outcome
+    fn on_event(&mut self, event: ProtocolEvent) {
+        self.step_output
             .events
-            .extend(HistoryEvent::from_protocol_event(self.me, note));
+            .extend(HistoryEvent::from_protocol_event(self.me, event));
     }
 
     fn is_byzantine(&self) -> bool {

@@ -59,7 +59,7 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
                 for failure in &verification.failures {
                     writeln!(out, "  {}", render(failure, lang))?;
                 }
-                warnings.extend(verification.no_ops.iter().map(|it| render(it, lang)));
+                warnings.extend(verification.no_ops.iter().map(|no_op| render(no_op, lang)));
                 if let Some(id) = &verification.id {
                     warnings.extend(id_conflict(id, verification.shadows_built_in, &seen_ids));
                     seen_ids.push((id, input));

@@ -124,7 +124,7 @@ enum Strategy {
 }
 
 impl Args {
-    pub fn order(&self) -> SearchStrategy {
+    pub fn strategy(&self) -> SearchStrategy {
         match self.order {
             Strategy::Breadth => SearchStrategy::BreadthFirst,
             Strategy::Depth => SearchStrategy::DepthFirst,
@@ -151,8 +151,8 @@ impl Args {
     pub fn budgets(&self, defaults: Budgets) -> Budgets {
         self.budgets
             .iter()
-            .fold(defaults, |budgets, &(cost, limit)| {
-                budgets.with(cost, limit)
+            .fold(defaults, |budgets, &(kind, limit)| {
+                budgets.with(kind, limit)
             })
     }
 
@@ -163,8 +163,8 @@ impl Args {
 
 fn parse_budget(text: &str) -> Result<(BudgetKind, u8)> {
     let (name, limit) = text.split_once('=').context("expected NAME=N")?;
-    let cost = BudgetKind::from_name(name)
+    let kind = BudgetKind::from_name(name)
         .ok_or_else(|| unknown_name("budget", name, BudgetKind::ALL.map(BudgetKind::name)))?;
     let limit = limit.parse().context("expected a number from 0 to 255")?;
-    Ok((cost, limit))
+    Ok((kind, limit))
 }

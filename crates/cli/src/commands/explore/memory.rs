@@ -29,7 +29,9 @@ pub fn default_limit() -> u64 {
 /// Returns the lowest cgroup v2 limit on this process, as set by containers, systemd or Slurm.
 fn cgroup_limit() -> Option<u64> {
     let membership = fs::read_to_string("/proc/self/cgroup").ok()?;
-    let group = membership.lines().find_map(|it| it.strip_prefix("0::"))?;
+    let group = membership
+        .lines()
+        .find_map(|line| line.strip_prefix("0::"))?;
     std::path::Path::new(group)
         .ancestors()
         .filter_map(|group| {

@@ -34,9 +34,9 @@ pub fn check(name: &str, args: &Args) -> Result<Report> {
             let [managers, symmetry] =
                 read_parameters(args, [("rms", 1..=MAX_RMS, 3), ("symmetry", 0..=1, 0)])?;
             if symmetry == 1 {
-                check_plain(SymmetryReduced(TwoPhase::new(managers)), args)
+                check_standalone(SymmetryReduced(TwoPhase::new(managers)), args)
             } else {
-                check_plain(TwoPhase::new(managers), args)
+                check_standalone(TwoPhase::new(managers), args)
             }
         }
         "single-copy" => check_register(|servers| SingleCopy { servers }, 1, args),
@@ -56,8 +56,9 @@ pub fn check(name: &str, args: &Args) -> Result<Report> {
     }
 }
 
-fn check_plain(model: impl Model, args: &Args) -> Result<Report> {
-    let describe = |_: &_, choice| TraceStep::from_debug(&choice);
+/// Checks a model that is not a cluster, and so has no fault budgets.
+fn check_standalone(model: impl Model, args: &Args) -> Result<Report> {
+    let describe = |_: &_, transition| TraceStep::from_debug(&transition);
     Ok(search::check(model, args, DEFAULT_STATES, describe)?.0)
 }
 

@@ -29,19 +29,22 @@ pub fn save_counterexample(
     from: Option<Micros>,
 ) -> Result<()> {
     let name = path.display();
-    let mut findings = checker.violations().to_vec();
-    findings.retain(|finding| finding.property.kind() == PropertyKind::Always);
-    if findings.is_empty() {
+    let mut violations = checker.violations().to_vec();
+    violations.retain(|violation| violation.property.kind() == PropertyKind::Always);
+    if violations.is_empty() {
         output::note(format_args!("{name}: not written: no safety violation"));
         return Ok(());
     }
-    for finding in findings {
-        let Some(choices) = checker.counterexample(finding) else {
+    for violation in violations {
+        let Some(transitions) = checker.counterexample(violation) else {
             continue;
         };
         let model = checker.model();
-        let steps: Vec<_> = choices.into_iter().map(|it| model.step(it)).collect();
-        let property = finding.property;
+        let steps: Vec<_> = transitions
+            .into_iter()
+            .map(|transition| model.step(transition))
+            .collect();
+        let property = violation.property;
         let (protocol, clients) = (model.protocol(), model.clients());
         let confirm = |candidate: &Scenario| confirm_violation(candidate, property);
         if let Some((_, file)) =

@@ -28,13 +28,13 @@ pub fn check_cluster<P: Protocol, C: ClientModel>(
     default_states: u32,
     labels: &impl Labels<P>,
 ) -> Result<(Report, ModelChecker<Cluster<P, C>>)> {
-    let (mut report, checker) = check(model, args, default_states, |model, choice| {
-        TraceStep::from_cluster(model.protocol(), &model.step(choice), labels)
+    let (mut report, checker) = check(model, args, default_states, |model, transition| {
+        TraceStep::from_cluster(model.protocol(), &model.step(transition), labels)
     })?;
     let model = checker.model();
     report.budgets = Some(BudgetUsage {
         limits: model.budgets().to_string(),
-        exhausted: model.exhausted_budgets().map(|cost| cost.name()).collect(),
+        exhausted: model.exhausted_budgets().map(|kind| kind.name()).collect(),
     });
     Ok((report, checker))
 }
@@ -52,7 +52,7 @@ pub fn check<M: Model>(
         .map_or_else(memory::default_limit, |size| size.as_u64());
     let resident_before = memory::resident();
     let started = Instant::now();
-    let mut checker = ModelChecker::new(model, args.order(), args.limits(default_states));
+    let mut checker = ModelChecker::new(model, args.strategy(), args.limits(default_states));
     let stop_reason = search(&mut checker, memory_limit);
     let seconds = started.elapsed().as_secs_f64();
     let memory = match (resident_before, memory::peak_resident()) {
@@ -61,16 +61,16 @@ pub fn check<M: Model>(
     };
 
     let mut violations = Vec::new();
-    for finding in checker.violations().to_vec() {
-        let choices = checker.counterexample(finding);
-        let describe = |choice| describe(checker.model(), choice);
+    for violation in checker.violations().to_vec() {
+        let transitions = checker.counterexample(violation);
+        let describe = |transition| describe(checker.model(), transition);
         violations.push(Violation {
-            property: finding.property,
-            trace: choices.map(|choices| choices.into_iter().map(describe).collect()),
+            property: violation.property,
+            trace: transitions.map(|transitions| transitions.into_iter().map(describe).collect()),
         });
     }
     let stats = checker.stats();
-    let is_partial_bfs = stop_reason.is_some() && args.order() == SearchStrategy::BreadthFirst;
+    let is_partial_bfs = stop_reason.is_some() && args.strategy() == SearchStrategy::BreadthFirst;
     let report = Report {
         stats,
         stop_reason,
@@ -95,8 +95,8 @@ fn search<M: Model>(checker: &mut ModelChecker<M>, memory_limit: u64) -> Option<
     let mut next_sample = Instant::now();
     loop {
         let stats = checker.run(STATES_PER_SLICE);
-        if let Some(covered) = checker.coverage() {
-            return match covered {
+        if let Some(coverage) = checker.coverage() {
+            return match coverage {
                 SearchCoverage::Exhaustive => None,
                 SearchCoverage::FirstViolation => Some(StopReason::FirstViolation),
                 SearchCoverage::StateLimit => Some(StopReason::StateLimit),

@@ -68,8 +68,12 @@ impl TraceStep {
             let (from, to) = (envelope.from, envelope.to);
             let message = describe_body(protocol, &envelope.body, labels);
             TraceStep {
-                text: format!("{action} {} → {}: {message}", name(from), name(to)),
-                json: json!({ "do": action, "from": id(from), "to": id(to), "message": message }),
+                text: format!(
+                    "{action} {} → {}: {message}",
+                    endpoint_name(from),
+                    endpoint_name(to)
+                ),
+                json: json!({ "do": action, "from": endpoint_json(from), "to": endpoint_json(to), "message": message }),
             }
         };
         match step {
@@ -94,10 +98,10 @@ impl TraceStep {
                 node_step("admin", *node, &event).with("command", command)
             }
             Step::Equivocate(node, peers) => {
-                let names: Vec<String> = peers.iter().map(name).collect();
+                let names: Vec<String> = peers.iter().map(endpoint_name).collect();
                 let event = format!("equivocates toward {}", names.join(", "));
                 node_step("equivocate", *node, &event)
-                    .with("to", Value::from_iter(peers.iter().map(id)))
+                    .with("to", Value::from_iter(peers.iter().map(endpoint_json)))
             }
             Step::Cut(from, to) => TraceStep {
                 text: format!("link node {} → node {} fails", from.label(), to.label()),
@@ -138,15 +142,15 @@ fn client_step(action: &str, client: ClientId, event: &str) -> TraceStep {
     }
 }
 
-fn id(peer: Endpoint) -> Value {
-    match peer {
+fn endpoint_json(endpoint: Endpoint) -> Value {
+    match endpoint {
         Endpoint::Node(node) => json!(node.label()),
         Endpoint::Client(client) => json!(client.letter()),
     }
 }
 
-fn name(peer: Endpoint) -> String {
-    match peer {
+fn endpoint_name(endpoint: Endpoint) -> String {
+    match endpoint {
         Endpoint::Node(node) => format!("node {}", node.label()),
         Endpoint::Client(client) => format!("client {}", client.letter()),
     }

@@ -134,33 +134,33 @@ impl Report<'_> {
 
     fn explain_violation(&self, violation: &Violation) -> String {
         let line = |index: usize| format!("line {}", self.file.lines[index]);
-        let blocked = line(violation.failed_op);
+        let failed_line = line(violation.failed_op);
         let key = self.key_name(violation.key);
         match violation.conflict {
             Conflict::NeverWritten { value } => format!(
-                "{blocked} saw {} in {key}, which no operation wrote",
+                "{failed_line} saw {} in {key}, which no operation wrote",
                 self.value(value)
             ),
             Conflict::NotYetWritten { value, write } => format!(
-                "{blocked} saw {} in {key} before {}, which wrote it, was called",
+                "{failed_line} saw {} in {key} before {}, which wrote it, was called",
                 self.value(value),
                 line(write)
             ),
             Conflict::StaleRead {
                 old, new, newer_op, ..
             } => format!(
-                "{blocked} saw {} in {key}, but {} had already completed with the newer value {}",
+                "{failed_line} saw {} in {key}, but {} had already completed with the newer value {}",
                 self.value(old),
                 line(newer_op),
                 self.value(new)
             ),
             Conflict::SwappedTwice { value, other } => format!(
-                "{blocked} and {} both swapped {key} from {}, which was written only once",
+                "{failed_line} and {} both swapped {key} from {}, which was written only once",
                 line(other),
                 self.value(value)
             ),
             Conflict::NoValidOrder => {
-                format!("the operations on {key} up to {blocked} have no valid order")
+                format!("the operations on {key} up to {failed_line} have no valid order")
             }
         }
     }

@@ -1,4 +1,4 @@
-//! `quorate merge`: combines the shards of a sweep.
+//! `quorate merge`: combines shards, each of which is the result of a sweep over a range of seeds.
 
 use std::io::Write;
 

@@ -88,7 +88,8 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
         }
         if let Some(remaining) = remaining {
             bar.finish_and_clear();
-            let scope = assignment.map_or(String::new(), |it| format!(" with {it}"));
+            let scope =
+                assignment.map_or(String::new(), |assignment| format!(" with {assignment}"));
             output::note(format_args!(
                 "interrupted: seeds {remaining} were not run{scope}"
             ));

@@ -1,8 +1,12 @@
 //! Runtime monitor for safety properties: agreement, survival of decided values, election safety
 //! and protocol-specific invariants.
 //!
+//! A decided value *survives* as long as every quorum contains a node that stores it durably.
+//!
 //! Protocols report what their nodes store and decide. The monitor checks these events against a
 //! global view of all durable state and records the first violation of each property.
+
+mod unordered_write;
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
@@ -12,8 +16,9 @@ use quorate_protocols::inspect::Inspect;
 use quorate_protocols::view_model::NodeStatus;
 use quorate_protocols::view_model::input::LastDecision;
 use quorate_protocols::{Protocol, ProtocolEvent, Slot, SlotContent};
-use quorate_sim::world::{SimNode, World};
+use quorate_sim::world::World;
 
+use self::unordered_write::locate_write;
 use crate::bounded_map::BoundedMap;
 use crate::predicates::{Membership, divergent_replicas, preserves, survival_violation};
 
@@ -30,7 +35,9 @@ pub enum MonitorEvent {
 /// A property violation and the step and time at which it occurred.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Violation {
+    /// The number of events simulated when the violation occurred.
     pub step: u64,
+    /// The simulated time of the violation.
     pub at: Micros,
     pub message: LocalizedMsg,
 }
@@ -92,7 +99,7 @@ impl Monitor {
                     self.on_revoked(world, node, (slot, decree), lost);
                 }
                 MonitorEvent::Protocol(node, ProtocolEvent::Compacted { .. }) => {
-                    self.rescan_disk(world, node);
+                    self.rescan_durable_state(world, node);
                     self.check_invariants(world, node);
                 }
                 MonitorEvent::Protocol(node, ProtocolEvent::Truncated { from }) => {
@@ -112,7 +119,7 @@ impl Monitor {
                     Membership {
                         below,
                         voters,
-                        joining: new_voters,
+                        new_voters,
                     },
                 ),
                 MonitorEvent::Protocol(node, ProtocolEvent::BecameLeader { term }) => {
@@ -126,10 +133,10 @@ impl Monitor {
                     _,
                     ProtocolEvent::Discarded { .. } | ProtocolEvent::Abandoned { .. },
                 ) => {}
-                MonitorEvent::Started(node) => self.rescan_disk(world, node),
+                MonitorEvent::Started(node) => self.rescan_durable_state(world, node),
                 MonitorEvent::DiskLost(node) => {
                     self.lost_disks.push((world.now(), node));
-                    self.rescan_disk(world, node);
+                    self.rescan_durable_state(world, node);
                 }
                 MonitorEvent::ActionApplied => self.last_action_at = world.now(),
             }
@@ -138,7 +145,7 @@ impl Monitor {
 
     /// Recomputes which decided values a node stores, after its durable state changed without
     /// per-slot events.
-    fn rescan_disk<P: Inspect>(&mut self, world: &World<P>, node: NodeId) {
+    fn rescan_durable_state<P: Inspect>(&mut self, world: &World<P>, node: NodeId) {
         for slot in self.decided.keys_from(0) {
             self.update_holder(world, node, slot, durable_content(world, node, slot));
         }
@@ -152,12 +159,13 @@ impl Monitor {
 
     fn check_invariants<P: Protocol>(&mut self, world: &World<P>, node: NodeId) {
         let durable = &world.nodes[node.index()].durable;
-        if let (None, Some(reason)) = (&self.invariant, world.protocol.invariant_violation(durable))
+        if let (None, Some(message)) =
+            (&self.invariant, world.protocol.invariant_violation(durable))
         {
             self.invariant = Some(Violation {
                 step: world.steps(),
                 at: world.now(),
-                message: reason,
+                message,
             });
         }
     }
@@ -237,7 +245,7 @@ impl Monitor {
                 return;
             }
             if self.agreement.is_none() {
-                let reason = msg!(
+                let message = msg!(
                     "violation.agreement",
                     node = decision.decided_by,
                     value = world.protocol.labels().decision_label(decision.value),
@@ -248,7 +256,7 @@ impl Monitor {
                 self.agreement = Some(Violation {
                     step: world.steps(),
                     at: world.now(),
-                    message: reason,
+                    message,
                 });
             }
             if world
@@ -287,18 +295,18 @@ impl Monitor {
         world: &World<P>,
         node: NodeId,
         slot: Slot,
-        held: SlotContent,
+        content: SlotContent,
     ) {
         let Some(decision) = self.decided.get_mut(slot) else {
             return;
         };
-        let before = decision.holders;
-        if preserves(held, decision.value) {
+        let previous_holders = decision.holders;
+        if preserves(content, decision.value) {
             decision.holders.insert(node);
         } else {
             decision.holders.remove(node);
         }
-        if decision.holders != before {
+        if decision.holders != previous_holders {
             self.check_survival(world, slot);
         }
     }
@@ -337,10 +345,10 @@ impl Monitor {
         let nodes = (0u8..)
             .map(NodeId)
             .zip(&world.nodes)
-            .filter(|(node, slot)| {
-                slot.status == NodeStatus::Up && !slot.is_byzantine() && is_voter(*node)
+            .filter(|(node, sim_node)| {
+                sim_node.status == NodeStatus::Up && !sim_node.is_byzantine() && is_voter(*node)
             })
-            .map(|(node, slot)| (node, &slot.durable, &slot.volatile));
+            .map(|(node, sim_node)| (node, &sim_node.durable, &sim_node.volatile));
         divergent_replicas(&*world.protocol, nodes)
     }
 
@@ -365,7 +373,7 @@ impl Monitor {
             return;
         };
         let holders = decision.holders;
-        let Some(group) = survival_violation(
+        let Some(quorum) = survival_violation(
             &*world.protocol,
             self.membership,
             holders,
@@ -374,7 +382,7 @@ impl Monitor {
             return;
         };
         let command = decision.value.command;
-        let reason = if holders.is_empty() {
+        let message = if holders.is_empty() {
             msg!(
                 "violation.survival.none",
                 command = command,
@@ -386,7 +394,7 @@ impl Monitor {
                 command = command,
                 position = world.protocol.labels().slot_label(slot),
                 holders = holders,
-                group = group,
+                group = quorum,
             )
         };
         let (step, at) = match &self.survival {
@@ -394,39 +402,7 @@ impl Monitor {
             None => (world.steps(), world.now()),
         };
         self.survival_slot = slot;
-        self.survival = Some(Violation {
-            step,
-            at,
-            message: reason,
-        });
-    }
-}
-
-/// Returns the nodes that store a write, for protocols without log slots. If a concurrent write has
-/// overwritten it everywhere, reports the most widely stored value instead.
-fn locate_write<P: Protocol>(world: &World<P>, key: Key, value: u32) -> LastDecision {
-    let stored = |slot: &SimNode<P>| {
-        world
-            .protocol
-            .local_value(&slot.durable, &slot.volatile, key)
-    };
-    let stored: Vec<Option<u32>> = world.nodes.iter().map(stored).collect();
-    let holders = |value: u32| -> NodeSet {
-        let nodes = (0u8..).map(NodeId).zip(&stored);
-        let matching = nodes.filter(|(_, held)| **held == Some(value));
-        matching.map(|(node, _)| node).collect()
-    };
-    let surviving = stored.iter().flatten().copied();
-    let surviving = surviving.max_by_key(|held| (*held == value, holders(*held).len()));
-    let value = surviving.unwrap_or(value);
-    let command = Command::Write { key, value };
-    LastDecision {
-        slot: None,
-        decree: LogCommand {
-            request: None,
-            command,
-        },
-        holders: holders(value),
+        self.survival = Some(Violation { step, at, message });
     }
 }
 

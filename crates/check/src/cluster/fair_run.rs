@@ -1,0 +1,388 @@
+//! A minimal discrete-event simulation of a fair, fault-free execution, on which `liveness`
+//! evaluates its properties.
+
+use std::collections::BTreeMap;
+
+use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
+use quorate_protocols::host::Host;
+use quorate_protocols::{
+    Input, MessageBody, Outbox, Protocol, ProtocolEvent, State, TimerDuration,
+};
+use quorate_sim::rng::{KeyedRng, RngPurpose, sample_duration};
+
+use super::clients::{ClientModel, ClientOutput, Reply};
+use super::local::{LocalState, NodeLocalState};
+use super::{Cluster, Envelope};
+use crate::model_checker::abstraction;
+use crate::model_checker::fingerprint::Fingerprint;
+use crate::predicates::divergent_replicas;
+
+/// The simulated duration, which is several times longer than any timeout.
+const HORIZON: Micros = Micros::from_millis(60_000);
+
+/// Bounds the work for executions that never become quiescent.
+const MAX_EVENTS: u32 = 20_000;
+
+const MESSAGE_DELAY: Micros = Micros::from_millis(10);
+
+const CLIENT_TIMEOUT: Micros = Micros::from_millis(1_500);
+
+/// Livelock and convergence detection start after this time.
+const WARM_UP: Micros = Micros::from_millis(5_000);
+
+/// The number of earlier occurrences of an abstract state that indicates a livelock.
+const LIVELOCK_REPEATS: usize = 2;
+
+/// The most elections in the second half of the execution that count as stable leadership.
+const MAX_LATE_ELECTIONS: usize = 2;
+
+/// The outcome of a fair execution.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub(crate) struct FairOutcome {
+    /// Every request was answered.
+    pub answered: bool,
+    /// All running replicas store the same values at the end.
+    pub converged: bool,
+    /// The times at which a leader was elected.
+    pub elections: Vec<Micros>,
+    /// The period of the livelock, if an abstract state kept recurring (see `abstraction`).
+    pub livelock_period: Option<Micros>,
+}
+
+impl FairOutcome {
+    /// Returns whether leadership was stable: elections had all but ceased in the second half.
+    pub(crate) fn has_stable_leader(&self) -> bool {
+        let is_in_second_half = |time: &&Micros| time.0 > HORIZON.0 / 2;
+        self.elections.iter().filter(is_in_second_half).count() <= MAX_LATE_ELECTIONS
+    }
+}
+
+/// The condition that ends a fair execution early.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum StopCondition {
+    /// No request is outstanding.
+    Answered,
+    /// A leader has been elected.
+    Elected,
+    /// All running replicas agree, and the warm-up period is over.
+    Converged,
+    /// The execution continues until [`HORIZON`].
+    Never,
+}
+
+/// A scheduled event. The `u32` fields are the event's sequence number.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+enum FairEvent<P: Protocol> {
+    Arrival(Envelope<P>),
+    Timer(NodeId, P::Timer, u32),
+    ClientTimeout(ClientId, u32),
+}
+
+/// A minimal discrete-event simulation of a fair execution.
+struct FairRun<'a, P: Protocol, C: ClientModel> {
+    protocol: &'a P,
+    clients: &'a C,
+    cut_links: Vec<(NodeId, NodeId)>,
+    actor_states: Vec<LocalState<P, C>>,
+    now: Micros,
+    /// Pending events, keyed by time and sequence number.
+    queue: BTreeMap<(Micros, u32), FairEvent<P>>,
+    last_seq: u32,
+    /// Each node's active timers with their sequence numbers. Other queued timers are stale.
+    active_timers: Vec<Vec<(P::Timer, u32)>>,
+    /// The sequence number of each client's active timeout; 0 before the first is set.
+    client_timeout_seqs: Vec<u32>,
+    /// Each node's clock reading at the start.
+    initial_clocks: Vec<Micros>,
+    rng_counter: u64,
+    outcome: FairOutcome,
+}
+
+impl<P: Protocol, C: ClientModel> Cluster<P, C> {
+    /// Simulates a fair execution from the loaded state.
+    pub(super) fn simulate_fair_run(&self, stop_condition: StopCondition) -> FairOutcome {
+        let node_count = usize::from(self.cache.protocol.size());
+        let mut actor_states: Vec<LocalState<P, C>> = (0..self.cache.actor_count())
+            .map(|actor| self.local(actor).clone())
+            .collect();
+        // Progress must not depend on Byzantine nodes, so stop them and discard their messages.
+        let mut byzantine_nodes = Vec::new();
+        for (node, local) in (0..).map(NodeId).zip(&mut actor_states) {
+            if let LocalState::Node(local) = local
+                && local.twin_count() > 1
+            {
+                local.running = None;
+                byzantine_nodes.push(Endpoint::Node(node));
+            }
+        }
+        let mut fair_run = FairRun {
+            protocol: &self.cache.protocol,
+            clients: &self.cache.clients,
+            cut_links: self.fault_states.resolve(self.current.faults).cuts.clone(),
+            now: Micros::ZERO,
+            queue: BTreeMap::new(),
+            last_seq: 0,
+            active_timers: vec![Vec::new(); node_count],
+            client_timeout_seqs: vec![0; actor_states.len() - node_count],
+            initial_clocks: vec![Micros::ZERO; node_count],
+            rng_counter: 0,
+            outcome: FairOutcome::default(),
+            actor_states,
+        };
+        for &(id, count) in &self.current.in_flight {
+            let envelope = self.cache.envelopes.resolve(id);
+            if byzantine_nodes.contains(&envelope.from) {
+                continue;
+            }
+            for _ in 0..count {
+                fair_run.send(envelope.clone());
+            }
+        }
+        fair_run.start(self.cache.tick);
+        fair_run.run(stop_condition);
+        fair_run.outcome.converged = fair_run.replicas_agree();
+        fair_run.outcome
+    }
+}
+
+impl<P: Protocol, C: ClientModel> FairRun<'_, P, C> {
+    /// Resumes paused nodes, restarts all timers and starts the clients. Crashed nodes stay down.
+    fn start(&mut self, tick: Option<Micros>) {
+        for node in (0..self.protocol.size()).map(NodeId) {
+            let LocalState::Node(local) = &mut self.actor_states[node.index()] else {
+                unreachable!("nodes come first")
+            };
+            let Some(running) = &mut local.running else {
+                continue;
+            };
+            running.paused = false;
+            let clock_us = u64::from(running.clock) * tick.map_or(0, |tick| tick.0);
+            self.initial_clocks[node.index()] = Micros(clock_us);
+            for armed in running.timers.clone() {
+                self.set_timer(node, armed.timer, armed.wait);
+            }
+        }
+        for client in (0..self.clients.count()).map(ClientId) {
+            self.step_client(client, None);
+        }
+    }
+
+    fn run(&mut self, stop_condition: StopCondition) {
+        let mut abstract_states: Vec<(Fingerprint, Micros)> = Vec::new();
+        for _ in 0..MAX_EVENTS {
+            self.outcome.answered = !self.has_pending_requests();
+            let should_stop = match stop_condition {
+                StopCondition::Answered => self.outcome.answered,
+                StopCondition::Elected => !self.outcome.elections.is_empty(),
+                StopCondition::Converged => self.now > WARM_UP && self.replicas_agree(),
+                StopCondition::Never => false,
+            };
+            let Some(((time, seq), event)) = self.queue.pop_first() else {
+                return;
+            };
+            if should_stop || time > HORIZON {
+                return;
+            }
+            self.now = time;
+            let processed = self.process(event, seq);
+            if processed && stop_condition == StopCondition::Answered && time > WARM_UP {
+                let abstract_state = self.abstract_state();
+                let occurrences = abstract_states
+                    .iter()
+                    .filter(|(seen, _)| *seen == abstract_state);
+                let occurrences: Vec<Micros> = occurrences.map(|(_, time)| *time).collect();
+                if occurrences.len() >= LIVELOCK_REPEATS {
+                    let last = occurrences.last().copied().unwrap_or_default();
+                    self.outcome.livelock_period = Some(time.saturating_sub(last));
+                    return;
+                }
+                abstract_states.push((abstract_state, time));
+            }
+        }
+    }
+
+    fn replicas_agree(&self) -> bool {
+        let actor_states = (0u8..).map(NodeId).zip(&self.actor_states);
+        let running = actor_states.filter_map(|(id, local)| match local {
+            LocalState::Node(node) => Some((id, &node.durable, &node.running.as_ref()?.volatile)),
+            LocalState::Client(_) => None,
+        });
+        divergent_replicas(self.protocol, running).is_none()
+    }
+
+    /// Returns the fingerprint of the abstract state, which ignores counters and absolute time.
+    fn abstract_state(&self) -> Fingerprint {
+        let live_events = self
+            .queue
+            .iter()
+            .filter(|((_, seq), event)| self.is_live(event, *seq));
+        let pending = live_events.map(|((time, _), event)| {
+            let fingerprint = match event {
+                FairEvent::Arrival(envelope) => abstraction::fingerprint(envelope),
+                FairEvent::Timer(node, timer, _) => abstraction::fingerprint(&(node, timer)),
+                FairEvent::ClientTimeout(client, _) => abstraction::fingerprint(client),
+            };
+            (time.saturating_sub(self.now).0, fingerprint.0)
+        });
+        abstraction::fingerprint(&(&self.actor_states, pending.collect::<Vec<_>>()))
+    }
+
+    fn has_pending_requests(&self) -> bool {
+        self.actor_states.iter().any(|local| match local {
+            LocalState::Client(client) => {
+                self.clients.is_waiting(client) || self.clients.can_invoke(client)
+            }
+            LocalState::Node(_) => false,
+        })
+    }
+
+    /// Returns whether the event has not been cancelled or superseded.
+    fn is_live(&self, event: &FairEvent<P>, seq: u32) -> bool {
+        match event {
+            FairEvent::Arrival(_) => true,
+            FairEvent::Timer(node, timer, _) => {
+                self.active_timers[node.index()].contains(&(*timer, seq))
+            }
+            FairEvent::ClientTimeout(client, _) => self.client_timeout_seqs[client.index()] == seq,
+        }
+    }
+
+    /// Processes an event. Returns `false` if it was stale.
+    fn process(&mut self, event: FairEvent<P>, seq: u32) -> bool {
+        if !self.is_live(&event, seq) {
+            return false;
+        }
+        match event {
+            FairEvent::Arrival(envelope) => match (envelope.from, envelope.to) {
+                (Endpoint::Node(from), Endpoint::Client(to)) => {
+                    let MessageBody::Response { id, response } = envelope.body else {
+                        unreachable!("nodes only send responses to clients")
+                    };
+                    self.step_client(to, Some((from, Reply { id, response })));
+                }
+                (from, Endpoint::Node(to)) => {
+                    self.step_node(to, Input::from_delivery(from, envelope.body));
+                }
+                (Endpoint::Client(_), Endpoint::Client(_)) => {
+                    unreachable!("clients do not message each other")
+                }
+            },
+            FairEvent::Timer(node, timer, _) => {
+                self.active_timers[node.index()].retain(|(active, _)| *active != timer);
+                self.step_node(node, Input::Timeout(timer));
+            }
+            FairEvent::ClientTimeout(client, _) => self.step_client(client, None),
+        }
+        true
+    }
+
+    fn schedule(&mut self, time: Micros, event: impl FnOnce(u32) -> FairEvent<P>) -> u32 {
+        self.last_seq += 1;
+        self.queue
+            .insert((time, self.last_seq), event(self.last_seq));
+        self.last_seq
+    }
+
+    fn send(&mut self, envelope: Envelope<P>) {
+        if let (Endpoint::Node(from), Endpoint::Node(to)) = (envelope.from, envelope.to)
+            && self.cut_links.contains(&(from, to))
+        {
+            return;
+        }
+        let time = self.now.saturating_add(MESSAGE_DELAY);
+        self.schedule(time, |_| FairEvent::Arrival(envelope));
+    }
+
+    fn set_timer(&mut self, node: NodeId, timer: P::Timer, wait: TimerDuration) {
+        self.cancel(node, timer);
+        self.rng_counter += 1;
+        let rng = || KeyedRng::new(0, RngPurpose::Timer, node.0.into(), self.rng_counter);
+        let time = self.now.saturating_add(sample_duration(wait, rng));
+        let seq = self.schedule(time, |seq| FairEvent::Timer(node, timer, seq));
+        self.active_timers[node.index()].push((timer, seq));
+    }
+
+    fn cancel(&mut self, node: NodeId, timer: P::Timer) {
+        self.active_timers[node.index()].retain(|(active, _)| *active != timer);
+    }
+
+    fn step_node(&mut self, me: NodeId, input: Input<P>) {
+        let LocalState::Node(NodeLocalState {
+            durable,
+            running: Some(running),
+            ..
+        }) = &mut self.actor_states[me.index()]
+        else {
+            return; // the node is down
+        };
+        let mut out = Outbox::default();
+        let state = State {
+            durable,
+            volatile: &mut running.volatile,
+            clock: self.initial_clocks[me.index()].saturating_add(self.now),
+        };
+        self.protocol.step(me, state, input, &mut out);
+        out.apply(&mut FairRunHost { fair_run: self, me });
+    }
+
+    /// Delivers a response to a client, or a timeout if there is none. An idle client then issues
+    /// its next request.
+    fn step_client(&mut self, me: ClientId, reply: Option<(NodeId, Reply)>) {
+        let index = usize::from(self.protocol.size()) + me.index();
+        let LocalState::Client(client) = &mut self.actor_states[index] else {
+            unreachable!("clients come after nodes")
+        };
+        let mut output = ClientOutput::default();
+        let is_first_step = self.client_timeout_seqs[me.index()] == 0;
+        match reply {
+            Some((from, reply)) => self.clients.on_response(client, from, reply, &mut output),
+            None if self.clients.is_waiting(client) && !is_first_step => {
+                let is_retryable = |command| self.protocol.is_retryable(command);
+                self.clients.retry(client, is_retryable, &mut output);
+            }
+            None => {}
+        }
+        if self.clients.can_invoke(client) {
+            self.clients.invoke(client, &mut output);
+        }
+        if reply.is_none() || !output.requests.is_empty() {
+            let time = self.now.saturating_add(CLIENT_TIMEOUT);
+            self.client_timeout_seqs[me.index()] =
+                self.schedule(time, |seq| FairEvent::ClientTimeout(me, seq));
+        }
+        for (node, id, command) in output.requests {
+            self.send(Envelope {
+                from: me.into(),
+                to: node.into(),
+                body: MessageBody::Request { id, command },
+            });
+        }
+    }
+}
+
+/// Applies a node's outputs to the fair execution.
+struct FairRunHost<'a, 'b, P: Protocol, C: ClientModel> {
+    fair_run: &'a mut FairRun<'b, P, C>,
+    me: NodeId,
+}
+
+impl<P: Protocol, C: ClientModel> Host<P> for FairRunHost<'_, '_, P, C> {
+    fn send(&mut self, to: Endpoint, body: MessageBody<P>) {
+        let from = self.me.into();
+        self.fair_run.send(Envelope { from, to, body });
+    }
+
+    fn set_timer(&mut self, timer: P::Timer, wait: TimerDuration) {
+        self.fair_run.set_timer(self.me, timer, wait);
+    }
+
+    fn cancel_timer(&mut self, timer: P::Timer) {
+        self.fair_run.cancel(self.me, timer);
+    }
+
+    fn on_event(&mut self, event: ProtocolEvent) {
+        if let ProtocolEvent::BecameLeader { .. } = event {
+            self.fair_run.outcome.elections.push(self.fair_run.now);
+        }
+    }
+}

@@ -1,0 +1,191 @@
+//! Evaluates properties in the loaded state of a cluster model.
+
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_protocols::{PropertyId, Protocol};
+
+use super::Cluster;
+use super::clients::ClientModel;
+use super::local::LocalState;
+use crate::model_checker::PropertyBits;
+use crate::predicates::{preserves, survival_violation};
+
+/// Returns whether a cluster model can evaluate the property.
+pub(super) fn is_supported(property: PropertyId) -> bool {
+    match property {
+        PropertyId::Agreement
+        | PropertyId::Survival
+        | PropertyId::Answered
+        | PropertyId::Commits
+        | PropertyId::OneLeader
+        | PropertyId::SpentOnce
+        | PropertyId::Fenced
+        | PropertyId::Once
+        | PropertyId::Asserted
+        | PropertyId::Linearizable
+        | PropertyId::Converges
+        | PropertyId::ValueSeen
+        | PropertyId::Steady
+        | PropertyId::Undisturbed => true,
+        PropertyId::Final
+        | PropertyId::Sequential
+        | PropertyId::Consistent
+        | PropertyId::AllAbort
+        | PropertyId::AllCommit => false,
+    }
+}
+
+/// The history variables that the checked properties need. Tracking fewer shrinks the state space.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) struct TrackedHistory {
+    pub decisions: bool,
+    /// The leader of each term.
+    pub leaders: bool,
+    /// The clients' invocations and responses.
+    pub client_ops: bool,
+    /// The leader at the time of the last decision.
+    pub active_leader: bool,
+}
+
+impl TrackedHistory {
+    pub(super) fn needed_by(properties: &[PropertyId]) -> TrackedHistory {
+        let checks_any = |ids: &[PropertyId]| properties.iter().any(|id| ids.contains(id));
+        TrackedHistory {
+            decisions: checks_any(&[
+                PropertyId::Agreement,
+                PropertyId::Survival,
+                PropertyId::Commits,
+                PropertyId::Undisturbed,
+            ]),
+            leaders: checks_any(&[PropertyId::OneLeader, PropertyId::Undisturbed]),
+            client_ops: checks_any(&[PropertyId::Linearizable]),
+            active_leader: checks_any(&[PropertyId::Undisturbed]),
+        }
+    }
+}
+
+/// Results of the properties that depend only on the history variables.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct HistoryResults {
+    agreement: bool,
+    election_safety: bool,
+    linearizable: bool,
+    commits: bool,
+}
+
+impl<P: Protocol, C: ClientModel> Cluster<P, C> {
+    /// Evaluates the safety and reachability properties.
+    pub(super) fn evaluate_safety(&mut self) -> PropertyBits {
+        let results = self.history_results(self.current.history);
+        let mut bits = PropertyBits::default();
+        for index in 0..self.properties.len() {
+            let holds = match self.properties[index] {
+                PropertyId::Agreement => results.agreement,
+                PropertyId::Survival => self.survives(),
+                PropertyId::OneLeader => results.election_safety,
+                PropertyId::SpentOnce
+                | PropertyId::Fenced
+                | PropertyId::Once
+                | PropertyId::Asserted => self.invariants_hold(),
+                PropertyId::Commits => results.commits,
+                PropertyId::Linearizable => results.linearizable,
+                PropertyId::ValueSeen => self.is_value_in_flight(),
+                // Evaluated by `evaluate_fair_runs`.
+                PropertyId::Answered
+                | PropertyId::Converges
+                | PropertyId::Steady
+                | PropertyId::Undisturbed => false,
+                PropertyId::Final
+                | PropertyId::Sequential
+                | PropertyId::Consistent
+                | PropertyId::AllAbort
+                | PropertyId::AllCommit => unreachable!("unsupported properties are filtered out"),
+            };
+            bits = bits.with(index, holds);
+        }
+        bits
+    }
+
+    /// Evaluates the liveness properties by simulating fair executions.
+    pub(super) fn evaluate_fair_runs(&self) -> PropertyBits {
+        let mut bits = PropertyBits::default();
+        for (index, property) in self.properties.iter().enumerate() {
+            let holds = match property {
+                PropertyId::Answered => self.is_eventually_answered(),
+                PropertyId::Converges => self.converges(),
+                PropertyId::Steady => self.has_stable_leader(),
+                PropertyId::Undisturbed => self.leader_stays_in_office(),
+                // Not liveness properties.
+                PropertyId::Agreement
+                | PropertyId::Survival
+                | PropertyId::Commits
+                | PropertyId::OneLeader
+                | PropertyId::SpentOnce
+                | PropertyId::Fenced
+                | PropertyId::Once
+                | PropertyId::Asserted
+                | PropertyId::Final
+                | PropertyId::Linearizable
+                | PropertyId::Sequential
+                | PropertyId::ValueSeen
+                | PropertyId::Consistent
+                | PropertyId::AllAbort
+                | PropertyId::AllCommit => true,
+            };
+            bits = bits.with(index, holds);
+        }
+        bits
+    }
+
+    /// Evaluates the properties of the given history variables, with caching.
+    fn history_results(&mut self, history: u32) -> HistoryResults {
+        let index = history as usize;
+        if let Some(Some(results)) = self.history_results.get(index) {
+            return *results;
+        }
+        let history_vars = self.histories.resolve(history);
+        let results = HistoryResults {
+            agreement: !history_vars.agreement_violated,
+            election_safety: !history_vars.election_safety_violated,
+            linearizable: history_vars.is_linearizable(),
+            commits: history_vars.write_completed || !history_vars.decided.is_empty(),
+        };
+        self.history_results
+            .resize(self.history_results.len().max(index + 1), None);
+        self.history_results[index] = Some(results);
+        results
+    }
+
+    /// Returns whether every quorum contains a copy of every decided value.
+    fn survives(&self) -> bool {
+        let protocol = &self.cache.protocol;
+        let history = self.histories.resolve(self.current.history);
+        history.decided.iter().all(|&(slot, value)| {
+            let (mut holders, mut byzantine) = (NodeSet::EMPTY, NodeSet::EMPTY);
+            for id in (0..protocol.size()).map(NodeId) {
+                let LocalState::Node(node) = self.local(id.0) else {
+                    continue;
+                };
+                if node.twin_count() > 1 {
+                    byzantine.insert(id);
+                } else if preserves(protocol.slot_content(&node.durable, slot), value) {
+                    holders.insert(id);
+                }
+            }
+            survival_violation(protocol, history.membership, holders, byzantine).is_none()
+        })
+    }
+
+    fn invariants_hold(&self) -> bool {
+        let protocol = &self.cache.protocol;
+        (0..protocol.size()).all(|node| match self.local(node) {
+            LocalState::Client(_) => true,
+            LocalState::Node(node) => protocol.invariant_violation(&node.durable).is_none(),
+        })
+    }
+
+    /// Returns whether a response that carries a value is in flight.
+    fn is_value_in_flight(&self) -> bool {
+        let mut in_flight = self.current.in_flight.iter();
+        in_flight.any(|&(id, _)| self.cache.carries_value[id as usize])
+    }
+}
