@@ -53,7 +53,7 @@ impl BudgetKind {
         BudgetKind::Byzantine,
     ];
 
-    /// Returns the budget's name on the command line.
+    /// Returns the budget's name on the command line and in task files.
     pub fn name(self) -> &'static str {
         match self {
             BudgetKind::Drop => "drops",
@@ -64,16 +64,22 @@ impl BudgetKind {
             BudgetKind::Pause => "pauses",
             BudgetKind::Retry => "retries",
             BudgetKind::Cut => "cuts",
-            BudgetKind::Admin => "orders",
+            BudgetKind::Admin => "admin",
             BudgetKind::Tick => "ticks",
             BudgetKind::Skew => "skews",
-            BudgetKind::LoseDisk => "disks",
-            BudgetKind::Byzantine => "liars",
+            BudgetKind::LoseDisk => "disk_losses",
+            BudgetKind::Byzantine => "byzantine",
         }
     }
 
+    /// Looks up a budget by its current or former name.
     pub fn from_name(name: &str) -> Option<BudgetKind> {
-        BudgetKind::ALL.into_iter().find(|kind| kind.name() == name)
+        match name {
+            "orders" => Some(BudgetKind::Admin),
+            "disks" => Some(BudgetKind::LoseDisk),
+            "liars" => Some(BudgetKind::Byzantine),
+            _ => BudgetKind::ALL.into_iter().find(|kind| kind.name() == name),
+        }
     }
 }
 
@@ -153,6 +159,13 @@ mod tests {
             .expect("the limit is 2");
         assert_eq!(twice.spend(BudgetKind::Kill, &limits), None);
         assert_eq!(once.spend(BudgetKind::Drop, &limits), None);
-        assert_eq!(BudgetKind::from_name("kills"), Some(BudgetKind::Kill));
+    }
+
+    #[test]
+    fn current_and_former_names_are_accepted() {
+        for kind in BudgetKind::ALL {
+            assert_eq!(BudgetKind::from_name(kind.name()), Some(kind));
+        }
+        assert_eq!(BudgetKind::from_name("liars"), Some(BudgetKind::Byzantine));
     }
 }

@@ -17,7 +17,14 @@ const SCENARIO: &str = r#"{
 
 fn sweep(seeds: &str, options: &[&str]) -> String {
     quorate(&[
-        "sweep", "-", "--until", "3000", "--up", "90", "--seeds", seeds,
+        "sweep",
+        "-",
+        "--until",
+        "3000",
+        "--availability",
+        "90",
+        "--seeds",
+        seeds,
     ])
     .args(options)
     .write_stdin(SCENARIO)
@@ -98,6 +105,7 @@ fn varied_sweeps_merge_per_value() {
 
 #[test]
 fn merge_rejects_gaps_overlaps_and_foreign_input() {
+    // `--up` is the former name of `--availability`.
     let other_sweep = sweep("3..4", &["--json", "--up", "50"]);
     let cases = [
         (shard("5..6"), "seeds 3..4 are missing"),
@@ -121,7 +129,8 @@ fn output_does_not_depend_on_jobs() {
 #[test]
 fn latency_is_omitted_if_no_request_succeeds() {
     let file = scenario("majority-survives");
-    let sweep = |up| quorate(&["sweep", &file, "--seeds", "3", "--up", up]).assert();
+    let sweep =
+        |percent| quorate(&["sweep", &file, "--seeds", "3", "--availability", percent]).assert();
     sweep("100").stdout(contains("latency:").and(contains("highest latency")));
     sweep("0").success().stdout(contains("latency").not());
 }
@@ -135,7 +144,7 @@ fn invalid_arguments_exit_with_2_and_a_reason() {
         ("--seeds=0", "the range is empty"),
         ("--seeds=9..1", "the range is empty"),
         ("--seeds=1..", "expected N or FIRST..LAST"),
-        ("--up=101", "from 0 to 100"),
+        ("--availability=101", "from 0 to 100"),
         ("--jobs=0", "for '--jobs"),
     ] {
         let sweep = quorate(&["sweep", &file, option]).assert();

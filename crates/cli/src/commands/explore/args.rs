@@ -29,16 +29,16 @@ Built-in models, with their default parameters:
   single-copy     Unreplicated register: servers=1, clients=2
   abd             ABD register: servers=2, clients=2
   paxos-register  Single-decree Paxos: servers=3, clients=2
-  broadcast       Bracha's broadcast with one Byzantine node: nodes=4, liar=1 (the sender)
+  broadcast       Bracha's broadcast with one Byzantine node: nodes=4, faulty=1 (the sender)
 
 Budgets:
   timeouts, retries         Timers that fire, and client retries
   kills, restarts, pauses   Node crashes, restarts and pauses
-  disks                     Lost disks
+  disk_losses               Lost disks
   drops, duplicates         Lost and duplicated messages
   cuts                      One-way link failures
-  liars                     Byzantine nodes
-  orders                    Admin commands from the scenario's plan
+  byzantine                 Byzantine nodes
+  admin                     Admin commands from the scenario's schedule
   ticks, skews              Clock ticks and clock skew, for protocols with leases
 
 Exit status: 0 if no violation is found within the bounds, 1 if one is, 2 on error, 130 if \
@@ -74,8 +74,13 @@ pub struct Args {
     first: bool,
 
     /// Search strategy
-    #[arg(long, default_value = "breadth", help_heading = "Search")]
-    order: Strategy,
+    #[arg(
+        long,
+        alias = "order",
+        default_value = "breadth",
+        help_heading = "Search"
+    )]
+    strategy: Strategy,
     /// States kept per level by the beam search
     #[arg(
         long,
@@ -104,8 +109,8 @@ pub struct Args {
     ///
     /// Finds livelocks and, with `--property steady` or `--property undisturbed`, endless or unnecessary
     /// elections.
-    #[arg(long, help_heading = "Scenarios only")]
-    pub ahead: bool,
+    #[arg(long, alias = "ahead", help_heading = "Scenarios only")]
+    pub livelocks: bool,
     /// Save the first safety counterexample as a scenario for `quorate run`
     #[arg(long, value_name = "FILE", help_heading = "Scenarios only")]
     pub save: Option<PathBuf>,
@@ -125,7 +130,7 @@ enum Strategy {
 
 impl Args {
     pub fn strategy(&self) -> SearchStrategy {
-        match self.order {
+        match self.strategy {
             Strategy::Breadth => SearchStrategy::BreadthFirst,
             Strategy::Depth => SearchStrategy::DepthFirst,
             Strategy::Walks => SearchStrategy::RandomWalks {
@@ -157,7 +162,7 @@ impl Args {
     }
 
     pub fn has_scenario_options(&self) -> bool {
-        !self.properties.is_empty() || self.from.is_some() || self.ahead || self.save.is_some()
+        !self.properties.is_empty() || self.from.is_some() || self.livelocks || self.save.is_some()
     }
 }
 

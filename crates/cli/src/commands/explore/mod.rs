@@ -31,7 +31,7 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
         Some(name) if models::NAMES.contains(&name) || !Path::new(name).exists() => {
             ensure!(
                 !args.has_scenario_options(),
-                "--property, --from, --ahead and --save need a scenario file, which '{name}' is not"
+                "--property, --from, --livelocks and --save need a scenario file, which '{name}' is not"
             );
             print(&models::check(name, args)?, args, out)
         }
@@ -68,7 +68,7 @@ fn check_scenario(args: &Args, out: &mut dyn Write) -> Result<Status> {
         }
         (None, None) => scenario::model(protocol, &scenario, budgets),
     };
-    if args.ahead {
+    if args.livelocks {
         model = model.with_liveness_in_all_states();
     }
     let (report, mut checker) =

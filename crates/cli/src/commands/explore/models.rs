@@ -44,7 +44,7 @@ pub fn check(name: &str, args: &Args) -> Result<Report> {
         "paxos-register" => check_register(|servers| Paxos { servers }, 3, args),
         "broadcast" => {
             let [nodes, byzantine] =
-                read_parameters(args, [("nodes", 3..=4, 4), ("liar", 1..=3, 1)])?;
+                read_parameters(args, [("nodes", 3..=4, 4), ("faulty", 1..=3, 1)])?;
             let disabled_rules = DisabledRules {
                 too_few_nodes: nodes == 3,
                 ..DisabledRules::default()
@@ -78,7 +78,9 @@ fn read_parameters<const N: usize>(args: &Args, parameters: [Parameter; N]) -> R
     let names = parameters.each_ref().map(|(name, ..)| *name);
     let mut values = parameters.each_ref().map(|(.., default)| *default);
     for (key, text) in &args.set {
-        let index = names.iter().position(|name| name == key);
+        // `liar` is the former name of `faulty`.
+        let key = if key == "liar" { "faulty" } else { key };
+        let index = names.iter().position(|name| *name == key);
         let index = index.ok_or_else(|| unknown_name("parameter", key, names))?;
         let (_, range, _) = &parameters[index];
         let value = text.parse().ok().filter(|value| range.contains(value));

@@ -208,7 +208,7 @@ impl fmt::Display for StopReason {
                 let limit = HumanBytes(*bytes);
                 write!(f, "reached the memory limit of {limit} (--max-memory)")
             }
-            StopReason::Sampling => f.write_str("the search was randomized (--order)"),
+            StopReason::Sampling => f.write_str("the search was randomized (--strategy)"),
             StopReason::Interrupted => f.write_str("interrupted"),
         }
     }

@@ -34,7 +34,7 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
                 shards
                     .first()
                     .is_none_or(|first| first.sweep == shard.sweep),
-                "{input}: the scenario, --until or --up differs from that of the first shard"
+                "{input}: the scenario, --until or --availability differs from that of the first shard"
             );
             shards.push(shard);
         }

@@ -39,8 +39,9 @@ pub struct Args {
     #[command(flatten)]
     until: UntilOption,
     /// Probability that each node is up; the others are down from the start
-    #[arg(long = "up", value_name = "PERCENT", default_value = "100", value_parser = parse_percent)]
-    up_permille: u16,
+    #[arg(long = "availability", alias = "up", value_name = "PERCENT")]
+    #[arg(default_value = "100", value_parser = parse_percent)]
+    availability_permille: u16,
     /// Repeat the sweep for each value of a parameter, such as nodes=3..9
     #[arg(long, value_name = "PARAM=FIRST..LAST", value_parser = parse_variation)]
     vary: Option<Variation>,
@@ -61,7 +62,7 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     let file = args.scenario.read_scenario(Lang::En)?;
     let until = args.until.until.unwrap_or_else(|| default_end(&file));
     let mut sweep = Sweep::new(file.scenario(), until);
-    sweep.up_permille = args.up_permille;
+    sweep.up_permille = args.availability_permille;
     let definition = sweep.encode();
     let (sweep_count, assignments) = assignments(args.vary.as_ref());
     let pool = args.jobs.thread_pool()?;

@@ -267,7 +267,9 @@ impl SearchSpec {
     /// Checks the budget names and, if the available properties are known, the property ids.
     fn validate(&self, promises: Option<&[&str]>) -> Result<(), LocalizedMsg> {
         let budget_names = BudgetKind::ALL.map(BudgetKind::name);
-        let budgets: Vec<&String> = self.budgets.keys().collect();
+        // `from_name` also accepts former names, which the error message should not list.
+        let is_unknown = |name: &&String| BudgetKind::from_name(name).is_none();
+        let budgets: Vec<&String> = self.budgets.keys().filter(is_unknown).collect();
         check_known_names("/budgets", &budgets, &budget_names)?;
         ensure_field("/properties", !self.properties.is_empty(), || {
             msg!("file.missing")
