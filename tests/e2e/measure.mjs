@@ -87,7 +87,7 @@ async function measureFrames(page) {
 async function measureManyMessages(page) {
   const sampleFrames = await createFrameSampler(page);
   const speed = page.getByTestId("speed");
-  const longDelays = { "delay-distribution": 0, delay: 10_000, patience: 60_000, "param-patience_ms": 10_000 };
+  const longDelays = { "delay-distribution": 0, delay: 10_000, patience: 60_000, "param-timeout_ms": 10_000 };
   for (const [messages, nodes] of [[1_000, 33], [5_000, 73]]) {
     await applySettings(page, { ...longDelays, "param-nodes": nodes, "param-mode": "peer", clients: 2, busy: 10 });
     // Automatic pacing would skip ahead to the deliveries.

@@ -177,7 +177,7 @@ pub const EXPERIMENTS: [Experiment; 7] = [
                 let mut scenario = register_scenario(params[0], &quorums, delay, &[write(100)]);
                 // Use long timeouts so that neither nodes nor clients retry.
                 let timeout = ParamValue::Number(10_000);
-                scenario.params.insert("patience_ms".to_owned(), timeout);
+                scenario.params.insert("timeout_ms".to_owned(), timeout);
                 scenario.clients.timeout = Micros::from_millis(60_000);
                 Sweep::new(scenario, Micros::from_millis(9_000))
             },
@@ -219,7 +219,9 @@ pub const EXPERIMENTS: [Experiment; 7] = [
                 let mut scenario =
                     register_scenario(params[0], &quorums, Delay::Fixed(MEAN_DELAY), &commands);
                 let random = ParamValue::Text("random".to_owned());
-                scenario.params.insert("choice".to_owned(), random);
+                scenario
+                    .params
+                    .insert("replica_selection".to_owned(), random);
                 Sweep::new(scenario, Micros::from_millis(4_000))
             },
             estimate: |summary| proportion(summary.stale_reads, summary.reads),
@@ -273,7 +275,7 @@ pub const EXPERIMENTS: [Experiment; 7] = [
         y_label: key!("experiment.double_spend.y_axis"),
         unit: AxisUnit::Percent,
         sliders: &[slider(
-            "share",
+            "attacker_share",
             key!("experiment.slider.share"),
             (1, 49),
             30,
@@ -295,13 +297,13 @@ pub const EXPERIMENTS: [Experiment; 7] = [
             sweep: |params, depth| {
                 let block_interval_ms = 1_000;
                 let params = [
-                    ("share", params[0]),
-                    ("depth", depth),
-                    ("every_ms", block_interval_ms),
+                    ("attacker_share", params[0]),
+                    ("confirmations", depth),
+                    ("block_interval_ms", block_interval_ms),
                 ];
                 let mut scenario = Scenario {
                     plan: vec![request(write(100))],
-                    ..scenario_with_params("chain", &params)
+                    ..scenario_with_params("blockchain", &params)
                 };
                 let attack = ParamValue::Text("double_spend".to_owned());
                 scenario.params.insert("attack".to_owned(), attack);
@@ -334,9 +336,11 @@ pub const EXPERIMENTS: [Experiment; 7] = [
         ],
         simulation: MonteCarlo {
             sweep: |_, share| {
-                let mut scenario =
-                    scenario_with_params("chain", &[("share", share), ("every_ms", 1_000)]);
-                let attack = ParamValue::Text("withhold".to_owned());
+                let mut scenario = scenario_with_params(
+                    "blockchain",
+                    &[("attacker_share", share), ("block_interval_ms", 1_000)],
+                );
+                let attack = ParamValue::Text("selfish_mining".to_owned());
                 scenario.params.insert("attack".to_owned(), attack);
                 scenario.network.delay = Delay::Fixed(Micros::from_millis(1));
                 scenario.plan.clear();
@@ -361,9 +365,9 @@ pub const EXPERIMENTS: [Experiment; 7] = [
         simulation: MonteCarlo {
             sweep: |params, spread| {
                 let mut scenario =
-                    scenario_with_params("raft", &[("nodes", params[0]), ("patience_ms", 250)]);
+                    scenario_with_params("raft", &[("nodes", params[0]), ("timeout_ms", 250)]);
                 scenario.plan.clear();
-                // Election timeouts are 4 to 8 times `patience_ms`, so they span 1,000 ms.
+                // Election timeouts are 4 to 8 times `timeout_ms`, so they span 1,000 ms.
                 let delay_micros = Micros::from_millis(1_000).0 / u64::from(spread);
                 scenario.network.delay = Delay::Fixed(Micros(delay_micros));
                 Sweep::new(scenario, Micros::from_millis(20_000))
@@ -430,7 +434,7 @@ fn register_scenario(
     let defaults = [("nodes", nodes), ("read", quorum), ("write", quorum)];
     let all_params: Vec<(&str, u32)> = defaults.iter().chain(params).copied().collect();
     let mut scenario = scenario_with_params("register", &all_params);
-    for name in ["ask_first", "write_back"] {
+    for name in ["read_before_write", "write_back"] {
         let disabled = (name.to_owned(), ParamValue::switch(false));
         scenario.params.extend([disabled]);
     }

@@ -34,6 +34,7 @@
 //! assert!(matches!(volatile.role, Role::Leader(_)));
 //! ```
 
+pub mod aliases;
 pub mod any;
 pub mod bracha;
 mod capabilities;

@@ -339,9 +339,9 @@ mod tests {
             ("20s", None),
             ("soon", None),
         ] {
-            let values = Params::from([("patience_ms".to_owned(), ParamValue::from_input(input))]);
+            let values = Params::from([("timeout_ms".to_owned(), ParamValue::from_input(input))]);
             let mut reader = ParamReader::new(&values, &[], 0);
-            let read = reader.duration(param!(raft, patience_ms), 20..=10_000, 250);
+            let read = reader.duration(param!(raft, timeout_ms), 20..=10_000, 250);
             assert_eq!(read.ok(), expected.map(Micros::from_millis), "{input}");
         }
     }

@@ -20,15 +20,19 @@ pub const PROTOCOLS: &[(&str, TextKey, Constructor)] = &[
     ("register", key!("register.name"), register::build),
     ("paxos", key!("paxos.name"), paxos::build),
     ("raft", key!("raft.name"), raft::build),
-    ("insync", key!("insync.name"), kafka_isr::build),
-    ("primary", key!("primary.name"), primary_backup::build),
+    ("kafka_isr", key!("insync.name"), kafka_isr::build),
+    (
+        "primary_backup",
+        key!("primary.name"),
+        primary_backup::build,
+    ),
     ("zab", key!("zab.name"), zab::build),
     ("pbft", key!("pbft.name"), pbft::build),
     ("broadcast", key!("broadcast.name"), bracha::build),
-    ("chain", key!("chain.name"), nakamoto::build),
+    ("blockchain", key!("chain.name"), nakamoto::build),
     ("lock", key!("lock.name"), fenced_lock::build),
     ("queue", key!("queue.name"), queue::build),
-    ("own", key!("own.name"), scripted::build),
+    ("python", key!("own.name"), scripted::build),
 ];
 
 /// Constructs the protocol with the given id. Fails on an unknown id or invalid parameters.

@@ -97,7 +97,7 @@ impl ProgramEditor {
 
 /// Returns a scenario with the user's last program, or with the default program.
 pub(crate) fn saved_scenario(storage: &dyn Storage) -> Scenario {
-    let mut scenario = catalog::default_for_protocol("own");
+    let mut scenario = catalog::default_for_protocol("python");
     if let Some(text) = storage.get(STORAGE_KEY) {
         let text = ParamValue::Text(text);
         scenario.params.insert(PROGRAM_PARAM.to_owned(), text);
@@ -106,7 +106,7 @@ pub(crate) fn saved_scenario(storage: &dyn Storage) -> Scenario {
     if quorate_run::open(&scenario).is_ok() {
         scenario
     } else {
-        catalog::default_for_protocol("own")
+        catalog::default_for_protocol("python")
     }
 }
 

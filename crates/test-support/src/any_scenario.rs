@@ -11,7 +11,7 @@ fn capped_max(param: &ParamSpec, max: u32) -> u32 {
     match param.id {
         "nodes" => max.min(7),
         "f" => max.min(2),
-        "patience_ms" => max.min(400),
+        "timeout_ms" => max.min(400),
         id if id.ends_with("_ms") => max.min(2_500),
         _ => max,
     }
@@ -21,7 +21,7 @@ fn random_value(param: &ParamSpec, rng: &mut KeyedRng) -> Option<ParamValue> {
     Some(match &param.kind {
         ParamKind::Number { min, max } => {
             let upper = capped_max(param, *max);
-            let lower = (*min).max(if param.id == "patience_ms" { 200 } else { 0 });
+            let lower = (*min).max(if param.id == "timeout_ms" { 200 } else { 0 });
             ParamValue::Number(rng.between(lower.into(), upper.into()) as u32)
         }
         ParamKind::Choice(choices) => {

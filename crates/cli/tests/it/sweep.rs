@@ -10,7 +10,7 @@ use crate::support::{AssertExt, directory_with, quorate, scenario};
 const SCENARIO: &str = r#"{
     "version": 2,
     "protocol": "raft",
-    "params": { "nodes": 3, "patience_ms": 100, "reads": "stale" },
+    "params": { "nodes": 3, "timeout_ms": 100, "reads": "stale" },
     "network": { "loss_permille": 60 },
     "clients": { "count": 2, "timeout": "300ms", "request_interval": "50ms", "read_percent": 50 }
 }"#;

@@ -81,7 +81,7 @@ impl ParameterExercise {
             let mut scenario = trial.run.clone();
             for (setting, value) in self.settings.iter().zip(values) {
                 let value = ParamValue::Number(*value);
-                scenario.params.insert(setting.param.clone(), value);
+                scenario.set_param(&setting.param, value);
             }
             trial.evaluate(scenario)
         };

@@ -36,7 +36,7 @@ fn chain(attack: Attack, attacker_share: u8, confirmations: u8) -> Nakamoto {
 fn network(chain: Nakamoto, seed: u64) -> World<Nakamoto> {
     let mut scenario = Scenario {
         seed,
-        ..catalog::default_for_protocol("chain")
+        ..catalog::default_for_protocol("blockchain")
     };
     scenario.network.delay = Delay::Fixed(Micros::from_millis(1));
     scenario.clients.timeout = Micros::from_millis(60_000_000);

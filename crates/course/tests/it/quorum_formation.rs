@@ -50,7 +50,7 @@ fn formation_completes_iff_it_has_enough_votes() {
         "register",
         "paxos",
         "raft",
-        "insync",
+        "kafka_isr",
         "zab",
         "pbft",
         "broadcast",

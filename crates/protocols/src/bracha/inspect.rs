@@ -28,13 +28,13 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let agreement_and_convergence = &[PropertyId::Agreement, PropertyId::Converges];
     let disabled = DisabledRules {
         too_few_nodes: reader.rule_disabled(
-            rule!(broadcast, too_few),
+            rule!(broadcast, too_few_nodes),
             agreement_and_convergence,
             true,
         ),
-        small_quorum: reader.rule_disabled(rule!(broadcast, one_honest), all_properties, true),
+        small_quorum: reader.rule_disabled(rule!(broadcast, small_quorum), all_properties, true),
         skip_ready: reader.rule_disabled(
-            rule!(broadcast, no_ready),
+            rule!(broadcast, skip_ready),
             &[PropertyId::Converges],
             true,
         ),

@@ -21,18 +21,23 @@ const SAFETY_PROPERTIES: &[PropertyId] = &[PropertyId::Agreement, PropertyId::Su
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let nodes = reader.node_count(param!(insync, nodes), 1..=15, 3)?;
-    let min_insync_replicas = reader.node_count(param!(insync, min), 1..=nodes, 1)?;
-    let max_lag = reader.duration(param!(insync, lag_ms), 500..=60_000, 2_000)?;
+    let min_insync_replicas =
+        reader.node_count(param!(insync, min_insync_replicas), 1..=nodes, 1)?;
+    let max_lag = reader.duration(param!(insync, max_lag_ms), 500..=60_000, 2_000)?;
     let sessions = reader.switch(SESSIONS, true)?;
     let disabled = DisabledRules {
-        unclean_election: reader.rule_disabled(rule!(insync, unclean), SAFETY_PROPERTIES, true),
+        unclean_election: reader.rule_disabled(
+            rule!(insync, unclean_election),
+            SAFETY_PROPERTIES,
+            true,
+        ),
         truncate_to_high_watermark: reader.rule_disabled(
-            rule!(insync, cut_at_commit),
+            rule!(insync, truncate_to_high_watermark),
             SAFETY_PROPERTIES,
             true,
         ),
         rejoin_at_high_watermark: reader.rule_disabled(
-            rule!(insync, rejoin_at_commit),
+            rule!(insync, rejoin_at_high_watermark),
             SAFETY_PROPERTIES,
             true,
         ),
@@ -73,6 +78,7 @@ impl Inspect for KafkaIsr {
             phases: PHASES.to_vec(),
             properties: vec![ONE_LEADER, AGREEMENT, SURVIVAL, COMMITS],
             supports_append: true,
+            id: "kafka_isr",
             ..spec!(insync)
         }
     }

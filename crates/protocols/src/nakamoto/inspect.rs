@@ -27,31 +27,35 @@ use crate::{PropertyId, Protocol as _, Slot, param, phase, rule, spec, words};
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let nodes = reader.node_count(param!(chain, nodes), 2..=21, 5)?;
     let finality = reader.switch(param!(chain, finality), false)?;
-    let leak = reader.switch(param!(chain, leak), false)?;
+    let leak = reader.switch(param!(chain, inactivity_leak), false)?;
     if !finality {
         reader.hide_last();
     }
-    let confirmations = reader.node_count(param!(chain, depth), 1..=12, 3)?;
+    let confirmations = reader.node_count(param!(chain, confirmations), 1..=12, 3)?;
     if finality {
         reader.hide_last();
     }
-    let block_interval = reader.duration(param!(chain, every_ms), 100..=600_000, 1_000)?;
+    let block_interval = reader.duration(param!(chain, block_interval_ms), 100..=600_000, 1_000)?;
     let attacks = words!(chain, attack: none = Attack::None, double_spend = Attack::DoubleSpend,
-        withhold = Attack::SelfishMining);
+        selfish_mining = Attack::SelfishMining);
     let attack = reader.choice(param!(chain, attack), attacks)?;
-    let attacker_share = reader.node_count(param!(chain, share), 1..=90, 30)?;
+    let attacker_share = reader.node_count(param!(chain, attacker_share), 1..=90, 30)?;
     if attack == Attack::None {
         reader.hide_last();
     }
-    let skip_validation =
-        reader.rule_disabled(rule!(chain, unchecked), &[PropertyId::SpentOnce], true);
+    let skip_validation = reader.rule_disabled(
+        rule!(chain, skip_validation),
+        &[PropertyId::SpentOnce],
+        true,
+    );
     let affected = &[
         PropertyId::Agreement,
         PropertyId::Survival,
         PropertyId::Final,
     ];
     // With the inactivity leak, these properties are not guaranteed in the first place.
-    let half_stake_quorum = reader.rule_disabled(rule!(chain, half), affected, finality && !leak);
+    let half_stake_quorum =
+        reader.rule_disabled(rule!(chain, half_stake_quorum), affected, finality && !leak);
     let chain = Nakamoto {
         nodes,
         finality,
@@ -115,6 +119,7 @@ impl Inspect for Nakamoto {
             has_leader: false,
             intersections: self.finality.then(votes).into_iter().collect(),
             commit_quorum_size: self.quorum(),
+            id: "blockchain",
             ..spec!(chain)
         }
     }

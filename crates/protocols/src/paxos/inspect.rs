@@ -31,15 +31,19 @@ const SAFETY_PROPERTIES: &[PropertyId] = &[
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let forget_promise =
         reader.rule_disabled(rule!(paxos, forget_promise), SAFETY_PROPERTIES, true);
-    let allow_disjoint = reader.rule_disabled(rule!(paxos, quorums_apart), SAFETY_PROPERTIES, true);
-    let ignore_accepted =
-        reader.rule_disabled(rule!(paxos, ignore_learnt), SAFETY_PROPERTIES, true);
+    let allow_disjoint =
+        reader.rule_disabled(rule!(paxos, disjoint_quorums), SAFETY_PROPERTIES, true);
+    let ignore_accepted = reader.rule_disabled(
+        rule!(paxos, ignore_accepted_values),
+        SAFETY_PROPERTIES,
+        true,
+    );
     let modes = words!(paxos, mode: single = false, multi = true);
     let is_multi = reader.choice(param!(paxos, mode), modes)?;
     let nodes = reader.node_count(param!(paxos, nodes), 1..=MAX_NODES, 5)?;
     // The zeros are placeholders for the parameters read below.
     let systems = words!(paxos, quorums: majority = QuorumSystem::Majority,
-        sizes = QuorumSystem::Sizes { q1: 0, q2: 0 }, grid = QuorumSystem::Grid,
+        flexible = QuorumSystem::Sizes { q1: 0, q2: 0 }, grid = QuorumSystem::Grid,
         weighted = QuorumSystem::Weighted { weight: 0 });
     let system = reader.choice(param!(paxos, quorums), systems)?;
     let (has_sizes, has_weight) = (
@@ -76,7 +80,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
             forget_promise,
             ignore_accepted,
         },
-        timeout: reader.duration(param!(paxos, patience_ms), 20..=10_000, 250)?,
+        timeout: reader.duration(param!(paxos, timeout_ms), 20..=10_000, 250)?,
     };
     Ok(if is_multi {
         MultiPaxos(config).into()

@@ -20,10 +20,10 @@ use crate::{PropertyId, Protocol, Slot, param, phase, rule, spec};
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let f = reader.node_count(param!(pbft, f), 1..=3, 1)?;
-    let retained_slots = reader.node_count(param!(pbft, kept), 1..=64, 64)?;
+    let retained_slots = reader.node_count(param!(pbft, retained_slots), 1..=64, 64)?;
     let disabled = DisabledRules {
         too_few_nodes: reader.rule_disabled(
-            rule!(pbft, too_few),
+            rule!(pbft, too_few_nodes),
             &[PropertyId::Agreement, PropertyId::Linearizable],
             true,
         ),
@@ -37,12 +37,12 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
             true,
         ),
         skip_certificates: reader.rule_disabled(
-            rule!(pbft, no_proof),
+            rule!(pbft, no_view_change_proof),
             &[PropertyId::Agreement, PropertyId::Linearizable],
             true,
         ),
         trust_first_reply: reader.rule_disabled(
-            rule!(pbft, first_answer),
+            rule!(pbft, first_reply),
             &[PropertyId::Linearizable],
             true,
         ),

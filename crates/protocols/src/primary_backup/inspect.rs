@@ -24,19 +24,20 @@ use crate::{PropertyId, Slot, param, phase, rule, spec, words};
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let nodes = reader.node_count(param!(primary, nodes), 2..=15, 3)?;
-    let choices = words!(primary, voters: nodes = Electorate::DataNodes, watchers = Electorate::Sentinels, nobody = Electorate::NoFailover);
+    let choices = words!(primary, voters: nodes = Electorate::DataNodes, sentinels = Electorate::Sentinels, none = Electorate::NoFailover);
     let voters = reader.choice(param!(primary, voters), choices)?;
-    let required_acks = reader.node_count(param!(primary, waits_for), 0..=nodes - 1, 0)?;
-    let ack_timeout = reader.duration(param!(primary, gives_up_ms), 0..=60_000, 0)?;
+    let required_acks = reader.node_count(param!(primary, required_acks), 0..=nodes - 1, 0)?;
+    let ack_timeout = reader.duration(param!(primary, ack_timeout_ms), 0..=60_000, 0)?;
     if required_acks == 0 {
         reader.hide_last();
     }
-    let min_replicas = reader.node_count(param!(primary, min), 0..=nodes - 1, 0)?;
+    let min_replicas = reader.node_count(param!(primary, min_replicas), 0..=nodes - 1, 0)?;
     let check_quorum = reader.switch(param!(primary, check_quorum), false)?;
     if voters == Electorate::NoFailover {
         reader.hide_last();
     }
-    let choices = words!(primary, reads: done = ReadConcern::Committed, local = ReadConcern::Local);
+    let choices =
+        words!(primary, reads: committed = ReadConcern::Committed, local = ReadConcern::Local);
     let reads = reader.choice(param!(primary, reads), choices)?;
     if required_acks == 0 {
         reader.hide_last();
@@ -134,6 +135,7 @@ impl Inspect for PrimaryBackup {
             },
             commit_quorum_size: write_quorum,
             leader_name: key!("primary.role.primary"),
+            id: "primary_backup",
             ..spec!(primary)
         }
     }

@@ -15,9 +15,10 @@ use crate::{PropertyId, param, phase, rule, spec};
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let consumers = reader.node_count(param!(queue, nodes), 1..=9, 3)?;
-    let ack_timeout = reader.duration(param!(queue, wait_ms), 500..=60_000, 1_500)?;
+    let ack_timeout = reader.duration(param!(queue, ack_timeout_ms), 500..=60_000, 1_500)?;
     let sessions = reader.switch(SESSIONS, true)?;
-    let no_deduplication = reader.rule_disabled(rule!(queue, forgetful), &[PropertyId::Once], true);
+    let no_deduplication =
+        reader.rule_disabled(rule!(queue, no_deduplication), &[PropertyId::Once], true);
     let config = WorkQueue {
         consumers,
         ack_timeout,

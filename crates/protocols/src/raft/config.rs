@@ -98,7 +98,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let learners = reader.node_count(param!(raft, learners), 0..=nodes - 1, 0)?;
     let max_voters = nodes - learners;
     let voters = reader.node_count(param!(raft, voters), 1..=max_voters, max_voters)?;
-    let timers = words!(raft, timers: random = ElectionTimers::Random, spread = ElectionTimers::Staggered,
+    let timers = words!(raft, timers: random = ElectionTimers::Random, staggered = ElectionTimers::Staggered,
         aligned = ElectionTimers::Identical);
     let timers = reader.choice(param!(raft, timers), timers)?;
     let pre_vote = reader.switch(param!(raft, pre_vote), false)?;
@@ -106,18 +106,17 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let reads = words!(raft, reads: log = ReadMode::Log, index = ReadMode::ReadIndex, lease = ReadMode::Lease,
         stale = ReadMode::Stale);
     let read_mode = reader.choice(param!(raft, reads), reads)?;
-    let change =
-        words!(raft, change: single = ReconfigMode::SingleServer, joint = ReconfigMode::Joint);
-    let reconfig_mode = reader.choice(param!(raft, change), change)?;
-    let compaction_threshold = reader.number(param!(raft, compact), 4..=1_000, 64)?;
-    let timeout = reader.duration(param!(raft, patience_ms), 20..=10_000, 250)?;
+    let change = words!(raft, membership_change: single = ReconfigMode::SingleServer, joint = ReconfigMode::Joint);
+    let reconfig_mode = reader.choice(param!(raft, membership_change), change)?;
+    let compaction_threshold = reader.number(param!(raft, snapshot_threshold), 4..=1_000, 64)?;
+    let timeout = reader.duration(param!(raft, timeout_ms), 20..=10_000, 250)?;
     let sessions = reader.switch(SESSIONS, true)?;
     let (is_single_server, uses_leases) = (
         reconfig_mode == ReconfigMode::SingleServer,
         read_mode == ReadMode::Lease,
     );
     let disabled = DisabledRules {
-        commit_old_terms: reader.rule_disabled(rule!(raft, count_old_terms), LOG_SAFETY, true),
+        commit_old_terms: reader.rule_disabled(rule!(raft, commit_old_terms), LOG_SAFETY, true),
         forget_vote: reader.rule_disabled(rule!(raft, forget_vote), LOG_AND_ELECTION_SAFETY, true),
         no_log_check: reader.rule_disabled(
             rule!(raft, no_log_check),
@@ -125,12 +124,12 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
             true,
         ),
         early_reconfig: reader.rule_disabled(
-            rule!(raft, change_uncommitted),
+            rule!(raft, early_membership_change),
             LOG_AND_ELECTION_SAFETY,
             is_single_server,
         ),
         ignore_clock_drift: reader.rule_disabled(
-            rule!(raft, trust_lease),
+            rule!(raft, ignore_clock_drift),
             &[PropertyId::Linearizable],
             uses_leases,
         ),

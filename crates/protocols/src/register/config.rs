@@ -84,7 +84,7 @@ pub struct DisabledRules {
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let nodes = reader.node_count(param!(register, nodes), 1..=MAX_NODES, 3)?;
-    let replicas = reader.node_count(param!(register, copies), 1..=nodes, nodes)?;
+    let replicas = reader.node_count(param!(register, replicas), 1..=nodes, nodes)?;
     if nodes == 1 {
         reader.hide_last();
     }
@@ -95,7 +95,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let versioning =
         words!(register, versions: counter = Versioning::Counter, clock = Versioning::Clock);
     let versioning = reader.choice(param!(register, versions), versioning)?;
-    let query_before_write = reader.switch(param!(register, ask_first), true)?;
+    let query_before_write = reader.switch(param!(register, read_before_write), true)?;
     let read_ahead = reader.switch(param!(register, read_ahead), false)?;
     if query_before_write || versioning == Versioning::Clock {
         reader.hide_last();
@@ -107,18 +107,19 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     if replicas == nodes {
         reader.hide_last();
     }
-    let selection = words!(register, choice: all = ReplicaSelection::All, random = ReplicaSelection::Random,
+    let selection = words!(register, replica_selection: all = ReplicaSelection::All, random = ReplicaSelection::Random,
         least_loaded = ReplicaSelection::LeastLoaded, nearest = ReplicaSelection::Nearest);
-    let selection = reader.choice(param!(register, choice), selection)?;
-    let extra_replicas = reader.node_count(param!(register, spare), 0..=replicas - 1, 0)?;
+    let selection = reader.choice(param!(register, replica_selection), selection)?;
+    let extra_replicas =
+        reader.node_count(param!(register, extra_replicas), 0..=replicas - 1, 0)?;
     if selection == ReplicaSelection::All {
         reader.hide_last();
     }
-    let speculate = reader.switch(param!(register, speculate), false)?;
+    let speculate = reader.switch(param!(register, speculative_retry), false)?;
     if selection == ReplicaSelection::All {
         reader.hide_last();
     }
-    let timeout = reader.duration(param!(register, patience_ms), 20..=10_000, 250)?;
+    let timeout = reader.duration(param!(register, timeout_ms), 20..=10_000, 250)?;
 
     // A disabled rule violates nothing if the reduced quorums still intersect.
     let affected_if = |is_unsafe: bool| -> &[PropertyId] {
@@ -134,27 +135,27 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         affected_if(write_quorum > 1 && !must_intersect(replicas, read_quorum, write_quorum - 1));
     let disabled = DisabledRules {
         short_write: reader.rule_disabled(
-            rule!(register, short_write),
+            rule!(register, write_quorum_minus_one),
             affected_by_short_write,
             true,
         ),
         trust_first_reply: reader.rule_disabled(
-            rule!(register, first_answer),
+            rule!(register, first_reply),
             affected_by_single_reply,
             true,
         ),
         ignore_versions: reader.rule_disabled(
-            rule!(register, no_choosing),
+            rule!(register, no_version_comparison),
             affected_by_single_reply,
             true,
         ),
         report_partial_as_failed: reader.rule_disabled(
-            rule!(register, partial_failed),
+            rule!(register, partial_write_fails),
             affected_if(write_quorum > 1),
             true,
         ),
         skip_version_check: reader.rule_disabled(
-            rule!(register, no_check),
+            rule!(register, no_version_check),
             affected_if(true),
             true,
         ),

@@ -33,8 +33,8 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
 /// Like [`build`], but returns the concrete type.
 pub(crate) fn read_config(reader: &mut ParamReader<'_>) -> Result<ScriptedProtocol, ParamError> {
     let nodes = reader.node_count(param!(own, nodes), 1..=MAX_NODES, 3)?;
-    let retry_writes = reader.switch(param!(own, repeat), false)?;
-    let write_once = reader.switch(param!(own, once), false)?;
+    let retry_writes = reader.switch(param!(own, retry_writes), false)?;
+    let write_once = reader.switch(param!(own, write_once), false)?;
     let source = reader.program(param!(own, program), DEFAULT_PROGRAM)?;
     let program = compile(&source).map_err(|error| {
         let (line, column) = line_column(&source, error.offset.0);
@@ -134,6 +134,7 @@ impl Inspect for ScriptedProtocol {
             supports_append: has_method("append"),
             has_leader: false,
             has_opaque_storage: true,
+            id: "python",
             ..spec!(own)
         }
     }

@@ -29,7 +29,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let mode = reader.choice(param!(vote, mode), modes)?;
     let nodes = reader.node_count(param!(vote, nodes), 1..=MAX_NODES, 5)?;
     let threshold = read_threshold(reader, nodes)?;
-    let timeout = reader.duration(param!(vote, patience_ms), 20..=10_000, 250)?;
+    let timeout = reader.duration(param!(vote, timeout_ms), 20..=10_000, 250)?;
     let has_leader = mode == Mode::Coordinator;
     let disabled = DisabledRules {
         count_replies_only: reader.rule_disabled(
@@ -38,7 +38,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
             true,
         ),
         trust_leader_claims: reader.rule_disabled(
-            rule!(vote, believe_leaders),
+            rule!(vote, unelected_leader),
             &[PropertyId::Agreement],
             has_leader,
         ),

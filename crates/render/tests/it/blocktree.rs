@@ -40,13 +40,13 @@ fn chain_scenarios() -> Vec<(String, Scenario)> {
     });
     let mut scenarios: Vec<_> = from_catalog.chain(lessons).collect();
     for nodes in [2, 3, 9, 21] {
-        let mut scenario = catalog::default_for_protocol("chain");
+        let mut scenario = catalog::default_for_protocol("blockchain");
         scenario
             .params
             .insert("nodes".to_owned(), ParamValue::Number(nodes));
         scenarios.push((format!("{nodes} nodes"), scenario));
     }
-    scenarios.retain(|(_, scenario)| scenario.protocol == "chain");
+    scenarios.retain(|(_, scenario)| scenario.protocol == "blockchain");
     scenarios
 }
 

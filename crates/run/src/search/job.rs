@@ -190,7 +190,7 @@ fn written_value(entry: &TimedAction) -> Option<u32> {
 /// Returns the minimum budgets needed to expose a disabled rule.
 fn required_budgets(rule: &str) -> &'static [(BudgetKind, u8)] {
     match rule {
-        "believe_leaders" | "no_log_check" | "count_old_terms" | "partial_failed" => {
+        "unelected_leader" | "no_log_check" | "commit_old_terms" | "partial_write_fails" => {
             &[(BudgetKind::Timeout, 1)]
         }
         "forget_on_restart" | "forget_promise" => {
@@ -201,17 +201,17 @@ fn required_budgets(rule: &str) -> &'static [(BudgetKind, u8)] {
             (BudgetKind::Kill, 1),
             (BudgetKind::Restart, 1),
         ],
-        "change_uncommitted" => &[(BudgetKind::Timeout, 1), (BudgetKind::Admin, 1)],
-        "trust_lease" => &[
+        "early_membership_change" => &[(BudgetKind::Timeout, 1), (BudgetKind::Admin, 1)],
+        "ignore_clock_drift" => &[
             (BudgetKind::Timeout, 1),
             (BudgetKind::Tick, 1),
             (BudgetKind::Skew, 1),
         ],
-        "no_check" => &[(BudgetKind::Duplicate, 1)],
+        "no_version_check" => &[(BudgetKind::Duplicate, 1)],
         // Takes two leader changes: the third leader loses the first one's writes.
-        "cut_at_commit" => &[(BudgetKind::Timeout, 2)],
+        "truncate_to_high_watermark" => &[(BudgetKind::Timeout, 2)],
         // A follower must be removed from the ISR, and then its leader must time out.
-        "unclean" => &[(BudgetKind::Timeout, 4)],
+        "unclean_election" => &[(BudgetKind::Timeout, 4)],
         _ => &[],
     }
 }

@@ -23,7 +23,7 @@ const MAX_STATES: u32 = 200_000;
 const KEY: Key = Key(0);
 
 /// The parameter that makes clients retry.
-const RETRY_PARAM: &str = "repeat";
+const RETRY_PARAM: &str = "retry_writes";
 
 /// A sequence of requests as (client, node, command).
 type Workload = [(u8, u8, Command)];

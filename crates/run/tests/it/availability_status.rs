@@ -332,7 +332,10 @@ fn idle_cluster_with(protocol: &str, params: &[(&str, &str)]) -> Run {
 /// more.
 #[test]
 fn repair_includes_replicas_that_primary_requires() {
-    let mut run = idle_cluster_with("primary", &[("voters", "nobody"), ("min", "1")]);
+    let mut run = idle_cluster_with(
+        "primary_backup",
+        &[("voters", "none"), ("min_replicas", "1")],
+    );
     let kill_all: Vec<Action> = nodes(1..=3).map(Action::Kill).collect();
     assert_eq!(
         diagnosis_after(&mut run, &kill_all),
@@ -344,7 +347,7 @@ fn repair_includes_replicas_that_primary_requires() {
 /// diagnosis.
 #[test]
 fn diagnosis_is_refreshed_when_followers_rejoin() {
-    let mut run = idle_cluster_with("insync", &[]);
+    let mut run = idle_cluster_with("kafka_isr", &[]);
     let followers = || nodes(2..=3);
     let kill: Vec<Action> = followers().map(Action::Kill).collect();
     diagnosis_after(&mut run, &kill);

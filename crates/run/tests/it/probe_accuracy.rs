@@ -291,7 +291,14 @@ fn assert_accurate_for(setups: &[Setup]) {
 #[test]
 fn diagnosis_is_accurate_with_random_parameters() {
     let protocols = [
-        "vote", "paxos", "raft", "insync", "primary", "zab", "pbft", "lock",
+        "vote",
+        "paxos",
+        "raft",
+        "kafka_isr",
+        "primary_backup",
+        "zab",
+        "pbft",
+        "lock",
     ];
     assert_accurate("any settings", tier::scaled(24, 160), |seed, _| {
         let protocol = protocols[seed as usize % protocols.len()];
@@ -336,8 +343,11 @@ fn diagnosis_is_accurate_for_leader_based_protocols() {
 #[test]
 fn diagnosis_is_accurate_for_primary_backup() {
     assert_accurate_for(&[
-        ("primary", &[("voters", "watchers"), ("min", "1")]),
-        ("primary", &[("voters", "nodes")]),
-        ("insync", &[("min", "2")]),
+        (
+            "primary_backup",
+            &[("voters", "sentinels"), ("min_replicas", "1")],
+        ),
+        ("primary_backup", &[("voters", "nodes")]),
+        ("kafka_isr", &[("min_insync_replicas", "2")]),
     ]);
 }

@@ -29,7 +29,14 @@ fn gauge_advances_one_vote_at_a_time() {
     // The register's gauge switches from replies to replicas. PBFT and broadcast nodes count their
     // own vote together with another's. The chain counts blocks, and the lock and the queue have no
     // gauge.
-    let excluded = ["register", "pbft", "broadcast", "chain", "lock", "queue"];
+    let excluded = [
+        "register",
+        "pbft",
+        "broadcast",
+        "blockchain",
+        "lock",
+        "queue",
+    ];
     let protocols = PROTOCOLS.iter().filter(|(id, ..)| !excluded.contains(id));
     for (protocol, ..) in protocols {
         for (id, _, scenario) in catalog::default_presets(protocol) {

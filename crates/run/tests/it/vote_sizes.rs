@@ -155,7 +155,7 @@ fn invalid_parameters_are_rejected_with_explanation() {
     let cases: [(&str, ParamValue, &str); 6] = [
         ("nodes", number(0), "1 to 101"),
         ("nodes", number(102), "1 to 101"),
-        ("patience_ms", number(5), "20 to "),
+        ("timeout_ms", number(5), "20 to "),
         ("votes", number(9), "1 to 7"),
         (
             "mode",

@@ -40,7 +40,7 @@ pub fn vote(mode: &str, nodes: u32) -> Scenario {
 
 /// Returns a fault-free scenario with the protocol's default parameters and one write.
 pub fn default_for_protocol(protocol: &str) -> Scenario {
-    if protocol == "own" {
+    if protocol == "python" {
         return default_scripted_scenario();
     }
     Scenario {
@@ -63,7 +63,7 @@ fn default_scripted_scenario() -> Scenario {
         action: read,
     };
     Scenario {
-        protocol: "own".to_owned(),
+        protocol: "python".to_owned(),
         params: Params::new(),
         clients: ClientSettings {
             count: 2,

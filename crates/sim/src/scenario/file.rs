@@ -10,8 +10,9 @@ use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::localized::LocalizedString;
 use quorate_core::msg;
+use quorate_protocols::aliases::{self, IdForm};
 use quorate_protocols::params::Params;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::assertions::{Assertions, validate_assertions, validate_statuses};
 use super::catalog::EMBEDDED_SCENARIOS;
@@ -33,7 +34,7 @@ const MAX_NAMES: usize = 100;
 /// A scenario with its description and expected outcome. Omitted fields have their defaults.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(deny_unknown_fields)]
+#[serde(remote = "Self", deny_unknown_fields)]
 #[cfg_attr(feature = "schema", schemars(title = "A scenario for Quorate", transform = schema::deny_null))]
 pub struct ScenarioFile {
     /// The version of the file format.
@@ -90,6 +91,26 @@ pub struct ScenarioFile {
     pub question: Option<Quiz>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expect: Option<Expectations>,
+}
+
+impl Serialize for ScenarioFile {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        ScenarioFile::serialize(self, serializer)
+    }
+}
+
+// `remote = "Self"` turns the derived code into inherent functions, which these impls wrap.
+impl<'de> Deserialize<'de> for ScenarioFile {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let mut file = ScenarioFile::deserialize(deserializer)?;
+        aliases::convert(
+            IdForm::Current,
+            &mut file.protocol,
+            &mut file.params,
+            &mut file.disabled_rules,
+        );
+        Ok(file)
+    }
 }
 
 /// How the page arranges the cluster.

@@ -13,8 +13,9 @@ pub mod tree;
 pub mod validate;
 
 use quorate_core::ids::Micros;
-use quorate_protocols::params::Params;
-use serde::{Deserialize, Serialize};
+use quorate_protocols::aliases::{self, IdForm};
+use quorate_protocols::params::{ParamValue, Params};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::action::TimedAction;
 use crate::delay::Delay;
@@ -32,7 +33,7 @@ pub const SEEDED_SELECTION_SINCE: u16 = 2;
 
 /// The input of a run. Equal scenarios produce identical runs.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[serde(deny_unknown_fields)]
+#[serde(remote = "Self", deny_unknown_fields)]
 pub struct Scenario {
     /// The format version. A scenario within a lesson may omit it; it is then 0 until the lesson's
     /// version is filled in.
@@ -57,7 +58,39 @@ pub struct Scenario {
     pub plan: Vec<TimedAction>,
 }
 
+impl Serialize for Scenario {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        Scenario::serialize(self, serializer)
+    }
+}
+
+// `remote = "Self"` turns the derived code into inherent functions, which these impls wrap.
+impl<'de> Deserialize<'de> for Scenario {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let mut scenario = Scenario::deserialize(deserializer)?;
+        scenario.convert_ids(IdForm::Current);
+        Ok(scenario)
+    }
+}
+
 impl Scenario {
+    /// Converts the ids of the protocol, parameters and rules to their current or former form.
+    pub fn convert_ids(&mut self, form: IdForm) {
+        aliases::convert(
+            form,
+            &mut self.protocol,
+            &mut self.params,
+            &mut self.disabled_rules,
+        );
+    }
+
+    /// Sets a parameter whose id and value come from the user, and may be in their former form.
+    pub fn set_param(&mut self, id: &str, value: ParamValue) {
+        let mut param = Params::from([(id.to_owned(), value)]);
+        aliases::convert(IdForm::Current, &mut self.protocol, &mut param, &mut []);
+        self.params.extend(param);
+    }
+
     /// Returns whether both scenarios produce the same run up to and including `time`.
     pub fn is_same_until(&self, time: Micros, other: &Scenario) -> bool {
         let prefix_len = |scenario: &Scenario| {

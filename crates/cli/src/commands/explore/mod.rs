@@ -43,7 +43,7 @@ fn check_scenario(args: &Args, out: &mut dyn Write) -> Result<Status> {
     let mut scenario = args.target.read_scenario(Lang::En)?.scenario();
     for (key, value) in &args.set {
         let value = ParamValue::from_input(value);
-        scenario.params.insert(key.clone(), value);
+        scenario.set_param(key, value);
     }
     let protocol =
         build_protocol(&scenario).map_err(|message| args.target.error(&message, Lang::En))?;

@@ -71,8 +71,9 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     let bar = progress::bar(args.seeds.count().saturating_mul(sweep_count), "runs");
     for assignment in assignments {
         if let Some(Assignment { parameter, value }) = &assignment {
-            let params = &mut sweep.scenario.params;
-            params.insert(parameter.clone(), ParamValue::Number(*value));
+            sweep
+                .scenario
+                .set_param(parameter, ParamValue::Number(*value));
         }
         let totals = pool
             .install(|| run_seeds(&sweep, args.seeds, &bar))

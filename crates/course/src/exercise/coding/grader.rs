@@ -27,7 +27,7 @@ const WORK_PER_SLICE: u64 = 1_000;
 const SAMPLE_INTERVAL: Micros = Micros::from_millis(50);
 
 /// The scenario parameter that makes clients retry.
-const RETRY_PARAM: &str = "repeat";
+const RETRY_PARAM: &str = "retry_writes";
 
 /// The result of grading a program.
 #[derive(Clone, PartialEq, Debug)]

@@ -166,7 +166,7 @@ fn targets() -> Vec<Target> {
     }
     for &(protocol, ..) in PROTOCOLS {
         // Random parameters can make these unsafe by design, such as with disjoint quorums.
-        if matches!(protocol, "vote" | "register" | "own") {
+        if matches!(protocol, "vote" | "register" | "python") {
             continue;
         }
         let target = Target::new(protocol, (8, 60), move |seed| {
@@ -188,7 +188,7 @@ fn correct_protocols_survive_random_faults() {
 #[test]
 fn every_built_in_protocol_has_a_target_that_requires_liveness() {
     let targets = targets();
-    for &(protocol, ..) in PROTOCOLS.iter().filter(|(id, ..)| *id != "own") {
+    for &(protocol, ..) in PROTOCOLS.iter().filter(|(id, ..)| *id != "python") {
         let is_covered = targets.iter().any(|target| {
             target.protocol == protocol && matches!(target.liveness, Liveness::Required)
         });

@@ -56,13 +56,13 @@ fn defects() -> Vec<Defect> {
         vote(Coordinator, "forget_on_restart", &[0]),
         vote(Peer, "forget_on_restart", &[0]),
         vote(Leaderless, "forget_on_restart", &[0]),
-        vote(Coordinator, "believe_leaders", &[0]),
+        vote(Coordinator, "unelected_leader", &[0]),
 
-        register_rule("short_write", &[0, 3]),
-        register_rule("first_answer", &[0]),
-        register_rule("no_choosing", &[0, 1]),
-        register_rule("partial_failed", &[0]),
-        register_rule("no_check", &[4]),
+        register_rule("write_quorum_minus_one", &[0, 3]),
+        register_rule("first_reply", &[0]),
+        register_rule("no_version_comparison", &[0, 1]),
+        register_rule("partial_write_fails", &[0]),
+        register_rule("no_version_check", &[4]),
         weak_register("disjoint quorums", Register { read_quorum: 1, write_quorum: 2, ..atomic }, &[1]),
         weak_register("no write-back", Register { write_back: false, ..atomic }, &[0]),
         weak_register("no write-back, W = N", Register { write_back: false, write_quorum: 3, ..atomic }, &[2]),
@@ -73,36 +73,36 @@ fn defects() -> Vec<Defect> {
 
         paxos(Decrees::Single, majority, "forget_promise", ALL, 2_100, &[3, 40, 286]),
         paxos(Decrees::Multi, majority, "forget_promise", ALL, 700, &[0, 12, 34]),
-        paxos(Decrees::Single, majority, "ignore_learnt", ALL, 1_500, &[40, 684]),
-        paxos(Decrees::Multi, majority, "ignore_learnt", ALL, 500, &[0, 11]),
-        paxos(Decrees::Single, majority, "quorums_apart", ALL, 150, &[0, 17, 55]),
-        paxos(Decrees::Multi, majority, "quorums_apart", ALL, 50, &[0, 1]),
-        paxos(Decrees::Single, sizes, "quorums_apart", LOST_AND_REPLACED, 450, &[0, 132]),
-        paxos(Decrees::Multi, sizes, "quorums_apart", LOST, 150, &[0]),
-        paxos(Decrees::Single, grid, "quorums_apart", LOST, 450, &[1]),
-        paxos(Decrees::Multi, grid, "quorums_apart", LOST_AND_REPLACED, 150, &[0, 23]),
-        paxos(Decrees::Single, weighted, "quorums_apart", LOST_AND_REPLACED, 450, &[0, 12]),
-        paxos(Decrees::Multi, weighted, "quorums_apart", LOST, 150, &[0]),
+        paxos(Decrees::Single, majority, "ignore_accepted_values", ALL, 1_500, &[40, 684]),
+        paxos(Decrees::Multi, majority, "ignore_accepted_values", ALL, 500, &[0, 11]),
+        paxos(Decrees::Single, majority, "disjoint_quorums", ALL, 150, &[0, 17, 55]),
+        paxos(Decrees::Multi, majority, "disjoint_quorums", ALL, 50, &[0, 1]),
+        paxos(Decrees::Single, sizes, "disjoint_quorums", LOST_AND_REPLACED, 450, &[0, 132]),
+        paxos(Decrees::Multi, sizes, "disjoint_quorums", LOST, 150, &[0]),
+        paxos(Decrees::Single, grid, "disjoint_quorums", LOST, 450, &[1]),
+        paxos(Decrees::Multi, grid, "disjoint_quorums", LOST_AND_REPLACED, 150, &[0, 23]),
+        paxos(Decrees::Single, weighted, "disjoint_quorums", LOST_AND_REPLACED, 450, &[0, 12]),
+        paxos(Decrees::Multi, weighted, "disjoint_quorums", LOST, 150, &[0]),
 
         // Clients observe this one only once in several thousand runs.
-        raft("count_old_terms", &[3, 5], unstable_leader, 300, &[4_686]),
+        raft("commit_old_terms", &[3, 5], unstable_leader, 300, &[4_686]),
         raft("forget_vote", &[3], competing_candidates, 300, &[5, 33, 54, 187]),
         raft("no_log_check", &[5], unstable_or_outvoted, 100, &[0]),
-        raft("change_uncommitted", &[4], early_membership_change, 300, &[2, 13, 16]),
-        raft("trust_lease", &[3], slow_leader_clock, 300, &[53]),
+        raft("early_membership_change", &[4], early_membership_change, 300, &[2, 13, 16]),
+        raft("ignore_clock_drift", &[3], slow_leader_clock, 300, &[53]),
 
-        // The rules of PBFT and Bracha's broadcast, and `rejoin_at_commit`, take a coordinated
+        // The rules of PBFT and Bracha's broadcast, and `rejoin_at_high_watermark`, take a coordinated
         // attack. The model checker finds those in `known_bugs`.
-        variants("insync", "unclean", &[0]),
-        variants("insync", "cut_at_commit", &[16]),
-        variants("primary", "vote_twice", &[11, 50]),
-        variants("primary", "vote_for_anyone", &[0]),
+        variants("kafka_isr", "unclean_election", &[0]),
+        variants("kafka_isr", "truncate_to_high_watermark", &[16]),
+        variants("primary_backup", "vote_twice", &[11, 50]),
+        variants("primary_backup", "vote_for_anyone", &[0]),
         variants("zab", "skip_sync", &[3, 26, 34]),
         variants("zab", "ignore_zxid", &[0, 4]),
-        variants("chain", "unchecked", &[0]),
-        variants("chain", "half", &[0, 16]),
+        variants("blockchain", "skip_validation", &[0]),
+        variants("blockchain", "half_stake_quorum", &[0, 16]),
         variants("lock", "no_fencing", &[0]),
-        variants("queue", "forgetful", &[0]),
+        variants("queue", "no_deduplication", &[0]),
     ]
 }
 
@@ -117,9 +117,9 @@ fn pinned_seeds_expose_every_defect() {
 #[test]
 fn redundant_register_rules_violate_nothing() {
     for (read_quorum, write_quorum, rule) in [
-        (3, 2, "short_write"),
-        (1, 3, "first_answer"),
-        (1, 3, "no_choosing"),
+        (3, 2, "write_quorum_minus_one"),
+        (1, 3, "first_reply"),
+        (1, 3, "no_version_comparison"),
     ] {
         let config = Register {
             read_quorum,
@@ -201,7 +201,7 @@ fn vote(mode: vote::Mode, rule: &str, pinned: &'static [u64]) -> Defect {
     let config = vote::Config {
         disabled: vote::DisabledRules {
             count_replies_only: rule == "count_replies_only",
-            trust_leader_claims: rule == "believe_leaders",
+            trust_leader_claims: rule == "unelected_leader",
             forget_on_restart: rule == "forget_on_restart",
         },
         ..vote_config(mode, 5)
@@ -226,11 +226,11 @@ fn short_timeout_register() -> Register {
 
 fn register_rules(disabled: &str) -> register::DisabledRules {
     register::DisabledRules {
-        short_write: disabled == "short_write",
-        trust_first_reply: disabled == "first_answer",
-        ignore_versions: disabled == "no_choosing",
-        report_partial_as_failed: disabled == "partial_failed",
-        skip_version_check: disabled == "no_check",
+        short_write: disabled == "write_quorum_minus_one",
+        trust_first_reply: disabled == "first_reply",
+        ignore_versions: disabled == "no_version_comparison",
+        report_partial_as_failed: disabled == "partial_write_fails",
+        skip_version_check: disabled == "no_version_check",
     }
 }
 
@@ -285,10 +285,10 @@ fn paxos(
     pinned: &'static [u64],
 ) -> Defect {
     let mut config = paxos_config(5, system);
-    config.quorums.allow_disjoint = rule == "quorums_apart";
+    config.quorums.allow_disjoint = rule == "disjoint_quorums";
     config.disabled = paxos::DisabledRules {
         forget_promise: rule == "forget_promise",
-        ignore_accepted: rule == "ignore_learnt",
+        ignore_accepted: rule == "ignore_accepted_values",
     };
     let run = move |seed| {
         assert_answered(match decrees {
@@ -314,11 +314,11 @@ fn raft(
     pinned: &'static [u64],
 ) -> Defect {
     let disabled_rules = raft::DisabledRules {
-        commit_old_terms: rule == "count_old_terms",
+        commit_old_terms: rule == "commit_old_terms",
         forget_vote: rule == "forget_vote",
         no_log_check: rule == "no_log_check",
-        early_reconfig: rule == "change_uncommitted",
-        ignore_clock_drift: rule == "trust_lease",
+        early_reconfig: rule == "early_membership_change",
+        ignore_clock_drift: rule == "ignore_clock_drift",
     };
     let read_mode = if disabled_rules.ignore_clock_drift {
         ReadMode::Lease

@@ -54,7 +54,7 @@ fn disk_loss_violates_properties_without_panicking() {
 /// only one NEW-VIEW message, even if more VIEW-CHANGE messages arrive later.
 #[test]
 fn lagging_pbft_primary_starts_its_view_once() {
-    let scenario = scenario_with("pbft", &[("kept", "1")]);
+    let scenario = scenario_with("pbft", &[("retained_slots", "1")]);
     let protocol = build_protocol(&scenario).expect("the scenario is valid");
     let [old_primary, next_primary, backup] = [0, 1, 2].map(NodeId);
     let write = |client, node| Action::Request {

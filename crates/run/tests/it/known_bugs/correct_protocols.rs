@@ -47,7 +47,7 @@ fn register() {
 /// One client writes twice and then reads. One message may be duplicated.
 #[test]
 fn register_in_order() {
-    let params = [("read", "1"), ("write", "2"), ("ask_first", "no")];
+    let params = [("read", "1"), ("write", "2"), ("read_before_write", "no")];
     let case = small_cluster("register", 2, &params)
         .write(0, 0, 4)
         .write(0, 0, 7)
@@ -70,7 +70,7 @@ fn multi_paxos() {
 
 #[test]
 fn raft() {
-    let case = two_writers("raft", &[("timers", "spread")]);
+    let case = two_writers("raft", &[("timers", "staggered")]);
     let case = case.properties(&["one_leader", "survival"]);
     case.budget(BudgetKind::Timeout, 2).assert_holds(13);
 }

@@ -8,11 +8,11 @@ use crate::known_bugs::harness::{CheckCase, small_cluster};
 /// takes over.
 #[test]
 fn unclean_election_loses_committed_write() {
-    let correct = small_cluster("insync", 2, &[])
+    let correct = small_cluster("kafka_isr", 2, &[])
         .write(0, 0, 4)
         .properties(&["survival"])
         .budget(BudgetKind::Timeout, 4);
-    let buggy = correct.clone().disable_rule("unclean");
+    let buggy = correct.clone().disable_rule("unclean_election");
     buggy.assert_counterexample("survival", 9, &correct);
 }
 
@@ -31,12 +31,12 @@ fn rejoining_isr_too_early_violates_agreement() {
 /// of them truncates the write on following the new leader, and then becomes leader itself.
 #[test]
 fn truncating_to_high_watermark_violates_agreement() {
-    let correct = small_cluster("insync", 3, &[])
+    let correct = small_cluster("kafka_isr", 3, &[])
         .write(0, 0, 4)
         .write(1, 2, 9)
         .start(99)
         .properties(&["agreement"])
         .budget(BudgetKind::Timeout, 2);
-    let buggy = correct.clone().disable_rule("cut_at_commit");
+    let buggy = correct.clone().disable_rule("truncate_to_high_watermark");
     buggy.assert_counterexample("agreement", 10, &correct);
 }

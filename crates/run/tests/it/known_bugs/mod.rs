@@ -28,11 +28,11 @@ use quorate_sim::scenario::catalog::EMBEDDED_SCENARIOS;
 fn every_rule_has_a_counterexample_test() {
     let files = [
         ("broadcast", include_str!("bracha.rs")),
-        ("chain", include_str!("nakamoto.rs")),
-        ("insync", include_str!("kafka_isr.rs")),
+        ("blockchain", include_str!("nakamoto.rs")),
+        ("kafka_isr", include_str!("kafka_isr.rs")),
         ("lock", include_str!("fenced_lock.rs")),
         ("paxos", include_str!("paxos.rs")),
-        ("primary", include_str!("primary_backup.rs")),
+        ("primary_backup", include_str!("primary_backup.rs")),
         ("pbft", include_str!("pbft.rs")),
         ("queue", include_str!("queue.rs")),
         ("raft", include_str!("raft.rs")),

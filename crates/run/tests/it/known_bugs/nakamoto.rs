@@ -7,11 +7,11 @@ use crate::known_bugs::harness::{CheckCase, small_cluster};
 /// The same payment is included in two consecutive blocks.
 #[test]
 fn unvalidated_payment_is_spent_twice() {
-    let correct = small_cluster("chain", 2, &[])
+    let correct = small_cluster("blockchain", 2, &[])
         .write(0, 0, 4)
         .properties(&["spent_once"])
         .budget(BudgetKind::Timeout, 3);
-    let buggy = correct.clone().disable_rule("unchecked");
+    let buggy = correct.clone().disable_rule("skip_validation");
     buggy.assert_counterexample("spent_once", 3, &correct);
 }
 

@@ -27,15 +27,15 @@ fn forgetful_acceptor_loses_chosen_value() {
 #[test]
 fn ignoring_accepted_values_loses_chosen_value() {
     let correct = two_writers(3, &[]);
-    let buggy = correct.clone().disable_rule("ignore_learnt");
+    let buggy = correct.clone().disable_rule("ignore_accepted_values");
     buggy.assert_counterexample("survival", 8, &correct);
 }
 
 /// Among four nodes, quorums of 2 and 2 can be disjoint, but quorums of 3 and 2 always intersect.
 #[test]
 fn disjoint_quorums_lose_chosen_value() {
-    let sizes = |q1, q2| two_writers(4, &[("quorums", "sizes"), ("q1", q1), ("q2", q2)]);
-    let buggy = sizes("2", "2").disable_rule("quorums_apart");
+    let sizes = |q1, q2| two_writers(4, &[("quorums", "flexible"), ("q1", q1), ("q2", q2)]);
+    let buggy = sizes("2", "2").disable_rule("disjoint_quorums");
     buggy.assert_counterexample("survival", 5, &sizes("3", "2"));
 }
 

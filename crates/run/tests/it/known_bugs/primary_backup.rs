@@ -7,7 +7,7 @@ use crate::known_bugs::harness::small_cluster;
 /// Two replicas campaign in the same term, and each gets two votes.
 #[test]
 fn voting_twice_elects_two_leaders() {
-    let correct = small_cluster("primary", 3, &[])
+    let correct = small_cluster("primary_backup", 3, &[])
         .properties(&["one_leader"])
         .budget(BudgetKind::Timeout, 4);
     let buggy = correct.clone().disable_rule("vote_twice");
@@ -17,7 +17,7 @@ fn voting_twice_elects_two_leaders() {
 /// Node 2 has an acknowledged write, but votes for node 3, which lacks it.
 #[test]
 fn voting_for_stale_replica_loses_write() {
-    let correct = small_cluster("primary", 3, &[("waits_for", "1")])
+    let correct = small_cluster("primary_backup", 3, &[("required_acks", "1")])
         .write(0, 0, 4)
         .properties(&["survival"])
         .start(99)
@@ -29,7 +29,7 @@ fn voting_for_stale_replica_loses_write() {
 /// Every node has x = 4. One loses its disk and restarts before its failure is detected.
 #[test]
 fn fully_replicated_write_survives_disk_loss() {
-    small_cluster("primary", 3, &[("waits_for", "2")])
+    small_cluster("primary_backup", 3, &[("required_acks", "2")])
         .write(0, 0, 4)
         .start(400)
         .properties(&["survival"])

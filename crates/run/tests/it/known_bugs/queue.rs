@@ -11,6 +11,6 @@ fn redelivery_without_deduplication_runs_job_twice() {
         .write(0, 2, 4)
         .properties(&["once"])
         .budget(BudgetKind::Timeout, 3);
-    let buggy = correct.clone().disable_rule("forgetful");
+    let buggy = correct.clone().disable_rule("no_deduplication");
     buggy.assert_counterexample("once", 6, &correct);
 }

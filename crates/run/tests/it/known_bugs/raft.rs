@@ -6,7 +6,7 @@ use crate::known_bugs::harness::{CheckCase, small_cluster};
 
 /// Three nodes, and client A writes at node 1.
 fn one_writer(params: &[(&str, &str)]) -> CheckCase {
-    small_cluster("raft", 3, &[("timers", "spread")])
+    small_cluster("raft", 3, &[("timers", "staggered")])
         .write(0, 0, 4)
         .with_params(params)
 }

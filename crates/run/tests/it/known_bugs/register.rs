@@ -36,24 +36,28 @@ fn partial_write_reported_as_failed_becomes_visible() {
         .read(0, 1)
         .budget(BudgetKind::Timeout, 4)
         .properties(LINEARIZABLE);
-    let buggy = correct.clone().disable_rule("partial_failed");
+    let buggy = correct.clone().disable_rule("partial_write_fails");
     buggy.assert_counterexample("linearizable", 14, &correct);
 }
 
 #[test]
 fn last_write_wins_loses_update() {
-    let buggy = small_cluster("register", 2, &[("versions", "clock"), ("ask_first", "no")])
-        .write(0, 1, 4)
-        .write(1, 0, 7)
-        .read(1, 0)
-        .properties(LINEARIZABLE);
-    let correct = buggy.clone().with_param("ask_first", "yes");
+    let buggy = small_cluster(
+        "register",
+        2,
+        &[("versions", "clock"), ("read_before_write", "no")],
+    )
+    .write(0, 1, 4)
+    .write(1, 0, 7)
+    .read(1, 0)
+    .properties(LINEARIZABLE);
+    let correct = buggy.clone().with_param("read_before_write", "yes");
     buggy.assert_counterexample("linearizable", 15, &correct);
 }
 
 #[test]
 fn sloppy_quorum_allows_stale_read() {
-    let buggy = small_cluster("register", 2, &[("copies", "1"), ("sloppy", "yes")])
+    let buggy = small_cluster("register", 2, &[("replicas", "1"), ("sloppy", "yes")])
         .write(0, 1, 4)
         .read(1, 0)
         .budget(BudgetKind::Timeout, 2)
@@ -65,21 +69,21 @@ fn sloppy_quorum_allows_stale_read() {
 #[test]
 fn acknowledging_write_early_allows_stale_read() {
     let correct = write_then_read(3, &[]);
-    let buggy = correct.clone().disable_rule("short_write");
+    let buggy = correct.clone().disable_rule("write_quorum_minus_one");
     buggy.assert_counterexample("linearizable", 10, &correct);
 }
 
 #[test]
 fn returning_first_reply_allows_stale_read() {
     let correct = write_then_read(3, &[]).max_states(1_000_000);
-    let buggy = correct.clone().disable_rule("first_answer");
+    let buggy = correct.clone().disable_rule("first_reply");
     buggy.assert_counterexample("linearizable", 10, &correct);
 }
 
 #[test]
 fn ignoring_versions_on_read_allows_stale_read() {
     let correct = write_then_read(3, &[]);
-    let buggy = correct.clone().disable_rule("no_choosing");
+    let buggy = correct.clone().disable_rule("no_version_comparison");
     buggy.assert_counterexample("linearizable", 12, &correct);
 }
 
@@ -88,13 +92,13 @@ fn missing_version_check_lets_old_write_win() {
     let correct = small_cluster(
         "register",
         2,
-        &[("read", "1"), ("write", "2"), ("ask_first", "no")],
+        &[("read", "1"), ("write", "2"), ("read_before_write", "no")],
     )
     .write(0, 0, 4)
     .write(0, 0, 7)
     .read(0, 1)
     .budget(BudgetKind::Duplicate, 1)
     .properties(LINEARIZABLE);
-    let buggy = correct.clone().disable_rule("no_check");
+    let buggy = correct.clone().disable_rule("no_version_check");
     buggy.assert_counterexample("linearizable", 17, &correct);
 }

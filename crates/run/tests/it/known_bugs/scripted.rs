@@ -43,7 +43,7 @@ fn check_student_programs(dir: &str, has_bug: bool) {
         let name = path.display().to_string();
         let program = read_repo_file(path);
         let is_single_server = program.contains("one server");
-        let mut scenario = default_for_protocol("own");
+        let mut scenario = default_for_protocol("python");
         scenario.clients.count = 2;
         let program = ParamValue::Text(program);
         scenario.params.insert("program".to_owned(), program);

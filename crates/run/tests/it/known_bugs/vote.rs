@@ -28,7 +28,7 @@ fn majority_of_replies_violates_safety() {
 #[test]
 fn self_declared_leaders_lose_committed_value() {
     let correct = two_writers(3, "coordinator").budget(BudgetKind::Timeout, 2);
-    let buggy = correct.clone().disable_rule("believe_leaders");
+    let buggy = correct.clone().disable_rule("unelected_leader");
     buggy.assert_counterexample("survival", 5, &correct);
 }
 

@@ -92,7 +92,7 @@ fn believe_leaders_has_counterexample() {
     check(
         "coordinator",
         3,
-        "believe_leaders",
+        "unelected_leader",
         &[(PropertyId::Survival, 5)],
     );
 }

@@ -62,7 +62,7 @@ fn counterexamples_replay_in_simulator() {
         ("leaderless", 4, "count_replies_only", 2),
         ("peer", 3, "forget_on_restart", 1),
         ("coordinator", 3, "forget_on_restart", 1),
-        ("coordinator", 3, "believe_leaders", 1),
+        ("coordinator", 3, "unelected_leader", 1),
     ];
     let limits = Limits {
         depth: DEPTH,

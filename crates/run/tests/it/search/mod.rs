@@ -145,15 +145,15 @@ fn search_finds_majority_of_replies_bug() {
 #[test]
 fn search_finds_forgotten_raft_vote() {
     let rule = &["forget_vote"];
-    let buggy = two_writers("raft", 3, &[("timers", "spread")], rule);
+    let buggy = two_writers("raft", 3, &[("timers", "staggered")], rule);
     assert_counterexample(&buggy, Micros::ZERO, PropertyId::OneLeader, 8);
 }
 
 #[test]
 #[ignore = "soak"]
 fn default_search_finds_disabled_isr_rules() {
-    for (rule, nodes) in [("unclean", 2), ("cut_at_commit", 3)] {
-        let buggy = two_writers("insync", nodes, &[], &[rule]);
+    for (rule, nodes) in [("unclean_election", 2), ("truncate_to_high_watermark", 3)] {
+        let buggy = two_writers("kafka_isr", nodes, &[], &[rule]);
         let from = millis(499);
         let job = SearchJob::for_scenario(&buggy, from).expect("the scenario is valid");
         let mut search = CounterexampleSearch::new(job).expect("the job is valid");
@@ -192,7 +192,7 @@ fn search_checks_linearizability_if_guaranteed() {
 #[test]
 fn default_search_finds_new_old_inversion() {
     let mut scenario = catalog::default_for_protocol("register");
-    for (name, value) in [("nodes", 3), ("copies", 3), ("read", 2), ("write", 2)] {
+    for (name, value) in [("nodes", 3), ("replicas", 3), ("read", 2), ("write", 2)] {
         scenario
             .params
             .insert(name.to_owned(), ParamValue::Number(value));

@@ -106,7 +106,7 @@ fn overlay_uses_quorum_sizes_of_run() {
     assert!(picker_of(&user.session).is_none());
     // Kafka's in-sync replica set has no fixed quorum size, so there is nothing to show.
     user.dispatch(Intent::OpenScenario(Rc::new(
-        catalog::default_for_protocol("insync"),
+        catalog::default_for_protocol("kafka_isr"),
     )));
     user.press_keys(&["o"]);
     assert_eq!(user.toast_key(), Some(key!("intersection.no_quorums")));

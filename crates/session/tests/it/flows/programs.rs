@@ -207,7 +207,7 @@ fn task_rejects_starter_code_and_accepts_solution() {
 
 #[test]
 fn worker_failure_does_not_stop_other_searches() {
-    let mut scenario = catalog::default_for_protocol("own");
+    let mut scenario = catalog::default_for_protocol("python");
     scenario
         .params
         .insert("nodes".to_owned(), ParamValue::Number(1));

@@ -10,6 +10,7 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_protocols::aliases::IdForm;
 use quorate_protocols::params::{ParamValue, Params};
 use serde::{Deserialize, Serialize};
 
@@ -98,10 +99,12 @@ fn encode_base64(bytes: Vec<u8>) -> String {
 }
 
 fn packed(scenario: &Scenario) -> (PackedScenario, PackedMix) {
+    let mut scenario = scenario.clone();
+    scenario.convert_ids(IdForm::Former);
     let mut last = 0;
     let packed = PackedScenario {
         version: scenario.version,
-        protocol: scenario.protocol.clone(),
+        protocol: scenario.protocol,
         params: scenario
             .params
             .iter()
@@ -113,7 +116,7 @@ fn packed(scenario: &Scenario) -> (PackedScenario, PackedMix) {
                 (id.clone(), value)
             })
             .collect(),
-        disabled_rules: scenario.disabled_rules.clone(),
+        disabled_rules: scenario.disabled_rules,
         seed: scenario.seed,
         network: scenario.network,
         clients: PackedClients {
@@ -196,7 +199,7 @@ fn scenario(packed: PackedScenario, mix: PackedMix) -> Result<Scenario, Localize
     // `collect` would pull another instantiation of the sort routine into the wasm bundle.
     let mut params = Params::new();
     params.extend(packed.params.into_iter().map(|(id, v)| (id, unpack(v))));
-    Ok(Scenario {
+    let mut scenario = Scenario {
         version: packed.version,
         protocol: packed.protocol,
         params,
@@ -213,7 +216,9 @@ fn scenario(packed: PackedScenario, mix: PackedMix) -> Result<Scenario, Localize
             keys: mix.keys,
         },
         plan,
-    })
+    };
+    scenario.convert_ids(IdForm::Current);
+    Ok(scenario)
 }
 
 #[cfg(test)]
