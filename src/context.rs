@@ -61,9 +61,9 @@ pub(crate) struct ButtonProps {
 
 #[component]
 pub(crate) fn Button(props: &ButtonProps) -> Html {
-    let page = use_app_context();
+    let context = use_app_context();
     let onclick: Option<Callback<MouseEvent>> =
-        (!props.disabled).then(|| page.callback(props.intent.clone()));
+        (!props.disabled).then(|| context.callback(props.intent.clone()));
     html! {
         <button type="button" class={props.class.clone()} data-testid={&props.id}
             title={props.hint.clone().or_else(|| props.label.clone())} aria-label={props.label.clone()}

@@ -64,7 +64,8 @@ pub struct PresentationState {
     pub position: SavedPosition,
     /// Lines of text for a slide that has no run: the quorum intersection or the closing slide.
     pub replacement_text: Option<Vec<String>>,
-    pub index: Micros,
+    /// The simulated time that the audience sees.
+    pub time: Micros,
     pub blacked_out: bool,
     pub lang: Lang,
     /// When the presentation started, in milliseconds since the Unix epoch.
@@ -208,11 +209,11 @@ impl Component for SpeakerWindow {
     }
 
     fn view(&self, _: &Context<Self>) -> Html {
-        let page = AppContext {
+        let context = AppContext {
             lang: self.lang,
             on_intent: Callback::noop(),
         };
-        html! { <ContextProvider<AppContext> context={page}>{ self.render_window() }</ContextProvider<AppContext>> }
+        html! { <ContextProvider<AppContext> {context}>{ self.render_window() }</ContextProvider<AppContext>> }
     }
 
     fn rendered(&mut self, _: &Context<Self>, _: bool) {
@@ -236,7 +237,7 @@ impl SpeakerWindow {
             prefs::apply(self.lang, Theme::Dark);
         }
         if let Some(run) = &mut self.run {
-            run.seek_or_simulate(state.index);
+            run.seek_or_simulate(state.time);
         }
         self.state = Some(state);
     }
@@ -290,11 +291,11 @@ impl SpeakerWindow {
         if let Some(lines) = &self.state.as_ref()?.replacement_text {
             return Some(html! { for line in lines { <p>{ inline_markup(line) }</p> } });
         }
-        let shown = PanelData::capture(self.run.as_ref()?, None);
+        let panels = PanelData::capture(self.run.as_ref()?, None);
         let slide = position.lecture_slide();
         let layout = slide.and_then(|slide| slide.layout).unwrap_or_default();
         Some(html! {
-            <StageView handle={self.stage.clone()} stage={shown.cluster} selection={Selection::Nothing}
+            <StageView handle={self.stage.clone()} cluster={panels.cluster} selection={Selection::Nothing}
                 {layout} partitioning=false reduced_motion=false />
         })
     }

@@ -27,17 +27,17 @@ impl App {
     fn describe_selection(&self) -> String {
         let (lang, selection) = (self.session.lang(), self.session.active_run().selection);
         let focused = self.session.active_run().focused();
-        let stage = &focused.panels.cluster;
+        let cluster = &focused.panels.cluster;
         let description = match selection {
             Selection::Node(id) => {
-                let node = stage.nodes.get(id.index());
-                node.map(|node| node_aria_label(node, stage, false, lang))
+                let node = cluster.nodes.get(id.index());
+                node.map(|node| node_aria_label(node, cluster, false, lang))
             }
             Selection::Client(id) => {
-                let client = stage.clients.get(id.index());
+                let client = cluster.clients.get(id.index());
                 client.map(|client| client_aria_label(client, lang))
             }
-            Selection::Message(number) => focused.run().message(number).map(|detail| {
+            Selection::Message(id) => focused.run().message(id).map(|detail| {
                 let (from, to) = (detail.key.from, detail.key.to);
                 let label = render(&detail.view.label, lang);
                 let (from, to) = (peer_name(from, lang), peer_name(to, lang));

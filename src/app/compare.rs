@@ -86,9 +86,9 @@ pub(crate) fn describe_differences(
     other: (&ProtocolInfo, &[String]),
     lang: Lang,
 ) -> String {
-    let ((spec, disabled), (other, other_disabled)) = (side, other);
-    let mut parts = vec![t(lang, spec.name).to_owned()];
-    if spec.id == other.id {
+    let ((protocol, disabled), (other, other_disabled)) = (side, other);
+    let mut parts = vec![t(lang, protocol.name).to_owned()];
+    if protocol.id == other.id {
         let differs = |param: &&ParamSpec| {
             let same = |other_param: &ParamSpec| {
                 other_param.id == param.id && other_param.value == param.value
@@ -97,7 +97,7 @@ pub(crate) fn describe_differences(
             let is_short = !param.hidden && param.kind != ParamKind::Program;
             is_short && !other.params.iter().any(same)
         };
-        for param in spec.params.iter().filter(differs) {
+        for param in protocol.params.iter().filter(differs) {
             parts.push(format!(
                 "{} {}",
                 t(lang, param.name),
@@ -107,9 +107,9 @@ pub(crate) fn describe_differences(
     }
     let is_disabled_only_here = |id: &str| {
         let contains_id = |ids: &[String]| ids.iter().any(|disabled| disabled == id);
-        contains_id(disabled) && !(spec.id == other.id && contains_id(other_disabled))
+        contains_id(disabled) && !(protocol.id == other.id && contains_id(other_disabled))
     };
-    let rules = spec
+    let rules = protocol
         .rules
         .iter()
         .filter(|rule| is_disabled_only_here(rule.id));
@@ -120,15 +120,15 @@ pub(crate) fn describe_differences(
 
 fn format_value(param: &ParamSpec, lang: Lang) -> String {
     match (&param.value, &param.kind) {
-        (ParamValue::Text(word), ParamKind::Choice(choices)) => {
-            let label = choices.iter().find(|(id, _)| id == word);
-            label.map_or(word.clone(), |(_, label)| t(lang, *label).to_owned())
+        (ParamValue::Text(text), ParamKind::Choice(choices)) => {
+            let label = choices.iter().find(|(id, _)| id == text);
+            label.map_or(text.clone(), |(_, label)| t(lang, *label).to_owned())
         }
-        (ParamValue::Text(word), ParamKind::Switch) if word == YES => {
+        (ParamValue::Text(text), ParamKind::Switch) if text == YES => {
             t(lang, key!("compare.on")).into()
         }
         (ParamValue::Text(_), ParamKind::Switch) => t(lang, key!("compare.off")).into(),
-        (ParamValue::Text(word), _) => word.clone(),
+        (ParamValue::Text(text), _) => text.clone(),
         (ParamValue::Number(number), _) => number.to_string(),
     }
 }

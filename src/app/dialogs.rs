@@ -31,10 +31,10 @@ impl App {
     /// Renders the full-size space-time diagram.
     pub(super) fn diagram(&self) -> Html {
         let session = &self.session;
-        let stage = &session.active_run().panels.cluster;
+        let cluster = &session.active_run().panels.cluster;
         html! {
             <DiagramView handle={self.diagram.clone()} stage={self.stage.clone()}
-                nodes={stage.nodes.len()} clients={stage.clients.len()} />
+                nodes={cluster.nodes.len()} clients={cluster.clients.len()} />
         }
     }
 
@@ -42,9 +42,9 @@ impl App {
     pub(super) fn intersection(&self) -> Html {
         let session = &self.session;
         let open = session.active_run().intersection.as_ref();
-        open.map_or_else(Html::default, |overlap| {
+        open.map_or_else(Html::default, |intersection| {
             let run_rules = session.active_run().focused().panels.protocol.intersections.clone();
-            html! { <IntersectionView groups={overlap.picker().clone()} {run_rules} reduced_motion={session.reduced_motion()}
+            html! { <IntersectionView picker={intersection.picker().clone()} {run_rules} reduced_motion={session.reduced_motion()}
                 from_intro={session.active_run().mode.intro().is_some()} /> }
         })
     }
@@ -57,10 +57,10 @@ impl App {
             .comparison
             .second()
             .map(|_| session.active_run().comparison.side());
-        let spec = session.active_run().focused().panels.protocol.clone();
+        let protocol = session.active_run().focused().panels.protocol.clone();
         html! {
             <SideScope {side}>
-                <Settings scenario={session.active_run().focused().base.clone()} {spec} error={session.active_run().param_error.clone()} has_manual_actions={session.active_run().is_modified()} />
+                <Settings scenario={session.active_run().focused().base.clone()} {protocol} error={session.active_run().param_error.clone()} has_manual_actions={session.active_run().is_modified()} />
             </SideScope>
         }
     }
@@ -79,11 +79,11 @@ impl App {
         html! {
             <>
                 <HelpDialog open={*session.modal() == Modal::Help} />
-                <ShareDialog sharing={session.modal().share_state().cloned()} />
+                <ShareDialog state={session.modal().share_state().cloned()} />
                 <BranchesDialog {tree} />
                 { self.files_dialog() }
                 { self.search_dialog() }
-                <SlideList open={*session.modal() == Modal::SlideList} learning={session.active_run().position.clone()} />
+                <SlideList open={*session.modal() == Modal::SlideList} position={session.active_run().position.clone()} />
                 <LectureEditor open={is_editing} lecture={lectures.selected().filter(|_| is_editing).cloned()} slide={lectures.selected_slide()}
                     can_undo={lectures.can_undo()} unsaved={lectures.is_unsaved()}
                     error={session.files().error().cloned().filter(|_| is_editing)} />
@@ -95,26 +95,26 @@ impl App {
 
     /// Renders the captions above the stage.
     pub(super) fn caption(&self) -> Html {
-        html! { <>{ self.task_caption() }{ self.file_caption() }{ self.search_caption() }</> }
+        html! { <>{ self.challenge_caption() }{ self.file_caption() }{ self.search_caption() }</> }
     }
 
     pub(super) fn lesson_card(&self) -> Html {
         let session = &self.session;
         html! {
             <>
-                <LessonCard learning={session.active_run().position.clone()} on_lesson={session.lesson().is_run_unchanged()} asking={session.lesson().is_asking()} />
+                <LessonCard position={session.active_run().position.clone()} is_run_unchanged={session.lesson().is_run_unchanged()} awaiting_answer={session.lesson().is_asking()} />
                 { lint_warnings(key!("lesson.has_errors"), session.active_run().position.failed_assertions(), session.lang()) }
             </>
         }
     }
 
-    fn task_caption(&self) -> Html {
+    fn challenge_caption(&self) -> Html {
         let session = &self.session;
         let position = &session.active_run().position;
-        let (Some(task), Some(number)) = (position.challenge(), position.challenge) else {
+        let (Some(challenge), Some(index)) = (position.challenge(), position.challenge) else {
             return Html::default();
         };
-        challenge_banner(session, task, number, &self.page())
+        challenge_banner(session, challenge, index, &self.context())
     }
 
     fn search_dialog(&self) -> Html {

@@ -44,7 +44,7 @@ impl App {
                 self.announcement = self.announcement_text(announcement);
             }
             BrowserEffect::BlurButton => focus::blur_outside_stage(),
-            BrowserEffect::FullScreen(on) => set_fullscreen(on),
+            BrowserEffect::FullScreen(enabled) => set_fullscreen(enabled),
             BrowserEffect::ApplyPreferences => {
                 prefs::apply(self.session.lang(), self.session.theme());
                 self.reload_colors();
@@ -52,8 +52,8 @@ impl App {
             BrowserEffect::RunReplaced => {
                 self.timeline.reset();
                 self.diagram.reset();
-                if let Some(around) = &mut self.parent {
-                    around.last_posted.reset_run();
+                if let Some(parent) = &mut self.parent {
+                    parent.last_posted.reset_run();
                 }
             }
             BrowserEffect::ViewChanged => self.on_view_changed(),
@@ -95,11 +95,11 @@ impl App {
 }
 
 /// Enters or leaves full screen. A refusal by the browser is ignored.
-fn set_fullscreen(on: bool) {
+fn set_fullscreen(enabled: bool) {
     let is_fullscreen = document().fullscreen_element().is_some();
-    if on && !is_fullscreen {
+    if enabled && !is_fullscreen {
         document_element().request_fullscreen().unwrap_or_default();
-    } else if !on && is_fullscreen {
+    } else if !enabled && is_fullscreen {
         document().exit_fullscreen();
     }
 }

@@ -1,7 +1,9 @@
 //! Embedded (iframe) mode: the `postMessage` API and the reduced layout.
 //!
 //! Commands are accepted only from the parent window, and only from the origin named in the query
-//! string.
+//! string. Event and field names are part of the public API, which `docs/embedding.md` describes:
+//! `moment` is a position in the run, `lane` a branch, `verdict` the status line and `promises`
+//! the properties.
 
 use gloo::events::EventListener;
 use gloo::utils::window;
@@ -34,7 +36,7 @@ pub(super) struct ParentWindow {
     origin: String,
     window: Option<Window>,
     /// Presentation remote keys control the run rather than the parent page.
-    takes_keys: bool,
+    captures_keys: bool,
     pub(super) last_posted: LastPostedState,
     /// Commands received since the last animation frame.
     pub(super) commands_this_frame: u32,
@@ -74,7 +76,7 @@ impl ParentWindow {
         Some(ParentWindow {
             origin,
             window: parent,
-            takes_keys: is_top_level || query.split(['?', '&']).any(|part| part == "keys"),
+            captures_keys: is_top_level || query.split(['?', '&']).any(|part| part == "keys"),
             last_posted: LastPostedState::default(),
             commands_this_frame: 0,
             _listener: listener,
@@ -83,7 +85,7 @@ impl ParentWindow {
 
     pub(crate) fn config(&self) -> EmbedConfig {
         EmbedConfig {
-            captures_keys: self.takes_keys,
+            captures_keys: self.captures_keys,
         }
     }
 
@@ -94,7 +96,7 @@ impl ParentWindow {
             Some(_) => "next",
             None => return,
         };
-        if let Some(window) = self.window.as_ref().filter(|_| self.takes_keys) {
+        if let Some(window) = self.window.as_ref().filter(|_| self.captures_keys) {
             let message = format!(r#"{{"method":"{method}"}}"#);
             window
                 .post_message(&message.into(), "*")
@@ -179,14 +181,14 @@ impl App {
             let run = session.active_run().run();
             (run.position(), run.end(), run.next_event_at())
         };
-        let (shown, playing) = (&session.active_run().panels, session.active_run().playing);
+        let (panels, playing) = (&session.active_run().panels, session.active_run().playing);
         let last_posted = &parent.last_posted;
-        let branch_count = shown.branches.len();
+        let branch_count = panels.branches.len();
         let has_more = session.narration().can_go_forward();
-        let moved = (
+        let has_changed = (
             position,
             end,
-            shown.branch.0,
+            panels.branch.0,
             branch_count,
             playing,
             has_more,
@@ -198,27 +200,27 @@ impl App {
             last_posted.playing,
             last_posted.can_go_forward,
         );
-        let due =
+        let is_due =
             !playing || !last_posted.playing || now_ms - last_posted.at_ms >= POSITION_INTERVAL_MS;
         let position_to_js = |position: RunPosition| {
-            let position_to_js = Object::new();
+            let object = Object::new();
             for (name, value) in [
                 ("step", position.step as f64),
                 ("ms", position.at.0 as f64 / 1_000.0),
             ] {
-                Reflect::set(&position_to_js, &name.into(), &value.into()).unwrap_or_default();
+                Reflect::set(&object, &name.into(), &value.into()).unwrap_or_default();
             }
-            JsValue::from(position_to_js)
+            JsValue::from(object)
         };
         let is_first = !last_posted.ready;
-        if is_first || (moved && due) {
+        if is_first || (has_changed && is_due) {
             let event = if is_first { "ready" } else { "moment" };
             parent.post_event(
                 event,
                 &[
                     ("moment", position_to_js(position)),
                     ("end", position_to_js(end)),
-                    ("lane", shown.branch.0.into()),
+                    ("lane", panels.branch.0.into()),
                     ("lanes", (branch_count as u32).into()),
                     ("playing", playing.into()),
                     ("more", has_more.into()),
@@ -228,7 +230,7 @@ impl App {
                 ready: true,
                 position,
                 end,
-                branch: shown.branch.0,
+                branch: panels.branch.0,
                 branch_count,
                 playing,
                 can_go_forward: has_more,
@@ -287,12 +289,12 @@ impl App {
         let (run, session) = (self.run_attributes(), &self.session);
         let has_quiz = session.view() != View::Explore && session.lesson().is_run_unchanged();
         html! {
-            <div class="app embedded" data-testid="run" data-hash={run.hash} data-step={run.step} data-time-us={run.at}
-                data-end-step={run.end} data-in-flight={run.in_flight} data-playing={session.active_run().playing.to_string()}>
+            <div class="app embedded" data-testid="run" data-hash={run.hash} data-step={run.step} data-time-us={run.time_us}
+                data-end-step={run.end_step} data-in-flight={run.in_flight} data-playing={session.active_run().playing.to_string()}>
                 <header class="sr-only"><h1>{ "Quorate" }</h1></header>
                 <main class="workspace" id="stage-area" tabindex="-1">
                     <div class="captions">
-                        if has_quiz { { embedded_quiz(&session.active_run().position, &self.page()) } }
+                        if has_quiz { { embedded_quiz(&session.active_run().position, &self.context()) } }
                         { self.caption() }
                     </div>
                     { self.stages() }

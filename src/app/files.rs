@@ -27,7 +27,7 @@ impl App {
         if *session.modal() != Modal::Files {
             return self.exporter.clear();
         }
-        let settings = ExportContext {
+        let export_context = ExportContext {
             lang: session.lang(),
             theme: if self.is_dark() {
                 picture::Theme::Dark
@@ -38,7 +38,7 @@ impl App {
             window: self.timeline.window(),
             pending_quiz_at: session.lesson().question_time(),
         };
-        self.exporter.refresh(session, settings);
+        self.exporter.refresh(session, export_context);
     }
 
     pub(super) fn files_dialog(&self) -> Html {
@@ -75,7 +75,7 @@ impl App {
         let preset = session
             .presets()
             .find_by_scenario(&session.active_run().base);
-        let (title, about) = match (opened, preset) {
+        let (title, description) = match (opened, preset) {
             (Some(OpenedScenario { file, .. }), _) => {
                 (file.title.as_ref(), file.description.as_ref())
             }
@@ -86,8 +86,8 @@ impl App {
         let (title, lang) = title.map_or(default_title, |title| {
             with_fallback(session.lang(), &title.en, &title.zh)
         });
-        let about = about.map(|about| with_fallback(session.lang(), &about.en, &about.zh));
-        let unmet = opened.and_then(|opened| opened.failed_assertions.as_ref());
+        let description = description.map(|text| with_fallback(session.lang(), &text.en, &text.zh));
+        let failures = opened.and_then(|opened| opened.failed_assertions.as_ref());
         html! {
             <section class="about" data-testid="about">
                 <p class="eyebrow">
@@ -95,8 +95,8 @@ impl App {
                     { t(session.lang(), session.active_run().panels.protocol.name) }
                 </p>
                 <h2 data-testid="about-title" dir="auto" lang={lang.tag()}>{ title }</h2>
-                { about.map(|(text, lang)| html! { <p dir="auto" lang={lang.tag()}>{ text }</p> }) }
-                { unmet.map(|unmet| assertion_results(unmet, session.lang())) }
+                { description.map(|(text, lang)| html! { <p dir="auto" lang={lang.tag()}>{ text }</p> }) }
+                { failures.map(|failures| assertion_results(failures, session.lang())) }
                 { lint_warnings(key!("file.no_effect_heading"), opened.map_or(&[][..], |opened| &opened.warnings), session.lang()) }
             </section>
         }
@@ -136,15 +136,15 @@ fn message_list(messages: &[LocalizedMsg], lang: Lang) -> Html {
 }
 
 /// Reports whether the file's assertions hold, and lists those that fail.
-fn assertion_results(unmet: &[LocalizedMsg], lang: Lang) -> Html {
-    let (all_met, heading) = match unmet {
+fn assertion_results(failures: &[LocalizedMsg], lang: Lang) -> Html {
+    let (all_passed, heading) = match failures {
         [] => ("true", key!("file.as_expected")),
         _ => ("false", key!("file.not_as_expected")),
     };
     html! {
-        <div class="assertion-results" data-testid="assertion-results" data-passed={all_met}>
+        <div class="assertion-results" data-testid="assertion-results" data-passed={all_passed}>
             <p>{ t(lang, heading) }</p>
-            { message_list(unmet, lang) }
+            { message_list(failures, lang) }
         </div>
     }
 }

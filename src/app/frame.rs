@@ -1,5 +1,8 @@
 //! The animation loop. Most frames update only the canvases and the clock. Panels re-render only
 //! after a simulation event.
+//!
+//! The loop also refreshes the recovery link: a permalink to the current state, which the crash
+//! dialog offers after a panic.
 
 use gloo::render::request_animation_frame;
 

@@ -108,10 +108,10 @@ impl App {
         last_sent.sent_ms = now_ms;
         let run = session.active_run().run();
         let position = &session.active_run().position;
-        let is_loaded = position.built_in_step().is_none();
+        let is_user_defined = position.built_in_step().is_none();
         let content = Box::new(PresentationContent {
             lecture: position.lecture().cloned(),
-            lesson: is_loaded.then(|| (*position.lesson).clone()),
+            lesson: is_user_defined.then(|| (*position.lesson).clone()),
             run: run.scenario(),
         });
         if last_sent.content.as_ref() != Some(&content) {
@@ -121,7 +121,7 @@ impl App {
         let state = PresentationState {
             position: position.save(),
             replacement_text: replacement_text(session),
-            index: run.position().at,
+            time: run.position().at,
             blacked_out: session.presentation().is_blacked_out(),
             lang: session.lang(),
             start_ms: self.presentation.start_ms,

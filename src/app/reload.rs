@@ -9,6 +9,7 @@ use web_sys::{NavigationType, PerformanceNavigationTiming, Storage};
 use super::App;
 use crate::browser::url;
 
+/// The `sessionStorage` key. It cannot change, because a reload may install a newer version.
 const SAVED_STATE_KEY: &str = "quorate-left";
 
 /// Returns `None` if storage is forbidden.

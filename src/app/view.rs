@@ -27,8 +27,8 @@ use crate::widgets::icons::{Icon, outline_icon};
 pub(super) struct RunAttributes {
     pub hash: String,
     pub step: String,
-    pub at: String,
-    pub end: String,
+    pub time_us: String,
+    pub end_step: String,
     pub in_flight: String,
 }
 
@@ -38,10 +38,10 @@ impl App {
             Some(_) => self.render_embedded(),
             None => self.render_page(),
         };
-        html! { <ContextProvider<AppContext> context={self.page()}>{ content }</ContextProvider<AppContext>> }
+        html! { <ContextProvider<AppContext> context={self.context()}>{ content }</ContextProvider<AppContext>> }
     }
 
-    pub(super) fn page(&self) -> AppContext {
+    pub(super) fn context(&self) -> AppContext {
         AppContext {
             lang: self.session.lang(),
             on_intent: self.on_intent.clone(),
@@ -52,7 +52,7 @@ impl App {
         let session = &self.session;
         let run = self.run_attributes();
         let view = session.view();
-        let welcome = session.intro_prompt();
+        let intro_prompt = session.intro_prompt();
         let class = classes!(
             "app",
             self.is_timeline_expanded().then_some("timeline-expanded"),
@@ -76,36 +76,36 @@ impl App {
                 .is_some()
                 .then_some("with-intersection"),
             self.editor().is_some().then_some("with-editor"),
-            welcome.is_some().then_some("with-intro"),
-            welcome
+            intro_prompt.is_some().then_some("with-intro"),
+            intro_prompt
                 .as_ref()
                 .is_some_and(|prompt| prompt.shows_click_hint)
                 .then_some("click-hint"),
-            welcome
+            intro_prompt
                 .as_ref()
                 .is_some_and(|prompt| prompt.shows_partition_hint)
                 .then_some("partition-hint"),
         );
         html! {
             <div {class} data-view={view.id()} data-testid="run" data-hash={run.hash} data-step={run.step}
-                data-time-us={run.at} data-end-step={run.end} data-in-flight={run.in_flight} data-playing={session.active_run().playing.to_string()}>
+                data-time-us={run.time_us} data-end-step={run.end_step} data-in-flight={run.in_flight} data-playing={session.active_run().playing.to_string()}>
                 if view == View::Present {
-                    { presentation_header(session, &self.page()) }
+                    { presentation_header(session, &self.context()) }
                 } else {
                     <header hidden={true} />
                 }
-                <TopBar {view} theme={session.theme()} properties={session.active_run().panels.properties.clone()} hide_spoilers={session.lesson().is_answer_hidden()} panel={session.panel()} run_name={session.run_name()} is_intro={welcome.is_some()} />
+                <TopBar {view} theme={session.theme()} properties={session.active_run().panels.properties.clone()} hide_spoilers={session.lesson().is_answer_hidden()} panel={session.panel()} run_name={session.run_name()} is_intro={intro_prompt.is_some()} />
                 <main class="workspace" id="stage-area" tabindex="-1">
                     <div class="captions">{ self.caption() }</div>
                     { self.stages() }
                     { if self.has_diagram() { self.diagram() } else { Html::default() } }
-                    if welcome.is_none() {
+                    if intro_prompt.is_none() {
                         { self.left_panel() }
                         { self.right_panel() }
                     }
                 </main>
-                if let Some(prompt) = welcome {
-                    { intro::welcome(session, &prompt, &self.page()) }
+                if let Some(prompt) = intro_prompt {
+                    { intro::intro_footer(session, &prompt, &self.context()) }
                 } else {
                     { self.status_lines() }
                     { self.timeline_footer() }
@@ -113,7 +113,7 @@ impl App {
                 <p class="sr-only" aria-live="polite" data-testid="live-status">{ &self.live_status.text }</p>
                 <p class="sr-only" aria-live="polite" data-testid="announcement">{ &self.announcement }</p>
                 if let Some(lecture) = session.closing_lecture() {
-                    { closing_slide(lecture, session.public_page(), &self.page()) }
+                    { closing_slide(lecture, session.public_page(), &self.context()) }
                 }
                 { self.intersection() }
                 { self.dialogs() }
@@ -124,12 +124,12 @@ impl App {
     pub(super) fn run_attributes(&self) -> RunAttributes {
         let session = &self.session;
         let run = session.active_run().run();
-        let shown = &session.active_run().panels;
+        let panels = &session.active_run().panels;
         RunAttributes {
             hash: format!("{:016x}", run.hash()),
-            step: shown.position.step.to_string(),
-            at: run.position().at.0.to_string(),
-            end: shown.end.step.to_string(),
+            step: panels.position.step.to_string(),
+            time_us: run.position().at.0.to_string(),
+            end_step: panels.end.step.to_string(),
             in_flight: session.active_run().in_flight.len().to_string(),
         }
     }
@@ -140,7 +140,7 @@ impl App {
         let Some(second) = session.active_run().comparison.second() else {
             return self.render_stage(&session.active_run().panels, &self.stage);
         };
-        let column = |side, shown: &PanelData, other: &PanelData, handle| {
+        let column = |side, panels: &PanelData, other: &PanelData, handle| {
             let (first, second) = (
                 &session.active_run().base.disabled_rules[..],
                 &second.active.base.disabled_rules[..],
@@ -151,7 +151,7 @@ impl App {
             };
             let setup = || {
                 describe_differences(
-                    (&shown.protocol, disabled),
+                    (&panels.protocol, disabled),
                     (&other.protocol, other_disabled),
                     session.lang(),
                 )
@@ -166,7 +166,7 @@ impl App {
                     <section class="side" data-testid={id}>
                         <Button id="side" class="side-name" intent={Intent::Select(Selection::Nothing)}
                             hint={t(session.lang(), key!("compare.side_hint"))} pressed={side == session.active_run().comparison.side()}>{ name }</Button>
-                        { self.render_stage(shown, handle) }
+                        { self.render_stage(panels, handle) }
                     </section>
                 </SideScope>
             }
@@ -180,16 +180,16 @@ impl App {
         }
     }
 
-    fn render_stage(&self, shown: &PanelData, handle: &StageHandle) -> Html {
+    fn render_stage(&self, panels: &PanelData, handle: &StageHandle) -> Html {
         let session = &self.session;
-        let diagnosis = shown
+        let diagnosis = panels
             .diagnosis
             .as_ref()
             .filter(|_| !session.lesson().is_answer_hidden());
         let live_nodes =
-            diagnosis.map(|diagnosis| diagnosis.serving_nodes(shown.cluster.running_nodes()));
+            diagnosis.map(|diagnosis| diagnosis.serving_nodes(panels.cluster.running_nodes()));
         html! {
-            <StageView {live_nodes} stage={shown.cluster.clone()} handle={handle.clone()} layout={session.active_run().layout} is_intro={session.active_run().mode.intro().is_some()}
+            <StageView {live_nodes} cluster={panels.cluster.clone()} handle={handle.clone()} layout={session.active_run().layout} is_intro={session.active_run().mode.intro().is_some()}
                 selection={session.active_run().selection} partitioning={session.active_run().pointer.is_partitioning()} reduced_motion={session.reduced_motion()}
                 paused={!session.active_run().playing} />
         }
@@ -214,27 +214,27 @@ impl App {
     /// Renders the editor if the run uses a scripted protocol and the view allows editing.
     fn editor(&self) -> Option<Html> {
         let session = &self.session;
-        let stage = session.active_run();
-        let source = stage.program().filter(|_| session.view() != View::Learn)?;
-        let draft = stage.editor.draft();
+        let active = session.active_run();
+        let source = active.program().filter(|_| session.view() != View::Learn)?;
+        let draft = active.editor.draft();
         let text = draft.map_or(source, |draft| &draft.text).to_owned();
-        let nodes = stage.panels.cluster.nodes.iter();
+        let nodes = active.panels.cluster.nodes.iter();
         let active_lines = nodes.flat_map(|node| {
             node.source_lines
                 .iter()
-                .map(|(line, waits)| (node.id, *line, *waits))
+                .map(|(line, is_blocked)| (node.id, *line, *is_blocked))
         });
         let group = session
             .presets()
             .groups
             .iter()
-            .find(|group| group.protocol == stage.panels.protocol.id);
-        let preset = session.presets().find_by_scenario(&stage.base);
-        let about = preset.filter(|preset| preset.id != stage.panels.protocol.id);
-        let about =
-            about.map(|preset| localized_text(session.lang(), &preset.description).to_owned());
+            .find(|group| group.protocol == active.panels.protocol.id);
+        let preset = session.presets().find_by_scenario(&active.base);
+        let description = preset.filter(|preset| preset.id != active.panels.protocol.id);
+        let description = description
+            .map(|preset| localized_text(session.lang(), &preset.description).to_owned());
         Some(html! {
-            <ProgramPanel {text} exercise={stage.mode.task_attempt().cloned()} solved={session.solved_tasks().clone()} description={about.map(AttrValue::from)} verification_status={session.search().verification().status(session.active_run())} verifying={session.search().verification().is_running()} replaying={session.active_run().counterexample().is_some()} faulty_line={session.search().verification().faulty_line(session.active_run())} error={draft.and_then(|draft| draft.error.clone())} active_lines={active_lines.collect::<Vec<_>>()}
+            <ProgramPanel {text} exercise={active.mode.task_attempt().cloned()} solved={session.solved_tasks().clone()} description={description.map(AttrValue::from)} verification_status={session.search().verification().status(session.active_run())} verifying={session.search().verification().is_running()} replaying={session.active_run().counterexample().is_some()} faulty_line={session.search().verification().faulty_line(session.active_run())} error={draft.and_then(|draft| draft.error.clone())} active_lines={active_lines.collect::<Vec<_>>()}
                 examples={group.map(|group| group.scenarios.clone()).unwrap_or_default()} />
         })
     }
@@ -244,22 +244,22 @@ impl App {
         match session.view() {
             View::Learn => Html::default(),
             View::Explore => {
-                let stage = session.active_run();
-                let selected_node = match stage.selection {
-                    Selection::Node(node) => stage.panels.cluster.nodes.get(node.index()),
+                let active = session.active_run();
+                let selected_node = match active.selection {
+                    Selection::Node(node) => active.panels.cluster.nodes.get(node.index()),
                     _ => None,
                 };
                 let selected_node_down =
                     selected_node.is_some_and(|node| node.status == NodeStatus::Down);
                 html! {
                     <>
-                        <Toolbar pointer={stage.pointer} {selected_node_down} comparing={stage.comparison.second().is_some()}
+                        <Toolbar pointer={active.pointer} {selected_node_down} comparing={active.comparison.second().is_some()}
                             settings_open={session.panel() == Some(Panel::Settings)} />
                         if session.active_run().panels.cluster.blocktree.is_none() {
                             { layout_switcher(session.active_run().layout, session.active_run().panels.cluster.has_logs(), session.lang()) }
                         }
                         <div class="fault-area" data-testid="fault-area">
-                            <FaultSummary stage={stage.panels.cluster.clone()} pointer={stage.pointer} selected_nodes={stage.selection.nodes()} />
+                            <FaultSummary cluster={active.panels.cluster.clone()} pointer={active.pointer} selected_nodes={active.selection.nodes()} />
                         </div>
                     </>
                 }
@@ -310,8 +310,8 @@ impl App {
             None => (self.inspector(), "inspector"),
             Some(Panel::Settings) => (self.settings(), "settings"),
             Some(Panel::About) => (self.about(), "about"),
-            Some(Panel::Experiments(about)) => (
-                experiments_panel(about, self.is_dark(), self.page()),
+            Some(Panel::Experiments(index)) => (
+                experiments_panel(index, self.is_dark(), self.context()),
                 "experiments",
             ),
             Some(_) => (self.properties_panel(), "properties"),
@@ -333,15 +333,15 @@ impl App {
     fn inspector(&self) -> Html {
         let session = &self.session;
         let focused = session.active_run().focused();
-        let shown = &focused.panels;
+        let panels = &focused.panels;
         let message = match session.active_run().selection {
             Selection::Message(number) => focused.run().message(number),
             _ => None,
         };
         let props = InspectorProps {
             selection: session.active_run().selection,
-            stage: shown.cluster.clone(),
-            spec: shown.protocol.clone(),
+            cluster: panels.cluster.clone(),
+            protocol: panels.protocol.clone(),
             message,
             now: session.active_run().inspector_time,
             partitioning: session.active_run().pointer.is_partitioning(),
@@ -352,11 +352,11 @@ impl App {
 
     fn properties_panel(&self) -> Html {
         let session = &self.session;
-        let shown = &session.active_run().focused().panels;
+        let panels = &session.active_run().focused().panels;
         html! {
             <>
-                { properties::property_list(&shown.properties, session.lang()) }
-                { properties::history(&shown.history, shown.cluster.clients.len() > 1, session.lang()) }
+                { properties::property_list(&panels.properties, session.lang()) }
+                { properties::history(&panels.history, panels.cluster.clients.len() > 1, session.lang()) }
             </>
         }
     }
@@ -369,30 +369,30 @@ impl App {
                 0 => key!("presentation.quiz_prompt"),
                 _ => key!("presentation.show_of_hands"),
             });
-        let line = |shown: &PanelData, notice, controls: Html| {
+        let line = |panels: &PanelData, toast, controls: Html| {
             // A blocked or violated status would give away the answer to most questions.
-            let kind = shown.cluster.summary.status.kind;
+            let kind = panels.cluster.summary.status.kind;
             let reveals_answer = matches!(kind, StatusKind::Blocked | StatusKind::Broken);
             let guessed = session.active_run().position.answer.is_some();
             let awaiting_answer = session.lesson().is_asking()
                 || session.lesson().is_answer_hidden() && !guessed && reveals_answer;
             html! {
-                <StatusLineView scene={shown.cluster.summary.clone()} spec={shown.protocol.clone()} {awaiting_answer}
-                    exploring={session.view() == View::Explore} {audience_prompt} hide_spoilers={session.lesson().is_answer_hidden()} {notice}>
+                <StatusLineView summary={panels.cluster.summary.clone()} protocol={panels.protocol.clone()} {awaiting_answer}
+                    exploring={session.view() == View::Explore} {audience_prompt} hide_spoilers={session.lesson().is_answer_hidden()} {toast}>
                     { controls }
                 </StatusLineView>
             }
         };
         let controls = html! {
-            <PlaybackControls playing={session.active_run().playing} asking={session.lesson().is_asking()} view={session.view()}
-                speed={session.speed_control().speed} automatic_pace={session.speed_control().automatic} />
+            <PlaybackControls playing={session.active_run().playing} awaiting_answer={session.lesson().is_asking()} view={session.view()}
+                speed={session.speed_control().speed} auto_speed={session.speed_control().automatic} />
         };
-        let notice = session.toasts().latest().cloned();
+        let toast = session.toasts().latest().cloned();
         let lines = match session.active_run().comparison.second() {
-            None => line(&session.active_run().panels, notice, controls),
+            None => line(&session.active_run().panels, toast, controls),
             Some(second) => html! {
                 <>
-                    { line(&session.active_run().panels, notice, Html::default()) }
+                    { line(&session.active_run().panels, toast, Html::default()) }
                     { controls }
                     { line(&second.active.panels, None, Html::default()) }
                 </>
@@ -437,13 +437,13 @@ impl App {
     fn timeline_header(&self) -> Html {
         let session = &self.session;
         let lang = session.lang();
-        let shown = &session.active_run().panels;
+        let panels = &session.active_run().panels;
         let count = msg!(
             "playback.event",
-            n = shown.position.step,
-            total = shown.end.step
+            n = panels.position.step,
+            total = panels.end.step
         );
-        let last = shown
+        let last = panels
             .last_event
             .as_ref()
             .map(|event| render_capitalized(&event.description, lang));

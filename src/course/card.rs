@@ -16,25 +16,34 @@ use crate::context::{AppContext, Button, use_app_context};
 use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::{inline_markup, non_breaking};
 
+/// The lesson that links to the quorum intersection tutorial.
+const MAJORITY_LESSON_ID: &str = "majority";
+
+/// The id of the generated review quiz.
+const REVIEW_LESSON_ID: &str = "again";
+
+/// The review quiz covers majorities and partitions, so it is offered from this lesson on.
+const FIRST_REVIEWED_LESSON: u8 = 3;
+
 #[derive(Properties, PartialEq)]
 pub(crate) struct LessonCardProps {
-    pub learning: CoursePosition,
+    pub position: CoursePosition,
     /// The current run is the lesson's own, unmodified.
-    pub on_lesson: bool,
+    pub is_run_unchanged: bool,
     /// The run has stopped at the question.
-    pub asking: bool,
+    pub awaiting_answer: bool,
 }
 
 #[component]
 pub(crate) fn LessonCard(props: &LessonCardProps) -> Html {
-    let page = &use_app_context();
-    let position = &props.learning;
+    let context = &use_app_context();
+    let position = &props.position;
     let lesson = &position.lesson;
     let content = match position.step() {
-        _ if !props.on_lesson => off_lesson_notice(page),
-        Some(step) if position.answer_shown => explanation(step, lesson, position, page),
-        Some(step) => question(step, position.answer, props.asking, page),
-        None => html! { <LessonEnd key={lesson.id.clone()} learning={position.clone()} /> },
+        _ if !props.is_run_unchanged => changed_run_notice(context),
+        Some(step) if position.answer_shown => explanation(step, lesson, position, context),
+        Some(step) => question(step, position.answer, props.awaiting_answer, context),
+        None => html! { <LessonEnd key={lesson.id.clone()} position={position.clone()} /> },
     };
     html! {
         <article data-testid="card" data-lesson={lesson.id.clone()} data-step={(position.step_index + 1).to_string()}>
@@ -43,12 +52,12 @@ pub(crate) fn LessonCard(props: &LessonCardProps) -> Html {
                 <div class="lesson-progress">
                     // User-defined lessons have no course number.
                     if lesson.built_in_index().is_some() {
-                        <span class="eyebrow">{ render(&msg!("learn.position", n = u32::from(lesson.number), total = super::lesson_count()), page.lang) }</span>
+                        <span class="eyebrow">{ render(&msg!("learn.position", n = u32::from(lesson.number), total = super::lesson_count()), context.lang) }</span>
                     }
                     { progress_dots(lesson, position.step_index) }
                 </div>
             }
-            <h1 data-testid="lesson-title">{ lesson.title.in_lang(page.lang) }</h1>
+            <h1 data-testid="lesson-title">{ lesson.title.in_lang(context.lang) }</h1>
             { content }
         </article>
     }
@@ -66,17 +75,22 @@ fn progress_dots(lesson: &Lesson, current: usize) -> Html {
     html! { <span class="steps" aria-hidden="true">{ for (0..lesson.steps.len()).map(step) }</span> }
 }
 
-fn question(step: &LessonStep, answer: Option<Answer>, asking: bool, page: &AppContext) -> Html {
-    let lang = page.lang;
+fn question(
+    step: &LessonStep,
+    answer: Option<Answer>,
+    awaiting_answer: bool,
+    context: &AppContext,
+) -> Html {
+    let lang = context.lang;
     let aside = match answer {
-        None if asking => {
-            html! { <>{ page.t(key!("learn.waiting_for_guess")) }{ " " }{ link("learn-reveal", LearnIntent::Reveal, page.t(key!("learn.reveal"))) }</> }
+        None if awaiting_answer => {
+            html! { <>{ context.t(key!("learn.waiting_for_guess")) }{ " " }{ link("learn-reveal", LearnIntent::Reveal, context.t(key!("learn.reveal"))) }</> }
         }
         None => {
-            html! { <>{ page.t(key!("learn.watch")) }{ " " }{ link("learn-skip", LearnIntent::Skip, page.t(key!("learn.skip"))) }</> }
+            html! { <>{ context.t(key!("learn.watch")) }{ " " }{ link("learn-skip", LearnIntent::Skip, context.t(key!("learn.skip"))) }</> }
         }
         Some(_) => {
-            html! { <>{ page.t(key!("learn.after_guess")) }{ " " }{ link("learn-skip", LearnIntent::Skip, page.t(key!("learn.skip"))) }</> }
+            html! { <>{ context.t(key!("learn.after_guess")) }{ " " }{ link("learn-skip", LearnIntent::Skip, context.t(key!("learn.skip"))) }</> }
         }
     };
     html! {
@@ -111,9 +125,9 @@ fn explanation(
     step: &LessonStep,
     lesson: &Lesson,
     position: &CoursePosition,
-    page: &AppContext,
+    context: &AppContext,
 ) -> Html {
-    let lang = page.lang;
+    let lang = context.lang;
     let next = match lesson.steps.get(position.step_index + 1) {
         None => key!("learn.finish"),
         Some(next) if next.has_question() => key!("learn.next_question"),
@@ -122,30 +136,30 @@ fn explanation(
     html! {
         <>
             <h2 class="question">{ non_breaking(step.prompt.in_lang(lang)) }</h2>
-            { outcome(step, position.answer, page) }
+            { outcome(step, position.answer, context) }
             <div class="outcome">
-                <h3>{ page.t(key!("learn.happened")) }</h3>
+                <h3>{ context.t(key!("learn.happened")) }</h3>
                 <p data-testid="lesson-outcome">{ inline_markup(step.outcome.in_lang(lang)) }</p>
             </div>
             <div>
-                <h3>{ page.t(key!("learn.explanation")) }</h3>
+                <h3>{ context.t(key!("learn.explanation")) }</h3>
                 <p>{ inline_markup(step.explanation.in_lang(lang)) }</p>
-                { step.experiment().map(|about| html! {
-                    <Button id="learn-experiment" class="link" intent={Intent::Panel(Some(Panel::Experiments(about)))}>{ page.t(key!("learn.open_experiment")) }</Button>
+                { step.experiment().map(|experiment| html! {
+                    <Button id="learn-experiment" class="link" intent={Intent::Panel(Some(Panel::Experiments(experiment)))}>{ context.t(key!("learn.open_experiment")) }</Button>
                 }) }
             </div>
-            <Button id="learn-next" class="primary large" intent={Intent::Learn(LearnIntent::Next)}>{ page.t(next) }</Button>
+            <Button id="learn-next" class="primary large" intent={Intent::Learn(LearnIntent::Next)}>{ context.t(next) }</Button>
             <p class="aside middle">
-                { page.t(key!("learn.or")) }{ " " }
-                <Button id="learn-explore" class="link" intent={Intent::View(View::Explore)}>{ page.t(key!("learn.free_play")) }</Button>
+                { context.t(key!("learn.or")) }{ " " }
+                <Button id="learn-explore" class="link" intent={Intent::View(View::Explore)}>{ context.t(key!("learn.free_play")) }</Button>
             </p>
         </>
     }
 }
 
 /// Renders the correct answer, and the learner's guess if it was wrong.
-pub(crate) fn outcome(step: &LessonStep, answer: Option<Answer>, page: &AppContext) -> Html {
-    let lang = page.lang;
+pub(crate) fn outcome(step: &LessonStep, answer: Option<Answer>, context: &AppContext) -> Html {
+    let lang = context.lang;
     let correct = step.options.iter().position(|option| option.correct);
     let guess = match answer {
         Some(Answer::Guessed(index)) => Some(index),
@@ -158,12 +172,12 @@ pub(crate) fn outcome(step: &LessonStep, answer: Option<Answer>, page: &AppConte
     html! {
         <>
             { wrong_guess.map(|wrong_guess| html! {
-                <p class="wrong-guess">{ page.t(key!("learn.your_guess")) }{ " " }{ non_breaking(wrong_guess.text.in_lang(lang)) }</p>
+                <p class="wrong-guess">{ context.t(key!("learn.your_guess")) }{ " " }{ non_breaking(wrong_guess.text.in_lang(lang)) }</p>
             }) }
             { correct.map(|correct| html! {
                 <p class="option correct" data-testid="lesson-answer">
                     { outline_icon(Icon::Check) }<span>{ non_breaking(correct.text.in_lang(lang)) }</span>
-                    <small>{ if guess.is_some() && wrong_guess.is_none() { page.t(key!("learn.correct")) } else { "" } }</small>
+                    <small>{ if guess.is_some() && wrong_guess.is_none() { context.t(key!("learn.correct")) } else { "" } }</small>
                 </p>
             }) }
         </>
@@ -172,93 +186,92 @@ pub(crate) fn outcome(step: &LessonStep, answer: Option<Answer>, page: &AppConte
 
 #[derive(Properties, PartialEq)]
 struct LessonEndProps {
-    learning: CoursePosition,
+    position: CoursePosition,
 }
 
 /// The page after the last step: exercises, real-world uses and the next lesson.
 #[component]
 fn LessonEnd(props: &LessonEndProps) -> Html {
-    let page = use_app_context();
-    let lang = page.lang;
+    let context = use_app_context();
+    let lang = context.lang;
     let exercise_open = use_state_eq(|| false);
-    let lesson = &props.learning.lesson;
+    let lesson = &props.position.lesson;
     let next_button = match &lesson.next {
         // A user-defined lesson names its successor explicitly.
-        Some(next_button) => {
-            let query = format!("?lesson={}", js_sys::encode_uri_component(next_button));
+        Some(next_url) => {
+            let query = format!("?lesson={}", js_sys::encode_uri_component(next_url));
             let onclick = move |_: MouseEvent| url::navigate(&query);
             html! {
-                <button type="button" data-testid="learn-next" class="primary large" {onclick}>{ page.t(key!("learn.next_custom_lesson")) }</button>
+                <button type="button" data-testid="learn-next" class="primary large" {onclick}>{ context.t(key!("learn.next_custom_lesson")) }</button>
             }
         }
         None => html! {
             <Button id="learn-next" class="primary large" intent={Intent::Learn(LearnIntent::Next)}>
-                { render(&msg!("learn.next_lesson", title = props.learning.next().lesson.title.in_lang(lang)), lang) }
+                { render(&msg!("learn.next_lesson", title = props.position.next().lesson.title.in_lang(lang)), lang) }
             </Button>
         },
     };
     if *exercise_open {
         return html! {
             <>
-                { lesson.parameter_exercise.as_ref().map(|choose| html! { <ParameterExerciseView choose={choose.clone()} /> }) }
-                { lesson.classify_exercise.as_ref().map(|sort| html! { <ClassifyExerciseView sort={sort.clone()} /> }) }
+                { lesson.parameter_exercise.as_ref().map(|exercise| html! { <ParameterExerciseView exercise={exercise.clone()} /> }) }
+                { lesson.classify_exercise.as_ref().map(|exercise| html! { <ClassifyExerciseView exercise={exercise.clone()} /> }) }
                 { next_button }
             </>
         };
     }
-    let task = |text: &LocalizedString, start_button: Html| {
+    let exercise_intro = |text: &LocalizedString, start_button: Html| {
         html! {
             <div class="exercise-intro">
-                <h3>{ page.t(key!("exercise.title")) }</h3>
+                <h3>{ context.t(key!("exercise.title")) }</h3>
                 <p>{ text.in_lang(lang) }</p>
                 { start_button }
             </div>
         }
     };
     let start_challenge = html! {
-        <Button id="exercise-start" class="outline" intent={Intent::Learn(LearnIntent::StartChallenge(0))}>{ page.t(key!("exercise.begin")) }</Button>
+        <Button id="exercise-start" class="outline" intent={Intent::Learn(LearnIntent::StartChallenge(0))}>{ context.t(key!("exercise.begin")) }</Button>
     };
     let start_exercise = || {
         let exercise_open = exercise_open.clone();
         let onclick = move |_: MouseEvent| exercise_open.set(true);
-        html! { <button type="button" class="outline" data-testid="exercise-start" {onclick}>{ page.t(key!("exercise.begin")) }</button> }
+        html! { <button type="button" class="outline" data-testid="exercise-start" {onclick}>{ context.t(key!("exercise.begin")) }</button> }
     };
     html! {
         <>
-            <p>{ page.t(key!("learn.end")) }</p>
-            { lesson.challenge.as_ref().map(|exercise| task(&exercise.text, start_challenge)) }
-            { lesson.parameter_exercise.as_ref().map(|exercise| task(&exercise.text, start_exercise())) }
-            { lesson.classify_exercise.as_ref().map(|exercise| task(&exercise.text, start_exercise())) }
+            <p>{ context.t(key!("learn.end")) }</p>
+            { lesson.challenge.as_ref().map(|exercise| exercise_intro(&exercise.text, start_challenge)) }
+            { lesson.parameter_exercise.as_ref().map(|exercise| exercise_intro(&exercise.text, start_exercise())) }
+            { lesson.classify_exercise.as_ref().map(|exercise| exercise_intro(&exercise.text, start_exercise())) }
             { lesson.seen_in.as_ref().map(|systems| html! {
-                <><h3>{ page.t(key!("learn.used_in")) }</h3><p>{ inline_markup(systems.in_lang(lang)) }</p></>
+                <><h3>{ context.t(key!("learn.used_in")) }</h3><p>{ inline_markup(systems.in_lang(lang)) }</p></>
             }) }
-            if lesson.id == "majority" {
-                <Button id="learn-intersection" class="outline" intent={Intent::Intersection(IntersectionIntent::OpenTutorial)}>{ page.t(key!("intersection.why_three")) }</Button>
+            if lesson.id == MAJORITY_LESSON_ID {
+                <Button id="learn-intersection" class="outline" intent={Intent::Intersection(IntersectionIntent::OpenTutorial)}>{ context.t(key!("intersection.why_three")) }</Button>
             }
             { next_button }
-            // The review quiz covers majorities and partitions, so it needs the first lessons.
-            if lesson.id != "again" && lesson.number >= 3 {
+            if lesson.id != REVIEW_LESSON_ID && lesson.number >= FIRST_REVIEWED_LESSON {
                 <p class="aside middle">
-                    <Button id="learn-review" class="link" intent={Intent::Learn(LearnIntent::ReviewQuiz)}>{ page.t(key!("review.begin")) }</Button>
+                    <Button id="learn-review" class="link" intent={Intent::Learn(LearnIntent::ReviewQuiz)}>{ context.t(key!("review.begin")) }</Button>
                 </p>
             }
             <p class="aside middle">
-                { page.t(key!("learn.or")) }{ " " }
-                <Button id="learn-library" class="link" intent={Intent::OpenTool(Tool::Library)}>{ page.t(key!("learn.all")) }</Button>
+                { context.t(key!("learn.or")) }{ " " }
+                <Button id="learn-library" class="link" intent={Intent::OpenTool(Tool::Library)}>{ context.t(key!("learn.all")) }</Button>
             </p>
         </>
     }
 }
 
 /// Offers to return to the lesson after the learner has changed the run.
-fn off_lesson_notice(page: &AppContext) -> Html {
+fn changed_run_notice(context: &AppContext) -> Html {
     html! {
         <>
-            <p>{ page.t(key!("learn.run_modified")) }</p>
-            <Button id="learn-return" class="primary large" intent={Intent::Learn(LearnIntent::DiscardChanges)}>{ page.t(key!("learn.return")) }</Button>
+            <p>{ context.t(key!("learn.run_modified")) }</p>
+            <Button id="learn-return" class="primary large" intent={Intent::Learn(LearnIntent::DiscardChanges)}>{ context.t(key!("learn.return")) }</Button>
             <p class="aside middle">
-                { page.t(key!("learn.or")) }{ " " }
-                <Button id="learn-explore" class="link" intent={Intent::View(View::Explore)}>{ page.t(key!("learn.continue")) }</Button>
+                { context.t(key!("learn.or")) }{ " " }
+                <Button id="learn-explore" class="link" intent={Intent::View(View::Explore)}>{ context.t(key!("learn.continue")) }</Button>
             </p>
         </>
     }

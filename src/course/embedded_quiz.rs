@@ -7,24 +7,24 @@ use super::card;
 use crate::context::AppContext;
 use crate::widgets::inline_markup;
 
-pub(crate) fn embedded_quiz(position: &CoursePosition, page: &AppContext) -> Html {
+pub(crate) fn embedded_quiz(position: &CoursePosition, context: &AppContext) -> Html {
     let Some(step) = position.step() else {
         return Html::default();
     };
     let content = if position.answer_shown {
         html! {
             <>
-                { card::outcome(step, position.answer, page) }
-                <p data-testid="lesson-outcome">{ inline_markup(step.outcome.in_lang(page.lang)) }</p>
-                <p>{ inline_markup(step.explanation.in_lang(page.lang)) }</p>
+                { card::outcome(step, position.answer, context) }
+                <p data-testid="lesson-outcome">{ inline_markup(step.outcome.in_lang(context.lang)) }</p>
+                <p>{ inline_markup(step.explanation.in_lang(context.lang)) }</p>
             </>
         }
     } else {
-        card::options(step, position.answer, page.lang)
+        card::options(step, position.answer, context.lang)
     };
     html! {
         <section class="embedded-quiz" data-testid="embedded-quiz">
-            <h2 class="question" data-testid="lesson-question">{ step.prompt.in_lang(page.lang) }</h2>
+            <h2 class="question" data-testid="lesson-question">{ step.prompt.in_lang(context.lang) }</h2>
             { content }
         </section>
     }

@@ -14,15 +14,15 @@ use crate::widgets::icons::{Icon, outline_icon};
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ParameterExerciseProps {
-    pub choose: ParameterExercise,
+    pub exercise: ParameterExercise,
 }
 
 #[component]
 pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
-    let page = use_app_context();
-    let lang = page.lang;
-    let choose = &props.choose;
-    let values = use_state(|| vec![None; choose.settings.len()]);
+    let context = use_app_context();
+    let lang = context.lang;
+    let exercise = &props.exercise;
+    let values = use_state(|| vec![None; exercise.settings.len()]);
     let results = use_state(Vec::<TrialResult>::new);
     let setting = |(index, setting): (usize, &ParamRange)| {
         let value = |value: u32| {
@@ -46,25 +46,26 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
             </fieldset>
         }
     };
-    let chosen: Option<Vec<u32>> = values.iter().copied().collect();
-    let ready = chosen.is_some();
+    let selected_values: Option<Vec<u32>> = values.iter().copied().collect();
+    let ready = selected_values.is_some();
     let onclick = {
-        let (choose, chosen, results) = (choose.clone(), chosen.clone(), results.clone());
+        let (exercise, selected_values, results) =
+            (exercise.clone(), selected_values.clone(), results.clone());
         move |_: MouseEvent| {
-            if let Some(chosen) = &chosen {
-                results.set(choose.run_trials(chosen));
+            if let Some(selected_values) = &selected_values {
+                results.set(exercise.run_trials(selected_values));
             }
         }
     };
-    let result = |(trial, results): (&Trial, &TrialResult)| {
-        let availability = results.availability.map(|availability| {
-            let percent = format!("{}.{:02}", availability / 100, availability % 100);
+    let trial_row = |(trial, result): (&Trial, &TrialResult)| {
+        let availability = result.availability.map(|basis_points| {
+            let percent = format!("{}.{:02}", basis_points / 100, basis_points % 100);
             render(
                 &msg!("exercise.availability", share = percent.as_str()),
                 lang,
             )
         });
-        let (class, icon) = if results.passed {
+        let (class, icon) = if result.passed {
             ("success", Icon::Check)
         } else {
             ("danger", Icon::Close)
@@ -73,26 +74,26 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
             <li {class}>
                 { outline_icon(icon) }
                 <span>{ trial.text.in_lang(lang) }{ " " }{ availability }</span>
-                <Button id="trial-watch" class="link" intent={Intent::OpenScenario(results.scenario.clone())}>{ page.t(key!("exercise.watch")) }</Button>
+                <Button id="trial-watch" class="link" intent={Intent::OpenScenario(result.scenario.clone())}>{ context.t(key!("exercise.watch")) }</Button>
             </li>
         }
     };
-    let passed = !results.is_empty() && results.iter().all(|results| results.passed);
-    let feedback = match (passed, chosen.as_ref() == Some(&choose.best)) {
+    let passed = !results.is_empty() && results.iter().all(|result| result.passed);
+    let feedback = match (passed, selected_values.as_ref() == Some(&exercise.best)) {
         _ if results.is_empty() => "",
-        (false, _) => page.t(key!("exercise.fails")),
-        (true, false) => page.t(key!("exercise.works")),
-        (true, true) => page.t(key!("exercise.best")),
+        (false, _) => context.t(key!("exercise.fails")),
+        (true, false) => context.t(key!("exercise.works")),
+        (true, true) => context.t(key!("exercise.best")),
     };
     html! {
         <div class="exercise" data-testid="exercise">
-            <p>{ choose.text.in_lang(lang) }</p>
-            { for choose.settings.iter().enumerate().map(setting) }
+            <p>{ exercise.text.in_lang(lang) }</p>
+            { for exercise.settings.iter().enumerate().map(setting) }
             <button type="button" class="outline" data-testid="exercise-check" aria-disabled={(!ready).then_some("true")} {onclick}>
-                { page.t(key!("exercise.begin")) }
+                { context.t(key!("exercise.begin")) }
             </button>
             <div role="status">
-                <ul class="trials">{ for choose.trials.iter().zip(results.iter()).map(result) }</ul>
+                <ul class="trials">{ for exercise.trials.iter().zip(results.iter()).map(trial_row) }</ul>
                 <p data-testid="exercise-feedback" class={passed.then_some("success")}>{ feedback }</p>
             </div>
         </div>
@@ -101,35 +102,35 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct ClassifyExerciseProps {
-    pub sort: ClassifyExercise,
+    pub exercise: ClassifyExercise,
 }
 
 /// Asks for the category of each item in turn, with feedback on the previous answer and a final
 /// score.
 #[component]
 pub(crate) fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
-    let page = use_app_context();
-    let lang = page.lang;
-    let sort = &props.sort;
+    let context = use_app_context();
+    let lang = context.lang;
+    let exercise = &props.exercise;
     // The 1-based category chosen for each item so far.
     let answers = use_state(Vec::<usize>::new);
-    let correct = answers.iter().zip(&sort.items);
+    let correct = answers.iter().zip(&exercise.items);
     let correct = correct.filter(|(answer, item)| **answer == item.kind);
     let correct = correct.count() as u32;
-    let total = sort.items.len() as u32;
+    let total = exercise.items.len() as u32;
     let previous = answers
         .last()
-        .zip(sort.items.get(answers.len().wrapping_sub(1)));
+        .zip(exercise.items.get(answers.len().wrapping_sub(1)));
     let previous = previous.map(|(answer, item)| {
         let (class, icon) = if *answer == item.kind {
             ("success", Icon::Check)
         } else {
             ("danger", Icon::Close)
         };
-        let category = sort.kinds[item.kind - 1].in_lang(lang);
+        let category = exercise.kinds[item.kind - 1].in_lang(lang);
         html! { <p class={classes!("previous-answer", class)}>{ outline_icon(icon) }<b>{ item.name.in_lang(lang) }</b><span>{ category }</span></p> }
     });
-    let current = match sort.items.get(answers.len()) {
+    let current = match exercise.items.get(answers.len()) {
         Some(item) => {
             let category = |(index, category): (usize, &LocalizedString)| {
                 let answers = answers.clone();
@@ -143,7 +144,7 @@ pub(crate) fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
             html! {
                 <>
                     <h2 class="question" data-testid="classify-item">{ item.name.in_lang(lang) }</h2>
-                    <div class="options">{ for sort.kinds.iter().enumerate().map(category) }</div>
+                    <div class="options">{ for exercise.kinds.iter().enumerate().map(category) }</div>
                 </>
             }
         }
@@ -157,14 +158,14 @@ pub(crate) fn ClassifyExerciseView(props: &ClassifyExerciseProps) -> Html {
             html! {
                 <>
                     <p data-testid="exercise-feedback">{ feedback }</p>
-                    <button type="button" class="outline" data-testid="classify-again" {onclick}>{ page.t(key!("exercise.again")) }</button>
+                    <button type="button" class="outline" data-testid="classify-again" {onclick}>{ context.t(key!("exercise.again")) }</button>
                 </>
             }
         }
     };
     html! {
         <div class="exercise classify" data-testid="exercise">
-            <p>{ sort.text.in_lang(lang) }</p>
+            <p>{ exercise.text.in_lang(lang) }</p>
             <div role="status">{ previous }</div>
             { current }
         </div>

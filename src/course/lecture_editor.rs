@@ -2,26 +2,22 @@
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, TextKey, render, with_fallback};
-use quorate_core::ids::Micros;
-use quorate_core::localized::{LocalizedMsg, LocalizedString};
+use quorate_core::i18n::{TextKey, render};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_course::lecture::{Lecture, Slide, SlideContent};
-use quorate_course::lesson::validate::{MAX_CARD_LEN, MAX_LINE_LEN, MAX_NOTES_LEN};
-use quorate_course::lesson::{LessonStep, QuizOption};
+use quorate_course::lecture::{Lecture, Slide};
+use quorate_course::lesson::validate::MAX_LINE_LEN;
 use quorate_session::Intent;
-use quorate_session::course::lecture_store::{LectureEdit, LectureIntent, set_translation};
+use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};
 use quorate_session::files::FilesIntent;
-use quorate_sim::scenario::file::Caption;
-use quorate_sim::scenario::quiz::MAX_OPTIONS;
 use yew::prelude::*;
 
-use super::{slide_title, step_title};
+use super::slide_form::{SlideForm, field_value};
+use super::slide_title;
 use crate::context::{AppContext, Button, use_app_context};
-use crate::dialogs::help::Dialog;
+use crate::widgets::dialog::Dialog;
 use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::inline_markup;
-use crate::widgets::number_field::NumberField;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct LectureEditorProps {
@@ -39,35 +35,35 @@ pub(crate) struct LectureEditorProps {
 /// The editor dialog. It is a component so that text being typed survives re-renders of the parent.
 #[component]
 pub(crate) fn LectureEditor(props: &LectureEditorProps) -> Html {
-    let (page, open) = (&use_app_context(), props.open);
+    let (context, open) = (&use_app_context(), props.open);
     let lecture = props.lecture.as_ref().filter(|_| open);
     let slide_count = lecture.map_or(0, |lecture| lecture.slides.len());
     html! {
-        <Dialog id="lecture-dialog" {open} title={page.t(key!("lecture.title"))} close_intent={Intent::Lecture(LectureIntent::Open(false))}>
+        <Dialog id="lecture-dialog" {open} title={context.t(key!("lecture.title"))} close_intent={Intent::Lecture(LectureIntent::Open(false))}>
             if open {
                 <div class="lecture-editor">
-                    { lecture.filter(|_| slide_count > 0).map(|lecture| editor_body(lecture, props.slide.min(slide_count - 1), page)) }
+                    { lecture.filter(|_| slide_count > 0).map(|lecture| editor_body(lecture, props.slide.min(slide_count - 1), context)) }
                     if slide_count == 0 {
                         <div class="lecture-empty" data-testid="lecture-empty">
-                            <p>{ inline_markup(page.t(key!("lecture.empty"))) }</p>
-                            { button(page, "lecture-add-slide", key!("lecture.add_current"), LectureIntent::AddSlide, "primary large") }
-                            { button(page, "lecture-add-built-in", key!("lecture.built_in"), LectureIntent::Edit(LectureEdit::AppendBuiltIn), "large") }
+                            <p>{ inline_markup(context.t(key!("lecture.empty"))) }</p>
+                            { button(context, "lecture-add-slide", key!("lecture.add_current"), LectureIntent::AddSlide, "primary large") }
+                            { button(context, "lecture-add-built-in", key!("lecture.built_in"), LectureIntent::Edit(LectureEdit::AppendBuiltIn), "large") }
                         </div>
                     }
                     { props.error.as_ref().map(|reason| html! {
-                        <p class="files-error" role="alert" data-testid="lecture-error">{ render(&msg!("file.rejected", reason = reason.clone()), page.lang) }</p>
+                        <p class="files-error" role="alert" data-testid="lecture-error">{ render(&msg!("file.rejected", reason = reason.clone()), context.lang) }</p>
                     }) }
                     <footer>
                         if props.can_undo {
-                            { button(page, "lecture-undo", key!("playback.undo"), LectureIntent::Edit(LectureEdit::Undo), "") }
+                            { button(context, "lecture-undo", key!("playback.undo"), LectureIntent::Edit(LectureEdit::Undo), "") }
                         }
-                        <span class="muted" role="status">{ page.t(if props.unsaved { key!("lecture.not_saved") } else { key!("lecture.saved") }) }</span>
+                        <span class="muted" role="status">{ context.t(if props.unsaved { key!("lecture.not_saved") } else { key!("lecture.saved") }) }</span>
                         <span class="spacer" />
-                        <Button id="lecture-open-file" intent={Intent::Files(FilesIntent::Browse)}>{ page.t(key!("lecture.open_file")) }</Button>
+                        <Button id="lecture-open-file" intent={Intent::Files(FilesIntent::Browse)}>{ context.t(key!("lecture.open_file")) }</Button>
                         if slide_count > 0 {
-                            { button(page, "lecture-save", key!("lecture.save"), LectureIntent::Save, "") }
-                            { button(page, "lecture-new", key!("lecture.new"), LectureIntent::Edit(LectureEdit::New), "") }
-                            { button(page, "lecture-delete", key!("lecture.delete"), LectureIntent::Edit(LectureEdit::Delete), "quiet") }
+                            { button(context, "lecture-save", key!("lecture.save"), LectureIntent::Save, "") }
+                            { button(context, "lecture-new", key!("lecture.new"), LectureIntent::Edit(LectureEdit::New), "") }
+                            { button(context, "lecture-delete", key!("lecture.delete"), LectureIntent::Edit(LectureEdit::Delete), "quiet") }
                         }
                     </footer>
                 </div>
@@ -76,30 +72,30 @@ pub(crate) fn LectureEditor(props: &LectureEditorProps) -> Html {
     }
 }
 
-fn button(
-    page: &AppContext,
+pub(super) fn button(
+    context: &AppContext,
     id: &'static str,
     label: TextKey,
     intent: LectureIntent,
     class: &'static str,
 ) -> Html {
-    html! { <Button {id} {class} intent={Intent::Lecture(intent)}>{ page.t(label) }</Button> }
+    html! { <Button {id} {class} intent={Intent::Lecture(intent)}>{ context.t(label) }</Button> }
 }
 
-fn editor_body(lecture: &Rc<Lecture>, selected: usize, page: &AppContext) -> Html {
-    let lang = page.lang;
+fn editor_body(lecture: &Rc<Lecture>, selected: usize, context: &AppContext) -> Html {
+    let lang = context.lang;
     let on_title = {
-        let page = page.clone();
+        let context = context.clone();
         move |event: Event| {
             let title = LectureEdit::SetTitle(lang, field_value(&event));
-            page.dispatch(Intent::Lecture(LectureIntent::Edit(title)));
+            context.dispatch(Intent::Lecture(LectureIntent::Edit(title)));
         }
     };
     let on_closing = {
-        let page = page.clone();
+        let context = context.clone();
         move |event: Event| {
             let closing = LectureEdit::SetClosing(lang, field_value(&event));
-            page.dispatch(Intent::Lecture(LectureIntent::Edit(closing)));
+            context.dispatch(Intent::Lecture(LectureIntent::Edit(closing)));
         }
     };
     let closing = lecture
@@ -118,31 +114,31 @@ fn editor_body(lecture: &Rc<Lecture>, selected: usize, page: &AppContext) -> Htm
                     <i>{ index + 1 }</i><span>{ name }</span>
                 </Button>
                 if is_selected {
-                    <Button id="slide-move-up" class="quiet square" intent={change(LectureEdit::MoveUp(index))} disabled={index == 0} label={page.t(key!("lecture.move_up"))}>{ outline_icon(Icon::Up) }</Button>
-                    <Button id="slide-move-down" class="quiet square" intent={change(LectureEdit::MoveDown(index))} disabled={index == last} label={page.t(key!("lecture.move_down"))}>{ outline_icon(Icon::Down) }</Button>
-                    <Button id="slide-remove" class="quiet square" intent={change(LectureEdit::RemoveSlide(index))} label={page.t(key!("lecture.remove"))}>{ outline_icon(Icon::Close) }</Button>
+                    <Button id="slide-move-up" class="quiet square" intent={change(LectureEdit::MoveUp(index))} disabled={index == 0} label={context.t(key!("lecture.move_up"))}>{ outline_icon(Icon::Up) }</Button>
+                    <Button id="slide-move-down" class="quiet square" intent={change(LectureEdit::MoveDown(index))} disabled={index == last} label={context.t(key!("lecture.move_down"))}>{ outline_icon(Icon::Down) }</Button>
+                    <Button id="slide-remove" class="quiet square" intent={change(LectureEdit::RemoveSlide(index))} label={context.t(key!("lecture.remove"))}>{ outline_icon(Icon::Close) }</Button>
                 }
             </li>
         }
     };
     let form = SlideForm {
-        page: page.clone(),
+        context: context.clone(),
         index: selected,
         slide: lecture.slides[selected].clone(),
     };
     html! {
         <>
             <div class="lecture-head">
-                <input type="text" data-testid="lecture-name" aria-label={page.t(key!("lecture.name"))} maxlength={MAX_LINE_LEN.to_string()}
+                <input type="text" data-testid="lecture-name" aria-label={context.t(key!("lecture.name"))} maxlength={MAX_LINE_LEN.to_string()}
                     value={lecture.title.in_lang(lang).to_owned()} onchange={on_title} />
                 <Button id="lecture-present" class="primary large" intent={Intent::Lecture(LectureIntent::Present(0))}>
-                    { outline_icon(Icon::Present) }{ page.t(key!("bar.present")) }
+                    { outline_icon(Icon::Present) }{ context.t(key!("bar.present")) }
                 </Button>
             </div>
             <div class="lecture-slides">
                 <ol>{ for lecture.slides.iter().enumerate().map(row) }</ol>
-                { button(page, "lecture-add-slide", key!("lecture.add_current"), LectureIntent::AddSlide, "") }
-                <label class="form-field">{ page.t(key!("lecture.closing")) }
+                { button(context, "lecture-add-slide", key!("lecture.add_current"), LectureIntent::AddSlide, "") }
+                <label class="form-field">{ context.t(key!("lecture.closing")) }
                     <textarea rows="3" data-testid="lecture-closing" value={closing} onchange={on_closing} />
                 </label>
             </div>
@@ -151,244 +147,4 @@ fn editor_body(lecture: &Rc<Lecture>, selected: usize, page: &AppContext) -> Htm
             </section>
         </>
     }
-}
-
-/// The form for the selected slide.
-struct SlideForm {
-    page: AppContext,
-    index: usize,
-    slide: Slide,
-}
-
-impl SlideForm {
-    fn render_fields(&self) -> Html {
-        let minutes =
-            self.edit_slide(|slide, minutes| slide.minutes = Some(minutes).filter(|n| *n > 0));
-        let notes = self.slide.notes().cloned().unwrap_or_default();
-        let if_asked = self.slide.if_asked.clone().unwrap_or_default();
-        let lang = self.page.lang;
-        html! {
-            <>
-                { match &self.slide.content {
-                    SlideContent::Custom(step) => html! { <>{ self.custom_step_fields(step) }{ self.caption_fields() }</> },
-                    SlideContent::BuiltIn(place) => html! {
-                        <p>{ place.step().map(|step| step.prompt.in_lang(lang)) }{ " " }<span class="muted">{ self.page.t(key!("lecture.lesson_slide")) }</span></p>
-                    },
-                } }
-                { self.text_area("slide-notes", key!("lecture.notes"), &notes, move |slide, text| {
-                    let mut localized = slide.notes().cloned().unwrap_or_default();
-                    set_translation(&mut localized, lang, text);
-                    slide.notes = Some(localized);
-                }) }
-                { self.text_area("slide-if-asked", key!("lecture.if_asked"), &if_asked, move |slide, text| {
-                    set_translation(slide.if_asked.get_or_insert_default(), lang, text);
-                }) }
-                <div class="slide-timing">
-                    { self.time_fields() }
-                    <NumberField id="slide-minutes" label={self.page.t(key!("lecture.minutes"))} min={0} max={90}
-                        value={self.slide.minutes.unwrap_or(0)} on_change={minutes} />
-                </div>
-                { button(&self.page, "slide-present", key!("lecture.from_here"), LectureIntent::Present(self.index), "") }
-            </>
-        }
-    }
-
-    /// Renders the fields of a user-defined step: card text, question and options.
-    fn custom_step_fields(&self, step: &LessonStep) -> Html {
-        let lang = self.page.lang;
-        let placeholder =
-            |localized: &LocalizedString, text: &str| localized.is_empty().then(|| text.to_owned());
-        let run = step_title(
-            &LessonStep {
-                prompt: LocalizedString::default(),
-                ..step.clone()
-            },
-            lang,
-        );
-        html! {
-            <>
-                { self.text_field("slide-card", key!("lecture.slide_text"), &step.card, placeholder(&step.card, &run), MAX_CARD_LEN, move |step, text| set_translation(&mut step.card, lang, text)) }
-                { self.text_field("slide-prompt", key!("lecture.question"), &step.prompt, None, MAX_LINE_LEN, move |step, text| set_translation(&mut step.prompt, lang, text)) }
-                <fieldset class="slide-options">
-                    <legend>{ self.page.t(key!("lecture.options")) }</legend>
-                    { for (0..MAX_OPTIONS).map(|index| self.option(step, index)) }
-                </fieldset>
-            </>
-        }
-    }
-
-    fn option(&self, step: &LessonStep, index: usize) -> Html {
-        let lang = self.page.lang;
-        let letter = char::from(b'A' + index as u8).to_string();
-        let option = step.options.get(index);
-        let on_text = self.edit_step(move |step, event: Event| {
-            let text = field_value(&event);
-            match step.options.get_mut(index) {
-                Some(_) if text.trim().is_empty() => drop(step.options.remove(index)),
-                Some(option) => set_translation(&mut option.text, lang, text),
-                None if text.trim().is_empty() => {}
-                None => {
-                    let mut localized = LocalizedString::default();
-                    set_translation(&mut localized, lang, text);
-                    step.options.push(QuizOption {
-                        text: localized,
-                        correct: false,
-                        asserts: None,
-                    });
-                }
-            }
-        });
-        let on_toggle_correct = self.edit_step(move |step, _: MouseEvent| {
-            for (number, option) in step.options.iter_mut().enumerate() {
-                option.correct = number == index && !option.correct;
-            }
-        });
-        let is_correct = option.is_some_and(|option| option.correct);
-        html! {
-            <div key={index} class="slide-option">
-                <input type="text" data-testid={format!("slide-option-{}", index + 1)} aria-label={letter.clone()} placeholder={letter} maxlength={MAX_LINE_LEN.to_string()}
-                    value={option.map_or("", |option| option.text.in_lang(lang)).to_owned()} onchange={on_text} />
-                <button type="button" class="small" data-testid={format!("slide-correct-{}", index + 1)} hidden={option.is_none()}
-                    aria-pressed={is_correct.to_string()} onclick={on_toggle_correct}>{ self.page.t(key!("lecture.correct")) }</button>
-            </div>
-        }
-    }
-
-    /// Renders the timed captions at which playback pauses.
-    fn caption_fields(&self) -> Html {
-        let lang = self.page.lang;
-        let row = |(index, caption): (usize, &Caption)| {
-            let on_time = self.edit_slide(move |slide, ms: u32| {
-                slide.captions[index].at = Micros::from_millis(ms.into());
-                slide.captions.sort_by_key(|caption| caption.at);
-            });
-            let on_text = self.edit_slide(move |slide, event: Event| {
-                let caption = &mut slide.captions[index];
-                let localized = match lang {
-                    Lang::En => &mut caption.en,
-                    Lang::Zh => &mut caption.zh,
-                };
-                *localized = field_value(&event).replace('\n', " ");
-                if caption.en.is_empty() && caption.zh.is_empty() {
-                    slide.captions.remove(index);
-                }
-            });
-            let on_remove =
-                self.edit_slide(move |slide, _: MouseEvent| drop(slide.captions.remove(index)));
-            let text = with_fallback(lang, &caption.en, &caption.zh).0.to_owned();
-            html! {
-                <li key={format!("{} {text}", caption.at.0)}>
-                    <NumberField id={format!("slide-caption-{}-time", index + 1)} label={self.page.t(key!("lecture.stop_at"))} unit="ms" min={0} max={MAX_TIME_MS} step={50}
-                        value={ms(caption.at)} on_change={on_time} />
-                    <textarea rows="2" data-testid={format!("slide-caption-{}", index + 1)} aria-label={self.page.t(key!("lecture.stop_caption"))} maxlength={MAX_CARD_LEN.to_string()}
-                        value={text} onchange={on_text} />
-                    <button type="button" class="quiet square" data-testid={format!("slide-caption-{}-remove", index + 1)} aria-label={self.page.t(key!("lecture.remove_stop"))}
-                        title={self.page.t(key!("lecture.remove_stop"))} onclick={on_remove}>{ outline_icon(Icon::Close) }</button>
-                </li>
-            }
-        };
-        if self.slide.captions.is_empty() {
-            return Html::default();
-        }
-        html! {
-            <fieldset class="slide-stops">
-                <legend>{ self.page.t(key!("lecture.stops")) }</legend>
-                <ol>{ for self.slide.captions.iter().enumerate().map(row) }</ol>
-            </fieldset>
-        }
-    }
-
-    /// Renders the start and end time fields.
-    fn time_fields(&self) -> Html {
-        let SlideContent::Custom(step) = &self.slide.content else {
-            return Html::default();
-        };
-        let on_start = self.edit_slide(|slide: &mut Slide, time_ms: u32| {
-            slide.start_event = None;
-            if let SlideContent::Custom(step) = &mut slide.content {
-                step.ask_at = Micros::from_millis(time_ms.into());
-                step.until = step.until.max(step.ask_at);
-            }
-        });
-        let on_end = self.edit_step(|step, time_ms: u32| {
-            step.until = Micros::from_millis(time_ms.into()).max(step.ask_at);
-        });
-        html! {
-            <>
-                <NumberField id="slide-start" label={self.page.t(key!("lecture.begins"))} unit="ms" min={0} max={MAX_TIME_MS} step={100}
-                    value={ms(step.ask_at)} on_change={on_start} />
-                <NumberField id="slide-end" label={self.page.t(key!("lecture.ends"))} hint={self.page.t(key!("lecture.ends_hint"))} unit="ms" min={ms(step.ask_at)} max={MAX_TIME_MS} step={100}
-                    value={ms(step.until)} on_change={on_end} />
-            </>
-        }
-    }
-
-    fn text_field(
-        &self,
-        id: &'static str,
-        label: TextKey,
-        localized: &LocalizedString,
-        placeholder: Option<String>,
-        max_length: usize,
-        change: impl Fn(&mut LessonStep, String) + 'static,
-    ) -> Html {
-        let onchange = self.edit_step(move |step, event: Event| change(step, field_value(&event)));
-        html! {
-            <label class="form-field">{ self.page.t(label) }
-                <input type="text" data-testid={id} {placeholder} maxlength={max_length.to_string()} value={localized.in_lang(self.page.lang).to_owned()} {onchange} />
-            </label>
-        }
-    }
-
-    fn text_area(
-        &self,
-        id: &'static str,
-        label: TextKey,
-        localized: &LocalizedString,
-        change: impl Fn(&mut Slide, String) + 'static,
-    ) -> Html {
-        let onchange =
-            self.edit_slide(move |slide, event: Event| change(slide, field_value(&event)));
-        html! {
-            <label class="form-field">{ self.page.t(label) }
-                <textarea data-testid={id} rows="2" maxlength={MAX_NOTES_LEN.to_string()} value={localized.in_lang(self.page.lang).to_owned()} {onchange} />
-            </label>
-        }
-    }
-
-    /// Returns a callback that applies `change` to a copy of the slide and dispatches the result.
-    fn edit_slide<T: 'static>(&self, change: impl Fn(&mut Slide, T) + 'static) -> Callback<T> {
-        let (page, index, slide) = (self.page.clone(), self.index, self.slide.clone());
-        Callback::from(move |value| {
-            let mut slide = slide.clone();
-            change(&mut slide, value);
-            let change = LectureEdit::ReplaceSlide(index, Box::new(slide));
-            page.dispatch(Intent::Lecture(LectureIntent::Edit(change)));
-        })
-    }
-
-    fn edit_step<T: 'static>(&self, change: impl Fn(&mut LessonStep, T) + 'static) -> Callback<T> {
-        self.edit_slide(move |slide, value| {
-            if let SlideContent::Custom(step) = &mut slide.content {
-                change(step, value);
-            }
-        })
-    }
-}
-
-/// One hour: the upper bound of the time fields.
-const MAX_TIME_MS: u32 = 3_600_000;
-
-fn ms(time: Micros) -> u32 {
-    (time.0 / 1_000) as u32
-}
-
-/// Returns the value of the `<input>` or `<textarea>` that fired `event`.
-fn field_value(event: &Event) -> String {
-    let input = event.target_dyn_into::<web_sys::HtmlInputElement>();
-    let text_area = event.target_dyn_into::<web_sys::HtmlTextAreaElement>();
-    let value = input.map(|field| field.value());
-    value
-        .or_else(|| Some(text_area?.value()))
-        .unwrap_or_default()
 }

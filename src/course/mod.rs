@@ -1,11 +1,12 @@
 //! Components for lessons, exercises and lectures.
 
 mod card;
+mod challenge;
 pub(crate) mod embedded_quiz;
 mod exercise;
 mod lecture_editor;
 mod presentation;
-mod task;
+mod slide_form;
 
 use quorate_core::i18n::{Lang, t};
 use quorate_core::key;
@@ -14,10 +15,10 @@ use quorate_course::lesson::{self, LessonStep};
 use quorate_run::PROTOCOLS;
 
 pub(crate) use card::LessonCard;
+pub(crate) use challenge::challenge_banner;
 pub(crate) use embedded_quiz::embedded_quiz;
 pub(crate) use lecture_editor::LectureEditor;
 pub(crate) use presentation::{SlideList, closing_slide, lettered_options, presentation_header};
-pub(crate) use task::challenge_banner;
 
 /// Returns a step's question, falling back to its card text and then to its protocol's name.
 pub(crate) fn step_title(step: &LessonStep, lang: Lang) -> String {

@@ -1,5 +1,7 @@
 //! The audience's view of a lesson or lecture: header, answer options, closing slide and slide
 //! list.
+//!
+//! A detour is a change that the presenter makes to a slide's run, such as killing a node.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::{key, msg};
@@ -15,19 +17,22 @@ use yew::prelude::*;
 
 use super::{slide_title, step_title};
 use crate::context::{AppContext, Button, use_app_context};
-use crate::dialogs::help::Dialog;
 use crate::dialogs::share::qr_code;
+use crate::widgets::dialog::Dialog;
 use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::{inline_markup, non_breaking};
 
+/// The widest title that fits on one line, in multiples of the font size.
+const MAX_TITLE_WIDTH_EM: f64 = 30.0;
+
 /// Renders the question or the run's name, and the presenter's controls.
-pub(crate) fn presentation_header(session: &Session, page: &AppContext) -> Html {
+pub(crate) fn presentation_header(session: &Session, context: &AppContext) -> Html {
     let position = session
         .lesson()
         .is_run_unchanged()
         .then_some(&session.active_run().position);
     let step = position.and_then(CoursePosition::step);
-    let text = position.and_then(|position| question(position, page.lang));
+    let text = position.and_then(|position| question(position, context.lang));
     // A step without a question already uses its card text as the title. Otherwise the subtitle is
     // the card text, and later the outcome.
     let card = step.filter(|step| !step.prompt.is_empty()).map(|step| {
@@ -45,21 +50,21 @@ pub(crate) fn presentation_header(session: &Session, page: &AppContext) -> Html 
     html! {
         <header class="present-head">
             <h1 data-testid="slide-question">{ non_breaking(&text.unwrap_or_else(|| session.run_name())) }</h1>
-            { card.map(|text| html! { <p data-testid="slide-subtitle">{ inline_markup(text.in_lang(page.lang)) }</p> }) }
+            { card.map(|text| html! { <p data-testid="slide-subtitle">{ inline_markup(text.in_lang(context.lang)) }</p> }) }
             { session.active_run().mode.detour().map(|detour| html! {
                 <p class="detour" data-testid="detour">
-                    { render(&msg!("presentation.detour", action = detour.description.clone()), page.lang) }
-                    <Button id="detour-back" class="primary" intent={Intent::Learn(LearnIntent::DiscardChanges)}>{ page.t(key!("presentation.back")) }</Button>
+                    { render(&msg!("presentation.detour", action = detour.description.clone()), context.lang) }
+                    <Button id="detour-back" class="primary" intent={Intent::Learn(LearnIntent::DiscardChanges)}>{ context.t(key!("presentation.back")) }</Button>
                 </p>
             }) }
             <div class="present-tools">
                 { progress.map(|progress| html! {
-                    <Button id="slide-list-open" intent={Intent::Learn(LearnIntent::SlideList(true))} hint={page.t(key!("keys.slides"))}>{ progress }</Button>
+                    <Button id="slide-list-open" intent={Intent::Learn(LearnIntent::SlideList(true))} hint={context.t(key!("keys.slides"))}>{ progress }</Button>
                 }) }
-                <Button id="present-add-slide" intent={Intent::Lecture(LectureIntent::AddSlide)} hint={page.t(key!("lecture.add_hint"))}>{ page.t(key!("lecture.add")) }</Button>
-                <Button id="speaker-open" intent={Intent::Learn(LearnIntent::OpenSpeakerWindow)}>{ page.t(key!("keys.speaker")) }</Button>
-                <Button id="present-end" intent={Intent::View(View::Learn)} hint={page.t(key!("keys.end_presentation"))}>
-                    { outline_icon(Icon::Close) }{ page.t(key!("presentation.end")) }
+                <Button id="present-add-slide" intent={Intent::Lecture(LectureIntent::AddSlide)} hint={context.t(key!("lecture.add_hint"))}>{ context.t(key!("lecture.add")) }</Button>
+                <Button id="speaker-open" intent={Intent::Learn(LearnIntent::OpenSpeakerWindow)}>{ context.t(key!("keys.speaker")) }</Button>
+                <Button id="present-end" intent={Intent::View(View::Learn)} hint={context.t(key!("keys.end_presentation"))}>
+                    { outline_icon(Icon::Close) }{ context.t(key!("presentation.end")) }
                 </Button>
             </div>
             { session.presentation().typed_slide().map(|slide_number| html! { <p class="typed-slide">{ slide_number }<kbd>{ "Enter" }</kbd></p> }) }
@@ -73,23 +78,23 @@ fn question(position: &CoursePosition, lang: Lang) -> Option<String> {
     if let Some(SlideContent::Custom(_)) = position.lecture_slide().map(|slide| &slide.content) {
         return Some(step_title(step, lang));
     }
-    let ask = step.prompt.in_lang(lang);
+    let prompt = step.prompt.in_lang(lang);
     let title = position.lesson.title.in_lang(lang);
     let separator = if lang == Lang::Zh { "。" } else { ". " };
-    let both_fit = text_width(ask, 1.0) + text_width(title, 1.0) < 30.0;
+    let both_fit = text_width(prompt, 1.0) + text_width(title, 1.0) < MAX_TITLE_WIDTH_EM;
     // Show the title only on the first step, and not if it is itself a question.
     Some(
         if both_fit && position.step_index == 0 && !title.ends_with(['?', '？']) {
-            format!("{title}{separator}{ask}")
+            format!("{title}{separator}{prompt}")
         } else {
-            ask.to_owned()
+            prompt.to_owned()
         },
     )
 }
 
 /// Renders the closing slide: the takeaways and a QR code for the app.
-pub(crate) fn closing_slide(lecture: &Lecture, url: &str, page: &AppContext) -> Html {
-    let lang = page.lang;
+pub(crate) fn closing_slide(lecture: &Lecture, url: &str, context: &AppContext) -> Html {
+    let lang = context.lang;
     // Drop the query, so that the audience gets the app rather than the lecture.
     let url = url.split('?').next().unwrap_or_default();
     let code = is_reachable_url(url).then(|| qr::encode(url)).flatten();
@@ -103,7 +108,7 @@ pub(crate) fn closing_slide(lecture: &Lecture, url: &str, page: &AppContext) -> 
                 <figure>{ qr_code(&code, url, lang) }<figcaption>{ url }</figcaption></figure>
             }) }
             if !is_reachable_url(url) {
-                <Button id="closing-share" class="while-pointer-active" intent={Intent::OpenTool(Tool::Share)}>{ page.t(key!("presentation.show_qr")) }</Button>
+                <Button id="closing-share" class="while-pointer-active" intent={Intent::OpenTool(Tool::Share)}>{ context.t(key!("presentation.show_qr")) }</Button>
             }
         </section>
     }
@@ -129,23 +134,23 @@ pub(crate) fn lettered_options(position: &CoursePosition, lang: Lang) -> Html {
 #[derive(Properties, PartialEq)]
 pub(crate) struct SlideListProps {
     pub open: bool,
-    pub learning: CoursePosition,
+    pub position: CoursePosition,
 }
 
-/// The dialog for jumping to any moment of the lecture or lesson.
+/// The dialog for jumping to any slide of the lecture or lesson.
 #[component]
 pub(crate) fn SlideList(props: &SlideListProps) -> Html {
-    let (open, position, page) = (props.open, &props.learning, use_app_context());
+    let (open, position, context) = (props.open, &props.position, use_app_context());
     let slide = |(index, step): (usize, &LessonStep)| {
         let lecture_slide = position
             .lecture()
             .and_then(|lecture| lecture.slides.get(index));
         let name = lecture_slide.map_or_else(
-            || step_title(step, page.lang),
-            |slide| slide_title(slide, page.lang),
+            || step_title(step, context.lang),
+            |slide| slide_title(slide, context.lang),
         );
         let minutes = lecture_slide.and_then(|slide| slide.minutes);
-        let minutes = minutes.map(|n| render(&msg!("presentation.minutes", n = n), page.lang));
+        let minutes = minutes.map(|n| render(&msg!("presentation.minutes", n = n), context.lang));
         html! {
             <li key={index}>
                 <Button id={format!("go-to-slide-{}", index + 1)} class="lesson" intent={Intent::Learn(LearnIntent::GoToSlide(index))}
@@ -158,7 +163,7 @@ pub(crate) fn SlideList(props: &SlideListProps) -> Html {
     let rows = position.slides().into_iter().enumerate();
     let rows = rows.filter(|_| open).map(slide);
     html! {
-        <Dialog id="slide-list-dialog" {open} title={page.t(key!("presentation.slides"))} close_intent={Intent::Learn(LearnIntent::SlideList(false))}>
+        <Dialog id="slide-list-dialog" {open} title={context.t(key!("presentation.slides"))} close_intent={Intent::Learn(LearnIntent::SlideList(false))}>
             <ol class="slide-list">{ for rows }</ol>
         </Dialog>
     }

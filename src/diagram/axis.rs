@@ -11,8 +11,8 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlCanvasElement, HtmlElement, WheelEvent};
 use yew::prelude::*;
 
-use super::glide::HorizontalMover;
 use super::handle::DiagramHandle;
+use super::horizontal_mover::HorizontalMover;
 use super::painter::{DiagramElements, DiagramInfo};
 use crate::browser::canvas::{Palette, Surface};
 use crate::context::use_app_context;
@@ -20,6 +20,16 @@ use crate::stage::measure::{font_scale, use_size};
 
 /// The longest window chosen automatically, in microseconds. Longer ones are unreadable.
 const MAX_AUTO_SPAN_US: u64 = 4_000_000;
+
+/// Factors for [`TimeAxis::zoom`].
+pub(crate) const ZOOM_IN: f64 = 0.5;
+pub(crate) const ZOOM_OUT: f64 = 2.0;
+
+/// The wheel distance, in pixels, that pans by one window.
+const WHEEL_PAN_PX: f64 = 800.0;
+
+/// The wheel distance, in pixels, that zooms by a factor of e.
+const WHEEL_ZOOM_PX: f64 = 400.0;
 
 pub(crate) struct TimeAxis {
     pub size: DiagramSize,
@@ -61,7 +71,7 @@ impl Default for TimeAxis {
 }
 
 impl TimeAxis {
-    pub(crate) fn sheet(&self) -> DiagramSpec {
+    pub(crate) fn spec(&self) -> DiagramSpec {
         DiagramSpec {
             size: self.size,
             dimensions: (self.size_px.0 / self.scale, self.size_px.1 / self.scale),
@@ -72,7 +82,7 @@ impl TimeAxis {
     }
 
     pub(crate) fn lines(&self) -> Lifelines {
-        self.sheet().lifelines()
+        self.spec().lifelines()
     }
 
     /// Updates the window for the run's cursor. Returns whether the cursor moved.
@@ -202,7 +212,7 @@ pub(crate) fn use_axis(
     let children = html! {
         <>
             if size == DiagramSize::Large {
-                <canvas key="under" aria-hidden="true" ref={highlight} />
+                <canvas key="highlight" aria-hidden="true" ref={highlight} />
             }
             <canvas key="canvas" aria-hidden="true" ref={canvas} />
             <div key="now" class="timeline-now" ref={now}>
@@ -232,10 +242,10 @@ fn wheel_listener(root: &Element, handle: DiagramHandle) -> EventListener {
         let (dx, dy) = (event.delta_x(), event.delta_y());
         if event.shift_key() || dx.abs() > dy.abs() {
             let delta = if dx == 0.0 { dy } else { dx };
-            handle.update_axis(|axis| axis.pan((delta / 800.0).clamp(-0.5, 0.5)));
+            handle.update_axis(|axis| axis.pan((delta / WHEEL_PAN_PX).clamp(-0.5, 0.5)));
         } else {
             let x_px = f64::from(event.client_x()) - element.get_bounding_client_rect().left();
-            let factor = libm::exp((dy / 400.0).clamp(-0.5, 0.5));
+            let factor = libm::exp((dy / WHEEL_ZOOM_PX).clamp(-0.5, 0.5));
             handle.update_axis(|axis| axis.zoom(Some(x_px / axis.scale), factor));
         }
     })

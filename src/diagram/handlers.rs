@@ -1,4 +1,6 @@
 //! Mouse, touch and keyboard input for the full-size diagram.
+//!
+//! Each node and client has a horizontal lifeline. A step is the index of an event in the run.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -12,7 +14,7 @@ use quorate_run::view_model::spacetime::DiagramEvent;
 use quorate_session::Intent;
 use yew::prelude::*;
 
-use super::axis::TimeAxis;
+use super::axis::{TimeAxis, ZOOM_IN, ZOOM_OUT};
 use super::handle::DiagramHandle;
 use super::painter::MOUSE_TOLERANCE;
 use crate::stage::StageHandle;
@@ -146,15 +148,15 @@ impl DiagramHandlers {
         self.clear_hover();
     }
 
-    fn click(&self, p: Point, reach: f64) {
+    fn click(&self, p: Point, tolerance: f64) {
         let axis_top = self
             .handle
-            .with_painter(|painter| painter.axis.sheet().dimensions.1)
+            .with_painter(|painter| painter.axis.spec().dimensions.1)
             - FOOTER_HEIGHT;
         if p.y > axis_top {
             return self.seek_to(p);
         }
-        let hit = self.handle.hit_test(p, reach);
+        let hit = self.handle.hit_test(p, tolerance);
         self.handle.select(match hit {
             Some(DiagramHit::Event(event)) => Some(event.step),
             Some(DiagramHit::Message(edge)) => Some(edge.receive_step.unwrap_or(edge.send_step)),
@@ -179,8 +181,8 @@ impl DiagramHandlers {
         self.on_intent.emit(Intent::GoToTime(time));
     }
 
-    fn hover(&self, p: Point, reach: f64) {
-        let hit = self.handle.hit_test(p, reach);
+    fn hover(&self, p: Point, tolerance: f64) {
+        let hit = self.handle.hit_test(p, tolerance);
         self.handle.set_hover(Some(p), hit);
         self.stage.highlight(hit.and_then(stage_target));
     }
@@ -196,10 +198,14 @@ impl DiagramHandlers {
         }
         match event.key().as_str() {
             "ArrowRight" => {
-                self.move_selection(|events, selected, _| along_lifeline(events, selected, true));
+                self.move_selection(|events, selected, _| {
+                    along_lifeline(events, selected, Direction::Later)
+                });
             }
             "ArrowLeft" => {
-                self.move_selection(|events, selected, _| along_lifeline(events, selected, false));
+                self.move_selection(|events, selected, _| {
+                    along_lifeline(events, selected, Direction::Earlier)
+                });
             }
             "ArrowDown" => self.move_selection(|events, selected, peers| {
                 across_lifelines(events, selected, peers, 1)
@@ -208,8 +214,8 @@ impl DiagramHandlers {
                 across_lifelines(events, selected, peers, -1)
             }),
             "Enter" => self.seek_to_selected(),
-            "+" | "=" => self.handle.update_axis(|axis| axis.zoom(None, 0.5)),
-            "-" => self.handle.update_axis(|axis| axis.zoom(None, 2.0)),
+            "+" | "=" => self.handle.update_axis(|axis| axis.zoom(None, ZOOM_IN)),
+            "-" => self.handle.update_axis(|axis| axis.zoom(None, ZOOM_OUT)),
             "0" => self.handle.update_axis(TimeAxis::fit),
             "PageDown" => self.handle.update_axis(|axis| axis.pan(0.5)),
             "PageUp" => self.handle.update_axis(|axis| axis.pan(-0.5)),
@@ -263,18 +269,25 @@ fn stage_target(hit: DiagramHit) -> Option<HitTarget> {
     }
 }
 
+/// A direction in time.
+#[derive(Clone, Copy, PartialEq)]
+enum Direction {
+    Earlier,
+    Later,
+}
+
 /// Returns the next or previous event on the selected event's lifeline, or the first event if none
 /// is selected.
 fn along_lifeline(
     events: &[DiagramEvent],
     selected: Option<&DiagramEvent>,
-    forward: bool,
+    direction: Direction,
 ) -> Option<DiagramEvent> {
     let Some(selected) = selected else {
         return events.first().copied();
     };
     let mut on_line = events.iter().filter(|event| event.peer == selected.peer);
-    let next = if forward {
+    let next = if direction == Direction::Later {
         on_line.find(|event| event.step > selected.step)
     } else {
         on_line.rfind(|event| event.step < selected.step)
@@ -282,19 +295,20 @@ fn along_lifeline(
     next.copied()
 }
 
-/// Returns the event closest in time on the nearest non-empty lifeline in direction `direction`.
+/// Returns the event closest in time on the nearest non-empty lifeline, below if `row_offset` is 1
+/// and above if it is -1.
 fn across_lifelines(
     events: &[DiagramEvent],
     selected: Option<&DiagramEvent>,
     peers: &[Endpoint],
-    direction: isize,
+    row_offset: isize,
 ) -> Option<DiagramEvent> {
     let Some(selected) = selected else {
         return events.first().copied();
     };
     let mut line = peers.iter().position(|peer| *peer == selected.peer)?;
     loop {
-        line = line.checked_add_signed(direction)?;
+        line = line.checked_add_signed(row_offset)?;
         let peer = *peers.get(line)?;
         let on_line = events.iter().filter(|event| event.peer == peer);
         let nearest = on_line.min_by_key(|event| event.at.0.abs_diff(selected.at.0));
@@ -327,14 +341,20 @@ mod tests {
             event(4, 90, c),
         ];
         let peers = [a, b, c];
-        assert_eq!(along_lifeline(&events, None, true), Some(events[0]));
         assert_eq!(
-            along_lifeline(&events, Some(&events[0]), true),
+            along_lifeline(&events, None, Direction::Later),
+            Some(events[0])
+        );
+        assert_eq!(
+            along_lifeline(&events, Some(&events[0]), Direction::Later),
             Some(events[2])
         );
-        assert_eq!(along_lifeline(&events, Some(&events[2]), true), None);
         assert_eq!(
-            along_lifeline(&events, Some(&events[3]), false),
+            along_lifeline(&events, Some(&events[2]), Direction::Later),
+            None
+        );
+        assert_eq!(
+            along_lifeline(&events, Some(&events[3]), Direction::Earlier),
             Some(events[1])
         );
         // The middle lifeline has no events and is skipped.

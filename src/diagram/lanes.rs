@@ -18,13 +18,13 @@ pub(crate) struct BranchLanesData {
     branches: Vec<BranchSummary>,
     current: BranchId,
     /// The geometry of the diagram above.
-    sheet: DiagramSpec,
+    spec: DiagramSpec,
     /// CSS pixels per diagram unit.
     scale: f64,
 }
 
 impl BranchLanesData {
-    pub(crate) fn new(run: &Run, sheet: DiagramSpec, scale: f64) -> BranchLanesData {
+    pub(crate) fn new(run: &Run, spec: DiagramSpec, scale: f64) -> BranchLanesData {
         let branches = run.branch_summaries();
         // A run with one branch shows no lanes.
         if branches.len() < 2 {
@@ -33,7 +33,7 @@ impl BranchLanesData {
         BranchLanesData {
             branches,
             current: run.current_branch_id(),
-            sheet,
+            spec,
             scale,
         }
     }
@@ -45,47 +45,48 @@ pub(crate) struct BranchLanesProps {
 }
 
 const ROW_HEIGHT: f64 = 16.0;
+const MIN_LANE_LENGTH: f64 = 10.0;
 const FONT_SIZE: f64 = 12.0;
 
 #[component]
 pub(crate) fn BranchLanes(props: &BranchLanesProps) -> Html {
-    let page = use_app_context();
+    let context = use_app_context();
     let data = &props.data;
     if data.branches.is_empty() {
         return html! { <div class="lanes" hidden=true /> };
     }
-    let (width, _) = data.sheet.dimensions;
+    let (width, _) = data.spec.dimensions;
     let height = ROW_HEIGHT * data.branches.len() as f64 + 4.0;
     let lanes = data.branches.iter().enumerate();
     html! {
         <div class="lanes" data-testid="branch-lanes">
             <svg width={format_coord(width * data.scale)} height={format_coord(height * data.scale)}
                 viewBox={format!("0 0 {width:.1} {height:.1}")} role="group"
-                aria-label={page.t(key!("stage.branches"))}>
-                { for lanes.map(|(row, lane)| branch_lane(&page, data, row, lane)) }
+                aria-label={context.t(key!("stage.branches"))}>
+                { for lanes.map(|(row, branch)| branch_lane(&context, data, row, branch)) }
             </svg>
         </div>
     }
 }
 
 fn branch_lane(
-    page: &AppContext,
+    context: &AppContext,
     data: &BranchLanesData,
     row: usize,
-    lane: &BranchSummary,
+    branch: &BranchSummary,
 ) -> Html {
-    let (total_width, _) = data.sheet.dimensions;
-    let lines = data.sheet.lifelines();
-    let is_current = lane.id == data.current;
+    let (total_width, _) = data.spec.dimensions;
+    let lines = data.spec.lifelines();
+    let is_current = branch.id == data.current;
     let x = |at| {
-        let x = lines.x(data.sheet.window, at);
+        let x = lines.x(data.spec.window, at);
         x.clamp(lines.left, lines.right.max(lines.left))
     };
     let y = |row: usize| ROW_HEIGHT * (row as f64 + 0.5) + 2.0;
-    let from = lane.parent.map_or(lines.left, |(_, fork)| x(fork.at));
+    let from = branch.parent.map_or(lines.left, |(_, fork)| x(fork.at));
     // A branch loaded from a link may not have been simulated up to its fork yet.
-    let to = x(lane.end.at).max(from);
-    let parent_row = lane
+    let to = x(branch.end.at).max(from);
+    let parent_row = branch
         .parent
         .and_then(|(parent, fork)| row_of(data, owner(data, parent, fork)));
     // Down from the parent's lane, then to the right.
@@ -95,18 +96,18 @@ fn branch_lane(
             format_coord(from),
             format_coord(y(parent)),
             format_coord(y(row)),
-            format_coord(to.max(from + 10.0))
+            format_coord(to.max(from + MIN_LANE_LENGTH))
         ),
         None => format!(
             "M{} {}H{}",
             format_coord(from),
             format_coord(y(row)),
-            format_coord(to.max(from + 10.0))
+            format_coord(to.max(from + MIN_LANE_LENGTH))
         ),
     };
-    let name = lane.name.as_ref().map_or_else(
-        || page.t(key!("stage.first_branch")).to_owned(),
-        |name| render(name, page.lang),
+    let name = branch.name.as_ref().map_or_else(
+        || context.t(key!("stage.first_branch")).to_owned(),
+        |name| render(name, context.lang),
     );
     // Place the label after the end of the lane, or over it if there is no space.
     let max_width = total_width * 0.45;
@@ -117,7 +118,7 @@ fn branch_lane(
     } else {
         total_width - label_width
     };
-    let switch_branch = page.callback::<()>(Intent::SwitchBranch(lane.id));
+    let switch_branch = context.callback::<()>(Intent::SwitchBranch(branch.id));
     let onclick = switch_branch.reform(|_: MouseEvent| ());
     let onkeydown = move |event: KeyboardEvent| {
         if matches!(event.key().as_str(), "Enter" | " ") {
@@ -127,8 +128,8 @@ fn branch_lane(
         }
     };
     html! {
-        <g key={lane.id.0} class={classes!("lane", is_current.then_some("current"))} role="button" tabindex="0"
-            data-testid={format!("lane-{}", lane.id.0)} aria-label={name}
+        <g key={branch.id.0} class={classes!("lane", is_current.then_some("current"))} role="button" tabindex="0"
+            data-testid={format!("lane-{}", branch.id.0)} aria-label={name}
             aria-current={is_current.then_some("true")} {onclick} {onkeydown}>
             <rect class="lane-hit" x="0" y={format_coord(y(row) - ROW_HEIGHT / 2.0)} width={format_coord(total_width)}
                 height={format_coord(ROW_HEIGHT)} />
@@ -146,8 +147,8 @@ fn owner(data: &BranchLanesData, branch: BranchId, position: RunPosition) -> Bra
     // Parents are older than their children, so this terminates. The bound guards against corrupt
     // data.
     for _ in 0..data.branches.len() {
-        let lane = data.branches.iter().find(|lane| lane.id == owner);
-        match lane.and_then(|lane| lane.parent) {
+        let summary = data.branches.iter().find(|summary| summary.id == owner);
+        match summary.and_then(|summary| summary.parent) {
             Some((parent, fork)) if position.step < fork.step => owner = parent,
             _ => break,
         }
@@ -156,5 +157,7 @@ fn owner(data: &BranchLanesData, branch: BranchId, position: RunPosition) -> Bra
 }
 
 fn row_of(data: &BranchLanesData, branch: BranchId) -> Option<usize> {
-    data.branches.iter().position(|lane| lane.id == branch)
+    data.branches
+        .iter()
+        .position(|summary| summary.id == branch)
 }

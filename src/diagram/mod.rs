@@ -2,9 +2,9 @@
 //! where selecting an event highlights its causal past and future (the happens-before relation).
 
 mod axis;
-mod glide;
 pub mod handle;
 mod handlers;
+mod horizontal_mover;
 mod lanes;
 mod painter;
 mod recorded_history;
@@ -19,7 +19,7 @@ use yew::prelude::*;
 use crate::context::{Button, use_app_context};
 use crate::stage::StageHandle;
 use crate::widgets::{filled_icon, filled_icons};
-use axis::{MountedDiagram, TimeAxis, use_axis};
+use axis::{MountedDiagram, TimeAxis, ZOOM_IN, ZOOM_OUT, use_axis};
 pub(crate) use handle::DiagramHandle;
 use handlers::{DiagramHandlers, PointerState};
 use painter::{DiagramInfo, SelectedEvent};
@@ -36,8 +36,8 @@ pub(crate) struct DiagramProps {
 
 #[component]
 pub(crate) fn DiagramView(props: &DiagramProps) -> Html {
-    let page = use_app_context();
-    let lang = page.lang;
+    let context = use_app_context();
+    let lang = context.lang;
     let pointers = use_mut_ref(PointerState::default);
     let handle = &props.handle;
     let MountedDiagram {
@@ -50,7 +50,7 @@ pub(crate) fn DiagramView(props: &DiagramProps) -> Html {
         handle: handle.clone(),
         stage: props.stage.clone(),
         pointer_state: pointers,
-        on_intent: page.on_intent,
+        on_intent: context.on_intent,
     };
     let pointer = |handler: fn(&DiagramHandlers, &PointerEvent)| {
         let handlers = handlers.clone();
@@ -74,7 +74,7 @@ pub(crate) fn DiagramView(props: &DiagramProps) -> Html {
                 onpointerleave={pointer(DiagramHandlers::leave)} {ondblclick}>
                 { content }
             </div>
-            <RecordedLanes key="real" data={info.recorded.clone()} />
+            <RecordedLanes key="recorded" data={info.recorded.clone()} />
             { selection_summary(&info, lang, &handlers) }
         </section>
     }
@@ -111,8 +111,8 @@ fn header(handle: &DiagramHandle, info: &DiagramInfo, lang: Lang) -> Html {
                     </button>
                 }
                 { kind_filter(handle, info, lang) }
-                { zoom("diagram-out", filled_icons::MINUS, key!("stage.zoom_out"), |axis| axis.zoom(None, 2.0)) }
-                { zoom("diagram-in", filled_icons::PLUS, key!("stage.zoom_in"), |axis| axis.zoom(None, 0.5)) }
+                { zoom("diagram-out", filled_icons::MINUS, key!("stage.zoom_out"), |axis| axis.zoom(None, ZOOM_OUT)) }
+                { zoom("diagram-in", filled_icons::PLUS, key!("stage.zoom_in"), |axis| axis.zoom(None, ZOOM_IN)) }
                 { zoom("diagram-fit", filled_icons::WIDE, key!("stage.zoom_fit"), TimeAxis::fit) }
                 <Button id="diagram-close" intent={Intent::OpenTool(Tool::Diagram)} icon={filled_icons::CLOSE}
                     label={t(lang, key!("diagram.close"))} class="square quiet" />
@@ -172,7 +172,7 @@ fn elide_placeholders(text: &str) -> String {
 fn selection_summary(info: &DiagramInfo, lang: Lang, handlers: &DiagramHandlers) -> Html {
     let handlers = handlers.clone();
     html! {
-        <p key="words" class="diagram-description" id="diagram-description" aria-live="polite"
+        <p key="description" class="diagram-description" id="diagram-description" aria-live="polite"
             data-testid="diagram-description">
             if let Some(SelectedEvent { event, past_count, future_count }) = &info.selected {
                 <>

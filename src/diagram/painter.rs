@@ -1,4 +1,6 @@
 //! Paints a space-time diagram on its canvas, throttling redraws during playback.
+//!
+//! Background messages are periodic ones, such as heartbeats. A step is the index of an event.
 
 use quorate_core::i18n::{Lang, TextKey, format_duration, render};
 use quorate_core::msg;
@@ -13,7 +15,7 @@ use quorate_run::view_model::spacetime::{CausalCone, Spacetime, peer_label};
 use web_sys::{Element, HtmlElement};
 
 use super::axis::TimeAxis;
-use super::glide::HorizontalMover;
+use super::horizontal_mover::HorizontalMover;
 use super::lanes::BranchLanesData;
 use super::recorded_history::RecordedLanesData;
 use crate::browser::canvas::{Palette, Surface};
@@ -81,7 +83,7 @@ pub(crate) struct DiagramPainter {
     pub info: DiagramInfo,
     /// The step number of the selected event.
     pub selected: Option<u64>,
-    causes: Option<CausalCone>,
+    causal_cone: Option<CausalCone>,
     pub diagram: Diagram,
     /// The element hovered in the diagram.
     pub hover: Option<DiagramHit>,
@@ -145,47 +147,47 @@ impl DiagramPainter {
     }
 
     fn draw(&mut self, run: &Run) {
-        self.causes = self.selected.and_then(|step| run.causal_cone(step));
-        let sheet = self.axis.sheet();
-        let TimeWindow { from, to } = sheet.window;
-        let content = match sheet.size {
+        self.causal_cone = self.selected.and_then(|step| run.causal_cone(step));
+        let spec = self.axis.spec();
+        let TimeWindow { from, to } = spec.window;
+        let content = match spec.size {
             DiagramSize::SingleLine => Spacetime {
                 timeline: run.timeline(from, to),
                 ..Spacetime::default()
             },
             DiagramSize::Small | DiagramSize::Large => run.spacetime(from, to),
         };
-        if sheet.size == DiagramSize::Large {
-            self.info.recorded = RecordedLanesData::new(run, sheet, self.axis.scale);
+        if spec.size == DiagramSize::Large {
+            self.info.recorded = RecordedLanesData::new(run, spec, self.axis.scale);
             for edge in &content.edges {
                 self.info.has_background |= edge.arrow.background;
                 if !edge.arrow.background && !self.info.kinds.contains(&edge.kind) {
                     self.info.kinds.push(edge.kind);
                 }
             }
-            self.info.selected = self.causes.as_ref().and_then(|causes| {
+            self.info.selected = self.causal_cone.as_ref().and_then(|causal_cone| {
                 Some(SelectedEvent {
-                    event: run.event(causes.step)?,
-                    past_count: causes.past_count,
-                    future_count: causes.future_count,
+                    event: run.event(causal_cone.step)?,
+                    past_count: causal_cone.past_count,
+                    future_count: causal_cone.future_count,
                 })
             });
         } else {
-            self.info.lanes = BranchLanesData::new(run, sheet, self.axis.scale);
+            self.info.lanes = BranchLanesData::new(run, spec, self.axis.scale);
         }
         let options = DiagramOptions {
             lang: self.lang,
-            collapse_background: sheet.size == DiagramSize::Large && !self.info.expand_background,
+            collapse_background: spec.size == DiagramSize::Large && !self.info.expand_background,
             hidden_kinds: &self.info.hidden,
-            causality: self.causes.as_ref(),
+            causality: self.causal_cone.as_ref(),
         };
-        self.diagram = Diagram::new(content, &sheet, options, &run.labels());
+        self.diagram = Diagram::new(content, &spec, options, &run.labels());
         // Markers are identified by index, which the redraw has invalidated.
         if let Some(DiagramHit::Marker(_)) = self.hover {
-            let mark = self
+            let marker = self
                 .pointer
                 .and_then(|p| self.diagram.marker_at(p, MOUSE_TOLERANCE));
-            self.hover = mark.map(DiagramHit::Marker);
+            self.hover = marker.map(DiagramHit::Marker);
         }
         if let Some(elements) = &mut self.elements {
             let picture = &self.diagram.picture;
@@ -231,7 +233,7 @@ impl DiagramPainter {
         if let Some(highlight) = &mut elements.highlight {
             let picture = self
                 .diagram
-                .highlight(&self.axis.sheet(), self.hover, self.stage_hover);
+                .highlight(&self.axis.spec(), self.hover, self.stage_hover);
             highlight.show(&picture, &self.palette, self.axis.scale);
         }
         elements.tooltip.set_hidden(text.is_none());
@@ -252,13 +254,13 @@ impl DiagramPainter {
     fn tooltip_text(&self, run: &Run) -> Option<String> {
         let lang = self.lang;
         let (at, description) = match self.hover? {
-            DiagramHit::Event(spot) => {
-                let event = run.event(spot.step)?;
+            DiagramHit::Event(event) => {
+                let event = run.event(event.step)?;
                 (event.at, event.description)
             }
-            DiagramHit::Marker(mark) => {
-                let (_, mark) = self.diagram.markers.get(mark)?;
-                (mark.position.at, mark.description.clone())
+            DiagramHit::Marker(marker) => {
+                let (_, marker) = self.diagram.markers.get(marker)?;
+                (marker.position.at, marker.description.clone())
             }
             DiagramHit::Message(edge) => {
                 let message = run.message(edge.arrow.message)?;

@@ -20,16 +20,16 @@ const FONT_SIZE: f64 = 12.0;
 pub(crate) struct RecordedLanesData {
     recorded: Option<&'static RecordedHistory>,
     /// The geometry of the diagram above.
-    sheet: DiagramSpec,
+    spec: DiagramSpec,
     /// CSS pixels per diagram unit.
     scale: f64,
 }
 
 impl RecordedLanesData {
-    pub(crate) fn new(run: &Run, sheet: DiagramSpec, scale: f64) -> RecordedLanesData {
+    pub(crate) fn new(run: &Run, spec: DiagramSpec, scale: f64) -> RecordedLanesData {
         RecordedLanesData {
             recorded: RecordedHistory::for_scenario(&run.scenario()),
-            sheet,
+            spec,
             scale,
         }
     }
@@ -46,7 +46,7 @@ pub(crate) fn RecordedLanes(props: &RecordedLanesProps) -> Html {
     let lang = use_app_context().lang;
     let RecordedLanesData {
         recorded,
-        sheet,
+        spec,
         scale,
     } = &props.data;
     let Some(recorded) = recorded else {
@@ -57,22 +57,22 @@ pub(crate) fn RecordedLanes(props: &RecordedLanesProps) -> Html {
         setup = recorded.setup.as_str(),
         date = recorded.date.as_str()
     );
-    let lines = sheet.lifelines();
+    let lines = spec.lifelines();
     let mut clients: Vec<_> = recorded.operations.iter().map(|op| op.client).collect();
     clients.sort();
     clients.dedup();
-    let (total_width, total_height) = (sheet.dimensions.0, ROW_HEIGHT * clients.len() as f64 + 2.0);
+    let (total_width, total_height) = (spec.dimensions.0, ROW_HEIGHT * clients.len() as f64 + 2.0);
     let lane = |(row, client)| {
         let y = ROW_HEIGHT * (row as f64 + 0.5);
         // A label is omitted if it would reach the client's next operation.
         let operations = recorded.operations.iter().filter(|op| op.client == client);
         let operations: Vec<&RecordedOp> = operations.collect();
-        let x = |at| lines.x(sheet.window, at).clamp(lines.left, lines.right);
+        let x = |at| lines.x(spec.window, at).clamp(lines.left, lines.right);
         let next_starts = operations.iter().skip(1).map(|next| x(next.called_at));
         let next_starts = next_starts.chain([lines.right]);
         let is_visible = |op: &RecordedOp| {
-            lines.x(sheet.window, op.returned_at) > lines.left
-                && lines.x(sheet.window, op.called_at) < lines.right
+            lines.x(spec.window, op.returned_at) > lines.left
+                && lines.x(spec.window, op.called_at) < lines.right
         };
         let visible = operations
             .iter()
@@ -114,9 +114,12 @@ pub(crate) fn RecordedLanes(props: &RecordedLanesProps) -> Html {
 }
 
 fn time_scale_note(recorded: &RecordedHistory, lang: Lang) -> String {
-    let stretch = format!("{}", recorded.time_scale);
+    let time_scale = format!("{}", recorded.time_scale);
     render(
-        &msg!("diagram.recorded.time_scale", duration = stretch.as_str()),
+        &msg!(
+            "diagram.recorded.time_scale",
+            duration = time_scale.as_str()
+        ),
         lang,
     )
 }

@@ -9,12 +9,16 @@ use quorate_render::geometry::Point;
 use quorate_session::{Intent, Tool};
 use yew::prelude::*;
 
-use super::axis::{MountedDiagram, TimeAxis, use_axis};
+use super::axis::{MountedDiagram, TimeAxis, ZOOM_IN, ZOOM_OUT, use_axis};
 use super::handle::DiagramHandle;
 use super::lanes::BranchLanes;
 use super::painter::MOUSE_TOLERANCE;
 use crate::context::{Button, use_app_context};
 use crate::widgets::filled_icons;
+
+/// The number of key presses that cross the visible time window.
+const ARROW_STEPS_PER_WINDOW: u64 = 100;
+const PAGE_STEPS_PER_WINDOW: u64 = 8;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct TimelineProps {
@@ -31,8 +35,8 @@ pub(crate) struct TimelineProps {
 
 #[component]
 pub(crate) fn TimelineView(props: &TimelineProps) -> Html {
-    let page = use_app_context();
-    let lang = page.lang;
+    let context = use_app_context();
+    let lang = context.lang;
     let handle = &props.handle;
     let size = if props.collapsed {
         DiagramSize::SingleLine
@@ -47,7 +51,7 @@ pub(crate) fn TimelineView(props: &TimelineProps) -> Html {
     let handlers = TimelineHandlers {
         handle: handle.clone(),
         scrub: use_mut_ref(|| None::<bool>),
-        on_intent: page.on_intent,
+        on_intent: context.on_intent,
     };
     let pointer = |handler: fn(&TimelineHandlers, &PointerEvent)| {
         let handlers = handlers.clone();
@@ -78,8 +82,8 @@ pub(crate) fn TimelineView(props: &TimelineProps) -> Html {
                 { content }
             </div>
             <div key="tools" class="timeline-tools">
-                { zoom("zoom-out", "−", key!("stage.zoom_out"), |axis| axis.zoom(None, 2.0)) }
-                { zoom("zoom-in", "+", key!("stage.zoom_in"), |axis| axis.zoom(None, 0.5)) }
+                { zoom("zoom-out", "−", key!("stage.zoom_out"), |axis| axis.zoom(None, ZOOM_OUT)) }
+                { zoom("zoom-in", "+", key!("stage.zoom_in"), |axis| axis.zoom(None, ZOOM_IN)) }
                 { zoom("zoom-fit", "↔", key!("stage.zoom_fit"), TimeAxis::fit) }
                 // For narrow windows, where these do not fit in the playback controls.
                 <Button key="diagram" id="timeline-diagram" intent={Intent::OpenTool(Tool::Diagram)}
@@ -174,10 +178,10 @@ impl TimelineHandlers {
         let forward = |divisor: u64| Intent::GoToTime(now.saturating_add(Micros(span / divisor)));
         let back = |divisor: u64| Intent::GoToTime(now.saturating_sub(Micros(span / divisor)));
         let intent = match event.key().as_str() {
-            "ArrowRight" | "ArrowUp" => forward(100),
-            "ArrowLeft" | "ArrowDown" => back(100),
-            "PageUp" => forward(8),
-            "PageDown" => back(8),
+            "ArrowRight" | "ArrowUp" => forward(ARROW_STEPS_PER_WINDOW),
+            "ArrowLeft" | "ArrowDown" => back(ARROW_STEPS_PER_WINDOW),
+            "PageUp" => forward(PAGE_STEPS_PER_WINDOW),
+            "PageDown" => back(PAGE_STEPS_PER_WINDOW),
             "Home" => Intent::GoToStart,
             "End" => Intent::GoToEnd,
             _ => return,

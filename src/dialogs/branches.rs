@@ -1,4 +1,6 @@
 //! The branches dialog: switch to, compare, rename or delete a branch of the run.
+//!
+//! A branch is an alternative history. Acting on the past starts one, and keeps the old future.
 
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::{key, msg};
@@ -10,8 +12,11 @@ use quorate_sim::scenario::tree::MAX_BRANCH_NAME_CHARS;
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
-use super::help::Dialog;
 use crate::context::{AppContext, Button, use_app_context};
+use crate::widgets::dialog::Dialog;
+
+/// Deeper branches are not indented further.
+const MAX_INDENT_DEPTH: usize = 8;
 
 /// The data shown in the open dialog.
 #[derive(PartialEq)]
@@ -42,8 +47,8 @@ pub(crate) struct BranchesDialogProps {
 /// The dialog. It is a component so that text being typed survives re-renders of the parent.
 #[component]
 pub(crate) fn BranchesDialog(props: &BranchesDialogProps) -> Html {
-    let (page, tree) = (&use_app_context(), props.tree.as_ref());
-    let lang = page.lang;
+    let (context, tree) = (&use_app_context(), props.tree.as_ref());
+    let lang = context.lang;
     html! {
         <Dialog id="branches-dialog" open={tree.is_some()} title={t(lang, key!("branches.title"))}
             close_intent={Intent::Branches(BranchIntent::Close)}>
@@ -51,7 +56,7 @@ pub(crate) fn BranchesDialog(props: &BranchesDialogProps) -> Html {
                 <>
                     <p>{ t(lang, key!("branches.about")) }</p>
                     <ul class="branch-list">
-                        { for depth_first(&tree.branches).map(|(depth, branch)| row(page, tree, depth, branch)) }
+                        { for depth_first(&tree.branches).map(|(depth, branch)| row(context, tree, depth, branch)) }
                     </ul>
                     if tree.dialog.can_restore() {
                         <p class="branch-deleted" role="status">
@@ -97,8 +102,8 @@ pub(crate) fn branch_name(branch: &BranchSummary, lang: Lang) -> String {
     }
 }
 
-fn row(page: &AppContext, tree: &BranchTree, depth: usize, branch: &BranchSummary) -> Html {
-    let (lang, id) = (page.lang, branch.id);
+fn row(context: &AppContext, tree: &BranchTree, depth: usize, branch: &BranchSummary) -> Html {
+    let (lang, id) = (context.lang, branch.id);
     let is_current = id == tree.current;
     let (name, number) = (branch_name(branch, lang), id.0);
     let mut details = Vec::new();
@@ -116,7 +121,7 @@ fn row(page: &AppContext, tree: &BranchTree, depth: usize, branch: &BranchSummar
         Some(_) => None,
     };
     let header = if tree.dialog.renaming() == Some(id) {
-        rename_form(page, branch)
+        rename_form(context, branch)
     } else {
         html! {
             <div class="branch-name">
@@ -129,7 +134,7 @@ fn row(page: &AppContext, tree: &BranchTree, depth: usize, branch: &BranchSummar
     };
     html! {
         <li key={number} class={classes!("branch", is_current.then_some("current"))}
-            data-depth={depth.min(8).to_string()} data-testid={format!("branch-{number}")}>
+            data-depth={depth.min(MAX_INDENT_DEPTH).to_string()} data-testid={format!("branch-{number}")}>
             { header }
             <div class="branch-details">{ details.join(" · ") }</div>
             <div class="branch-tools" role="group" aria-label={name}>
@@ -153,9 +158,9 @@ fn row(page: &AppContext, tree: &BranchTree, depth: usize, branch: &BranchSummar
 }
 
 /// Renders the rename form. Submitting an empty name restores the default.
-fn rename_form(page: &AppContext, branch: &BranchSummary) -> Html {
-    let (lang, id) = (page.lang, branch.id);
-    let on_intent = page.on_intent.clone();
+fn rename_form(context: &AppContext, branch: &BranchSummary) -> Html {
+    let (lang, id) = (context.lang, branch.id);
+    let on_intent = context.on_intent.clone();
     let onsubmit = Callback::from(move |event: SubmitEvent| {
         event.prevent_default();
         let form: Option<web_sys::Element> =
@@ -185,13 +190,13 @@ fn rename_form(page: &AppContext, branch: &BranchSummary) -> Html {
 
 /// Describes how many events the run retains and how many it has discarded.
 fn retention_text(retention: Retention, lang: Lang) -> String {
-    let size = (retention.bytes / 1_000_000).max(1) as u32;
+    let megabytes = (retention.bytes / 1_000_000).max(1) as u32;
     let count = |events: usize| format_thousands(events as u64);
     let message = msg!(
         "branches.memory",
         events = &*count(retention.events),
         max = &*count(retention.max_events),
-        size = size
+        size = megabytes
     );
     let mut text = render(&message, lang);
     if retention.discarded > 0 {

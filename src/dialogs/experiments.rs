@@ -1,5 +1,7 @@
 //! The experiments panel. It plots closed-form results for adjustable parameters and checks them
 //! against Monte Carlo runs, any of which can be opened on the stage.
+//!
+//! A sweep simulates many seeds for each value on the x axis.
 
 use std::rc::Rc;
 
@@ -24,16 +26,26 @@ use crate::search::worker_handle::WorkerHandle;
 use crate::widgets::selected_index;
 
 /// Runs per x value.
-const SEEDS: u32 = 1_000;
+const RUNS_PER_POINT: u32 = 1_000;
+
+/// The seed of the run that is opened on the stage as an example.
+const SAMPLE_SEED: u64 = 1;
+
+/// The index of the x value that is selected at first.
+const INITIAL_X_INDEX: usize = 2;
 
 /// Renders the panel, starting with the experiment at index `initial_experiment`.
-pub(crate) fn experiments_panel(initial_experiment: usize, dark: bool, page: AppContext) -> Html {
-    html! { <ExperimentPanel key={initial_experiment} {page} {initial_experiment} {dark} /> }
+pub(crate) fn experiments_panel(
+    initial_experiment: usize,
+    dark: bool,
+    context: AppContext,
+) -> Html {
+    html! { <ExperimentPanel key={initial_experiment} {context} {initial_experiment} {dark} /> }
 }
 
 #[derive(Clone, PartialEq, Properties)]
 struct ExperimentPanelProps {
-    page: AppContext,
+    context: AppContext,
     initial_experiment: usize,
     dark: bool,
 }
@@ -77,7 +89,7 @@ impl Component for ExperimentPanel {
 
     fn update(&mut self, ctx: &Context<ExperimentPanel>, msg: Msg) -> bool {
         match msg {
-            Msg::SelectExperiment(question) => *self = ExperimentPanel::new(question),
+            Msg::SelectExperiment(experiment) => *self = ExperimentPanel::new(experiment),
             Msg::SetParameter(parameter, value) => {
                 self.parameters[parameter] = value;
                 let range = (self.experiment().x_values)(&self.parameters);
@@ -101,7 +113,7 @@ impl Component for ExperimentPanel {
             Msg::OpenRun(seed) => {
                 if let Ok(run) = self.sweep(self.selected_x).scenario(seed) {
                     ctx.props()
-                        .page
+                        .context
                         .dispatch(Intent::OpenScenario(Rc::new(run)));
                 }
                 return false;
@@ -125,7 +137,7 @@ impl Component for ExperimentPanel {
     }
 
     fn view(&self, ctx: &Context<ExperimentPanel>) -> Html {
-        let lang = ctx.props().page.lang;
+        let lang = ctx.props().context.lang;
         let theme = if ctx.props().dark {
             Theme::Dark
         } else {
@@ -133,7 +145,7 @@ impl Component for ExperimentPanel {
         };
         let picture = svg::to_svg(&self.plot_data(ctx, plot_width()).picture(), theme);
         let link = ctx.link();
-        let specs = self.experiment().sliders.iter().enumerate();
+        let sliders = self.experiment().sliders.iter().enumerate();
         html! {
             <div class="experiments">
                 <select data-testid="experiment-picker" aria-label={t(lang, key!("experiment.title"))}
@@ -144,11 +156,11 @@ impl Component for ExperimentPanel {
                 </select>
                 <figure ref={self.figure.clone()} data-testid="experiment-plot" title={t(lang, key!("experiment.chart_hint"))}
                     onpointermove={link.callback(|event: PointerEvent| Msg::PointerMoved(event.client_x()))}
-                    onclick={link.callback(|_| Msg::OpenRun(1))}>
+                    onclick={link.callback(|_| Msg::OpenRun(SAMPLE_SEED))}>
                     { Html::from_html_unchecked(picture.into()) }
                 </figure>
                 <div class="sliders">
-                    { for specs.map(|(index, parameter)| self.slider(ctx, index, parameter)) }
+                    { for sliders.map(|(index, parameter)| self.slider(ctx, index, parameter)) }
                     { self.x_slider(ctx) }
                 </div>
                 <div class="runs">{ self.sweep_controls(ctx) }{ self.sample_run_links(ctx) }</div>
@@ -173,14 +185,14 @@ fn plot_width() -> f64 {
 }
 
 impl ExperimentPanel {
-    fn new(question: usize) -> ExperimentPanel {
-        let experiment = question.min(EXPERIMENTS.len() - 1);
-        let specs = EXPERIMENTS[experiment].sliders.iter();
-        let parameters: Vec<u32> = specs.map(|parameter| parameter.default).collect();
+    fn new(index: usize) -> ExperimentPanel {
+        let experiment = index.min(EXPERIMENTS.len() - 1);
+        let sliders = EXPERIMENTS[experiment].sliders.iter();
+        let parameters: Vec<u32> = sliders.map(|parameter| parameter.default).collect();
         let range = (EXPERIMENTS[experiment].x_values)(&parameters);
         ExperimentPanel {
             experiment,
-            selected_x: range[range.len().min(3) - 1],
+            selected_x: range[INITIAL_X_INDEX.min(range.len() - 1)],
             parameters,
             summaries: Vec::new(),
             runs: 0,
@@ -202,7 +214,7 @@ impl ExperimentPanel {
             summaries: &self.summaries,
             selected_x: self.selected_x,
             width,
-            lang: ctx.props().page.lang,
+            lang: ctx.props().context.lang,
         }
     }
 
@@ -224,11 +236,11 @@ impl ExperimentPanel {
             (FromWorker::Ready, Some(worker)) => {
                 let sweeps = (self.experiment().x_values)(&self.parameters).into_iter();
                 let sweeps = sweeps.map(|x| self.sweep(x).encode()).collect();
-                worker.send(&ToWorker::Sweep(sweeps, SEEDS));
+                worker.send(&ToWorker::Sweep(sweeps, RUNS_PER_POINT));
             }
             (FromWorker::SweepProgress(summaries, runs), Some(_)) => {
                 (self.summaries, self.runs) = (summaries, runs);
-                if runs >= SEEDS {
+                if runs >= RUNS_PER_POINT {
                     self.worker = None;
                 }
             }
@@ -242,7 +254,7 @@ impl ExperimentPanel {
     }
 
     fn slider(&self, ctx: &Context<ExperimentPanel>, index: usize, parameter: &Slider) -> Html {
-        let name = t(ctx.props().page.lang, parameter.name);
+        let name = t(ctx.props().context.lang, parameter.name);
         let slider = SliderView {
             id: parameter.id,
             name,
@@ -254,28 +266,28 @@ impl ExperimentPanel {
 
     /// Renders the slider for the x value, and the values at that point for screen readers.
     fn x_slider(&self, ctx: &Context<ExperimentPanel>) -> Html {
-        let (lang, question) = (ctx.props().page.lang, self.experiment());
-        let range = (question.x_values)(&self.parameters);
+        let (lang, experiment) = (ctx.props().context.lang, self.experiment());
+        let range = (experiment.x_values)(&self.parameters);
         let rows = self.plot_data(ctx, DESKTOP_WIDTH).rows();
         let row = rows.into_iter().find(|row| row.x == self.selected_x);
         let slider = SliderView {
             id: "x",
-            name: t(lang, question.x_label),
+            name: t(lang, experiment.x_label),
             range: &range,
             value: self.selected_x,
         };
         let field =
             |name, value: String| html! { <div><dt>{ t(lang, name) }</dt><dd>{ value }</dd></div> };
         let curves = |values: Vec<f64>| {
-            let curves = question.curves.iter().zip(values);
-            curves.map(|(curve, value)| field(curve.name, format_value(value, question.unit)))
+            let curves = experiment.curves.iter().zip(values);
+            curves.map(|(curve, value)| field(curve.name, format_value(value, experiment.unit)))
         };
         html! {
             <>
                 { slider.draw(ctx, Msg::SelectX) }
                 { row.map(|row| html! {
                     <dl class="sr-only" data-testid="experiment-values">
-                        { row.measured.map(|measured| field(key!("experiment.measured"), format_measured(measured, question.unit))) }
+                        { row.measured.map(|measured| field(key!("experiment.measured"), format_measured(measured, experiment.unit))) }
                         { for curves(row.curves) }
                     </dl>
                 }) }
@@ -284,7 +296,7 @@ impl ExperimentPanel {
     }
 
     fn sweep_controls(&self, ctx: &Context<ExperimentPanel>) -> Html {
-        let lang = ctx.props().page.lang;
+        let lang = ctx.props().context.lang;
         let link = ctx.link();
         if self.worker.is_none() {
             let error = self.error.as_ref().map(|error| {
@@ -294,12 +306,16 @@ impl ExperimentPanel {
             return html! {
                 <>
                     { error }
-                    <button type="button" class="primary" data-testid="experiment-start" hidden={self.runs >= SEEDS}
+                    <button type="button" class="primary" data-testid="experiment-start" hidden={self.runs >= RUNS_PER_POINT}
                         onclick={link.callback(|_| Msg::Start)}>{ t(lang, key!("experiment.begin")) }</button>
                 </>
             };
         }
-        let progress = msg!("experiment.progress", count = self.runs, total = SEEDS);
+        let progress = msg!(
+            "experiment.progress",
+            count = self.runs,
+            total = RUNS_PER_POINT
+        );
         let pause = if self.paused {
             key!("search.resume")
         } else {
@@ -307,7 +323,7 @@ impl ExperimentPanel {
         };
         html! {
             <div class="actions" data-testid="experiment-progress">
-                <progress max={SEEDS.to_string()} value={self.runs.to_string()} aria-label={render(&progress, lang)} />
+                <progress max={RUNS_PER_POINT.to_string()} value={self.runs.to_string()} aria-label={render(&progress, lang)} />
                 <span role="status">{ render(&progress, lang) }</span>
                 <button type="button" onclick={link.callback(|_| Msg::TogglePause)}>{ t(lang, pause) }</button>
                 <button type="button" onclick={link.callback(|_| Msg::Stop)}>{ t(lang, key!("search.stop")) }</button>
@@ -320,17 +336,17 @@ impl ExperimentPanel {
         let range = (self.experiment().x_values)(&self.parameters);
         let index = range.iter().position(|x| *x == self.selected_x);
         let summary = index.and_then(|index| self.summaries.get(index));
-        let slow = summary.and_then(|summary| summary.slowest_seed);
-        let odd = summary.and_then(|summary| summary.anomalous_seed);
+        let slowest = summary.and_then(|summary| summary.slowest_seed);
+        let anomalous = summary.and_then(|summary| summary.anomalous_seed);
         let seeds = [
-            ("watch-one", key!("experiment.watch"), Some(1)),
-            ("watch-slow", key!("experiment.watch_slow"), slow),
-            ("watch-anomaly", key!("experiment.watch_failure"), odd),
+            ("watch-one", key!("experiment.watch"), Some(SAMPLE_SEED)),
+            ("watch-slow", key!("experiment.watch_slow"), slowest),
+            ("watch-anomaly", key!("experiment.watch_failure"), anomalous),
         ];
         let watch = |(id, name, seed): (&'static str, TextKey, Option<u64>)| {
             let seed = seed?;
             let onclick = ctx.link().callback(move |_| Msg::OpenRun(seed));
-            let name = t(ctx.props().page.lang, name);
+            let name = t(ctx.props().context.lang, name);
             Some(
                 html! { <button type="button" key={id} class="link" data-testid={id} {onclick}>{ name }</button> },
             )
@@ -339,12 +355,12 @@ impl ExperimentPanel {
     }
 
     fn download_buttons(&self, ctx: &Context<ExperimentPanel>) -> Html {
-        let lang = ctx.props().page.lang;
-        let answers = self.plot_data(ctx, DESKTOP_WIDTH);
+        let lang = ctx.props().context.lang;
+        let plot = self.plot_data(ctx, DESKTOP_WIDTH);
         let name = |extension| format!("quorate-{}.{extension}", self.experiment().id);
-        let picture = svg::to_svg(&answers.picture(), Theme::Light);
+        let picture = svg::to_svg(&plot.picture(), Theme::Light);
         let save_picture = save(name("svg"), "image/svg+xml", picture);
-        let save_table = save(name("csv"), "text/csv", answers.csv());
+        let save_table = save(name("csv"), "text/csv", plot.csv());
         html! {
             <div class="actions">
                 <button type="button" data-testid="experiment-svg" onclick={save_picture}>{ t(lang, key!("experiment.save_svg")) }</button>
@@ -381,26 +397,26 @@ impl SliderView<'_> {
                 <input type="range" data-testid={format!("experiment-{}", self.id)} min={first.to_string()} max={last.to_string()}
                     step={step.to_string()} value={self.value.to_string()}
                     oninput={ctx.link().callback(move |event| on_input(value(event)))}
-                    onchange={ctx.link().callback(|_| Msg::OpenRun(1))} />
+                    onchange={ctx.link().callback(|_| Msg::OpenRun(SAMPLE_SEED))} />
             </label>
         }
     }
 }
 
-fn table(answers: &ExperimentPlot<'_>) -> Html {
-    let (question, lang) = (answers.experiment, answers.lang);
+fn table(plot: &ExperimentPlot<'_>) -> Html {
+    let (experiment, lang) = (plot.experiment, plot.lang);
     html! {
         <table>
             <thead><tr>
-                <th>{ t(lang, question.x_label) }</th>
-                { for question.curves.iter().map(|curve| html! { <th>{ t(lang, curve.name) }</th> }) }
+                <th>{ t(lang, experiment.x_label) }</th>
+                { for experiment.curves.iter().map(|curve| html! { <th>{ t(lang, curve.name) }</th> }) }
                 <th>{ t(lang, key!("experiment.measured")) }</th>
             </tr></thead>
-            <tbody>{ for answers.rows().into_iter().map(|row| html! {
+            <tbody>{ for plot.rows().into_iter().map(|row| html! {
                 <tr key={row.x}>
                     <th>{ row.x }</th>
-                    { for row.curves.iter().map(|value| html! { <td>{ format_value(*value, question.unit) }</td> }) }
-                    <td>{ row.measured.map(|measured| format_value(measured.value, question.unit)) }</td>
+                    { for row.curves.iter().map(|value| html! { <td>{ format_value(*value, experiment.unit) }</td> }) }
+                    <td>{ row.measured.map(|measured| format_value(measured.value, experiment.unit)) }</td>
                 </tr>
             }) }</tbody>
         </table>

@@ -1,8 +1,8 @@
 //! The editor panel for scripted protocols, which users write in a subset of Python.
 
-mod exercise;
 mod highlight;
 mod indent;
+mod task_card;
 mod text_area;
 
 use std::rc::Rc;
@@ -33,7 +33,7 @@ pub(crate) struct ProgramPanelProps {
     pub active_lines: Vec<(NodeId, u32, bool)>,
     pub examples: Vec<Preset>,
     pub exercise: Option<TaskAttempt>,
-    /// The completed exercises.
+    /// The solved programming tasks.
     pub solved: CompletedSet,
     /// The description of a built-in example.
     pub description: Option<AttrValue>,
@@ -67,18 +67,18 @@ const BUILTIN_HELP: [(&str, TextKey); 15] = [
 
 #[component]
 pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
-    let page = use_app_context();
-    let lang = page.lang;
+    let context = use_app_context();
+    let lang = context.lang;
     let word = use_state_eq(String::new);
     // Narrow windows show either the program or the stage.
-    let is_open = use_state_eq(|| true);
+    let shows_program = use_state_eq(|| true);
     let tab = |open: bool, key: TextKey, id: &'static str| {
-        let is_open = is_open.clone();
-        let pressed = (*is_open == open).to_string();
-        let onclick = Callback::from(move |_: MouseEvent| is_open.set(open));
-        html! { <button type="button" data-testid={id} aria-pressed={pressed} {onclick}>{ page.t(key) }</button> }
+        let shows_program = shows_program.clone();
+        let pressed = (*shows_program == open).to_string();
+        let onclick = Callback::from(move |_: MouseEvent| shows_program.set(open));
+        html! { <button type="button" data-testid={id} aria-pressed={pressed} {onclick}>{ context.t(key) }</button> }
     };
-    let on_input = page
+    let on_input = context
         .on_intent
         .reform(|text: String| Intent::EditProgram(text.into()));
     let on_word = {
@@ -92,12 +92,12 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
     };
     // Switch to the stage when there is a counterexample to watch.
     {
-        let is_open = is_open.setter();
+        let shows_program = shows_program.setter();
         use_effect_with(
             props.replaying || props.faulty_line.is_some(),
             move |replaying| {
                 if *replaying {
-                    is_open.set(false);
+                    shows_program.set(false);
                 }
             },
         );
@@ -118,26 +118,26 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
                 if let Some(line) = props.faulty_line {
                     { " " }
                     <button type="button" class="link" data-testid="program-show-line" onclick={move |_: MouseEvent| go_to_line(line)}>
-                        { page.t(key!("editor.show_line")) }
+                        { context.t(key!("editor.show_line")) }
                     </button>
                 }
             </p>
         },
         (None, Some((word, key))) => html! {
-            <p class="editor-status" data-testid="program-status"><code>{ *word }</code>{ " " }{ inline_markup(page.t(*key)) }</p>
+            <p class="editor-status" data-testid="program-status"><code>{ *word }</code>{ " " }{ inline_markup(context.t(*key)) }</p>
         },
         (None, None) => {
-            let description = missing_handler_warning(&props.text).map(|key| page.t(key));
+            let description = missing_handler_warning(&props.text).map(|key| context.t(key));
             let description = description.or(props.description.as_deref());
             html! {
                 <div class="editor-status" data-testid="program-status">
-                    { inline_markup(description.unwrap_or(page.t(key!("editor.typing_hint")))) }{ " " }
+                    { inline_markup(description.unwrap_or(context.t(key!("editor.typing_hint")))) }{ " " }
                     <details class="builtin-help">
-                        <summary>{ page.t(key!("editor.builtins")) }</summary>
+                        <summary>{ context.t(key!("editor.builtins")) }</summary>
                         <dl>
                             for (word, help) in BUILTIN_HELP {
                                 <dt key={word}><code>{ word }</code></dt>
-                                <dd>{ inline_markup(page.t(help)) }</dd>
+                                <dd>{ inline_markup(context.t(help)) }</dd>
                             }
                         </dl>
                     </details>
@@ -146,19 +146,19 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
         }
     };
     html! {
-        <aside class={classes!("program", "floating", "left", is_open.then_some("open"))} aria-label={page.t(key!("own.param.program"))} data-testid="program-panel">
+        <aside class={classes!("program", "floating", "left", shows_program.then_some("open"))} aria-label={context.t(key!("own.param.program"))} data-testid="program-panel">
             <div class="views tabs" role="group">
                 { tab(true, key!("own.param.program"), "tab-program") }
                 { tab(false, key!("editor.stage"), "tab-stage") }
             </div>
             <div class="examples">
-                { example_picker(&props.examples, &page) }
-                { exercise_picker(&props.solved, &page) }
+                { example_picker(&props.examples, &context) }
+                { task_picker(&props.solved, &context) }
                 <Button id="program-verify" class={classes!((!props.verifying).then_some("primary"))} disabled={props.error.is_some()}
-                    intent={Intent::Search(intent)}>{ page.t(label) }</Button>
+                    intent={Intent::Search(intent)}>{ context.t(label) }</Button>
             </div>
-            { props.exercise.as_ref().map(|exercise| exercise::card(exercise, &page)) }
-            <Editor text={props.text.clone()} label={page.t(key!("own.param.program"))}
+            { props.exercise.as_ref().map(|exercise| task_card::card(exercise, &context)) }
+            <Editor text={props.text.clone()} label={context.t(key!("own.param.program"))}
                 error_line={props.error.as_ref().map(|(line, _)| *line)} active_lines={props.active_lines.clone()} {on_input} {on_word} />
             <div role="status">{ status }</div>
         </aside>
@@ -166,12 +166,12 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
 }
 
 /// Renders the example picker. Each example comes with a run that demonstrates it.
-fn example_picker(examples: &[Preset], page: &AppContext) -> Html {
+fn example_picker(examples: &[Preset], context: &AppContext) -> Html {
     let scenarios: Vec<_> = examples
         .iter()
         .map(|example| example.scenario.clone())
         .collect();
-    let onchange = page.on_intent.reform(move |event: Event| {
+    let onchange = context.on_intent.reform(move |event: Event| {
         let chosen = selected_index(&event).checked_sub(1);
         match chosen.and_then(|index| scenarios.get(index)) {
             Some(scenario) => Intent::OpenScenario(Rc::clone(scenario)),
@@ -179,29 +179,30 @@ fn example_picker(examples: &[Preset], page: &AppContext) -> Html {
         }
     });
     html! {
-        <select data-testid="program-examples" aria-label={page.t(key!("editor.examples"))} data-selected-index="0" {onchange}>
-            <option selected={true}>{ page.t(key!("editor.examples")) }</option>
+        <select data-testid="program-examples" aria-label={context.t(key!("editor.examples"))} data-selected-index="0" {onchange}>
+            <option selected={true}>{ context.t(key!("editor.examples")) }</option>
             for example in examples {
-                <option key={example.id}>{ localized_text(page.lang, &example.name).to_owned() }</option>
+                <option key={example.id}>{ localized_text(context.lang, &example.name).to_owned() }</option>
             }
         </select>
     }
 }
 
-/// Renders the exercise picker, with completed exercises checked.
-fn exercise_picker(solved: &CompletedSet, page: &AppContext) -> Html {
+/// Renders the task picker, with solved tasks checked.
+fn task_picker(solved: &CompletedSet, context: &AppContext) -> Html {
     let onchange =
-        page.on_intent
+        context
+            .on_intent
             .reform(|event: Event| match selected_index(&event).checked_sub(1) {
                 Some(number) => Intent::Task(TaskIntent::Start(number)),
                 None => Intent::Panel(None),
             });
     html! {
-        <select data-testid="program-tasks" aria-label={page.t(key!("editor.tasks"))} data-selected-index="0" {onchange}>
-            <option selected={true}>{ page.t(key!("editor.tasks")) }</option>
+        <select data-testid="program-tasks" aria-label={context.t(key!("editor.tasks"))} data-selected-index="0" {onchange}>
+            <option selected={true}>{ context.t(key!("editor.tasks")) }</option>
             for (index, task) in coding::all().iter().enumerate() {
                 <option key={index}>
-                    { index + 1 }{ if solved.contains(&task.id) { " ✓ " } else { "  " } }{ task.title.in_lang(page.lang) }
+                    { index + 1 }{ if solved.contains(&task.id) { " ✓ " } else { "  " } }{ task.title.in_lang(context.lang) }
                 </option>
             }
         </select>

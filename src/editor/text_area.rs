@@ -167,9 +167,9 @@ fn apply_edit(area: &HtmlTextAreaElement, edit: &Edit) {
         "insertText"
     };
     let applied = document.is_ok_and(|document| {
-        let written =
+        let result =
             document.exec_command_with_show_ui_and_value(command, false, &edit.replacement);
-        written == Ok(true)
+        result == Ok(true)
     });
     if !applied {
         area.set_range_text(&edit.replacement).unwrap_or_default();

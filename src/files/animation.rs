@@ -36,13 +36,13 @@ struct GifJob {
     scenario: Scenario,
     frames: Vec<FrameTiming>,
     captions: Rc<[Caption]>,
-    settings: ExportContext,
+    export_context: ExportContext,
 }
 
 #[component]
 pub(crate) fn GifButton(props: &GifButtonProps) -> Html {
-    let page = use_app_context();
-    let lang = page.lang;
+    let context = use_app_context();
+    let lang = context.lang;
     let progress = use_state(|| None::<(usize, usize)>);
     let cancelled = use_memo((), |()| Cell::new(false));
     {
@@ -63,18 +63,19 @@ pub(crate) fn GifButton(props: &GifButtonProps) -> Html {
                 scenario: export.scenario.clone(),
                 frames: schedule_frames(export.span, export.options.seconds, &pauses),
                 captions,
-                settings: export.settings,
+                export_context: export.export_context,
             };
             let name = export.file_name("gif");
             cancelled.set(false);
-            let (progress, cancelled, page) = (progress.clone(), cancelled.clone(), page.clone());
+            let (progress, cancelled, context) =
+                (progress.clone(), cancelled.clone(), context.clone());
             spawn_local(async move {
                 let gif = encode_gif(&job, &cancelled, &progress).await;
                 progress.set(None);
                 let saved =
                     gif.map(|gif| gif.map(|gif| file_io::save_bytes(&name, "image/gif", &gif)));
                 if !matches!(saved, Ok(None | Some(Ok(())))) {
-                    page.dispatch(Intent::Files(FilesIntent::Failed(msg!("file.save_failed"))));
+                    context.dispatch(Intent::Files(FilesIntent::Failed(msg!("file.save_failed"))));
                 }
             });
         }
@@ -120,7 +121,7 @@ async fn encode_gif(
         layout,
         pending_quiz_at,
         ..
-    } = job.settings;
+    } = job.export_context;
     let mut encoder: Option<GifEncoder> = None;
     let mut cached: Option<(ProbeCacheKey, Diagnosis)> = None;
     for (number, frame) in job.frames.iter().enumerate() {

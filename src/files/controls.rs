@@ -21,11 +21,11 @@ pub(crate) fn format_list(
     let option = |kind: ExportKind| {
         let (name, description) = kind.text_keys();
         let selected = kind == current.kind;
-        let choose = on_change.reform(move |_: Event| ExportOptions { kind, ..current });
+        let on_select = on_change.reform(move |_: Event| ExportOptions { kind, ..current });
         html! {
             <label key={kind.id()} class={classes!("files-option", selected.then_some("selected"))}>
                 <input type="radio" name="files-formats" data-testid={format!("export-{}", kind.id())}
-                    checked={selected} onchange={choose} />
+                    checked={selected} onchange={on_select} />
                 <span>
                     <b>{ t(lang, name) }</b>
                     <span class="files-description">{ t(lang, description) }</span>
@@ -98,11 +98,11 @@ fn range_controls(
     span: TimeSpan,
     on_change: &Callback<ExportOptions>,
 ) -> Html {
-    let button = |(part, id, label): (RangeMode, &str, TextKey)| {
-        let choose = on_change.reform(move |_: MouseEvent| current.with_range_mode(part, span));
+    let button = |(mode, id, label): (RangeMode, &str, TextKey)| {
+        let on_select = on_change.reform(move |_: MouseEvent| current.with_range_mode(mode, span));
         html! {
             <button key={id} type="button" data-testid={format!("export-range-{id}")}
-                aria-pressed={(part == current.range_mode).to_string()} onclick={choose}>
+                aria-pressed={(mode == current.range_mode).to_string()} onclick={on_select}>
                 { t(lang, label) }
             </button>
         }

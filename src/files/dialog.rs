@@ -18,7 +18,7 @@ use super::export::Export;
 use super::preview::{ExportContent, Preview};
 use crate::browser::{clipboard, file_io};
 use crate::context::{Button, use_app_context};
-use crate::dialogs::help::Dialog;
+use crate::widgets::dialog::Dialog;
 
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct FilesDialogProps {
@@ -76,12 +76,12 @@ struct OutputProps {
 /// The preview and the buttons that save it.
 #[component]
 fn Output(props: &OutputProps) -> Html {
-    let page = use_app_context();
+    let context = use_app_context();
     let export = &props.export;
-    let (options, theme) = (export.options, export.settings.theme);
+    let (options, theme) = (export.options, export.export_context.theme);
     let canvas = use_node_ref();
     let on_error =
-        page.callback::<()>(Intent::Files(FilesIntent::Failed(msg!("file.save_failed"))));
+        context.callback::<()>(Intent::Files(FilesIntent::Failed(msg!("file.save_failed"))));
     let save = {
         let (export, on_error) = (export.clone(), on_error.clone());
         move |_: MouseEvent| {
@@ -110,12 +110,12 @@ fn Output(props: &OutputProps) -> Html {
         }
     };
     let copy = {
-        let (export, page) = (export.clone(), page.clone());
+        let (export, context) = (export.clone(), context.clone());
         move |_: MouseEvent| {
             if let ExportContent::Text(text) = &export.content {
-                let page = page.clone();
+                let context = context.clone();
                 clipboard::copy(text, move |copied| {
-                    page.dispatch(Intent::Files(FilesIntent::Copied(copied)));
+                    context.dispatch(Intent::Files(FilesIntent::Copied(copied)));
                 });
             }
         }
@@ -130,19 +130,19 @@ fn Output(props: &OutputProps) -> Html {
                     if options.kind.is_picture() {
                         <>
                             <button type="button" class="primary" data-testid="save-export" onclick={save}>
-                                { page.t(key!("export.svg")) }
+                                { context.t(key!("export.svg")) }
                             </button>
                             <button type="button" data-testid="save-png" onclick={save_png}>
-                                { page.t(key!("export.png")) }
+                                { context.t(key!("export.png")) }
                             </button>
                         </>
                     } else {
                         <>
                             <button type="button" class="primary" data-testid="save-export" onclick={save}>
-                                { page.t(key!("export.save")) }
+                                { context.t(key!("export.save")) }
                             </button>
                             <button type="button" data-testid="copy-export" onclick={copy}>
-                                { page.t(key!("export.copy")) }
+                                { context.t(key!("export.copy")) }
                             </button>
                         </>
                     }

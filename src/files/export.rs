@@ -18,7 +18,7 @@ use super::preview::ExportContent;
 #[derive(PartialEq)]
 pub(crate) struct Export {
     pub options: ExportOptions,
-    pub settings: ExportContext,
+    pub export_context: ExportContext,
     /// The exported part of the run.
     pub span: TimeSpan,
     pub content: ExportContent,
@@ -30,19 +30,19 @@ pub(crate) struct Export {
 }
 
 impl Export {
-    fn render(session: &Session, options: ExportOptions, settings: ExportContext) -> Export {
+    fn render(session: &Session, options: ExportOptions, export_context: ExportContext) -> Export {
         let run = session.active_run().focused().run();
-        let content = match options.picture(run, settings) {
+        let content = match options.picture(run, export_context) {
             Some(picture) => ExportContent::Picture(Rc::new(picture)),
             None => {
                 let opened = session.active_run().file().map(Rc::as_ref);
-                ExportContent::Text(options.text(run, opened, settings).into())
+                ExportContent::Text(options.text(run, opened, export_context).into())
             }
         };
         Export {
             options,
-            settings,
-            span: options.span(run, settings.window),
+            export_context,
+            span: options.span(run, export_context.window),
             content,
             scenario: run.scenario(),
             captions: session.narration().animation_captions(),
@@ -81,7 +81,7 @@ impl Exporter {
     }
 
     /// Renders the export again if the run or the options have changed.
-    pub(crate) fn refresh(&mut self, session: &Session, settings: ExportContext) {
+    pub(crate) fn refresh(&mut self, session: &Session, export_context: ExportContext) {
         let (format, request) = session.files().export_request();
         if self.request != request {
             self.request = request;
@@ -92,15 +92,15 @@ impl Exporter {
                 .map(|last| last.at);
             self.options = ExportOptions::for_kind(format, end);
         }
-        let stage = &session.active_run().focused().panels.cluster;
+        let cluster = &session.active_run().focused().panels.cluster;
         let is_current = self.cache.as_ref().is_some_and(|(export, rendered)| {
             export.options == self.options
-                && export.settings == settings
-                && Rc::ptr_eq(rendered, stage)
+                && export.export_context == export_context
+                && Rc::ptr_eq(rendered, cluster)
         });
         if !is_current {
-            let export = Export::render(session, self.options, settings);
-            self.cache = Some((Rc::new(export), stage.clone()));
+            let export = Export::render(session, self.options, export_context);
+            self.cache = Some((Rc::new(export), cluster.clone()));
         }
     }
 }

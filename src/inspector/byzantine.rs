@@ -1,5 +1,8 @@
 //! The Byzantine section of the node panel. Shows which peers each twin of a Byzantine node talks
 //! to, and lets the user make the node equivocate.
+//!
+//! A Byzantine node is simulated as several twins: correct copies of the node that share its
+//! identity, each talking to different peers.
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, NodeId};
@@ -16,14 +19,14 @@ use crate::widgets::peer_name;
 #[derive(PartialEq, Properties)]
 pub(crate) struct ByzantinePanelProps {
     pub detail: NodeDetail,
-    pub stage: std::rc::Rc<ClusterView>,
+    pub cluster: std::rc::Rc<ClusterView>,
 }
 
 #[component]
 pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
     let lang = use_app_context().lang;
-    let (node, stage) = (props.detail.id, &props.stage);
-    let (nodes, clients) = (stage.nodes.len() as u8, stage.clients.len() as u8);
+    let (node, cluster) = (props.detail.id, &props.cluster);
+    let (nodes, clients) = (cluster.nodes.len() as u8, cluster.clients.len() as u8);
     let recipients = use_state(|| byzantine::default_twin_peers(node, nodes, clients));
     let others = (0..nodes).map(NodeId).filter(|other| *other != node);
     let others = others.map(Endpoint::Node);
@@ -52,9 +55,9 @@ pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
         <section class="equivocation">
             if is_byzantine {
                 <dl data-testid="twins">
-                    for (index, (to, report)) in props.detail.twins.iter().enumerate() {
+                    for (index, (peers, report)) in props.detail.twins.iter().enumerate() {
                         <div key={index} class={classes!("field", twin_class(index))}>
-                            <dt>{ render(&msg!("node.twin_peers", to = peer_list(*to, lang).as_str()), lang) }</dt>
+                            <dt>{ render(&msg!("node.twin_peers", to = peer_list(*peers, lang).as_str()), lang) }</dt>
                             <dd>
                                 { render(&report.role, lang) }
                                 { report.caption.iter().map(|message| format!(" · {}", render(message, lang))).collect::<String>() }

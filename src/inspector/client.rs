@@ -20,7 +20,7 @@ use crate::widgets::selected_index;
 #[derive(PartialEq, Properties)]
 pub(crate) struct ClientPanelProps {
     pub detail: ClientDetail,
-    pub spec: Rc<ProtocolInfo>,
+    pub protocol: Rc<ProtocolInfo>,
     pub nodes: u8,
     pub next_value: u32,
 }
@@ -29,9 +29,11 @@ const MAX_VALUE: u32 = 9_999;
 
 #[component]
 pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
-    let page = use_app_context();
-    let lang = page.lang;
-    let ClientPanelProps { detail, spec, .. } = props;
+    let context = use_app_context();
+    let lang = context.lang;
+    let ClientPanelProps {
+        detail, protocol, ..
+    } = props;
     let key = use_state_eq(|| Key(0));
     // `None` until the user types a value. The default is the next unused one.
     let entered = use_state_eq(|| None::<u32>);
@@ -43,6 +45,7 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
     let read = Command::Read { key: *key };
     let append = Command::Append {
         key: *key,
+        // Append takes one digit, so wrap the value into 1..=9.
         digit: value.saturating_sub(1) % 9 + 1,
     };
     let swap = Command::CompareAndSwap {
@@ -51,7 +54,7 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
         to: value,
     };
     let send = |command: Command| {
-        let (page, entered) = (page.clone(), entered.setter());
+        let (context, entered) = (context.clone(), entered.setter());
         let (client, node) = (detail.id, *target);
         // With invalid input, report the error instead of sending the last valid value.
         let rejected = *is_invalid
@@ -62,10 +65,10 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
         move |_: MouseEvent| {
             if rejected {
                 let reason = msg!("field.range", min = 0u32, max = MAX_VALUE);
-                return page.dispatch(Intent::ShowError(reason));
+                return context.dispatch(Intent::ShowError(reason));
             }
             entered.set(None);
-            page.dispatch(Intent::ApplyAction(Action::Request {
+            context.dispatch(Intent::ApplyAction(Action::Request {
                 client,
                 node,
                 command,
@@ -101,11 +104,11 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
                 <span class={classes!("pill", class)}>{ t(lang, state) }</span>
             </div>
             <dl hidden={detail.pending.is_none() && detail.queued == 0}>
-                if let Some((pending, node, tries)) = detail.pending {
+                if let Some((pending, node, attempts)) = detail.pending {
                     <>
                         { row(t(lang, key!("client.pending_request")), format_command(pending, lang)) }
                         { row(t(lang, key!("client.last_contacted")), render(&msg!("peer.node", node = node), lang)) }
-                        { row(t(lang, key!("client.attempts")), tries.to_string()) }
+                        { row(t(lang, key!("client.attempts")), attempts.to_string()) }
                     </>
                 }
                 { row(t(lang, key!("client.queued")), detail.queued.to_string()) }
@@ -139,19 +142,19 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
                         { " " }
                         { format_assignment(*key, value) }
                     </button>
-                    if spec.supports_append {
+                    if protocol.supports_append {
                         <button type="button" data-testid="request-append" title={t(lang, key!("client.append_hint"))}
                             onclick={send(append)}>
                             { format_command(append, lang) }
                         </button>
                     }
-                    if spec.supports_swap {
+                    if protocol.supports_swap {
                         <button type="button" data-testid="request-swap" title={t(lang, key!("client.swap_hint"))}
                             onclick={send(swap)}>
                             { format_command(swap, lang) }
                         </button>
                     }
-                    if spec.supports_read {
+                    if protocol.supports_read {
                         <button type="button" data-testid="request-read" onclick={send(read)}>
                             { format_command(read, lang) }
                         </button>

@@ -28,7 +28,7 @@ pub(crate) fn MessagePanel(props: &MessagePanelProps) -> Html {
     let key = detail.key;
     // Only a message in flight can be changed.
     let not_in_flight = now < detail.sent_at || detail.due <= now;
-    let settled = not_in_flight
+    let is_immutable = not_in_flight
         || matches!(
             detail.status,
             DeliveryStatus::Delivered(_) | DeliveryStatus::Lost(..)
@@ -54,17 +54,17 @@ pub(crate) fn MessagePanel(props: &MessagePanelProps) -> Html {
             </p>
             <div class="actions">
                 <Button id="deliver" intent={Intent::ApplyAction(Action::DeliverNow(key))} class="primary"
-                    disabled={settled}>
+                    disabled={is_immutable}>
                     { t(lang, key!("message.deliver")) }
                 </Button>
-                <Button id="drop" intent={Intent::ApplyAction(Action::Drop(key))} class="danger" disabled={settled}>
+                <Button id="drop" intent={Intent::ApplyAction(Action::Drop(key))} class="danger" disabled={is_immutable}>
                     { t(lang, key!("message.drop")) }
                 </Button>
                 <Button id="delay" intent={Intent::ApplyAction(Action::Delay { message: key, by: DELAY_BY })}
-                    disabled={settled}>
+                    disabled={is_immutable}>
                     { render(&msg!("message.delay", duration = DELAY_BY), lang) }
                 </Button>
-                <Button id="duplicate" intent={Intent::ApplyAction(Action::Duplicate(key))} disabled={settled}>
+                <Button id="duplicate" intent={Intent::ApplyAction(Action::Duplicate(key))} disabled={is_immutable}>
                     { t(lang, key!("message.duplicate")) }
                 </Button>
             </div>

@@ -29,8 +29,8 @@ use node::NodePanel;
 #[derive(Properties, PartialEq)]
 pub struct InspectorProps {
     pub selection: Selection,
-    pub stage: Rc<ClusterView>,
-    pub spec: Rc<ProtocolInfo>,
+    pub cluster: Rc<ClusterView>,
+    pub protocol: Rc<ProtocolInfo>,
     /// The selected message, if the run still retains it.
     pub message: Option<MessageDetail>,
     /// The current time for timer countdowns, updated a few times per second.
@@ -44,25 +44,25 @@ pub struct InspectorProps {
 #[component]
 pub fn Inspector(props: &InspectorProps) -> Html {
     let lang = use_app_context().lang;
-    let (stage, now) = (&props.stage, props.now);
-    let nothing = || empty_state(lang, props.partitioning);
+    let (cluster, now) = (&props.cluster, props.now);
+    let empty = || empty_state(lang, props.partitioning);
     let content = match props.selection {
         Selection::Node(id) => {
-            let detail = stage.nodes.get(id.index());
-            detail.map_or_else(nothing, |detail| {
-                html! { <NodePanel detail={detail.clone()} {now} stage={stage.clone()} /> }
+            let detail = cluster.nodes.get(id.index());
+            detail.map_or_else(empty, |detail| {
+                html! { <NodePanel detail={detail.clone()} {now} cluster={cluster.clone()} /> }
             })
         }
-        Selection::Client(id) => stage
+        Selection::Client(id) => cluster
             .clients
             .get(id.index())
-            .map_or_else(nothing, |detail| {
+            .map_or_else(empty, |detail| {
                 html! {
-                    <ClientPanel detail={detail.clone()} spec={props.spec.clone()}
-                        nodes={stage.nodes.len() as u8} next_value={props.next_value} />
+                    <ClientPanel detail={detail.clone()} protocol={props.protocol.clone()}
+                        nodes={cluster.nodes.len() as u8} next_value={props.next_value} />
                 }
             }),
-        Selection::Link(a, b) => html! { <LinkPanel {a} {b} faults={stage.faults.clone()} /> },
+        Selection::Link(a, b) => html! { <LinkPanel {a} {b} faults={cluster.faults.clone()} /> },
         Selection::Message(_) => match &props.message {
             Some(detail) => html! { <MessagePanel detail={detail.clone()} {now} /> },
             None => html! { <p class="muted">{ t(lang, key!("inspect.message_gone")) }</p> },
@@ -73,7 +73,7 @@ pub fn Inspector(props: &InspectorProps) -> Html {
                 <p class="muted">{ t(lang, key!("inspect.nodes_hint")) }</p>
             </>
         },
-        Selection::Nothing | Selection::Nodes(_) => nothing(),
+        Selection::Nothing | Selection::Nodes(_) => empty(),
     };
     html! {
         <section class="card inspector" data-panel="inspector" data-testid="inspector"

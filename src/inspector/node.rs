@@ -26,20 +26,20 @@ const FIRE_TIMER_IDS: [&str; 4] = [
 ];
 
 /// Clock skew options in thousandths. Positive values make timers slower.
-const SKEWS: [i16; 5] = [-500, -200, 0, 500, 1_000];
+const SKEW_OPTIONS_PERMILLE: [i16; 5] = [-500, -200, 0, 500, 1_000];
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct NodePanelProps {
     pub detail: NodeDetail,
     pub now: Micros,
-    pub stage: Rc<ClusterView>,
+    pub cluster: Rc<ClusterView>,
 }
 
 #[component]
 pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
-    let (detail, now, stage) = (&props.detail, props.now, &props.stage);
-    let page = &use_app_context();
-    let lang = page.lang;
+    let (detail, now, cluster) = (&props.detail, props.now, &props.cluster);
+    let context = &use_app_context();
+    let lang = context.lang;
     let id = detail.id;
     // A running node needs no badge.
     let status_badge = match detail.status {
@@ -62,11 +62,11 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
                 if let Some((class, name)) = status_badge {
                     <span class={classes!("pill", class)} data-testid="node-status">{ t(lang, name) }</span>
                 }
-                <span class="pill danger" hidden={!stage.is_cut_off(id)}>{ t(lang, key!("node.cut_off")) }</span>
+                <span class="pill danger" hidden={!cluster.is_cut_off(id)}>{ t(lang, key!("node.cut_off")) }</span>
                 <span class="pill danger" hidden={detail.twins.is_empty()}>{ t(lang, key!("stage.equivocates")) }</span>
             </div>
             if let Some(tally) = detail.view.tally.as_ref().filter(|tally| !tally.counts_blocks) {
-                { vote_tally(tally, stage, lang) }
+                { vote_tally(tally, cluster, lang) }
             }
             <div class="actions">
                 if detail.status == NodeStatus::Down {
@@ -95,12 +95,12 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
             </div>
             <dl>
                 { field_rows(&detail.view.fields, lang) }
-                for (index, (name, due)) in detail.timers.iter().enumerate() {
+                for (index, (name, due_at)) in detail.timers.iter().enumerate() {
                     <div key={index} class="field timer">
                         <dt>{ render(name, lang) }</dt>
                         <dd>
-                            { render(&msg!("node.timer_left", duration = due.saturating_sub(now)), lang) }
-                            <Button id={FIRE_TIMER_IDS[index.min(3)]} class="tiny" hint={t(lang, key!("node.fire_timer_hint"))}
+                            { render(&msg!("node.timer_left", duration = due_at.saturating_sub(now)), lang) }
+                            <Button id={FIRE_TIMER_IDS[index.min(FIRE_TIMER_IDS.len() - 1)]} class="tiny" hint={t(lang, key!("node.fire_timer_hint"))}
                                 intent={Intent::ApplyAction(Action::FireTimer { node: id, timer: index as u8 })}
                                 disabled={detail.status != NodeStatus::Up}>
                                 { t(lang, key!("node.fire_timer")) }
@@ -116,9 +116,9 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
                 { admin_commands(detail, lang) }
             }
             if !detail.is_service && detail.status != NodeStatus::Down {
-                <ByzantinePanel key={id.0} detail={detail.clone()} stage={stage.clone()} />
+                <ByzantinePanel key={id.0} detail={detail.clone()} cluster={cluster.clone()} />
             }
-            { skew_picker(id, detail.skew_permille, page) }
+            { skew_picker(id, detail.skew_permille, context) }
         </>
     }
 }
@@ -135,33 +135,38 @@ fn admin_commands(detail: &NodeDetail, lang: Lang) -> Html {
         <details class="admin-commands" data-testid="admin-commands">
             <summary>{ t(lang, key!("node.admin_commands")) }</summary>
             <div class="actions">
-                for (index, (label, order)) in detail.admin_commands.iter().enumerate() {
-                    <Button key={index} id="admin-command" intent={send(*order)}>{ render_capitalized(label, lang) }</Button>
+                for (index, (label, command)) in detail.admin_commands.iter().enumerate() {
+                    <Button key={index} id="admin-command" intent={send(*command)}>{ render_capitalized(label, lang) }</Button>
                 }
             </div>
         </details>
     }
 }
 
-fn skew_picker(node: NodeId, current: i16, page: &AppContext) -> Html {
-    let lang = page.lang;
-    let index = SKEWS.iter().position(|permille| *permille == current);
-    let index = index.unwrap_or(SKEWS.len() / 2);
-    let onchange = page.on_intent.reform(move |event: Event| {
-        let permille = SKEWS
+fn skew_picker(node: NodeId, current: i16, context: &AppContext) -> Html {
+    let lang = context.lang;
+    let index = SKEW_OPTIONS_PERMILLE
+        .iter()
+        .position(|skew_permille| *skew_permille == current);
+    let index = index.unwrap_or(SKEW_OPTIONS_PERMILLE.len() / 2);
+    let onchange = context.on_intent.reform(move |event: Event| {
+        let skew_permille = SKEW_OPTIONS_PERMILLE
             .get(selected_index(&event))
             .copied()
             .unwrap_or_default();
-        Intent::ApplyAction(Action::Skew { node, permille })
+        Intent::ApplyAction(Action::Skew {
+            node,
+            permille: skew_permille,
+        })
     });
     html! {
         <>
             <label class="param">
                 <span>{ t(lang, key!("node.skew")) }</span>
                 <select data-testid="skew" data-selected-index={index.to_string()} {onchange}>
-                    for permille in SKEWS {
-                        <option key={permille} selected={permille == current}>
-                            { skew_name(permille, lang) }
+                    for skew_permille in SKEW_OPTIONS_PERMILLE {
+                        <option key={skew_permille} selected={skew_permille == current}>
+                            { skew_name(skew_permille, lang) }
                         </option>
                     }
                 </select>
@@ -171,9 +176,9 @@ fn skew_picker(node: NodeId, current: i16, page: &AppContext) -> Html {
     }
 }
 
-fn skew_name(permille: i16, lang: Lang) -> String {
-    let percent = i64::from(permille.unsigned_abs() / 10);
-    match permille {
+fn skew_name(skew_permille: i16, lang: Lang) -> String {
+    let percent = i64::from(skew_permille.unsigned_abs() / 10);
+    match skew_permille {
         0 => t(lang, key!("node.skew_none")).to_owned(),
         1.. => render(&msg!("node.skew_slow", percent = percent), lang),
         _ => render(&msg!("node.skew_fast", percent = percent), lang),

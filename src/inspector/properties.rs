@@ -66,20 +66,20 @@ fn property_row(state: &PropertyState, lang: Lang) -> Html {
 }
 
 /// Renders the client operations, newest first. Clients are named only if there are several.
-pub fn history(history: &[ClientOp], many_clients: bool, lang: Lang) -> Html {
+pub fn history(history: &[ClientOp], show_client_names: bool, lang: Lang) -> Html {
     let newest_first = history.iter().rev();
     html! {
         <section class="card" data-panel="properties" data-testid="history">
             <h2 class="eyebrow">{ t(lang, key!("history.title")) }</h2>
             <p class="muted" hidden={!history.is_empty()}>{ t(lang, key!("history.empty")) }</p>
             <ul class="rows">
-                { for newest_first.map(|op| history_row(op, many_clients, lang)) }
+                { for newest_first.map(|op| history_row(op, show_client_names, lang)) }
             </ul>
         </section>
     }
 }
 
-fn history_row(op: &ClientOp, many_clients: bool, lang: Lang) -> Html {
+fn history_row(op: &ClientOp, show_client_names: bool, lang: Lang) -> Html {
     let (class, status_id, state) = match op.answered {
         None => (
             "pending",
@@ -151,7 +151,7 @@ fn history_row(op: &ClientOp, many_clients: bool, lang: Lang) -> Html {
             class={classes!("row", "operation", op.in_conflict.then_some("in-conflict"))} data-testid="history-row"
             data-status={status_id} data-conflict={op.in_conflict.then_some("")} title={timing}>
             <span>
-                if many_clients {
+                if show_client_names {
                     <span class="client-letter">{ op.client.letter() }</span>
                 }
                 { description }

@@ -8,11 +8,11 @@ use quorate_protocols::view_model::tally::Tally;
 use quorate_run::view_model::ClusterView;
 use yew::prelude::*;
 
-pub(crate) fn vote_tally(tally: &Tally, stage: &ClusterView, lang: Lang) -> Html {
+pub(crate) fn vote_tally(tally: &Tally, cluster: &ClusterView, lang: Lang) -> Html {
     let cell = |node: NodeId| {
-        let (class, key) = vote_status(tally, stage, node);
-        html! { <li key={node.0} {class} data-vote={class}><b>{ node.label() }</b>{ t(lang, key) }
-            if is_byzantine(stage, node) {
+        let (class, key) = vote_status(tally, cluster, node);
+        html! { <li key={node.0} {class}><b>{ node.label() }</b>{ t(lang, key) }
+            if is_byzantine(cluster, node) {
                 <i>{ t(lang, key!("stage.equivocates")) }</i>
             }
         </li> }
@@ -25,21 +25,21 @@ pub(crate) fn vote_tally(tally: &Tally, stage: &ClusterView, lang: Lang) -> Html
     }
 }
 
-fn is_byzantine(stage: &ClusterView, node: NodeId) -> bool {
-    let node = stage.nodes.get(node.index());
+fn is_byzantine(cluster: &ClusterView, node: NodeId) -> bool {
+    let node = cluster.nodes.get(node.index());
     node.is_some_and(|node| !node.twins.is_empty())
 }
 
 /// Returns the CSS class and label for a node's vote, or for the reason that none is expected.
-fn vote_status(tally: &Tally, stage: &ClusterView, node: NodeId) -> (&'static str, TextKey) {
-    let condition = stage.nodes.get(node.index()).map(|node| node.status);
-    match condition {
+fn vote_status(tally: &Tally, cluster: &ClusterView, node: NodeId) -> (&'static str, TextKey) {
+    let status = cluster.nodes.get(node.index()).map(|node| node.status);
+    match status {
         _ if tally.yes.contains(node) => ("success", key!("vote_state.yes")),
         _ if tally.no.contains(node) => ("danger", key!("vote_state.no")),
         _ if tally.possible.contains(node) => ("pending", key!("vote_state.asked")),
         Some(NodeStatus::Down) => ("unavailable", key!("vote_state.down")),
         Some(NodeStatus::Paused) => ("unavailable", key!("vote_state.paused")),
-        _ if stage.is_partitioned() => ("unavailable", key!("vote_state.cut_off")),
+        _ if cluster.is_partitioned() => ("unavailable", key!("vote_state.cut_off")),
         _ => ("unavailable", key!("vote_state.silent")),
     }
 }

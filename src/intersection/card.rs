@@ -17,47 +17,47 @@ use crate::widgets::inline_markup;
 const ATTEMPTS_BEFORE_SKIP: usize = 3;
 
 pub(crate) fn card(
-    groups: &QuorumPicker,
+    picker: &QuorumPicker,
     run_rules: &[QuorumIntersection],
     card_text: &CardText,
     from_intro: bool,
-    page: &AppContext,
+    context: &AppContext,
 ) -> Html {
-    let lang = page.lang;
-    let toggle_label = |apart: bool| {
-        if apart {
+    let lang = context.lang;
+    let toggle_label = |separate: bool| {
+        if separate {
             key!("intersection.separate")
         } else {
             key!("intersection.recombine")
         }
     };
-    let apart = groups.is_separated();
+    let is_separated = picker.is_separated();
     html! {
         <section class="intersection-card">
-            { step_nav(groups.step, page) }
+            { step_nav(picker.step, context) }
             <h1 data-testid="intersection-heading">{ render(&card_text.heading, lang) }</h1>
             { card_text.body.as_ref().map(|text| html! { <p class="intersection-text">{ inline_markup(&render(text, lang)) }</p> }) }
-            if groups.step == TutorialStep::CustomRule {
-                { rules(groups, run_rules, page) }
+            if picker.step == TutorialStep::CustomRule {
+                { rules(picker, run_rules, context) }
             }
-            if groups.is_done() {
+            if picker.is_done() {
                 { pigeonhole_figure() }
             }
-            if groups.step == TutorialStep::ThreeOfFive && !groups.tried.is_empty() {
-                { candidates(groups, page) }
+            if picker.step == TutorialStep::ThreeOfFive && !picker.tried.is_empty() {
+                { candidates(picker, context) }
             }
-            if groups.is_revealed() && !groups.is_auto_trying() {
-                <Button id="intersection-separate" class="outline" intent={Intent::Intersection(IntersectionIntent::Separate(!apart))}>{ page.t(toggle_label(!apart)) }</Button>
+            if picker.is_revealed() && !picker.is_auto_trying() {
+                <Button id="intersection-separate" class="outline" intent={Intent::Intersection(IntersectionIntent::Separate(!is_separated))}>{ context.t(toggle_label(!is_separated)) }</Button>
             }
-            if groups.step == TutorialStep::Read && groups.is_revealed() {
-                <Button id="intersection-watch" class="outline" intent={Intent::Intersection(IntersectionIntent::OpenRun)}>{ page.t(key!("intersection.watch")) }</Button>
+            if picker.step == TutorialStep::Read && picker.is_revealed() {
+                <Button id="intersection-watch" class="outline" intent={Intent::Intersection(IntersectionIntent::OpenRun)}>{ context.t(key!("intersection.watch")) }</Button>
             }
-            { next_button(groups, from_intro, page) }
+            { next_button(picker, from_intro, context) }
         </section>
     }
 }
 
-fn step_nav(current: TutorialStep, page: &AppContext) -> Html {
+fn step_nav(current: TutorialStep, context: &AppContext) -> Html {
     let step = |step: TutorialStep| {
         let (name, id) = match step {
             TutorialStep::ThreeOfFive => (key!("intersection.three"), "intersection-three"),
@@ -67,42 +67,42 @@ fn step_nav(current: TutorialStep, page: &AppContext) -> Html {
             TutorialStep::Vote => (key!("intersection.vote"), "intersection-vote"),
         };
         html! {
-            <Button {id} key={id} label={page.t(name)} pressed={step == current} intent={Intent::Intersection(IntersectionIntent::GoTo(step))} />
+            <Button {id} key={id} label={context.t(name)} pressed={step == current} intent={Intent::Intersection(IntersectionIntent::GoTo(step))} />
         }
     };
-    html! { <nav class="intersection-steps" aria-label={page.t(key!("intersection.steps"))}>{ for TutorialStep::ALL.map(step) }</nav> }
+    html! { <nav class="intersection-steps" aria-label={context.t(key!("intersection.steps"))}>{ for TutorialStep::ALL.map(step) }</nav> }
 }
 
 /// Renders a button for every candidate second quorum, marking those already tried.
-fn candidates(groups: &QuorumPicker, page: &AppContext) -> Html {
-    let quorums = groups.second_quorums();
-    let (n, total) = (groups.tried.len() as u32, quorums.len() as u32);
-    let button = |group: &NodeSet| {
-        let was_tried = groups.tried.contains(group);
-        let label = msg!("intersection.group", nodes = groups.node_labels(*group));
+fn candidates(picker: &QuorumPicker, context: &AppContext) -> Html {
+    let quorums = picker.second_quorums();
+    let (n, total) = (picker.tried.len() as u32, quorums.len() as u32);
+    let button = |quorum: &NodeSet| {
+        let was_tried = picker.tried.contains(quorum);
+        let label = msg!("intersection.group", nodes = picker.node_labels(*quorum));
         html! {
-            <Button id="intersection-try" class={classes!("glyph", was_tried.then_some("tried"))} intent={Intent::Intersection(IntersectionIntent::TrySecond(*group))}
-                label={render(&label, page.lang)} pressed={*group == groups.second}>{ glyph(*group, groups.first, was_tried) }</Button>
+            <Button id="intersection-try" class={classes!("glyph", was_tried.then_some("tried"))} intent={Intent::Intersection(IntersectionIntent::TrySecond(*quorum))}
+                label={render(&label, context.lang)} pressed={*quorum == picker.second}>{ glyph(*quorum, picker.first, was_tried) }</Button>
         }
     };
     html! {
         <>
             <div class="glyphs">{ for quorums.iter().map(button) }</div>
             <p class="tried">
-                <span data-testid="intersection-tried">{ render(&msg!("intersection.tried", n = n, total = total), page.lang) }</span>
-                <Button id="intersection-reset" class="link" intent={Intent::Intersection(IntersectionIntent::Reset)}>{ page.t(key!("intersection.reset")) }</Button>
+                <span data-testid="intersection-tried">{ render(&msg!("intersection.tried", n = n, total = total), context.lang) }</span>
+                <Button id="intersection-reset" class="link" intent={Intent::Intersection(IntersectionIntent::Reset)}>{ context.t(key!("intersection.reset")) }</Button>
             </p>
         </>
     }
 }
 
 /// Draws a quorum as five dots. Once it has been tried, nodes shared with `first` are the largest.
-fn glyph(group: NodeSet, first: NodeSet, was_tried: bool) -> Html {
+fn glyph(quorum: NodeSet, first: NodeSet, was_tried: bool) -> Html {
     let dot = |node: u8| {
         let turn = f64::from(node) / 5.0 - 0.25;
         let position = Point::polar(point(18.0, 19.0), turn * std::f64::consts::TAU, 12.0);
         let id = NodeId(node);
-        let (r, class) = match (group.contains(id), was_tried && first.contains(id)) {
+        let (r, class) = match (quorum.contains(id), was_tried && first.contains(id)) {
             (true, true) => ("5.4", "shared"),
             (true, false) => ("3.8", "member"),
             (false, _) => ("2", ""),
@@ -130,62 +130,57 @@ fn pigeonhole_figure() -> Html {
 }
 
 /// Renders the button for the next step, once that is available.
-fn next_button(groups: &QuorumPicker, from_intro: bool, page: &AppContext) -> Html {
-    let button = |id: &'static str, text, primary: bool, intent| {
-        let class = if primary {
-            "primary large"
-        } else {
-            "outline large"
-        };
-        html! { <Button {id} {class} {intent}>{ page.t(text) }</Button> }
+fn next_button(picker: &QuorumPicker, from_intro: bool, context: &AppContext) -> Html {
+    let button = |id: &'static str, text, style: &'static str, intent| {
+        html! { <Button {id} class={classes!(style, "large")} {intent}>{ context.t(text) }</Button> }
     };
     let step = |step| Intent::Intersection(IntersectionIntent::GoTo(step));
-    let apart = groups.is_revealed() && groups.shared().is_empty();
-    match groups.step {
-        TutorialStep::ThreeOfFive if groups.is_done() => button(
+    let is_disjoint = picker.is_revealed() && picker.shared().is_empty();
+    match picker.step {
+        TutorialStep::ThreeOfFive if picker.is_done() => button(
             "intersection-next",
             key!("intersection.three.next"),
-            true,
+            "primary",
             step(TutorialStep::TwoOfFive),
         ),
-        TutorialStep::ThreeOfFive if !groups.is_auto_trying() && !groups.tried.is_empty() => {
-            let emphasized = groups.tried.len() >= ATTEMPTS_BEFORE_SKIP;
+        TutorialStep::ThreeOfFive if !picker.is_auto_trying() && !picker.tried.is_empty() => {
+            let emphasized = picker.tried.len() >= ATTEMPTS_BEFORE_SKIP;
             button(
                 "intersection-try-remaining",
                 key!("intersection.try_remaining"),
-                emphasized,
+                if emphasized { "primary" } else { "outline" },
                 Intent::Intersection(IntersectionIntent::TryRemaining),
             )
         }
         // The intro ends here, so offer the course.
-        TutorialStep::TwoOfFive if apart && from_intro => html! {
+        TutorialStep::TwoOfFive if is_disjoint && from_intro => html! {
             <>
-                { button("intersection-lesson", key!("intersection.lesson"), true, Intent::View(View::Learn)) }
-                { button("intersection-next", key!("intersection.two.next"), false, step(TutorialStep::CustomRule)) }
+                { button("intersection-lesson", key!("intersection.lesson"), "primary", Intent::View(View::Learn)) }
+                { button("intersection-next", key!("intersection.two.next"), "outline", step(TutorialStep::CustomRule)) }
             </>
         },
-        TutorialStep::TwoOfFive if apart => button(
+        TutorialStep::TwoOfFive if is_disjoint => button(
             "intersection-next",
             key!("intersection.two.next"),
-            true,
+            "primary",
             step(TutorialStep::CustomRule),
         ),
-        TutorialStep::CustomRule if groups.run_rule.is_none() => button(
+        TutorialStep::CustomRule if picker.run_rule.is_none() => button(
             "intersection-next",
             key!("intersection.rules.next"),
-            true,
+            "primary",
             step(TutorialStep::Read),
         ),
-        TutorialStep::Read if groups.is_revealed() => button(
+        TutorialStep::Read if picker.is_revealed() => button(
             "intersection-next",
             key!("intersection.read.next"),
-            true,
+            "primary",
             step(TutorialStep::Vote),
         ),
-        TutorialStep::Vote if groups.is_revealed() => button(
+        TutorialStep::Vote if picker.is_revealed() => button(
             "intersection-next",
             key!("intersection.watch"),
-            true,
+            "primary",
             Intent::Intersection(IntersectionIntent::OpenRun),
         ),
         _ => Html::default(),

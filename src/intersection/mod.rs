@@ -2,9 +2,9 @@
 //! replaces the stage while open.
 
 mod card;
-mod line;
 mod picture;
 pub mod rules;
+mod summary;
 
 use quorate_core::i18n::render;
 use quorate_core::ids::NodeId;
@@ -16,8 +16,8 @@ use quorate_session::intersection::{IntersectionIntent, QuorumPicker, TutorialSt
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-pub(crate) use self::line::intersection_summary;
 use self::picture::IntersectionPicture;
+pub(crate) use self::summary::intersection_summary;
 use crate::context::{Button, use_app_context};
 use crate::stage::measure::use_size;
 use crate::widgets::icons::{Icon, outline_icon};
@@ -25,7 +25,7 @@ use crate::widgets::inline_markup;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct IntersectionViewProps {
-    pub groups: QuorumPicker,
+    pub picker: QuorumPicker,
     /// The quorum rules of the current run.
     pub run_rules: Vec<QuorumIntersection>,
     pub reduced_motion: bool,
@@ -36,9 +36,9 @@ pub(crate) struct IntersectionViewProps {
 
 #[component]
 pub(crate) fn IntersectionView(props: &IntersectionViewProps) -> Html {
-    let page = use_app_context();
-    let groups = &props.groups;
-    let text = groups.card_text();
+    let context = use_app_context();
+    let picker = &props.picker;
+    let text = picker.card_text();
     let (root, container) = (use_node_ref(), use_node_ref());
     let (w, h) = use_size(container.clone()).unwrap_or_default();
     // Take the focus, because the previously focused element is now hidden.
@@ -47,34 +47,34 @@ pub(crate) fn IntersectionView(props: &IntersectionViewProps) -> Html {
             root.focus().unwrap_or_default();
         }
     });
-    let names: Vec<String> = (0..groups.rule.nodes)
-        .map(|node| groups.node_label(NodeId(node)))
+    let names: Vec<String> = (0..picker.rule.nodes)
+        .map(|node| picker.node_label(NodeId(node)))
         .collect();
     let stored = |node: u8| {
-        let lines = groups.stored_labels(NodeId(node))?;
+        let lines = picker.stored_labels(NodeId(node))?;
         Some(
             lines
                 .iter()
-                .map(|message| render(message, page.lang))
+                .map(|message| render(message, context.lang))
                 .collect(),
         )
     };
-    let stored: Vec<Option<Vec<String>>> = (0..groups.rule.nodes).map(stored).collect();
+    let stored: Vec<Option<Vec<String>>> = (0..picker.rule.nodes).map(stored).collect();
     let reply = |node: u8| {
-        groups
+        picker
             .reply_label(NodeId(node))
-            .map(|message| render(&message, page.lang))
+            .map(|message| render(&message, context.lang))
     };
-    let replies: Vec<Option<String>> = (0..groups.rule.nodes).map(reply).collect();
-    let client = groups
+    let replies: Vec<Option<String>> = (0..picker.rule.nodes).map(reply).collect();
+    let client = picker
         .client_label()
-        .map(|message| render(&message, page.lang));
+        .map(|message| render(&message, context.lang));
     let class = match text.is_safe {
         Some(true) => "success",
         Some(false) => "danger",
         None => "",
     };
-    let step = match groups.step {
+    let step = match picker.step {
         TutorialStep::ThreeOfFive => "three",
         TutorialStep::TwoOfFive => "two",
         TutorialStep::CustomRule => "rules",
@@ -82,18 +82,18 @@ pub(crate) fn IntersectionView(props: &IntersectionViewProps) -> Html {
         TutorialStep::Vote => "vote",
     };
     html! {
-        <section class={classes!("intersection", step)} ref={root} tabindex="-1" aria-label={page.t(key!("intersection.title"))}
-            data-testid="intersection" data-step={step} data-shared={groups.is_revealed().then(|| groups.shared().len().to_string())}>
-            { card::card(groups, &props.run_rules, &text, props.from_intro, &page) }
+        <section class={classes!("intersection", step)} ref={root} tabindex="-1" aria-label={context.t(key!("intersection.title"))}
+            data-testid="intersection" data-step={step} data-shared={picker.is_revealed().then(|| picker.shared().len().to_string())}>
+            { card::card(picker, &props.run_rules, &text, props.from_intro, &context) }
             <div class="intersection-diagram" ref={container}>
-                <IntersectionPicture pair={groups.render_data()} viewport={CanvasSize { w, h }} {names} {stored} {replies} {client} reduced_motion={props.reduced_motion}
-                    decided={groups.step == TutorialStep::TwoOfFive} page={page.clone()} />
+                <IntersectionPicture pair={picker.render_data()} viewport={CanvasSize { w, h }} {names} {stored} {replies} {client} reduced_motion={props.reduced_motion}
+                    decided={picker.step == TutorialStep::TwoOfFive} context={context.clone()} />
             </div>
             <p class={classes!("intersection-caption", class)} aria-live="polite" data-testid="intersection-caption">
-                <span>{ inline_markup(&render(&text.caption, page.lang)) }</span>
-                { text.detail.as_ref().map(|detail| html! { <small>{ inline_markup(&render(detail, page.lang)) }</small> }) }
+                <span>{ inline_markup(&render(&text.caption, context.lang)) }</span>
+                { text.detail.as_ref().map(|detail| html! { <small>{ inline_markup(&render(detail, context.lang)) }</small> }) }
             </p>
-            <Button id="intersection-close" class="quiet square close" intent={Intent::Intersection(IntersectionIntent::Close)} label={page.t(key!("dialog.close"))}>
+            <Button id="intersection-close" class="quiet square close" intent={Intent::Intersection(IntersectionIntent::Close)} label={context.t(key!("dialog.close"))}>
                 { outline_icon(Icon::Close) }
             </Button>
         </section>

@@ -30,7 +30,7 @@ pub(crate) struct IntersectionPictureProps {
     pub reduced_motion: bool,
     /// Label each quorum with the value that it decided, once they are disjoint.
     pub decided: bool,
-    pub page: AppContext,
+    pub context: AppContext,
 }
 
 pub(crate) enum Msg {
@@ -45,7 +45,7 @@ pub(crate) enum Msg {
 }
 
 pub(crate) struct IntersectionPicture {
-    motion: IntersectionAnimation,
+    animation: IntersectionAnimation,
     root: NodeRef,
     frame: Option<AnimationFrame>,
     last_ms: Option<f64>,
@@ -54,6 +54,9 @@ pub(crate) struct IntersectionPicture {
     /// The pointer has moved too far for a click.
     dragged: bool,
 }
+
+/// The assumed duration of the first frame, at 60 frames per second.
+const FIRST_FRAME_MS: f64 = 16.0;
 
 /// A pointer that moves at most this many pixels is a click.
 const DRAG_THRESHOLD: f64 = 7.0;
@@ -64,11 +67,11 @@ impl Component for IntersectionPicture {
 
     fn create(ctx: &Context<IntersectionPicture>) -> IntersectionPicture {
         let props = ctx.props();
-        let mut motion = IntersectionAnimation::new(props.pair.clone(), props.reduced_motion);
-        motion.resize(props.viewport);
-        motion.advance(0.0);
+        let mut animation = IntersectionAnimation::new(props.pair.clone(), props.reduced_motion);
+        animation.resize(props.viewport);
+        animation.advance(0.0);
         IntersectionPicture {
-            motion,
+            animation,
             root: NodeRef::default(),
             frame: None,
             last_ms: None,
@@ -89,10 +92,10 @@ impl Component for IntersectionPicture {
         _: &IntersectionPictureProps,
     ) -> bool {
         let props = ctx.props();
-        if self.motion.size() != props.viewport {
-            self.motion.resize(props.viewport);
+        if self.animation.size() != props.viewport {
+            self.animation.resize(props.viewport);
         }
-        self.motion
+        self.animation
             .set_pair(props.pair.clone(), props.reduced_motion);
         self.request_frame(ctx);
         false
@@ -102,8 +105,8 @@ impl Component for IntersectionPicture {
         match msg {
             Msg::Frame(now_ms) => {
                 self.frame = None;
-                let ms = self.last_ms.map_or(16.0, |last| now_ms - last);
-                if self.motion.advance(ms) {
+                let elapsed_ms = self.last_ms.map_or(FIRST_FRAME_MS, |last| now_ms - last);
+                if self.animation.advance(elapsed_ms) {
                     self.last_ms = Some(now_ms);
                     self.request_frame(ctx);
                 } else {
@@ -115,7 +118,7 @@ impl Component for IntersectionPicture {
                 (self.press_x, self.dragged) = (Some(x), false);
                 let root = self.root.cast::<Element>();
                 let left = root.map_or(0.0, |root| root.get_bounding_client_rect().left());
-                self.motion.start_drag(x - left);
+                self.animation.start_drag(x - left);
             }
             Msg::PointerMove(x, pointer_id) => {
                 let Some(from) = self.press_x else {
@@ -129,24 +132,26 @@ impl Component for IntersectionPicture {
                     }
                 }
                 if self.dragged {
-                    self.motion.drag(x - from);
+                    self.animation.drag(x - from);
                 }
                 // Dragging quorums that are still together pulls them apart.
                 let pair = &ctx.props().pair;
-                if self.dragged && pair.is_quorum[1] && pair.separation_ms.is_none_or(|ms| ms < 0.0)
+                if self.dragged
+                    && pair.is_quorum[1]
+                    && pair.separation_ms.is_none_or(|elapsed_ms| elapsed_ms < 0.0)
                 {
                     let separate = Intent::Intersection(IntersectionIntent::Separate(true));
-                    ctx.props().page.dispatch(separate);
+                    ctx.props().context.dispatch(separate);
                 }
             }
             Msg::PointerUp => {
                 self.press_x = None;
-                self.motion.end_drag();
+                self.animation.end_drag();
             }
             Msg::Click(_) if self.dragged => return false,
             Msg::Click(node) | Msg::KeyPress(node) => {
                 let pick = Intent::Intersection(IntersectionIntent::ToggleNode(node));
-                ctx.props().page.dispatch(pick);
+                ctx.props().context.dispatch(pick);
             }
         }
         self.request_frame(ctx);
@@ -155,29 +160,29 @@ impl Component for IntersectionPicture {
 
     fn view(&self, ctx: &Context<IntersectionPicture>) -> Html {
         let (props, link) = (ctx.props(), ctx.link());
-        let shapes = self.motion.shapes();
+        let shapes = self.animation.shapes();
         let CanvasSize { w, h } = props.viewport;
-        let wave = |index: usize| {
+        let ripple = |index: usize| {
             let (path, opacity) = shapes.ripples[index].clone().unzip();
             let class = classes!("ripple", QUORUM_CLASSES[index]);
             html! { <path {class} d={path} opacity={opacity.map(|opacity| format!("{opacity:.2}"))} /> }
         };
-        let area = |index: usize| {
-            let closed_class = props.pair.is_quorum[index].then_some("complete");
-            html! { <path class={classes!("area", QUORUM_CLASSES[index], closed_class)} d={shapes.regions[index].clone()} /> }
+        let region = |index: usize| {
+            let complete_class = props.pair.is_quorum[index].then_some("complete");
+            html! { <path class={classes!("area", QUORUM_CLASSES[index], complete_class)} d={shapes.regions[index].clone()} /> }
         };
         let is_partitioned = shapes.partition_line.is_some();
-        let side = |index: usize| {
-            let group = [props.pair.first, props.pair.second][index];
+        let quorum_label = |index: usize| {
+            let quorum = [props.pair.first, props.pair.second][index];
             let (position, label) = if is_partitioned && props.decided {
                 (
                     shapes.decision_labels[index],
                     ["x = 7", "x = 9"][index].to_owned(),
                 )
             } else {
-                (shapes.size_labels[index], group.len().to_string())
+                (shapes.size_labels[index], quorum.len().to_string())
             };
-            let label = if group.is_empty() {
+            let label = if quorum.is_empty() {
                 String::new()
             } else {
                 label
@@ -191,17 +196,17 @@ impl Component for IntersectionPicture {
         };
         let x = |event: &PointerEvent| f64::from(event.client_x());
         html! {
-            <svg ref={self.root.clone()} class="quorums" viewBox={format!("0 0 {w} {h}")} role="group" aria-label={props.page.t(key!("intersection.stage"))}
+            <svg ref={self.root.clone()} class="quorums" viewBox={format!("0 0 {w} {h}")} role="group" aria-label={props.context.t(key!("intersection.stage"))}
                 onpointerdown={link.callback(move |event: PointerEvent| Msg::PointerDown(x(&event)))}
                 onpointermove={link.callback(move |event: PointerEvent| Msg::PointerMove(x(&event), event.pointer_id()))}
                 onpointerup={link.callback(|_| Msg::PointerUp)} onpointercancel={link.callback(|_| Msg::PointerUp)}>
-                { wave(0) }{ wave(1) }
+                { ripple(0) }{ ripple(1) }
                 <path class="partition-line" d={shapes.partition_line.clone()} />
-                { area(0) }{ area(1) }
-                { side(0) }{ side(1) }
-                { for self.motion.nodes().map(|(id, node)| self.node(ctx, id, node)) }
+                { region(0) }{ region(1) }
+                { quorum_label(0) }{ quorum_label(1) }
+                { for self.animation.nodes().map(|(id, node)| self.node(ctx, id, node)) }
                 { self.client(props) }
-                { for self.motion.messages().into_iter().map(|message| self.message_marker(props, message)) }
+                { for self.animation.messages().into_iter().map(|message| self.message_marker(props, message)) }
             </svg>
         }
     }
@@ -226,8 +231,8 @@ impl IntersectionPicture {
         let Some(text) = &props.client else {
             return Html::default();
         };
-        let position = self.motion.client_position();
-        let name = peer_name(ClientId(1).into(), props.page.lang);
+        let position = self.animation.client_position();
+        let name = peer_name(ClientId(1).into(), props.context.lang);
         html! {
             <g class="client" transform={format!("translate({:.1} {:.1})", position.x, position.y)}>
                 <rect x="-52" y="-25" width="104" height="50" rx="11" />
@@ -244,11 +249,11 @@ impl IntersectionPicture {
             is_reply,
             scale,
         } = message;
-        let decides = props.pair.first.contains(node).then_some("shared");
+        let shared_class = props.pair.first.contains(node).then_some("shared");
         let text = props.replies[node.index()].as_ref().filter(|_| is_reply);
         let r = if is_reply { "20" } else { "8" };
         html! {
-            <g class={classes!("envelope", decides.filter(|_| is_reply))} transform={format!("translate({:.1} {:.1}) scale({scale:.2})", position.x, position.y)}>
+            <g class={classes!("envelope", shared_class.filter(|_| is_reply))} transform={format!("translate({:.1} {:.1}) scale({scale:.2})", position.x, position.y)}>
                 <circle {r} />
                 <text y="4.5" font-size="13">{ text }</text>
             </g>
@@ -291,7 +296,7 @@ impl IntersectionPicture {
         };
         let is_weighted = props.pair.first_node_votes > 1 && id == NodeId(0);
         html! {
-            <g key={id.0} class={classes!("node", class)} role="button" tabindex="0" aria-label={render(&text, props.page.lang)}
+            <g key={id.0} class={classes!("node", class)} role="button" tabindex="0" aria-label={render(&text, props.context.lang)}
                 aria-pressed={(node.membership != Membership::Neither).to_string()} data-testid={format!("pick-{}", id.label())}
                 transform={format!("translate({:.1} {:.1})", node.position.x, node.position.y)} onclick={pick} onkeydown={press}>
                 <circle class="hit-area" r={px((r * 1.3).max(22.0))} />

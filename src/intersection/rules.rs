@@ -15,7 +15,7 @@ use crate::context::{AppContext, Button};
 const CLUSTER_SIZES: std::ops::RangeInclusive<u8> = 3..=9;
 const MAX_WEIGHT: u8 = 7;
 
-pub fn rules(groups: &QuorumPicker, rules: &[QuorumIntersection], page: &AppContext) -> Html {
+pub fn rules(picker: &QuorumPicker, rules: &[QuorumIntersection], context: &AppContext) -> Html {
     let kind = |kind: QuorumSystemKind| {
         let (text, id) = match kind {
             QuorumSystemKind::Sizes => (key!("intersection.kind.sizes"), "intersection-sizes"),
@@ -25,34 +25,34 @@ pub fn rules(groups: &QuorumPicker, rules: &[QuorumIntersection], page: &AppCont
             QuorumSystemKind::Grid => (key!("intersection.kind.grid"), "intersection-grid"),
         };
         html! {
-            <Button {id} key={id} intent={Intent::Intersection(IntersectionIntent::SetKind(kind))} pressed={kind == groups.kind()}>{ page.t(text) }</Button>
+            <Button {id} key={id} intent={Intent::Intersection(IntersectionIntent::SetKind(kind))} pressed={kind == picker.kind()}>{ context.t(text) }</Button>
         }
     };
     html! {
         <>
-            { run_rule_buttons(groups, rules, page) }
-            <div class="views" role="group" aria-label={page.t(key!("intersection.kind"))}>{ for [QuorumSystemKind::Sizes, QuorumSystemKind::Weights, QuorumSystemKind::Grid].map(kind) }</div>
-            { size_sliders(groups, page) }
-            if groups.kind() == QuorumSystemKind::Weights {
-                { weight_slider(groups, page) }
+            { run_rule_buttons(picker, rules, context) }
+            <div class="views" role="group" aria-label={context.t(key!("intersection.kind"))}>{ for [QuorumSystemKind::Sizes, QuorumSystemKind::Weights, QuorumSystemKind::Grid].map(kind) }</div>
+            { size_sliders(picker, context) }
+            if picker.kind() == QuorumSystemKind::Weights {
+                { weight_slider(picker, context) }
             }
-            { cluster_size_buttons(groups, page) }
+            { cluster_size_buttons(picker, context) }
         </>
     }
 }
 
 /// Renders buttons that select, or return to, the current run's own quorum rules.
 fn run_rule_buttons(
-    groups: &QuorumPicker,
+    picker: &QuorumPicker,
     rules: &[QuorumIntersection],
-    page: &AppContext,
+    context: &AppContext,
 ) -> Html {
-    let Some(current) = groups.run_rule else {
+    let Some(current) = picker.run_rule else {
         return Html::default();
     };
-    let changed = rules.get(current) != Some(&groups.rule);
+    let changed = rules.get(current) != Some(&picker.rule);
     let rule = |(index, rule): (usize, &QuorumIntersection)| {
-        let name = |key| t(page.lang, key);
+        let name = |key| t(context.lang, key);
         let intent = Intent::Intersection(IntersectionIntent::OpenForRun(index));
         html! {
             <Button id={format!("intersection-run-rule-{}", index + 1)} key={index} {intent} pressed={index == current && !changed}>
@@ -64,19 +64,19 @@ fn run_rule_buttons(
         if rules.len() > 1 {
             <div class="run-rules">{ for rules.iter().enumerate().map(rule) }</div>
         } else if changed {
-            <Button id="intersection-run-rule" class="link" intent={Intent::Intersection(IntersectionIntent::OpenForRun(current))}>{ page.t(key!("intersection.rules.back")) }</Button>
+            <Button id="intersection-run-rule" class="link" intent={Intent::Intersection(IntersectionIntent::OpenForRun(current))}>{ context.t(key!("intersection.rules.back")) }</Button>
         }
     }
 }
 
 /// Lays the two quorums over one row of nodes, from opposite ends. If they overlap even then, they
 /// always intersect.
-fn size_sliders(groups: &QuorumPicker, page: &AppContext) -> Html {
-    let [first, second] = groups.requirement_labels();
-    let by_size = groups.kind() == QuorumSystemKind::Sizes;
-    let n = groups.rule.nodes;
-    let [a, b] = groups.quorum_sizes();
-    let text = |message: &LocalizedMsg| render_capitalized(message, page.lang);
+fn size_sliders(picker: &QuorumPicker, context: &AppContext) -> Html {
+    let [first, second] = picker.requirement_labels();
+    let by_size = picker.kind() == QuorumSystemKind::Sizes;
+    let n = picker.rule.nodes;
+    let [first_size, second_size] = picker.quorum_sizes();
+    let text = |message: &LocalizedMsg| render_capitalized(message, context.lang);
     let bar = |class: &'static str,
                quorum_size: u8,
                label: &LocalizedMsg,
@@ -94,14 +94,14 @@ fn size_sliders(groups: &QuorumPicker, page: &AppContext) -> Html {
                 </svg>
                 // The second bar is anchored on the right and grows to the left.
                 <input type="range" min="1" max={n.to_string()} value={quorum_size.to_string()} dir={if class == "quorum-a" { "ltr" } else { "rtl" }}
-                    aria-label={text(label)} data-testid={format!("intersection-size-{class}")} oninput={on_slide(page, intent)} />
+                    aria-label={text(label)} data-testid={format!("intersection-size-{class}")} oninput={on_slide(context, intent)} />
             </div>
         }
     };
     let slot = |node: u8| {
         let class = classes!(
-            (node < a).then_some("quorum-a"),
-            (node >= n - b).then_some("quorum-b")
+            (node < first_size).then_some("quorum-a"),
+            (node >= n - second_size).then_some("quorum-b")
         );
         html! { <i key={node} {class} /> }
     };
@@ -109,40 +109,40 @@ fn size_sliders(groups: &QuorumPicker, page: &AppContext) -> Html {
         <div class="size-sliders">
             <p class="quorum-a">{ text(&first) }</p>
             if by_size {
-                { bar("quorum-a", a, &first, IntersectionIntent::SetFirstSize) }
+                { bar("quorum-a", first_size, &first, IntersectionIntent::SetFirstSize) }
                 if CLUSTER_SIZES.contains(&n) {
                     <div class="slots" aria-hidden="true">{ for (0..n).map(slot) }</div>
                 }
-                { bar("quorum-b", b, &second, IntersectionIntent::SetSecondSize) }
+                { bar("quorum-b", second_size, &second, IntersectionIntent::SetSecondSize) }
             }
             <p class="quorum-b">{ text(&second) }</p>
         </div>
     }
 }
 
-fn weight_slider(groups: &QuorumPicker, page: &AppContext) -> Html {
-    let first = groups.node_label(quorate_core::ids::NodeId(0));
-    let label = render(&msg!("intersection.weight", node = &*first), page.lang);
+fn weight_slider(picker: &QuorumPicker, context: &AppContext) -> Html {
+    let first = picker.node_label(quorate_core::ids::NodeId(0));
+    let label = render(&msg!("intersection.weight", node = &*first), context.lang);
     html! {
         <label class="weight">
-            <span>{ label }{ " " }<b>{ groups.weight() }</b></span>
-            <input type="range" min="2" max={MAX_WEIGHT.to_string()} value={groups.weight().to_string()} data-testid="intersection-weight"
-                oninput={on_slide(page, IntersectionIntent::SetWeight)} />
+            <span>{ label }{ " " }<second_size>{ picker.weight() }</second_size></span>
+            <input type="range" min="2" max={MAX_WEIGHT.to_string()} value={picker.weight().to_string()} data-testid="intersection-weight"
+                oninput={on_slide(context, IntersectionIntent::SetWeight)} />
         </label>
     }
 }
 
 /// Renders the cluster size buttons, each showing how many failures that size tolerates.
-fn cluster_size_buttons(groups: &QuorumPicker, page: &AppContext) -> Html {
+fn cluster_size_buttons(picker: &QuorumPicker, context: &AppContext) -> Html {
     let step = |n: u8| {
-        let is_current = n == groups.rule.nodes;
+        let is_current = n == picker.rule.nodes;
         let quorum_size = if is_current {
-            groups
+            picker
                 .rule
                 .first
                 .1
                 .min_size()
-                .max(groups.rule.second.1.min_size())
+                .max(picker.rule.second.1.min_size())
         } else {
             n / 2 + 1
         };
@@ -155,14 +155,14 @@ fn cluster_size_buttons(groups: &QuorumPicker, page: &AppContext) -> Html {
     };
     html! {
         <>
-            <h2>{ page.t(key!("intersection.nodes")) }</h2>
+            <h2>{ context.t(key!("intersection.nodes")) }</h2>
             <div class="cluster-sizes">{ for CLUSTER_SIZES.map(step) }</div>
         </>
     }
 }
 
-fn on_slide(page: &AppContext, intent: fn(u8) -> IntersectionIntent) -> Callback<InputEvent> {
-    page.on_intent.reform(move |event: InputEvent| {
+fn on_slide(context: &AppContext, intent: fn(u8) -> IntersectionIntent) -> Callback<InputEvent> {
+    context.on_intent.reform(move |event: InputEvent| {
         let input: HtmlInputElement = event.target_unchecked_into();
         Intent::Intersection(intent(input.value().parse().unwrap_or(1)))
     })

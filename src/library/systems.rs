@@ -16,7 +16,7 @@ const MAX_EXPANDED_SYSTEMS: usize = 12;
 pub(crate) fn system_cards(
     systems: &'static [RealSystem],
     query: &str,
-    page: &AppContext,
+    context: &AppContext,
 ) -> Vec<Html> {
     let matches = systems
         .iter()
@@ -28,16 +28,18 @@ pub(crate) fn system_cards(
     } else {
         matches.split_off(MAX_EXPANDED_SYSTEMS.min(matches.len()))
     };
-    let mut cards: Vec<Html> = matches.iter().map(|system| card(system, page)).collect();
+    let mut cards: Vec<Html> = matches.iter().map(|system| card(system, context)).collect();
     if !others.is_empty() {
-        let names = others.iter().map(|system| system.name.in_lang(page.lang));
+        let names = others
+            .iter()
+            .map(|system| system.name.in_lang(context.lang));
         let names: Vec<&str> = names.collect();
         let count = msg!("library.others", n = others.len() as u32);
         cards.push(html! {
             <li key="others" class="others">
                 <details data-testid="systems-others">
-                    <summary><b>{ render(&count, page.lang) }</b>{ " " }<span>{ names.join(" · ") }</span></summary>
-                    <ul class="systems">{ for others.iter().map(|system| card(system, page)) }</ul>
+                    <summary><b>{ render(&count, context.lang) }</b>{ " " }<span>{ names.join(" · ") }</span></summary>
+                    <ul class="systems">{ for others.iter().map(|system| card(system, context)) }</ul>
                 </details>
             </li>
         });
@@ -45,8 +47,8 @@ pub(crate) fn system_cards(
     cards
 }
 
-fn card(system: &'static RealSystem, page: &AppContext) -> Html {
-    let lang = page.lang;
+fn card(system: &'static RealSystem, context: &AppContext) -> Html {
+    let lang = context.lang;
     let replicas = system
         .copies
         .map(|replicas| mini_gauge(replicas.required, replicas.replicas, "replica-gauge"));
@@ -55,7 +57,7 @@ fn card(system: &'static RealSystem, page: &AppContext) -> Html {
             <b>{ system.name.in_lang(lang) }{ replicas }</b>
             <span>{ system.rule.in_lang(lang) }</span>
             <small>{ system.lost.in_lang(lang) }</small>
-            { experiment_summary(system, page) }
+            { partition_test_summary(system, context) }
         </>
     };
     let id = format!("system-{}", system.id);
@@ -65,7 +67,7 @@ fn card(system: &'static RealSystem, page: &AppContext) -> Html {
                 DemoRef::Run(scenario) => Intent::OpenRealSystem(&system.name, scenario),
                 step => demo_intent(step),
             };
-            html! { <Button {id} {intent} hint={page.t(key!("library.open_run"))}>{ content }</Button> }
+            html! { <Button {id} {intent} hint={context.t(key!("library.open_run"))}>{ content }</Button> }
         }
         None => html! { <div data-testid={id}>{ content }</div> },
     };
@@ -73,47 +75,50 @@ fn card(system: &'static RealSystem, page: &AppContext) -> Html {
 }
 
 /// Summarizes the experiments run against real servers, if there are any.
-fn experiment_summary(system: &RealSystem, page: &AppContext) -> Option<Html> {
-    let summary = |experiment: &PartitionTest| {
-        let (writes, confirmed, lost) = (experiment.writes, experiment.confirmed, experiment.lost);
+fn partition_test_summary(system: &RealSystem, context: &AppContext) -> Option<Html> {
+    let summary = |test: &PartitionTest| {
+        let (writes, confirmed, lost) = (test.writes, test.confirmed, test.lost);
         let summary = msg!(
             "library.measured.result",
-            setup = experiment.setup.as_str(),
+            setup = test.setup.as_str(),
             confirmed = confirmed,
             lost = lost
         );
         let method = msg!(
             "library.measured.method",
-            date = experiment.date.as_str(),
+            date = test.date.as_str(),
             writes = writes
         );
-        (render(&summary, page.lang), render(&method, page.lang))
+        (
+            render(&summary, context.lang),
+            render(&method, context.lang),
+        )
     };
     let results: Vec<(String, String)> = system.partition_tests().map(summary).collect();
     let (_, method) = results.first()?;
     Some(html! {
         <small class="tried" title={method.clone()}>
-            <b>{ page.t(key!("library.measured")) }</b>
+            <b>{ context.t(key!("library.measured")) }</b>
             { for results.iter().map(|(summary, _)| html! { <span>{ summary }</span> }) }
         </small>
     })
 }
 
-pub(crate) fn claim_items(query: &str, page: &AppContext) -> Vec<Html> {
-    let lang = page.lang;
+pub(crate) fn claim_items(query: &str, context: &AppContext) -> Vec<Html> {
+    let lang = context.lang;
     let claim = |claim: &Claim| {
         let article = msg!("library.article", n = u32::from(claim.article));
         let link = |id: &str, demo: Option<DemoRef>, key| {
             let id = format!("{id}-{}", claim.id);
-            demo.map(|demo| html! { <Button {id} class="link" intent={demo_intent(demo)}>{ page.t(key) }</Button> })
+            demo.map(|demo| html! { <Button {id} class="link" intent={demo_intent(demo)}>{ context.t(key) }</Button> })
         };
-        let see = link("claim", claim.demo(), key!("library.open_run"));
-        let code = link("code", claim.code_demo(), key!("library.code"));
+        let demo_link = link("claim", claim.demo(), key!("library.open_run"));
+        let code_link = link("code", claim.code_demo(), key!("library.code"));
         html! {
             <li key={claim.id.clone()}>
                 <small>{ render(&article, lang) }</small>
                 <q>{ claim.statement.in_lang(lang) }</q>
-                <p>{ claim.truth.in_lang(lang) }{ " " }{ see }{ " " }{ code }</p>
+                <p>{ claim.truth.in_lang(lang) }{ " " }{ demo_link }{ " " }{ code_link }</p>
             </li>
         }
     };
@@ -126,6 +131,6 @@ pub(crate) fn claim_items(query: &str, page: &AppContext) -> Vec<Html> {
 fn demo_intent(demo: DemoRef) -> Intent {
     match demo {
         DemoRef::Run(scenario) => Intent::OpenScenario(scenario),
-        DemoRef::LessonStep(place) => Intent::Learn(LearnIntent::GoTo(place)),
+        DemoRef::LessonStep(step) => Intent::Learn(LearnIntent::GoTo(step)),
     }
 }

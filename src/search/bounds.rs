@@ -1,4 +1,6 @@
 //! The form for the search's bounds: fault budgets, client requests, and state and memory limits.
+//!
+//! A budget is the number of faults of one kind that the model checker may inject in a trace.
 
 use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::i18n::{Lang, format_duration, render, t};
@@ -21,16 +23,16 @@ const KILOSTATE_RANGE: (u32, u32) = (1, 20_000);
 /// Minimum and maximum memory limit.
 const MEGABYTE_RANGE: (u32, u32) = (32, 3_000);
 
-pub(crate) fn bounds_form(page: &AppContext, state: &SearchState) -> Html {
-    let lang = page.lang;
-    let Some(subject) = &state.target else {
+pub(crate) fn bounds_form(context: &AppContext, state: &SearchState) -> Html {
+    let lang = context.lang;
+    let Some(target) = &state.target else {
         return html! { <div hidden=true /> };
     };
-    let job = &subject.job;
+    let job = &target.job;
     let applicable = state.applicable_budgets();
     let applicable_of =
         |kinds: &'static [BudgetKind]| kinds.iter().filter(|kind| applicable.contains(kind));
-    let budget = |kind: &BudgetKind| budget(page, *kind, job.budgets.get(*kind).into());
+    let budget = |kind: &BudgetKind| budget(context, *kind, job.budgets.get(*kind).into());
     let start_time = format_duration(job.from, lang);
     html! {
         <div class="search-bounds">
@@ -39,46 +41,50 @@ pub(crate) fn bounds_form(page: &AppContext, state: &SearchState) -> Html {
             { for applicable_of(&labels::PRIMARY_BUDGETS).map(budget) }
             <NumberField id="search-requests" label={t(lang, key!("search.requests"))} min={0} max={MAX_REQUESTS}
                 value={u32::from(job.extra_requests)}
-                on_change={change(page, |count| SearchIntent::SetRequests(count as u8))} />
+                on_change={change(context, |count| SearchIntent::SetRequests(count as u8))} />
             <details class="search-advanced">
                 <summary>{ t(lang, key!("search.advanced")) }</summary>
                 <p class="muted small-text">{ t(lang, key!("search.advanced.hint")) }</p>
                 { for applicable_of(&labels::LIVENESS_BUDGETS).map(budget) }
                 <NumberField id="search-max-states" label={t(lang, key!("search.states"))} min={KILOSTATE_RANGE.0}
                     max={KILOSTATE_RANGE.1} step={100} value={job.max_states / 1_000}
-                    on_change={change(page, |count| SearchIntent::SetMaxStates(count * 1_000))} />
+                    on_change={change(context, |count| SearchIntent::SetMaxStates(count * 1_000))} />
                 <NumberField id="search-max-memory" label={t(lang, key!("search.memory"))} min={MEGABYTE_RANGE.0}
                     max={MEGABYTE_RANGE.1} step={100} value={(job.max_bytes / MEGABYTE) as u32}
-                    on_change={change(page, SearchIntent::SetMaxMegabytes)} />
+                    on_change={change(context, SearchIntent::SetMaxMegabytes)} />
             </details>
             <Switch id="search-liveness" on={job.check_liveness}
-                onchange={page.callback(Intent::Search(SearchIntent::CheckLiveness(!job.check_liveness)))}>
+                onchange={context.callback(Intent::Search(SearchIntent::CheckLiveness(!job.check_liveness)))}>
                 { t(lang, key!("search.check_liveness")) }
             </Switch>
-            { warnings(subject, lang) }
+            { warnings(target, lang) }
         </div>
     }
 }
 
-fn budget(page: &AppContext, kind: BudgetKind, limit: u32) -> Html {
+fn budget(context: &AppContext, kind: BudgetKind, limit: u32) -> Html {
     let name = labels::budget_label(kind);
     let id = format!("search-{}", kind.name());
     html! {
-        <NumberField key={kind.name()} {id} label={t(page.lang, name)} min={0} max={MAX_BUDGET} value={limit}
-            on_change={change(page, move |count| SearchIntent::SetBudget(kind, count as u8))} />
+        <NumberField key={kind.name()} {id} label={t(context.lang, name)} min={0} max={MAX_BUDGET} value={limit}
+            on_change={change(context, move |count| SearchIntent::SetBudget(kind, count as u8))} />
     }
 }
 
-fn change(page: &AppContext, to_intent: impl Fn(u32) -> SearchIntent + 'static) -> Callback<u32> {
-    page.on_intent
+fn change(
+    context: &AppContext,
+    to_intent: impl Fn(u32) -> SearchIntent + 'static,
+) -> Callback<u32> {
+    context
+        .on_intent
         .reform(move |number| Intent::Search(to_intent(number)))
 }
 
 /// Warns about settings under which the search is unlikely to find a counterexample.
-fn warnings(subject: &SearchTarget, lang: Lang) -> Html {
+fn warnings(target: &SearchTarget, lang: Lang) -> Html {
     let mut notes: Vec<String> = Vec::new();
-    let missing_budgets = subject.job.insufficient_budgets(&subject.scenario);
-    for rule in &subject.protocol.rules {
+    let missing_budgets = target.job.insufficient_budgets(&target.scenario);
+    for rule in &target.protocol.rules {
         let needs = missing_budgets.iter().filter(|(id, _)| id == rule.id);
         let needs: Vec<BudgetKind> = needs.map(|(_, kind)| *kind).collect();
         if !needs.is_empty() {
@@ -91,7 +97,7 @@ fn warnings(subject: &SearchTarget, lang: Lang) -> Html {
             notes.push(render(&note, lang));
         }
     }
-    if subject.scenario.clients.count == 1 {
+    if target.scenario.clients.count == 1 {
         notes.push(t(lang, key!("search.one_client")).to_owned());
     }
     html! {

@@ -15,13 +15,13 @@ use crate::widgets::inline_markup;
 pub(crate) fn counterexample_cards(state: &SearchState, lang: Lang) -> Html {
     html! {
         <div class="search-results">
-            if let Some(subject) = &state.target {
+            if let Some(target) = &state.target {
                 <div>
                     {
                         for state.counterexamples
                             .iter()
                             .enumerate()
-                            .map(|(index, counterexample)| card(subject, index, counterexample, lang))
+                            .map(|(index, counterexample)| card(target, index, counterexample, lang))
                     }
                 </div>
             }
@@ -29,8 +29,8 @@ pub(crate) fn counterexample_cards(state: &SearchState, lang: Lang) -> Html {
     }
 }
 
-fn card(subject: &SearchTarget, index: usize, counterexample: &Counterexample, lang: Lang) -> Html {
-    let property = labels::property_name(&subject.protocol, counterexample.property);
+fn card(target: &SearchTarget, index: usize, counterexample: &Counterexample, lang: Lang) -> Html {
+    let property = labels::property_name(&target.protocol, counterexample.property);
     let count = counterexample.steps.len() as u32;
     let is_replayable = counterexample.schedule.is_some();
     html! {
@@ -69,8 +69,7 @@ fn card(subject: &SearchTarget, index: usize, counterexample: &Counterexample, l
 /// Reports what a finished search did and did not cover.
 pub(crate) fn coverage(state: &SearchState, lang: Lang) -> Html {
     let result = state.coverage.as_ref().zip(state.target.as_ref());
-    let Some((coverage, subject)) = result.filter(|_| state.status == SearchStatus::Finished)
-    else {
+    let Some((coverage, target)) = result.filter(|_| state.status == SearchStatus::Finished) else {
         return html! { <div hidden=true /> };
     };
     let no_result_key = match coverage {
@@ -94,7 +93,7 @@ pub(crate) fn coverage(state: &SearchState, lang: Lang) -> Html {
             </ul>
             <h4 class="eyebrow">{ t(lang, key!("search.not_covered")) }</h4>
             <ul>
-                for (index, note) in not_covered(state, coverage, subject, lang).iter().enumerate() {
+                for (index, note) in not_covered(state, coverage, target, lang).iter().enumerate() {
                     <li key={index}>{ inline_markup(note) }</li>
                 }
             </ul>
@@ -105,7 +104,7 @@ pub(crate) fn coverage(state: &SearchState, lang: Lang) -> Html {
 fn not_covered(
     state: &SearchState,
     coverage: &Coverage,
-    subject: &SearchTarget,
+    target: &SearchTarget,
     lang: Lang,
 ) -> Vec<String> {
     let applicable = state.applicable_budgets();
@@ -134,7 +133,7 @@ fn not_covered(
         ));
     }
     if !coverage.unchecked.is_empty() {
-        let list = labels::format_properties(&subject.protocol, &coverage.unchecked, lang);
+        let list = labels::format_properties(&target.protocol, &coverage.unchecked, lang);
         notes.push(render(
             &msg!("search.gap.unchecked_properties", list = &*list),
             lang,

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::{key, msg};
-use quorate_run::search::SearchProgress;
+use quorate_run::search::{MEGABYTE, SearchProgress};
 use quorate_session::Intent;
 use quorate_session::search::state::{SearchState, SearchStatus};
 use quorate_session::search::{SearchIntent, labels};
@@ -13,7 +13,7 @@ use yew::prelude::*;
 use super::bounds::bounds_form;
 use super::cards::{counterexample_cards, coverage, failure};
 use crate::context::{Button, use_app_context};
-use crate::dialogs::help::Dialog;
+use crate::widgets::dialog::Dialog;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct SearchDialogProps {
@@ -27,8 +27,8 @@ pub(crate) struct SearchDialogProps {
 #[component]
 pub(crate) fn SearchDialog(props: &SearchDialogProps) -> Html {
     let (state, open, is_current_run) = (&*props.state, props.open, props.is_current_run);
-    let page = &use_app_context();
-    let lang = page.lang;
+    let context = &use_app_context();
+    let lang = context.lang;
     let status_id = match &state.status {
         SearchStatus::Configuring => "configuring",
         SearchStatus::Starting | SearchStatus::Searching => "searching",
@@ -46,7 +46,7 @@ pub(crate) fn SearchDialog(props: &SearchDialogProps) -> Html {
                     { other_run_notice(state, is_current_run, lang) }
                     { counterexample_cards(state, lang) }
                     { match &state.status {
-                        SearchStatus::Configuring => bounds_form(page, state),
+                        SearchStatus::Configuring => bounds_form(context, state),
                         SearchStatus::WorkerFailed(error) => failure(error, lang),
                         SearchStatus::Interrupted => html! { <p class="search-note">{ t(lang, key!("search.interrupted")) }</p> },
                         _ => progress_panel(state, lang),
@@ -63,13 +63,13 @@ pub(crate) fn SearchDialog(props: &SearchDialogProps) -> Html {
 
 /// Offers to return to the searched run if another one is open.
 fn other_run_notice(state: &SearchState, is_current_run: bool, lang: Lang) -> Html {
-    let subject = state.target.as_ref();
-    let other = subject.filter(|_| !is_current_run && state.status != SearchStatus::Configuring);
+    let target = state.target.as_ref();
+    let other = target.filter(|_| !is_current_run && state.status != SearchStatus::Configuring);
     html! {
         <div class="search-origin" hidden={other.is_none()}>
-            if let Some(subject) = other {
+            if let Some(target) = other {
                 <p>
-                    { render(&msg!("search.other_run", time = subject.job.from), lang) }
+                    { render(&msg!("search.other_run", time = target.job.from), lang) }
                     { " " }
                     <Button id="search-go-to-run" intent={Intent::Search(SearchIntent::GoToSearchedRun)} class="small">
                         { t(lang, key!("search.go_to_origin")) }
@@ -137,7 +137,7 @@ fn statistics(progress: &SearchProgress, state: &SearchState, lang: Lang) -> Htm
         ),
         (
             "search-memory",
-            labels::format_thousands(state.memory_bytes >> 20),
+            labels::format_thousands(state.memory_bytes / MEGABYTE),
             key!("search.count.memory"),
             None,
         ),
@@ -163,16 +163,11 @@ fn statistics(progress: &SearchProgress, state: &SearchState, lang: Lang) -> Htm
 fn action_buttons(state: &SearchState, lang: Lang) -> Html {
     let stop = ("search-stop", key!("search.stop"), SearchIntent::Stop);
     let resume = |label| ("search-resume", label, SearchIntent::Resume);
-    let retry = |reduced, label| {
-        (
-            "search-retry",
-            label,
-            SearchIntent::Retry {
-                lower_limits: reduced,
-            },
-        )
-    };
-    let set_up = (
+    let retry_with =
+        |lower_limits, label| ("search-retry", label, SearchIntent::Retry { lower_limits });
+    let retry = |label| retry_with(false, label);
+    let retry_with_lower_limits = |label| retry_with(true, label);
+    let configure = (
         "search-configure",
         key!("search.new"),
         SearchIntent::Configure,
@@ -190,16 +185,18 @@ fn action_buttons(state: &SearchState, lang: Lang) -> Html {
         }
         SearchStatus::Paused => (true, vec![resume(key!("search.resume")), stop]),
         SearchStatus::Found => (false, vec![resume(key!("search.keep_searching")), stop]),
-        SearchStatus::Finished => (false, vec![retry(false, key!("search.again")), set_up]),
-        SearchStatus::Interrupted => (true, vec![retry(false, key!("search.again")), set_up]),
+        SearchStatus::Finished => (false, vec![retry(key!("search.again")), configure]),
+        SearchStatus::Interrupted => (true, vec![retry(key!("search.again")), configure]),
         SearchStatus::WorkerFailed(error) if error.had_started => (
             true,
-            vec![retry(true, key!("search.failed.lower_limits")), set_up],
+            vec![
+                retry_with_lower_limits(key!("search.failed.lower_limits")),
+                configure,
+            ],
         ),
-        SearchStatus::WorkerFailed(_) => (
-            true,
-            vec![retry(false, key!("search.failed.retry")), set_up],
-        ),
+        SearchStatus::WorkerFailed(_) => {
+            (true, vec![retry(key!("search.failed.retry")), configure])
+        }
     };
     html! {
         <div class="search-actions">

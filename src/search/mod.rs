@@ -1,7 +1,7 @@
 //! The user interface of the counterexample search ("Can this break?"), which runs the model
 //! checker in a web worker.
 //!
-//! `worker_handle` is the page's end of the connection, and `worker` the worker's.
+//! `worker_handle` is the page's end of the connection, and [`crate::worker`] the worker's.
 
 mod bounds;
 mod cards;

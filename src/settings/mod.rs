@@ -24,7 +24,7 @@ use crate::widgets::{filled_icon, filled_icons, inline_markup};
 #[derive(PartialEq, Properties)]
 pub(crate) struct SettingsProps {
     pub scenario: Rc<Scenario>,
-    pub spec: Rc<ProtocolInfo>,
+    pub protocol: Rc<ProtocolInfo>,
     /// Why the last change was rejected.
     pub error: Option<ParamError>,
     /// The user has applied manual actions since the run was opened.
@@ -33,9 +33,9 @@ pub(crate) struct SettingsProps {
 
 /// State shared by the sections of the panel.
 struct SettingsForm {
-    page: AppContext,
+    context: AppContext,
     scenario: Rc<Scenario>,
-    spec: Rc<ProtocolInfo>,
+    protocol: Rc<ProtocolInfo>,
     error: Option<ParamError>,
 }
 
@@ -43,7 +43,7 @@ impl SettingsForm {
     /// Returns a callback that restarts the run from a copy of the scenario modified by `set`.
     fn change<T: 'static>(&self, set: impl Fn(&mut Scenario, T) + 'static) -> Callback<T> {
         let scenario = self.scenario.clone();
-        self.page.on_intent.reform(move |value| {
+        self.context.on_intent.reform(move |value| {
             let mut changed = (*scenario).clone();
             set(&mut changed, value);
             Intent::OpenScenario(Rc::new(changed))
@@ -53,12 +53,12 @@ impl SettingsForm {
 
 #[component]
 pub(crate) fn Settings(props: &SettingsProps) -> Html {
-    let page = use_app_context();
-    let lang = page.lang;
+    let context = use_app_context();
+    let lang = context.lang;
     let form = SettingsForm {
-        page,
+        context,
         scenario: props.scenario.clone(),
-        spec: props.spec.clone(),
+        protocol: props.protocol.clone(),
         error: props.error.clone(),
     };
     html! {
@@ -80,16 +80,16 @@ pub(crate) fn Settings(props: &SettingsProps) -> Html {
                     { t(lang, key!("settings.reset")) }
                 </Button>
             </div>
-            { about(&props.spec, lang) }
+            { about(&props.protocol, lang) }
         </div>
     }
 }
 
 /// Renders the client count, timeout and workload mix.
 fn clients(form: &SettingsForm) -> Html {
-    let lang = form.page.lang;
+    let lang = form.context.lang;
     let clients = form.scenario.clients;
-    let millis = |span: Micros| (span.0 / 1_000).min(u64::from(u32::MAX)) as u32;
+    let millis = |duration: Micros| (duration.0 / 1_000).min(u64::from(u32::MAX)) as u32;
     let change = |set: fn(&mut ClientSettings, u32)| {
         form.change(move |scenario, value| set(&mut scenario.clients, value))
     };
@@ -101,28 +101,28 @@ fn clients(form: &SettingsForm) -> Html {
             <NumberField id="client-timeout" label={t(lang, key!("clients.timeout"))}
                 hint={t(lang, key!("clients.timeout_hint"))} unit={t(lang, key!("unit.ms"))} min={100} max={60_000}
                 step={100} value={millis(clients.timeout)}
-                on_change={change(|clients, span| clients.timeout = Micros::from_millis(span.into()))} />
+                on_change={change(|clients, duration| clients.timeout = Micros::from_millis(duration.into()))} />
             <NumberField id="request-interval" label={t(lang, key!("clients.think_time"))} hint={t(lang, key!("clients.think_time_hint"))}
                 unit={t(lang, key!("unit.ms"))} min={0} max={60_000} step={100}
                 value={clients.request_interval.map_or(0, millis)}
-                on_change={change(|clients, every| {
-                    clients.request_interval = (every > 0).then(|| Micros::from_millis(every.into()));
+                on_change={change(|clients, interval_ms| {
+                    clients.request_interval = (interval_ms > 0).then(|| Micros::from_millis(interval_ms.into()));
                 })} />
-            if form.spec.supports_read {
+            if form.protocol.supports_read {
                 <NumberField id="reads" label={t(lang, key!("clients.reads"))}
                     hint={t(lang, key!("clients.reads_hint"))} unit="%" min={0}
                     max={remaining_percent(clients.swap_percent, clients.append_percent)} step={10}
                     value={u32::from(clients.read_percent)}
                     on_change={change(|clients, percent| clients.read_percent = percent as u8)} />
             }
-            if form.spec.supports_swap {
+            if form.protocol.supports_swap {
                 <NumberField id="swaps" label={t(lang, key!("clients.swaps"))}
                     hint={t(lang, key!("clients.swaps_hint"))} unit="%" min={0}
                     max={remaining_percent(clients.read_percent, clients.append_percent)} step={10}
                     value={u32::from(clients.swap_percent)}
                     on_change={change(|clients, percent| clients.swap_percent = percent as u8)} />
             }
-            if form.spec.supports_append {
+            if form.protocol.supports_append {
                 <NumberField id="appends" label={t(lang, key!("clients.appends"))}
                     hint={t(lang, key!("clients.appends_hint"))} unit="%" min={0}
                     max={remaining_percent(clients.read_percent, clients.swap_percent)} step={10}
@@ -143,46 +143,49 @@ fn remaining_percent(first: u8, second: u8) -> u32 {
 
 /// Renders the RNG seed and a button that picks a random one.
 fn seed(form: &SettingsForm) -> Html {
-    let lang = form.page.lang;
+    let lang = form.context.lang;
     let seed = u32::try_from(form.scenario.seed).unwrap_or(u32::MAX);
     let set = form.change(|scenario, seed: u32| scenario.seed = u64::from(seed));
-    let roll = set.reform(|_: MouseEvent| random_seed());
+    let on_random_seed = set.reform(|_: MouseEvent| random_seed());
     let label = t(lang, key!("settings.random_seed"));
     html! {
         <div class="seed">
             <NumberField id="seed" label={t(lang, key!("settings.seed"))} hint={t(lang, key!("settings.seed_hint"))}
                 min={0} max={u32::MAX} value={seed} on_change={set} />
             <button type="button" class="square" data-testid="random-seed" title={label} aria-label={label}
-                onclick={roll}>
+                onclick={on_random_seed}>
                 { filled_icon(filled_icons::DICE) }
             </button>
         </div>
     }
 }
 
+/// Random seeds are small, so that they are easy to read out and type.
+const RANDOM_SEED_RANGE: f64 = 10_000.0;
+
 #[expect(
     clippy::disallowed_methods,
     reason = "this chooses the seed, which every link carries"
 )]
 fn random_seed() -> u32 {
-    (js_sys::Math::random() * 10_000.0) as u32
+    (js_sys::Math::random() * RANDOM_SEED_RANGE) as u32
 }
 
 /// Renders the protocol's description and the simplifications of its simulation.
-fn about(spec: &ProtocolInfo, lang: Lang) -> Html {
-    let essay = t(lang, spec.essay);
+fn about(protocol: &ProtocolInfo, lang: Lang) -> Html {
+    let description = t(lang, protocol.essay);
     html! {
         <>
             <details class="collapsible" data-testid="protocol-description">
                 <summary><h2 class="eyebrow">{ t(lang, key!("settings.about_protocol")) }</h2></summary>
-                for (index, paragraph) in essay.split(" // ").enumerate() {
+                for (index, paragraph) in description.split(" // ").enumerate() {
                     <p key={index}>{ inline_markup(paragraph) }</p>
                 }
             </details>
             <details class="collapsible" data-testid="simplifications">
                 <summary><h2 class="eyebrow">{ t(lang, key!("settings.simplified")) }</h2></summary>
                 <ul class="plain-list">
-                    for key in spec.simplifications {
+                    for key in protocol.simplifications {
                         <li key={key.name()}>{ t(lang, *key) }</li>
                     }
                 </ul>

@@ -49,7 +49,7 @@ const DISTRIBUTION_NAMES: [TextKey; 4] = [
 ];
 
 pub(crate) fn network(form: &SettingsForm) -> Html {
-    let lang = form.page.lang;
+    let lang = form.context.lang;
     let network = form.scenario.network;
     let on_distribution = form.change(|scenario, event: Event| {
         scenario.network.delay = default_distribution(selected_index(&event));
@@ -143,7 +143,7 @@ fn distribution_fields(form: &SettingsForm, delay: Delay) -> Html {
             html! {
                 <>
                     { millis_field(form, "delay-median", key!("network.median"), median, positive, with_median) }
-                    <NumberField id="delay-spread" label={t(form.page.lang, key!("network.spread"))} unit="‰"
+                    <NumberField id="delay-spread" label={t(form.context.lang, key!("network.spread"))} unit="‰"
                         min={0} max={3_000} step={100} value={spread_permille} on_change={on_spread} />
                 </>
             }
@@ -163,7 +163,7 @@ fn millis_field(
     range: RangeInclusive<u32>,
     to_delay: impl Fn(Micros) -> Delay + 'static,
 ) -> Html {
-    let lang = form.page.lang;
+    let lang = form.context.lang;
     let on_change = form.change(move |scenario, ms: u32| {
         scenario.network.delay = to_delay(Micros::from_millis(ms.into()));
     });
@@ -186,7 +186,7 @@ fn percent_field(
         *field(&mut scenario.network) = percent.min(100) as u16 * 10;
     });
     html! {
-        <NumberField {id} label={t(form.page.lang, name)} unit="%" min={0} max={100} step={5}
+        <NumberField {id} label={t(form.context.lang, name)} unit="%" min={0} max={100} step={5}
             value={u32::from(permille / 10)} {on_change} />
     }
 }

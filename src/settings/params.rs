@@ -12,15 +12,15 @@ use crate::widgets::number_field::NumberField;
 use crate::widgets::selected_index;
 
 pub fn params(form: &SettingsForm) -> Html {
-    let lang = form.page.lang;
+    let lang = form.context.lang;
     html! {
         <>
             <h2 class="eyebrow">{ t(lang, key!("settings.cluster")) }</h2>
             { protocol_picker(form) }
-            for param in form.spec.params.iter().filter(|param| !param.hidden) {
+            for param in form.protocol.params.iter().filter(|param| !param.hidden) {
                 <div key={param.id}>{ field(form, param) }</div>
             }
-            { intersection_summary(&form.spec, lang) }
+            { intersection_summary(&form.protocol, lang) }
         </>
     }
 }
@@ -28,7 +28,7 @@ pub fn params(form: &SettingsForm) -> Html {
 /// Renders the protocol picker. Scheduled actions are kept, so that protocols can be compared under
 /// the same faults.
 fn protocol_picker(form: &SettingsForm) -> Html {
-    let lang = form.page.lang;
+    let lang = form.context.lang;
     let onchange = form.change(|scenario, event: Event| {
         if let Some((id, ..)) = PROTOCOLS.get(selected_index(&event)) {
             scenario.change_protocol(id);
@@ -50,14 +50,14 @@ fn protocol_picker(form: &SettingsForm) -> Html {
 }
 
 fn field(form: &SettingsForm, param: &ParamSpec) -> Html {
-    let lang = form.page.lang;
+    let lang = form.context.lang;
     let error = field_error(form, param.id);
     let (label, hint) = (t(lang, param.name), t(lang, param.hint));
     let id = format!("param-{}", param.id);
     let set = {
-        let (id, spec) = (param.id, form.spec.clone());
+        let (id, protocol) = (param.id, form.protocol.clone());
         form.change(move |scenario, value: ParamValue| {
-            spec.remove_hidden_params(&mut scenario.params);
+            protocol.remove_hidden_params(&mut scenario.params);
             scenario.params.insert(id.to_owned(), value);
         })
     };
@@ -112,16 +112,20 @@ fn field(form: &SettingsForm, param: &ParamSpec) -> Html {
 fn field_error(form: &SettingsForm, id: &str) -> Option<String> {
     let error = form.error.as_ref()?;
     if error.id == id {
-        return Some(render(&error.reason, form.page.lang));
+        return Some(render(&error.reason, form.context.lang));
     }
-    let other = form.spec.params.iter().find(|param| param.id == error.id)?;
-    let name = t(form.page.lang, other.name);
+    let other = form
+        .protocol
+        .params
+        .iter()
+        .find(|param| param.id == error.id)?;
+    let name = t(form.context.lang, other.name);
     let reason = msg!(
         "error.conflicting_param",
         other = name,
         reason = error.reason.clone()
     );
-    (error.changed.as_deref() == Some(id)).then(|| render(&reason, form.page.lang))
+    (error.changed.as_deref() == Some(id)).then(|| render(&reason, form.context.lang))
 }
 
 fn number(value: &ParamValue) -> u32 {

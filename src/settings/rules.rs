@@ -10,18 +10,18 @@ use yew::prelude::*;
 use super::SettingsForm;
 
 pub fn rules(form: &SettingsForm) -> Html {
-    let (spec, lang) = (&form.spec, form.page.lang);
+    let (protocol, lang) = (&form.protocol, form.context.lang);
     html! {
-        <div class="rules" hidden={spec.rules.is_empty()}>
+        <div class="rules" hidden={protocol.rules.is_empty()}>
             <h2 class="eyebrow">{ t(lang, key!("settings.rules")) }</h2>
             <p class="muted small-text">{ t(lang, key!("settings.articles")) }</p>
-            { for spec.rules.iter().map(|rule| switch(form, rule)) }
+            { for protocol.rules.iter().map(|rule| switch(form, rule)) }
         </div>
     }
 }
 
 fn switch(form: &SettingsForm, rule: &SafetyRule) -> Html {
-    let (id, lang) = (rule.id, form.page.lang);
+    let (id, lang) = (rule.id, form.context.lang);
     let disabled = form.scenario.disabled_rules.iter().any(|rule| rule == id);
     let hint_id = format!("rule-{id}-hint");
     html! {
@@ -29,21 +29,21 @@ fn switch(form: &SettingsForm, rule: &SafetyRule) -> Html {
             <label class="switch">
                 <input type="checkbox" role="switch" data-testid={format!("rule-{id}")}
                     aria-describedby={hint_id.clone()} data-checked={disabled.to_string()} checked={disabled}
-                    onchange={form.page.callback(Intent::DisableRule(id, !disabled))} />
+                    onchange={form.context.callback(Intent::DisableRule(id, !disabled))} />
                 <span>{ t(lang, rule.name) }</span>
             </label>
             <p class="muted small-text" id={hint_id}>
                 { t(lang, rule.hint) }
-                <span class="violates">{ affected_properties(&form.spec, rule.violates, lang) }</span>
+                <span class="violates">{ affected_properties(&form.protocol, rule.violates, lang) }</span>
             </p>
         </div>
     }
 }
 
 /// Renders the names of the properties that can be violated without a rule.
-fn affected_properties(spec: &ProtocolInfo, ids: &[PropertyId], lang: Lang) -> Html {
+fn affected_properties(protocol: &ProtocolInfo, ids: &[PropertyId], lang: Lang) -> Html {
     html! {
-        for property in spec.properties.iter().filter(|property| ids.contains(&property.id)) {
+        for property in protocol.properties.iter().filter(|property| ids.contains(&property.id)) {
             <span key={property.id.as_str()} class="pill neutral">{ t(lang, property.name) }</span>
         }
     }

@@ -14,73 +14,78 @@ use crate::widgets::icons::{Icon, outline_icon};
 pub(crate) struct PlaybackControlsProps {
     pub playing: bool,
     /// A question is waiting for its answer, so the run cannot advance.
-    pub asking: bool,
+    pub awaiting_answer: bool,
     pub view: View,
     pub speed: Speed,
-    pub automatic_pace: bool,
+    /// The speed adapts to what is happening in the run.
+    pub auto_speed: bool,
 }
 
 #[component]
 pub(crate) fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
-    let page = &use_app_context();
-    let (playing, blocked) = (props.playing, props.asking);
+    let context = &use_app_context();
+    let (playing, blocked) = (props.playing, props.awaiting_answer);
     let (key, icon) = if playing {
         (key!("playback.pause"), Icon::Pause)
     } else {
         (key!("playback.play"), Icon::Play)
     };
     // In the other views, another button is the primary action.
-    let kind = match props.view {
+    let play_class = match props.view {
         View::Explore => "primary",
         _ => "outline",
     };
     html! {
-        <div class="controls" role="toolbar" aria-label={page.t(key!("playback.label"))} data-playing={playing.to_string()}>
-            <Button id="step-back" class="quiet square" intent={Intent::StepBack} label={page.t(key!("playback.back"))}>
+        <div class="controls" role="toolbar" aria-label={context.t(key!("playback.label"))} data-playing={playing.to_string()}>
+            <Button id="step-back" class="quiet square" intent={Intent::StepBack} label={context.t(key!("playback.back"))}>
                 { outline_icon(Icon::Back) }
             </Button>
-            <Button id="play" class={classes!("play", kind)} intent={Intent::TogglePlay} disabled={blocked}
-                hint={page.t(key)}>
-                { outline_icon(icon) }<span>{ page.t(key) }</span>
+            <Button id="play" class={classes!("play", play_class)} intent={Intent::TogglePlay} disabled={blocked}
+                hint={context.t(key)}>
+                { outline_icon(icon) }<span>{ context.t(key) }</span>
             </Button>
-            <Button id="step-forward" class="quiet square" intent={Intent::StepForward} label={page.t(key!("playback.step"))} disabled={blocked}>
+            <Button id="step-forward" class="quiet square" intent={Intent::StepForward} label={context.t(key!("playback.step"))} disabled={blocked}>
                 { outline_icon(Icon::Forward) }
             </Button>
-            { speed_picker(props.speed, props.automatic_pace, page) }
+            { speed_picker(props.speed, props.auto_speed, context) }
         </div>
     }
 }
 
-fn speed_picker(chosen: Speed, automatic: bool, page: &AppContext) -> Html {
-    let onchange = page.on_intent.reform(move |event: Event| {
+fn speed_picker(current: Speed, auto_speed: bool, context: &AppContext) -> Html {
+    let onchange = context.on_intent.reform(move |event: Event| {
         let select: web_sys::HtmlSelectElement = event.target_unchecked_into();
         let index = usize::try_from(select.selected_index()).unwrap_or_default();
         match Speed::ALL.get(index) {
             Some(speed) => Intent::Speed(*speed),
-            // The last option toggles automatic pacing and leaves the speed unchanged.
+            // The last option toggles automatic speed and leaves the speed unchanged.
             None => {
-                select.set_selected_index(chosen as i32);
-                Intent::AutoSpeed(!automatic)
+                select.set_selected_index(current as i32);
+                Intent::AutoSpeed(!auto_speed)
             }
         }
     });
     let option = |speed: Speed| {
         html! {
-            <option key={speed as usize} selected={speed == chosen}>
-                { speed.label().unwrap_or(page.t(key!("playback.max"))) }
+            <option key={speed as usize} selected={speed == current}>
+                { speed.label().unwrap_or(context.t(key!("playback.max"))) }
             </option>
         }
     };
     html! {
-        <select class="speed-picker" data-testid="speed" data-selected-index={(chosen as usize).to_string()} data-auto-speed={automatic.to_string()}
-            title={page.t(key!("playback.speed"))} aria-label={page.t(key!("playback.speed"))} {onchange}>
+        <select class="speed-picker" data-testid="speed" data-selected-index={(current as usize).to_string()} data-auto-speed={auto_speed.to_string()}
+            title={context.t(key!("playback.speed"))} aria-label={context.t(key!("playback.speed"))} {onchange}>
             { for Speed::ALL.into_iter().map(option) }
-            <option key="pace">{ if automatic { "✓ " } else { "" } }{ page.t(key!("playback.auto_speed")) }</option>
+            <option key="auto">{ if auto_speed { "✓ " } else { "" } }{ context.t(key!("playback.auto_speed")) }</option>
         </select>
     }
 }
 
 /// Formats the clock, rounded to whole milliseconds so that its width stays steady.
-pub(crate) fn clock_text(at: Micros, lang: Lang) -> String {
-    format_duration(Micros((at.0 + 500) / 1_000 * 1_000), lang)
+pub(crate) fn clock_text(time: Micros, lang: Lang) -> String {
+    const MICROS_PER_MS: u64 = 1_000;
+    format_duration(
+        Micros((time.0 + MICROS_PER_MS / 2) / MICROS_PER_MS * MICROS_PER_MS),
+        lang,
+    )
 }

@@ -8,11 +8,11 @@ use quorate_session::{Intent, Session};
 use yew::prelude::*;
 
 use crate::context::{AppContext, Button};
-use crate::shell::notice;
+use crate::shell::toast_view;
 use crate::widgets::icons::{Icon, outline_icon};
 
-pub(crate) fn welcome(session: &Session, prompt: &IntroPrompt, page: &AppContext) -> Html {
-    let mood = match prompt.tone {
+pub(crate) fn intro_footer(session: &Session, prompt: &IntroPrompt, context: &AppContext) -> Html {
+    let heading_class = match prompt.tone {
         PromptTone::Neutral => "",
         PromptTone::Success => "success",
         PromptTone::Blocked => "pending",
@@ -23,25 +23,25 @@ pub(crate) fn welcome(session: &Session, prompt: &IntroPrompt, page: &AppContext
         (Icon::Play, key!("playback.play"))
     };
     // Each sentence is a keyed element, so that it animates in separately.
-    let heading = render(&prompt.headline, page.lang);
+    let heading = render(&prompt.headline, context.lang);
     let detail = prompt
         .detail
         .as_ref()
-        .map(|detail| render(detail, page.lang));
+        .map(|detail| render(detail, context.lang));
     html! {
-        <section class="intro" aria-label={page.t(key!("intro.label"))}>
+        <section class="intro" aria-label={context.t(key!("intro.label"))}>
             <p class="intro-caption" aria-live="polite" data-testid="intro-caption">
-                <b class={mood} key={heading.clone()}>{ heading }</b>
+                <b class={heading_class} key={heading.clone()}>{ heading }</b>
                 { " " }
                 { detail.map(|detail| html! { <span key={detail.clone()}>{ detail }</span> }) }
             </p>
             if prompt.offers_explanation {
                 <Button id="intro-explain" class="primary large" intent={Intent::Intersection(IntersectionIntent::OpenTutorial)}>
-                    { page.t(key!("intersection.why_three")) }
+                    { context.t(key!("intersection.why_three")) }
                 </Button>
             }
-            { notice(session.toasts().latest(), page) }
-            <Button id="play" class="quiet square intro-play" intent={Intent::TogglePlay} label={page.t(label)}>{ outline_icon(icon) }</Button>
+            { toast_view(session.toasts().latest(), context) }
+            <Button id="play" class="quiet square intro-play" intent={Intent::TogglePlay} label={context.t(label)}>{ outline_icon(icon) }</Button>
         </section>
     }
 }

@@ -1,16 +1,16 @@
 //! The frame around the stage: top bar, toolbar, status line and playback controls.
 
-mod bar;
 mod controls;
 pub(crate) mod intro;
 mod logo;
 pub mod skeleton;
 pub mod status_line;
 mod tools;
+mod top_bar;
 
-pub(crate) use bar::TopBar;
 pub(crate) use controls::{PlaybackControls, clock_text};
 pub(crate) use logo::{logo, mini_gauge};
 pub use status_line::StatusLineView;
-pub(crate) use status_line::{notice, status_announcement};
+pub(crate) use status_line::{status_announcement, toast_view};
 pub(crate) use tools::{FaultSummary, Toolbar, layout_switcher};
+pub(crate) use top_bar::TopBar;

@@ -16,7 +16,7 @@ pub fn Skeleton() -> Html {
         <div class="app skeleton with-intro" data-view="learn" aria-hidden="true">
             <header class="top-bar"><h1 class="brand">{ logo() }<span>{ "Quorate" }</span></h1></header>
             <main class="workspace">
-                <StageView handle={StageHandle::default()} stage={panels.cluster} selection={Selection::Nothing} {layout}
+                <StageView handle={StageHandle::default()} cluster={panels.cluster} selection={Selection::Nothing} {layout}
                     is_intro=true partitioning=false reduced_motion=true />
             </main>
         </div>

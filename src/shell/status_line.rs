@@ -1,4 +1,4 @@
-//! The status line under the stage: what is happening, what is still possible, and why.
+//! The status line under the stage: the cluster's progress, its availability and any violation.
 
 use std::rc::Rc;
 
@@ -18,8 +18,8 @@ use crate::widgets::{non_breaking, status_kind_id};
 
 #[derive(Properties, PartialEq)]
 pub struct StatusLineProps {
-    pub scene: ClusterSummary,
-    pub spec: Rc<ProtocolInfo>,
+    pub summary: ClusterSummary,
+    pub protocol: Rc<ProtocolInfo>,
     /// Show a quiz prompt instead of the status, which could give away the answer.
     #[prop_or_default]
     pub awaiting_answer: bool,
@@ -34,28 +34,32 @@ pub struct StatusLineProps {
     pub hide_spoilers: bool,
     /// A toast. It replaces the second line, so that it covers nothing else.
     #[prop_or_default]
-    pub notice: Option<Toast>,
+    pub toast: Option<Toast>,
     #[prop_or_default]
     pub children: Html,
 }
 
 #[component]
 pub fn StatusLineView(props: &StatusLineProps) -> Html {
-    let page = use_app_context();
-    let lang = page.lang;
-    let status = &props.scene.status;
+    let context = use_app_context();
+    let lang = context.lang;
+    let status = &props.summary.status;
     let kind = if props.awaiting_answer {
         "quiz"
     } else {
         status_kind_id(status.kind)
     };
-    let tally = props.scene.tally.clone().filter(|_| !props.awaiting_answer);
+    let tally = props
+        .summary
+        .tally
+        .clone()
+        .filter(|_| !props.awaiting_answer);
     let format = |message: &LocalizedMsg| non_breaking(&render(message, lang));
     let (heading, body) = match (props.awaiting_answer, props.audience_prompt) {
-        (true, Some(prompt)) => (page.t(prompt).to_owned(), String::new()),
+        (true, Some(prompt)) => (context.t(prompt).to_owned(), String::new()),
         (true, None) => (
-            page.t(key!("status.quiz")).to_owned(),
-            page.t(key!("status.quiz.body")).to_owned(),
+            context.t(key!("status.quiz")).to_owned(),
+            context.t(key!("status.quiz.body")).to_owned(),
         ),
         (false, _) => (format(&status.headline), format(&status.body)),
     };
@@ -73,33 +77,33 @@ pub fn StatusLineView(props: &StatusLineProps) -> Html {
                     <span data-testid="status-body">{ body }</span>
                 </p>
                 <div class="status-detail">
-                    <p hidden={props.notice.is_some()} data-testid="status-detail">{ detail }</p>
-                    { notice(props.notice.as_ref(), &page) }
+                    <p hidden={props.toast.is_some()} data-testid="status-detail">{ detail }</p>
+                    { toast_view(props.toast.as_ref(), &context) }
                 </div>
             </div>
-            { if props.exploring { intersection_summary(&props.spec, lang) } else { Html::default() } }
+            { if props.exploring { intersection_summary(&props.protocol, lang) } else { Html::default() } }
             { props.children.clone() }
         </div>
     }
 }
 
 /// Renders a toast with its optional action, such as undo.
-pub(crate) fn notice(notice: Option<&Toast>, page: &AppContext) -> Html {
-    let content = notice.map(|notice| {
-        let action = notice.action.clone().map(|(label, intent)| {
-            html! { <Button id="notice-action" class="small" {intent}>{ page.t(label) }</Button> }
+pub(crate) fn toast_view(toast: Option<&Toast>, context: &AppContext) -> Html {
+    let content = toast.map(|toast| {
+        let action = toast.action.clone().map(|(label, intent)| {
+            html! { <Button id="notice-action" class="small" {intent}>{ context.t(label) }</Button> }
         });
         html! {
             <>
-                <span>{ render(&notice.text, page.lang) }</span>
+                <span>{ render(&toast.text, context.lang) }</span>
                 { action }
-                <Button id="notice-close" class="quiet tiny" intent={Intent::CloseToast(notice.id)} label={page.t(key!("dialog.close"))}>
+                <Button id="notice-close" class="quiet tiny" intent={Intent::CloseToast(toast.id)} label={context.t(key!("dialog.close"))}>
                     { outline_icon(Icon::Close) }
                 </Button>
             </>
         }
     });
-    let class = notice.map(|notice| match notice.kind {
+    let class = toast.map(|toast| match toast.kind {
         ToastKind::Info => "info",
         ToastKind::Error => "error",
         ToastKind::Violation => "violation",
@@ -113,8 +117,8 @@ pub(crate) fn notice(notice: Option<&Toast>, page: &AppContext) -> Html {
 
 /// Returns the status for screen readers. The second line is omitted while votes arrive, because it
 /// changes with each one.
-pub(crate) fn status_announcement(scene: &ClusterSummary, lang: Lang) -> String {
-    let status = &scene.status;
+pub(crate) fn status_announcement(summary: &ClusterSummary, lang: Lang) -> String {
+    let status = &summary.status;
     let detail = status.detail.as_ref();
     let detail = detail.filter(|_| status.kind != StatusKind::Working);
     let sentences = [Some(&status.headline), Some(&status.body), detail];

@@ -28,7 +28,7 @@ pub(crate) struct ToolbarProps {
 
 #[component]
 pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
-    let page = use_app_context();
+    let context = use_app_context();
     let tool = |id: &'static str,
                 icon: Icon,
                 key: TextKey,
@@ -37,8 +37,8 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
                 pressed: bool| {
         let wide_only = matches!(icon, Icon::Chart).then_some("wide-only");
         html! {
-            <Button {id} class={classes!("tool", wide_only)} {intent} pressed={pressed} hint={page.t(hint)}>
-                { outline_icon(icon) }<span>{ page.t(key) }</span>
+            <Button {id} class={classes!("tool", wide_only)} {intent} pressed={pressed} hint={context.t(hint)}>
+                { outline_icon(icon) }<span>{ context.t(key) }</span>
             </Button>
         }
     };
@@ -51,7 +51,7 @@ pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
     let open = Intent::Panel((!settings).then_some(Panel::Settings));
     let open_experiments = Intent::Panel(Some(Panel::Experiments(0)));
     html! {
-        <nav class="tools floating left" aria-label={page.t(key!("tools.label"))} data-testid="tools">
+        <nav class="tools floating left" aria-label={context.t(key!("tools.label"))} data-testid="tools">
             { tool("tool-kill", Icon::Kill, kill, key!("tools.kill_hint"), Intent::ArmTool(PendingTool::Kill), props.pointer.armed() == Some(PendingTool::Kill)) }
             { tool("tool-partition", Icon::Partition, key!("tools.partition"), key!("tools.partition_hint"), Intent::PartitionMode(!props.pointer.is_partitioning()), props.pointer.is_partitioning()) }
             { tool("tool-cut", Icon::Cut, key!("tools.cut"), key!("tools.cut_hint"), Intent::ArmTool(PendingTool::Cut), props.pointer.armed() == Some(PendingTool::Cut)) }
@@ -90,7 +90,7 @@ pub(crate) fn layout_switcher(current: LayoutName, has_logs: bool, lang: Lang) -
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct FaultSummaryProps {
-    pub stage: Rc<ClusterView>,
+    pub cluster: Rc<ClusterView>,
     pub pointer: PointerMode,
     pub selected_nodes: NodeSet,
 }
@@ -98,11 +98,11 @@ pub(crate) struct FaultSummaryProps {
 /// Lists the current faults with a button that heals them, or prompts for a tool's target.
 #[component]
 pub(crate) fn FaultSummary(props: &FaultSummaryProps) -> Html {
-    let (stage, lang) = (&props.stage, use_app_context().lang);
+    let (cluster, lang) = (&props.cluster, use_app_context().lang);
     if props.pointer.is_partitioning() {
         let selected = props.selected_nodes;
         let is_proper_subset =
-            !selected.is_empty() && usize::from(selected.len()) < stage.nodes.len();
+            !selected.is_empty() && usize::from(selected.len()) < cluster.nodes.len();
         let prompt = if selected.is_empty() {
             t(lang, key!("tools.choose_partition")).to_owned()
         } else {
@@ -128,14 +128,14 @@ pub(crate) fn FaultSummary(props: &FaultSummaryProps) -> Html {
             </div>
         };
     }
-    let descriptions: Vec<String> = describe_faults(stage)
+    let descriptions: Vec<String> = describe_faults(cluster)
         .iter()
         .map(|message| render_capitalized(message, lang))
         .collect();
     html! {
         <div class="faults" data-testid="faults" hidden={descriptions.is_empty()}>
             <span>{ descriptions.join(" ") }</span>
-            <Button id="heal" intent={Intent::ApplyActions(heal_all(stage))} hint={t(lang, key!("tools.heal_hint"))}>
+            <Button id="heal" intent={Intent::ApplyActions(heal_all(cluster))} hint={t(lang, key!("tools.heal_hint"))}>
                 { t(lang, key!("tools.heal")) }
             </Button>
         </div>
@@ -143,14 +143,14 @@ pub(crate) fn FaultSummary(props: &FaultSummaryProps) -> Html {
 }
 
 /// Describes the current node and link faults in at most three sentences.
-fn describe_faults(stage: &ClusterView) -> Vec<LocalizedMsg> {
-    let nodes_with = |condition: NodeStatus| -> NodeSet {
-        let nodes = stage.nodes.iter().filter(|node| node.status == condition);
+fn describe_faults(cluster: &ClusterView) -> Vec<LocalizedMsg> {
+    let nodes_with = |status: NodeStatus| -> NodeSet {
+        let nodes = cluster.nodes.iter().filter(|node| node.status == status);
         nodes.map(|node| node.id).collect()
     };
     let (down, paused) = (nodes_with(NodeStatus::Down), nodes_with(NodeStatus::Paused));
     // Crashed nodes are not also reported as partitioned.
-    let partitioned = cut_off_components(&stage.components).iter();
+    let partitioned = cut_off_components(&cluster.components).iter();
     let partitioned = partitioned
         .fold(NodeSet::EMPTY, |all, side| all.union(*side))
         .difference(down);
@@ -161,22 +161,22 @@ fn describe_faults(stage: &ClusterView) -> Vec<LocalizedMsg> {
     if !paused.is_empty() {
         messages.push(msg!("faults.paused", nodes = paused));
     }
-    match first_faulty_link(stage) {
+    match first_faulty_link(cluster) {
         _ if !partitioned.is_empty() => {
             messages.push(msg!("faults.partitioned", nodes = partitioned))
         }
-        Some((from, to)) if stage.faults.len() <= 2 => {
+        Some((from, to)) if cluster.faults.len() <= 2 => {
             messages.push(msg!("faults.link", from = from, to = to));
         }
-        Some(_) if !stage.is_partitioned() => messages.push(msg!("faults.links")),
+        Some(_) if !cluster.is_partitioned() => messages.push(msg!("faults.links")),
         _ => {}
     }
     messages
 }
 
 /// Returns the endpoints of the first faulty link between two nodes.
-fn first_faulty_link(stage: &ClusterView) -> Option<(NodeId, NodeId)> {
-    stage
+fn first_faulty_link(cluster: &ClusterView) -> Option<(NodeId, NodeId)> {
+    cluster
         .faults
         .iter()
         .find_map(|fault| match (fault.from, fault.to) {

@@ -11,11 +11,11 @@ use quorate_run::view_model::{ClientDetail, ClusterView, NodeDetail};
 /// Describes everything that a node's position, shape and badges convey visually.
 pub(crate) fn node_aria_label(
     node: &NodeDetail,
-    stage: &ClusterView,
+    cluster: &ClusterView,
     in_selection: bool,
     lang: Lang,
 ) -> String {
-    parts(node, stage, in_selection, lang).join(", ")
+    parts(node, cluster, in_selection, lang).join(", ")
 }
 
 /// Like [`node_aria_label`], but with the visible text first, so that voice control users can say what
@@ -23,7 +23,7 @@ pub(crate) fn node_aria_label(
 pub(crate) fn drawn_node_aria_label(
     groups: &[ShapeGroup],
     node: &NodeDetail,
-    stage: &ClusterView,
+    cluster: &ClusterView,
     in_selection: bool,
     lang: Lang,
 ) -> String {
@@ -33,7 +33,7 @@ pub(crate) fn drawn_node_aria_label(
         Shape::Text { text, .. } if *text != number => Some(text.clone()),
         _ => None,
     });
-    let mut label = parts(node, stage, in_selection, lang);
+    let mut label = parts(node, cluster, in_selection, lang);
     let others = label.split_off(1);
     label.extend(visible_text);
     let others = others.into_iter().filter(|part| !label.contains(part));
@@ -42,7 +42,7 @@ pub(crate) fn drawn_node_aria_label(
     label.join(", ")
 }
 
-fn parts(node: &NodeDetail, stage: &ClusterView, in_selection: bool, lang: Lang) -> Vec<String> {
+fn parts(node: &NodeDetail, cluster: &ClusterView, in_selection: bool, lang: Lang) -> Vec<String> {
     let mut parts = vec![
         render(&msg!("stage.node", node = node.id), lang),
         render(&node.view.role, lang),
@@ -55,7 +55,7 @@ fn parts(node: &NodeDetail, stage: &ClusterView, in_selection: bool, lang: Lang)
     // The role may repeat the status.
     parts.dedup();
     let flags = [
-        (stage.is_cut_off(node.id), key!("stage.cut_off")),
+        (cluster.is_cut_off(node.id), key!("stage.cut_off")),
         (node.skew_permille != 0, key!("stage.skewed")),
         (!node.twins.is_empty(), key!("stage.equivocates")),
     ];

@@ -15,19 +15,19 @@ pub(crate) struct SideScopeProps {
 /// Directs its children's selection and settings intents to one side of a comparison.
 #[component]
 pub(crate) fn SideScope(props: &SideScopeProps) -> Html {
-    let page = use_app_context();
+    let context = use_app_context();
     // Memoized, because a new context would re-render all children.
-    let page = use_memo((page, props.side), |(page, side)| match *side {
-        None => page.clone(),
+    let context = use_memo((context, props.side), |(context, side)| match *side {
+        None => context.clone(),
         Some(side) => AppContext {
-            lang: page.lang,
-            on_intent: page
+            lang: context.lang,
+            on_intent: context
                 .on_intent
                 .reform(move |intent| route_to_side(side, intent)),
         },
     });
     html! {
-        <ContextProvider<AppContext> context={(*page).clone()}>{ props.children.clone() }</ContextProvider<AppContext>>
+        <ContextProvider<AppContext> context={(*context).clone()}>{ props.children.clone() }</ContextProvider<AppContext>>
     }
 }
 

@@ -14,7 +14,7 @@ pub(crate) enum Gesture {
     #[default]
     Idle,
     Pressed {
-        at: Point,
+        origin: Point,
         target: Option<HitTarget>,
         lasso: bool,
     },
@@ -45,22 +45,30 @@ pub(crate) enum GestureResult {
 const DRAG_THRESHOLD: f64 = 7.0;
 
 impl Drag {
-    pub(crate) fn press(&mut self, at: Point, target: Option<HitTarget>, lasso: bool) {
+    pub(crate) fn press(&mut self, origin: Point, target: Option<HitTarget>, lasso: bool) {
         self.cancel();
-        self.gesture = Gesture::Pressed { at, target, lasso };
+        self.gesture = Gesture::Pressed {
+            origin,
+            target,
+            lasso,
+        };
     }
 
     /// Follows the pointer. Returns `true` if this movement starts a cut or lasso.
     pub(crate) fn move_to(&mut self, p: Point) -> bool {
         match &mut self.gesture {
             Gesture::Idle => false,
-            Gesture::Pressed { at, target, lasso } => {
+            Gesture::Pressed {
+                origin,
+                target,
+                lasso,
+            } => {
                 // Nodes cannot be dragged, and a drag that starts on one does not cut.
                 let on_background = matches!(target, None | Some(HitTarget::Link(..)));
-                if !on_background || at.distance(p) < DRAG_THRESHOLD {
+                if !on_background || origin.distance(p) < DRAG_THRESHOLD {
                     return false;
                 }
-                let from = *at;
+                let from = *origin;
                 self.gesture = if *lasso {
                     Gesture::Lasso(vec![from, p])
                 } else {

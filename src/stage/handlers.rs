@@ -16,9 +16,9 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, SvgElement};
 use yew::prelude::*;
 
-use super::body::peer_key;
 use super::gesture::{Drag, GestureResult, hit_tolerance};
 use super::handle::StageHandle;
+use super::peer_button::peer_key;
 
 #[derive(Clone)]
 pub(crate) struct StageHandlers {
@@ -100,16 +100,16 @@ impl StageHandlers {
         if !event.is_primary() {
             return;
         }
-        let outcome = self.drag.borrow_mut().release(&self.layout, &self.links);
+        let result = self.drag.borrow_mut().release(&self.layout, &self.links);
         self.update_preview();
         let is_cut = matches!(
-            outcome,
+            result,
             GestureResult::Cut(CutEffect::Partition(_) | CutEffect::Links(_))
         );
         if self.partitioning && is_cut {
             self.on_intent.emit(Intent::PartitionMode(false));
         }
-        match outcome {
+        match result {
             GestureResult::Nothing | GestureResult::Cut(CutEffect::Nothing) => {}
             GestureResult::Click(target) => self.select(target),
             GestureResult::Cut(CutEffect::Partition(nodes)) => {
@@ -239,12 +239,12 @@ impl StageHandlers {
     fn update_hover(&self, p: Point) {
         let target = self.hit_test(p, HitTolerance::MOUSE);
         self.handle.emit_hover(target);
-        let over = target.is_some();
+        let is_hovering = target.is_some();
         if let Some(wrapper) = self.wrapper.cast::<Element>()
-            && wrapper.has_attribute("data-hovering") != over
+            && wrapper.has_attribute("data-hovering") != is_hovering
         {
             wrapper
-                .toggle_attribute_with_force("data-hovering", over)
+                .toggle_attribute_with_force("data-hovering", is_hovering)
                 .ok();
         }
     }

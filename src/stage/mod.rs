@@ -2,17 +2,18 @@
 //! [`quorate_render`] computes.
 //!
 //! Parts that change with simulation events are SVG rendered by Yew. Parts that change continuously
-//! are on canvases, which the animation loop repaints through [`StageHandle`].
+//! are on canvases, which the animation loop repaints through [`StageHandle`]. A peer is a node
+//! or a client.
 
 mod action_bar;
 mod aria_labels;
-pub mod body;
 pub(crate) mod compare;
 mod gesture;
 pub mod handle;
 mod handlers;
 pub(crate) mod measure;
 mod painter;
+mod peer_button;
 mod quorum_gauge;
 mod svg;
 mod view;

@@ -22,7 +22,7 @@ pub(crate) struct StagePainter {
     /// The canvas below the nodes.
     pub background: Option<Surface>,
     pub quorum_formations: Vec<QuorumFormation>,
-    areas: QuorumHighlights,
+    quorum_highlights: QuorumHighlights,
     pub layout: Option<Rc<StageLayout>>,
     pub palette: Palette,
     pub selected: Option<MessageId>,
@@ -34,9 +34,9 @@ pub(crate) struct StagePainter {
     pub label_bounds: Vec<Rect>,
     pub reduced_motion: bool,
     pub lang: Lang,
-    flight: MessageLayer,
+    messages: MessageLayer,
     is_blank: bool,
-    /// The background canvas is up to date with `areas`.
+    /// The background canvas is up to date with `quorum_highlights`.
     background_is_current: bool,
 }
 
@@ -49,7 +49,7 @@ impl StagePainter {
 
     /// Returns where each message was last painted, for hit testing.
     pub(crate) fn message_positions(&self) -> &[(MessageId, Point)] {
-        &self.flight.positions
+        &self.messages.positions
     }
 
     /// Paints the run at its cursor.
@@ -57,7 +57,7 @@ impl StagePainter {
         let (Some(layout), Some(surface)) = (&self.layout, &mut self.surface) else {
             return;
         };
-        let backdrop = DrawContext {
+        let draw_context = DrawContext {
             layout,
             occupied: &self.label_bounds,
             lang: self.lang,
@@ -66,10 +66,15 @@ impl StagePainter {
         };
         if let Some(background) = &mut self.background {
             let now = run.position().at;
-            let areas = quorum_highlight::draw(&self.quorum_formations, now, backdrop);
-            if areas != self.areas || !self.background_is_current {
-                background.show(&areas.regions, &self.palette, layout.viewport.scale);
-                self.areas = areas;
+            let quorum_highlights =
+                quorum_highlight::draw(&self.quorum_formations, now, draw_context);
+            if quorum_highlights != self.quorum_highlights || !self.background_is_current {
+                background.show(
+                    &quorum_highlights.regions,
+                    &self.palette,
+                    layout.viewport.scale,
+                );
+                self.quorum_highlights = quorum_highlights;
                 self.background_is_current = true;
             }
         }
@@ -77,25 +82,28 @@ impl StagePainter {
             .label_bounds
             .iter()
             .copied()
-            .chain(self.areas.text_bounds());
+            .chain(self.quorum_highlights.text_bounds());
         let label_bounds: Vec<Rect> = label_bounds.collect();
-        self.flight.draw(run, backdrop.with_occupied(&label_bounds));
-        let picture = &mut self.flight.picture;
+        self.messages
+            .draw(run, draw_context.with_occupied(&label_bounds));
+        let picture = &mut self.messages.picture;
         // Drawn last, so that messages do not hide the vote counts.
-        picture.shapes.extend(self.areas.labels.iter().cloned());
+        picture
+            .shapes
+            .extend(self.quorum_highlights.labels.iter().cloned());
         let is_blank = picture.shapes.is_empty();
         if is_blank && self.is_blank {
             return;
         }
         self.is_blank = is_blank;
         let peer_ring = |peer: Endpoint| Some((layout.position(peer)?, layout.node_radius() + 6.0));
-        let message_ring = |number: MessageId| {
-            let mut positions = self.flight.positions.iter();
-            let (_, center) = positions.find(|(id, _)| *id == number)?;
+        let message_ring = |message_id: MessageId| {
+            let mut positions = self.messages.positions.iter();
+            let (_, center) = positions.find(|(id, _)| *id == message_id)?;
             Some((*center, MESSAGE_RADIUS + 5.5))
         };
         let diagram_hover = self.diagram_hover.and_then(|target| match target {
-            HitTarget::Message(number) => message_ring(number),
+            HitTarget::Message(message_id) => message_ring(message_id),
             HitTarget::Node(node) => peer_ring(node.into()),
             HitTarget::Client(client) => peer_ring(client.into()),
             HitTarget::Link(..) => None,

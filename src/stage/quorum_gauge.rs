@@ -22,21 +22,21 @@ pub(crate) fn QuorumGaugeView(props: &QuorumGaugeProps) -> Html {
     let Some(tally) = &props.tally else {
         return empty(size, lang);
     };
-    let seating = QuorumGauge::new(tally);
+    let gauge = QuorumGauge::new(tally);
     let label = msg!(
         "stage.quorum_gauge",
         title = tally.title.clone(),
-        have = seating.yes_votes,
-        need = seating.required,
-        voters = seating.seats.len() as u32
+        have = gauge.yes_votes,
+        need = gauge.required,
+        voters = gauge.seats.len() as u32
     );
-    let height = format_coord(f64::from(size) * seating.bounds.h / seating.bounds.w);
+    let height = format_coord(f64::from(size) * gauge.bounds.h / gauge.bounds.w);
     html! {
         <svg class="quorum-gauge" role="img" aria-label={render(&label, lang)}
-            data-testid="quorum-gauge" data-votes={seating.yes_votes.to_string()} data-required={seating.required.to_string()}
+            data-testid="quorum-gauge" data-votes={gauge.yes_votes.to_string()} data-required={gauge.required.to_string()}
             width={size.to_string()} {height}
-            viewBox={format!("0 0 {:.1} {:.1}", seating.bounds.w, seating.bounds.h)}>
-            { for seating.shapes().iter().map(draw) }
+            viewBox={format!("0 0 {:.1} {:.1}", gauge.bounds.w, gauge.bounds.h)}>
+            { for gauge.shapes().iter().map(draw) }
         </svg>
     }
 }

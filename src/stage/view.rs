@@ -21,11 +21,11 @@ use yew::prelude::*;
 
 use super::action_bar::ActionBar;
 use super::aria_labels::{client_aria_label, drawn_node_aria_label};
-use super::body::{PeerButton, peer_key, selection_ring};
 use super::gesture::Drag;
 use super::handle::StageHandle;
 use super::handlers::StageHandlers;
 use super::measure::{font_scale, use_size};
+use super::peer_button::{PeerButton, peer_key, selection_ring};
 use super::svg::ShapeGroups;
 use crate::browser::canvas::{Palette, Surface};
 use crate::context::use_app_context;
@@ -38,7 +38,7 @@ const DEFAULT_SIZE: (f64, f64) = (1020.0, 541.0);
 #[derive(Clone, PartialEq, Properties)]
 pub(crate) struct StageViewProps {
     pub handle: StageHandle,
-    pub stage: Rc<ClusterView>,
+    pub cluster: Rc<ClusterView>,
     pub selection: Selection,
     pub layout: LayoutName,
     /// Show only each node's value, as in the intro.
@@ -57,23 +57,23 @@ pub(crate) struct StageViewProps {
 
 #[component]
 pub(crate) fn StageView(props: &StageViewProps) -> Html {
-    let page = use_app_context();
-    let lang = page.lang;
+    let context = use_app_context();
+    let lang = context.lang;
     let (wrapper, canvas, background) = (use_node_ref(), use_node_ref(), use_node_ref());
     let (line, affected) = (use_node_ref(), use_node_ref());
     let size = use_size(wrapper.clone());
     let tab_stop = use_state(|| Endpoint::Node(NodeId(0)));
     let drag = use_mut_ref(Drag::default);
 
-    let stage = &props.stage;
+    let cluster = &props.cluster;
     let layout_kind = if props.is_intro {
         Arrangement::Intro
     } else {
-        Arrangement::from_layout(props.layout, stage.summary.coordinator)
+        Arrangement::from_layout(props.layout, cluster.summary.coordinator)
     };
-    let (nodes, clients) = (stage.nodes.len(), stage.default_nodes());
+    let (nodes, clients) = (cluster.nodes.len(), cluster.default_nodes());
     let settled = props.reduced_motion || props.paused;
-    let tree = stage.blocktree.clone();
+    let tree = cluster.blocktree.clone();
     let layout_deps = (size, layout_kind, nodes, clients, tree, settled);
     let stage_layout = use_memo(layout_deps, |_| {
         let default_size = match layout_kind {
@@ -86,7 +86,7 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
         let (width, height) = size.unwrap_or(default_size);
         let viewport = Viewport::from_pixels(width, height)
             .with_font_scale(font_scale(wrapper.cast().as_ref()));
-        StageLayout::for_cluster(viewport, layout_kind, stage, settled)
+        StageLayout::for_cluster(viewport, layout_kind, cluster, settled)
     });
 
     use_effect_with(
@@ -121,38 +121,40 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
                 painter.lang = *lang;
                 painter.reduced_motion = *reduced_motion;
                 painter.selected = match selection {
-                    Selection::Message(number) => Some(*number),
+                    Selection::Message(id) => Some(*id),
                     _ => None,
                 };
             });
         },
     );
 
-    let formations = (stage.quorum_formations.clone(), props.handle.clone());
+    let formations = (cluster.quorum_formations.clone(), props.handle.clone());
     use_effect_with(formations, |(formations, handle)| {
         handle.update_painter(|painter| painter.quorum_formations.clone_from(formations));
     });
 
     // Memoized: 100 nodes have about 5,000 links, too many to recompute for every event.
-    let net = use_memo(
-        NetworkView::new(stage, props.live_nodes),
+    let network = use_memo(
+        NetworkView::new(cluster, props.live_nodes),
         NetworkView::clone,
     );
     let link_groups = use_memo(
-        (stage_layout.clone(), net.clone(), lang),
-        |(stage_layout, net, lang)| net.draw(stage_layout, *lang),
+        (stage_layout.clone(), network.clone(), lang),
+        |(stage_layout, network, lang)| network.draw(stage_layout, *lang),
     );
     let links = use_memo(
-        (stage_layout.clone(), net.clone()),
-        |(stage_layout, net)| net.visible_links(stage_layout),
+        (stage_layout.clone(), network.clone()),
+        |(stage_layout, network)| network.visible_links(stage_layout),
     );
     let selected_node = match props.selection {
         Selection::Node(node) => Some(node),
         _ => None,
     };
     let clickable = use_memo(
-        (links.clone(), stage_layout.clone(), net, selected_node),
-        |(links, stage_layout, net, selected)| net.clickable_links(links, stage_layout, *selected),
+        (links.clone(), stage_layout.clone(), network, selected_node),
+        |(links, stage_layout, network, selected)| {
+            network.clickable_links(links, stage_layout, *selected)
+        },
     );
 
     let handlers = StageHandlers {
@@ -166,7 +168,7 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
         selection: props.selection,
         partitioning: props.partitioning,
         drag,
-        on_intent: page.on_intent,
+        on_intent: context.on_intent,
     };
     // A stable callback, because a new one would re-render every node.
     let focused = {
@@ -186,12 +188,12 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
         Callback::from(move |event: MouseEvent| handlers.synthetic_click(&event))
     };
 
-    let tab_stop = if exists(stage, *tab_stop) {
+    let tab_stop = if exists(cluster, *tab_stop) {
         *tab_stop
     } else {
         Endpoint::Node(NodeId(0))
     };
-    let groups = draw_cluster(stage, &stage_layout, lang);
+    let groups = draw_cluster(cluster, &stage_layout, lang);
     let label_bounds: Vec<Rect> = occupied_areas(&link_groups)
         .chain(occupied_areas(&groups))
         .collect();
@@ -204,8 +206,8 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
     let first_body = groups
         .iter()
         .position(|group| group.kind == GroupKind::Body);
-    let (back, bodies) = groups.split_at(first_body.unwrap_or(groups.len()));
-    let back = back.iter().map(|group| {
+    let (backdrop, bodies) = groups.split_at(first_body.unwrap_or(groups.len()));
+    let backdrop = backdrop.iter().map(|group| {
         html! { <ShapeGroups groups={Rc::new(vec![group.clone()])} /> }
     });
     // A peer's groups are contiguous and start with its body.
@@ -217,13 +219,13 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
             |node| matches!(props.selection, Selection::Nodes(nodes) if nodes.contains(node));
         let (in_selection, selected, status, name) = match peer {
             Endpoint::Node(id) => {
-                let (node, in_selection) = (stage.nodes.get(id.index())?, is_in_selection(id));
-                let name = drawn_node_aria_label(groups, node, stage, in_selection, lang);
+                let (node, in_selection) = (cluster.nodes.get(id.index())?, is_in_selection(id));
+                let name = drawn_node_aria_label(groups, node, cluster, in_selection, lang);
                 let selected = props.selection == Selection::Node(id);
                 (in_selection, selected, Some(node.status), name)
             }
             Endpoint::Client(id) => {
-                let name = client_aria_label(stage.clients.get(id.index())?, lang);
+                let name = client_aria_label(cluster.clients.get(id.index())?, lang);
                 (false, props.selection == Selection::Client(id), None, name)
             }
         };
@@ -236,7 +238,7 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
         Selection::Link(a, b) => Some((a, b)),
         _ => None,
     };
-    let selected_node = selected_node.and_then(|node| stage.nodes.get(node.index()));
+    let selected_node = selected_node.and_then(|node| cluster.nodes.get(node.index()));
     let selected_node = selected_node.filter(|_| !props.is_intro);
     let bar = selected_node.and_then(|node| {
         Some((
@@ -244,12 +246,12 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
             toolbar_placement::place_toolbar(&stage_layout, node.id)?,
         ))
     });
-    let label = msg!("stage.label", nodes = stage.nodes.len() as u32);
-    let components = &stage.components;
+    let label = msg!("stage.label", nodes = cluster.nodes.len() as u32);
+    let components = &cluster.components;
     html! {
         <div class={classes!("stage", props.partitioning.then_some("partitioning"))} role="group"
             aria-label={render(&label, lang)} data-testid="stage" tabindex="-1"
-            data-components={format_components(components)} data-faults={stage.faults.len().to_string()} ref={wrapper}
+            data-components={format_components(components)} data-faults={cluster.faults.len().to_string()} ref={wrapper}
             onpointerdown={pointer(StageHandlers::press)} onpointermove={pointer(StageHandlers::move_to)}
             onpointerup={pointer(StageHandlers::release)} onpointercancel={pointer(StageHandlers::cancel)} {onclick}
             {onkeydown}>
@@ -258,7 +260,7 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
                 preserveAspectRatio="xMidYMid meet" ontouchend={suppress_touch_click}>
                 <ShapeGroups key="behind" groups={link_groups} />
                 <path key="selected" class="selected-link" d={stage_layout.links_path(selected_link)} />
-                <g key="back">{ for back }</g>
+                <g key="back">{ for backdrop }</g>
                 <g key="bodies">{ for bodies.chunk_by(|a, b| a.owner == b.owner).filter_map(body) }</g>
                 <path key="affected" class="preview-affected" ref={affected} />
                 <path key="line" class="preview-line" ref={line} />
@@ -291,9 +293,9 @@ fn format_components(components: &[NodeSet]) -> String {
     parts.join("|")
 }
 
-fn exists(stage: &ClusterView, peer: Endpoint) -> bool {
+fn exists(cluster: &ClusterView, peer: Endpoint) -> bool {
     match peer {
-        Endpoint::Node(node) => node.index() < stage.nodes.len(),
-        Endpoint::Client(client) => client.index() < stage.clients.len(),
+        Endpoint::Node(node) => node.index() < cluster.nodes.len(),
+        Endpoint::Client(client) => client.index() < cluster.clients.len(),
     }
 }

@@ -1,5 +1,6 @@
 //! Small widgets and helpers shared by the panels.
 
+pub(crate) mod dialog;
 pub(crate) mod icons;
 pub mod number_field;
 

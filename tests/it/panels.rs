@@ -42,11 +42,11 @@ struct PanelProps {
 
 #[component]
 fn Panel(props: &PanelProps) -> Html {
-    let page = AppContext {
+    let context = AppContext {
         lang: props.lang,
         on_intent: Callback::noop(),
     };
-    html! { <ContextProvider<AppContext> context={page}>{ props.content.clone() }</ContextProvider<AppContext>> }
+    html! { <ContextProvider<AppContext> {context}>{ props.content.clone() }</ContextProvider<AppContext>> }
 }
 
 fn render_html(lang: Lang, content: Html) -> String {
@@ -76,8 +76,8 @@ fn inspector(selection: Selection, run: &Run, lang: Lang) -> String {
     let now = panel_data.position.at;
     let props = InspectorProps {
         selection,
-        stage: panel_data.cluster,
-        spec: panel_data.protocol,
+        cluster: panel_data.cluster,
+        protocol: panel_data.protocol,
         message: None,
         now,
         partitioning: false,
@@ -103,7 +103,7 @@ fn status_text(run: &Run, lang: Lang) -> String {
     let panel_data = PanelData::capture(run, Some(Rc::new(diagnose(run))));
     render_text(
         lang,
-        html! { <StatusLineView scene={panel_data.cluster.summary.clone()} spec={panel_data.protocol} /> },
+        html! { <StatusLineView summary={panel_data.cluster.summary.clone()} protocol={panel_data.protocol} /> },
     )
 }
 
@@ -120,10 +120,13 @@ fn number_field(error: Option<&'static str>) -> String {
 #[test]
 fn node_panel_shows_state_and_actions() {
     let run = default_run(&[Action::Kill(NodeId(3))], 400);
-    let dead = inspector(Selection::Node(NodeId(3)), &run, Lang::En);
-    assert!(dead.starts_with("Node 4"), "{dead}");
-    assert!(dead.contains("Restart") && !dead.contains("Kill"), "{dead}");
-    assert!(dead.contains("only what is on disk"), "{dead}");
+    let crashed = inspector(Selection::Node(NodeId(3)), &run, Lang::En);
+    assert!(crashed.starts_with("Node 4"), "{crashed}");
+    assert!(
+        crashed.contains("Restart") && !crashed.contains("Kill"),
+        "{crashed}"
+    );
+    assert!(crashed.contains("only what is on disk"), "{crashed}");
     let leader = inspector(Selection::Node(NodeId(0)), &run, Lang::Zh);
     assert!(leader.starts_with("节点 1 协调者 "), "{leader}");
 }

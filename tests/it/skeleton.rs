@@ -11,11 +11,11 @@ const END: &str = "<!-- End skeleton. -->";
 
 #[component]
 fn Root() -> Html {
-    let page = AppContext {
+    let context = AppContext {
         lang: Lang::En,
         on_intent: Callback::noop(),
     };
-    html! { <ContextProvider<AppContext> context={page}><Skeleton /></ContextProvider<AppContext>> }
+    html! { <ContextProvider<AppContext> {context}><Skeleton /></ContextProvider<AppContext>> }
 }
 
 /// Removes text and the attributes used for scripting or accessibility, since the skeleton is not

@@ -10,11 +10,11 @@ use yew::prelude::*;
 use crate::context::Button;
 
 /// Renders the button, or nothing if the protocol has no quorums.
-pub(crate) fn intersection_summary(spec: &ProtocolInfo, lang: Lang) -> Html {
-    if spec.intersections.is_empty() {
+pub(crate) fn intersection_summary(protocol: &ProtocolInfo, lang: Lang) -> Html {
+    if protocol.intersections.is_empty() {
         return Html::default();
     }
-    let first_disjoint = spec
+    let first_disjoint = protocol
         .intersections
         .iter()
         .position(|rule| !rule.is_guaranteed());

@@ -1,4 +1,4 @@
-//! The description and hints of a coding exercise, shown above the editor.
+//! The description and hints of a programming task, shown above the editor.
 
 use quorate_core::key;
 use quorate_session::Intent;
@@ -9,30 +9,30 @@ use crate::context::{AppContext, Button};
 use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::inline_markup;
 
-pub(crate) fn card(exercise: &TaskAttempt, page: &AppContext) -> Html {
+pub(crate) fn card(exercise: &TaskAttempt, context: &AppContext) -> Html {
     let task = &exercise.task;
     let hint = exercise.hints.min(task.hints.len()).checked_sub(1);
     let has_more_hints = exercise.hints < task.hints.len();
     html! {
         <section class={classes!("task-card", exercise.solved.then_some("solved"))} data-testid="program-task">
             <Button id="program-task-leave" class="quiet square close" intent={Intent::Task(TaskIntent::Leave)}
-                label={page.t(key!("editor.task.leave"))}>{ outline_icon(Icon::Close) }</Button>
-            <h2>{ task.title.in_lang(page.lang) }</h2>
+                label={context.t(key!("editor.task.leave"))}>{ outline_icon(Icon::Close) }</Button>
+            <h2>{ task.title.in_lang(context.lang) }</h2>
             if exercise.solved {
-                <p>{ inline_markup(task.idea.in_lang(page.lang)) }</p>
+                <p>{ inline_markup(task.idea.in_lang(context.lang)) }</p>
                 if let Some(next) = exercise.next_index() {
                     <Button id="program-task-next" class="small" intent={Intent::Task(TaskIntent::Start(next))}>
-                        { page.t(key!("editor.task.next")) }
+                        { context.t(key!("editor.task.next")) }
                     </Button>
                 }
             } else {
-                <p>{ inline_markup(task.text.in_lang(page.lang)) }</p>
+                <p>{ inline_markup(task.text.in_lang(context.lang)) }</p>
                 if let Some(hint) = hint {
-                    <p class="hint" data-testid="program-hint">{ inline_markup(task.hints[hint].in_lang(page.lang)) }</p>
+                    <p class="hint" data-testid="program-hint">{ inline_markup(task.hints[hint].in_lang(context.lang)) }</p>
                 }
                 if has_more_hints {
                     <Button id="program-task-hint" class="quiet small" intent={Intent::Task(TaskIntent::Hint)}>
-                        { page.t(key!("editor.task.hint")) }
+                        { context.t(key!("editor.task.hint")) }
                     </Button>
                 }
             }

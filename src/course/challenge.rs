@@ -1,4 +1,7 @@
 //! The banner above the stage that shows a challenge's goal and progress.
+//!
+//! In a challenge, the learner injects faults to reach a goal, such as blocking a write. Its par is
+//! the number of actions in the best known solution.
 
 use quorate_core::i18n::render;
 use quorate_core::localized::LocalizedMsg;
@@ -10,46 +13,48 @@ use yew::prelude::*;
 
 use crate::context::{AppContext, Button};
 
-/// Renders the banner. `number` is the index of the challenge within the lesson.
+/// Renders the banner. `index` is the position of the challenge within the lesson.
 pub(crate) fn challenge_banner(
     session: &Session,
     challenge: &Challenge,
-    number: usize,
-    page: &AppContext,
+    index: usize,
+    context: &AppContext,
 ) -> Html {
     // An impossible challenge counts as done once the model checker has also failed to reach the
     // goal.
-    let searched = challenge.is_impossible()
+    let search_found_nothing = challenge.is_impossible()
         && session
             .search()
             .found_nothing_in(session.active_run().run());
     let (feedback, class, finished) = match session.active_run().grader.status() {
-        ChallengeStatus::Unsolved if searched => {
+        ChallengeStatus::Unsolved if search_found_nothing => {
             (Some(msg!("exercise.not_found")), Some("done"), false)
         }
         ChallengeStatus::Unsolved => (None, None, false),
-        ChallengeStatus::ForbiddenAction(tool) => {
-            (Some(forbidden_tool_message(tool)), Some("forbidden"), true)
-        }
+        ChallengeStatus::ForbiddenAction(category) => (
+            Some(forbidden_action_message(category)),
+            Some("forbidden"),
+            true,
+        ),
         ChallengeStatus::Solved { actions } => (
             Some(success_message(actions, challenge.par)),
             Some("done"),
             true,
         ),
     };
-    let button = |id, class: &'static str, intent, label| html! { <Button {id} {class} intent={Intent::Learn(intent)}>{ page.t(label) }</Button> };
+    let button = |id, class: &'static str, intent, label| html! { <Button {id} {class} intent={Intent::Learn(intent)}>{ context.t(label) }</Button> };
     let has_next = class == Some("done") && challenge.then.is_some();
     html! {
         <p class={classes!("stage-caption", "challenge-banner", class)} data-testid="challenge" role="status">
-            <b>{ challenge.text.in_lang(page.lang) }</b>
-            <span data-testid="challenge-feedback">{ feedback.map(|feedback| render(&feedback, page.lang)) }</span>
+            <b>{ challenge.text.in_lang(context.lang) }</b>
+            <span data-testid="challenge-feedback">{ feedback.map(|feedback| render(&feedback, context.lang)) }</span>
             if has_next {
-                { button("challenge-next", "small primary", LearnIntent::StartChallenge(number + 1), key!("exercise.next")) }
+                { button("challenge-next", "small primary", LearnIntent::StartChallenge(index + 1), key!("exercise.next")) }
             }
             if finished {
-                { button("challenge-retry", "small", LearnIntent::StartChallenge(number), key!("exercise.again")) }
+                { button("challenge-retry", "small", LearnIntent::StartChallenge(index), key!("exercise.again")) }
             }
-            if challenge.is_impossible() && !searched {
+            if challenge.is_impossible() && !search_found_nothing {
                 { button("challenge-search", "small", LearnIntent::GiveUp, key!("exercise.search")) }
             }
             { button("challenge-leave", "small quiet", LearnIntent::DiscardChanges, key!("exercise.leave")) }
@@ -57,8 +62,8 @@ pub(crate) fn challenge_banner(
     }
 }
 
-fn forbidden_tool_message(tool: ActionCategory) -> LocalizedMsg {
-    let key = match tool {
+fn forbidden_action_message(category: ActionCategory) -> LocalizedMsg {
+    let key = match category {
         ActionCategory::Kill => key!("exercise.forbidden.kill"),
         ActionCategory::Disks => key!("exercise.forbidden.disks"),
         ActionCategory::Pause => key!("exercise.forbidden.pause"),
