@@ -23,7 +23,7 @@ const PLAY_FRAMES = 150;
 // A scene navigates to some state and calls `capture(label)` wherever a screenshot is wanted.
 
 const lessonScene = (lesson, step) => async (page, capture) => {
-  await openApp(page, `?lesson=${lesson}&beat=${step}`);
+  await openApp(page, `?lesson=${lesson}&step=${step}`);
   await skipAnimation(page);
   await page.getByTestId("learn-reveal").waitFor();
   await capture("question");
@@ -34,7 +34,7 @@ const lessonScene = (lesson, step) => async (page, capture) => {
 };
 
 const slideScene = (slide) => async (page, capture) => {
-  await openApp(page, `?lecture=quorums&beat=${slide}`);
+  await openApp(page, `?lecture=quorums&step=${slide}`);
   await capture("question");
   // The slide on quorum intersection has no answer.
   if (await page.locator(".with-intersection").isVisible()) return;

@@ -18,6 +18,11 @@ use crate::input::commands;
 use crate::intersection::IntersectionIntent;
 use crate::{ActiveRun, Intent, LearnIntent, RunMode, Selection, Tool, View};
 
+const NODE_COUNT: u8 = 5;
+/// The nodes that the partition key separates from the rest.
+const MINORITY: [NodeId; 2] = [NodeId(3), NodeId(4)];
+/// Longer frames are clamped, so that a tab returning from the background does not skip the demonstration.
+const MAX_FRAME_MS: f64 = 100.0;
 /// Simulated time at which the intro starts, so that the counter is already well above zero.
 const START_TIME: Micros = Micros::from_millis(2_500);
 /// Real time before the first call to action, which lets the user read the description first.
@@ -107,13 +112,13 @@ pub(crate) enum IntroResponse {
     Ignore,
     StartCourse,
     /// Resume playback and apply these actions one by one.
-    Act(Vec<Action>),
+    ApplyActions(Vec<Action>),
 }
 
 impl Intro {
     /// Returns the sentence to show.
     pub(crate) fn prompt(&self, cluster: &ClusterView, playing: bool) -> IntroPrompt {
-        let up = cluster.running_nodes();
+        let running = cluster.running_nodes();
         let quorum_size = cluster.nodes.len() / 2 + 1;
         let is_partitioned = cluster.is_partitioned();
         if !playing {
@@ -124,9 +129,9 @@ impl Intro {
             let sizes = cluster
                 .components
                 .iter()
-                .map(|side| side.intersection(up).len());
+                .map(|side| side.intersection(running).len());
             let largest_side = sizes.max().unwrap_or_default();
-            let rest = up.len() - largest_side;
+            let rest = running.len() - largest_side;
             return if usize::from(largest_side) >= quorum_size {
                 let prompt = IntroPrompt::new(
                     PromptTone::Success,
@@ -142,15 +147,15 @@ impl Intro {
             }
             .with_explanation();
         }
-        match usize::from(up.len()) {
+        match usize::from(running.len()) {
             0 => IntroPrompt::new(PromptTone::Blocked, msg!("intro.all_off"))
                 .with_detail(msg!("intro.disks")),
-            up if up < quorum_size => {
+            running_count if running_count < quorum_size => {
                 let prompt = IntroPrompt::new(PromptTone::Blocked, msg!("intro.waits"));
                 let detail = if self.has_regained_quorum {
-                    msg!("intro.too_few", n = up as u32)
+                    msg!("intro.too_few", n = running_count as u32)
                 } else {
-                    msg!("intro.too_few_on", n = up as u32)
+                    msg!("intro.too_few_on", n = running_count as u32)
                 };
                 prompt.with_detail(detail)
             }
@@ -213,9 +218,7 @@ impl Intro {
             Intent::Select(Selection::Link(..)) | Intent::PartitionMode(_) if is_partitioned => {
                 Some(Action::HealAll)
             }
-            Intent::PartitionMode(true) => {
-                Some(Action::Partition([3, 4].map(NodeId).into_iter().collect()))
-            }
+            Intent::PartitionMode(true) => Some(Action::Partition(MINORITY.into_iter().collect())),
             // A line that separates no nodes, or a click on the background.
             Intent::ApplyActions(_) | Intent::Select(_) => return IntroResponse::Ignore,
             intent => return IntroResponse::Forward(intent),
@@ -225,7 +228,7 @@ impl Intro {
         let restart = self.demo_crashed_node.take().map(Action::Restart);
         let replaces_partition = is_partitioned && matches!(action, Some(Action::Partition(_)));
         let heal = replaces_partition.then_some(Action::HealAll);
-        IntroResponse::Act([restart, heal, action].into_iter().flatten().collect())
+        IntroResponse::ApplyActions([restart, heal, action].into_iter().flatten().collect())
     }
 
     /// Advances the demonstration that runs until the user interacts. Returns its next action when due.
@@ -244,13 +247,13 @@ impl Intro {
             return None;
         }
         let before = self.idle_ms;
-        let now = before + frame_ms.min(100.0);
+        let now = before + frame_ms.min(MAX_FRAME_MS);
         self.idle_ms = now;
         let passes =
             |threshold_ms: f64| before < threshold_ms && threshold_ms <= now && !reduced_motion;
         if passes(DEMO_CRASH_MS) {
             let is_follower = |node: &NodeId| cluster.summary.coordinator != Some(*node);
-            self.demo_crashed_node = (0..5).rev().map(NodeId).find(is_follower);
+            self.demo_crashed_node = (0..NODE_COUNT).rev().map(NodeId).find(is_follower);
             return self.demo_crashed_node.map(Action::Kill);
         }
         if passes(DEMO_RESTART_MS) {
@@ -273,7 +276,10 @@ pub(crate) fn key_binding(key: &str, has_panel: bool) -> Option<Intent> {
         "f" => Intent::View(View::Present),
         "escape" if has_panel => Intent::Panel(None),
         _ => {
-            let digit: u8 = key.parse().ok().filter(|digit| (1..=5).contains(digit))?;
+            let digit: u8 = key
+                .parse()
+                .ok()
+                .filter(|digit| (1..=NODE_COUNT).contains(digit))?;
             Intent::Select(Selection::Node(NodeId(digit - 1)))
         }
     })

@@ -6,6 +6,9 @@
 //! Each feature module owns its state and logic and does not depend on [`Session`], which routes intents
 //! and coordinates the features. State that belongs to one run lives in [`ActiveRun`], the only owner of
 //! the run itself.
+//!
+//! A *run* is a recorded simulation of a scenario. Its *cursor* is the position on screen, and the *stage*
+//! is the drawing of the cluster at the cursor.
 
 pub mod active_run;
 pub mod course;

@@ -37,7 +37,7 @@ impl Modal {
 
     pub fn share_state(&self) -> Option<&ShareState> {
         match self {
-            Modal::Share(sharing) => Some(sharing),
+            Modal::Share(state) => Some(state),
             _ => None,
         }
     }

@@ -26,7 +26,7 @@ const DEBOUNCE_MS: f64 = 400.0;
 /// Editor contents that differ from the running program.
 pub struct Draft {
     pub text: Rc<str>,
-    /// Why the draft cannot run, and on which line.
+    /// The line number and the reason why the draft cannot run.
     pub error: Option<(u32, LocalizedMsg)>,
     remaining_ms: f64,
 }
@@ -87,6 +87,7 @@ impl ProgramEditor {
         match quorate_run::open(&scenario) {
             Ok(run) => Some((scenario, run)),
             Err(error) => {
+                // The error concerns the whole program, so it is shown on the first line.
                 let error = Some((1, error));
                 self.draft = Some(Draft { error, ..draft });
                 None

@@ -28,6 +28,9 @@ pub struct Toast {
 /// Adding a toast beyond this limit evicts the oldest.
 const MAX_TOASTS: usize = 3;
 
+const DURATION_MS: f64 = 6_000.0;
+const DURATION_WITH_BUTTON_MS: f64 = 12_000.0;
+
 /// The active toasts, oldest first.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Toasts {
@@ -52,7 +55,11 @@ impl Toasts {
             id: self.next_id,
             kind,
             text,
-            remaining_ms: if action.is_some() { 12_000.0 } else { 6_000.0 },
+            remaining_ms: if action.is_some() {
+                DURATION_WITH_BUTTON_MS
+            } else {
+                DURATION_MS
+            },
             action,
         });
     }

@@ -142,7 +142,7 @@ test("lessons and scenarios hosted next to the app open by URL", async ({ page, 
   server.overrides.set("week6.json", JSON.stringify(lesson));
   server.overrides.set("runs/stale.json", JSON.stringify(scenario));
 
-  await page.goto("?lesson=week6.json&beat=2");
+  await page.goto("?lesson=week6.json&step=2");
   await expectText(page.getByTestId("lesson-title"), "Week 6");
   await expect(page.getByTestId("card")).toHaveAttribute("data-step", "2");
   await page.reload();
@@ -153,7 +153,7 @@ test("lessons and scenarios hosted next to the app open by URL", async ({ page, 
 
   await page.goto("?open=missing.json");
   await expectText(page.getByTestId("file-error"), "no file");
-  await page.goto("?lesson=split&beat=3");
+  await page.goto("?lesson=split&step=3");
   await expectLessonStep(page, "split", 3);
   expect(pageErrors.splice(0).filter((error) => !error.includes("404"))).toEqual([]);
 });

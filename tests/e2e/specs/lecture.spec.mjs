@@ -221,7 +221,7 @@ test("a custom lecture is edited, stored, presented, saved and reopened", SOAK, 
 test("a lecture hosted next to the app opens by URL", SOAK, async ({ page, server }) => {
   const slides = [{ content: "copies/2" }, { content: "even/1", notes: { en: "Ask the last row." } }];
   server.overrides.set("week6.json", JSON.stringify({ version: 1, title: { en: "Week 6" }, slides }));
-  await page.goto("?lecture=week6.json&beat=2");
+  await page.goto("?lecture=week6.json&step=2");
   await expectSlideQuestion(page, "How many can four nodes afford to lose?");
   const speaker = await openSpeakerWindow(page);
   await expectText(speaker.getByTestId("speaker-notes"), "Ask the last row.");

@@ -62,7 +62,7 @@ test("a reload restores the lesson step and the challenge", SOAK, async ({ page 
   await expectVerdict(page, "quiz");
 
   // The challenge also survives a restart of its run.
-  await page.goto("?lesson=split&beat=4");
+  await page.goto("?lesson=split&step=4");
   await revealAnswer(page);
   await page.getByTestId("learn-next").click();
   await page.getByTestId("exercise-start").click();

@@ -142,7 +142,7 @@ test("a link optionally contains the title, captions and question of a file", SO
 });
 
 test("a link from a lesson opens the same step", SOAK, async ({ page, newUserPage }) => {
-  await page.goto("?lesson=split&beat=2");
+  await page.goto("?lesson=split&step=2");
   await expectLessonStep(page, "split", 2);
   const { hash: fragment } = new URL(await shareLink(page));
   const recipient = await newUserPage();

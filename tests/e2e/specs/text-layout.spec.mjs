@@ -25,7 +25,7 @@ async function expectNothingObscured(page, viewports, state) {
 for (const { name, details, viewports } of TIERS) {
   test.describe(`on ${name}`, details, () => {
     test("nothing is obscured in a lesson", async ({ page }) => {
-      await page.goto("?lesson=split&beat=2");
+      await page.goto("?lesson=split&step=2");
       await skipAnimation(page);
       await expect(page.getByTestId("learn-reveal")).toBeVisible();
       await expectNothingObscured(page, viewports, "question");
@@ -36,7 +36,7 @@ for (const { name, details, viewports } of TIERS) {
     });
 
     test("nothing is obscured on slides", async ({ page }) => {
-      await page.goto("?lecture=quorums&beat=7");
+      await page.goto("?lecture=quorums&step=7");
       await expect(page.getByTestId("slide-question")).toBeVisible();
       await expectNothingObscured(page, viewports, "question");
       await press(page, "PageDown", "PageDown");

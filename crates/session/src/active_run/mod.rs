@@ -6,8 +6,8 @@ pub(crate) mod branches;
 pub mod compare;
 pub(crate) mod history;
 pub mod mode;
+mod panel_data;
 pub mod presets;
-mod shown;
 
 use std::rc::Rc;
 
@@ -27,14 +27,14 @@ use crate::course::position::CoursePosition;
 use crate::files::OpenedScenario;
 use crate::intersection::IntersectionOverlay;
 use crate::playback::Segment;
-use crate::playback::narration::StopCache;
+use crate::playback::narration::CaptionCache;
 use crate::playback::probe_driver::ProbeDriver;
 use crate::program::ProgramEditor;
 use crate::search::CounterexampleReplay;
 use crate::{Clock, Selection, Side};
 use compare::Comparison;
 use mode::{Detour, PointerMode, RunMode};
-pub use shown::PanelData;
+pub use panel_data::PanelData;
 
 /// The sole owner of a [`Run`].
 ///
@@ -54,8 +54,9 @@ pub struct ActiveRun {
     pub mode: RunMode,
 
     pub playing: bool,
+    /// The part of the run that a clicker press is playing.
     pub(crate) segment: Option<Segment>,
-    pub(crate) stops: StopCache,
+    pub(crate) caption_cache: CaptionCache,
     pub panels: PanelData,
     /// The time shown in the inspector, updated a few times per second.
     pub inspector_time: Micros,
@@ -92,7 +93,7 @@ impl ActiveRun {
             mode: RunMode::Normal,
             playing: false,
             segment: None,
-            stops: StopCache::default(),
+            caption_cache: CaptionCache::default(),
             inspector_time: panels.position.at,
             panels,
             in_flight,
@@ -111,16 +112,16 @@ impl ActiveRun {
 
     /// Returns a copy of the current branch in which `action` can be tried without affecting this run.
     pub(crate) fn detour_for(&self, action: &Action) -> Option<ActiveRun> {
-        let moment = self.run.position();
+        let cursor = self.run.position();
         let mut run = quorate_run::open(&self.run.scenario()).ok()?;
-        run.seek_or_simulate_position(moment);
+        run.seek_or_simulate_position(cursor);
         Some(ActiveRun {
             layout: self.layout,
             source_file: self.source_file.clone(),
             real_system: self.real_system,
             mode: RunMode::Detour(Detour {
                 description: quorate_run::describe_action(action),
-                started_at: moment.at,
+                started_at: cursor.at,
             }),
             ..ActiveRun::new(self.base.clone(), run, self.position.clone())
         })
@@ -157,7 +158,7 @@ impl ActiveRun {
             Selection::Node(node) => has_peer(Endpoint::Node(node)),
             Selection::Client(client) => has_peer(Endpoint::Client(client)),
             Selection::Link(from, to) => has_peer(from) && has_peer(to),
-            Selection::Message(number) => self.run.message(number).is_some(),
+            Selection::Message(id) => self.run.message(id).is_some(),
             Selection::Nothing => true,
             Selection::Nodes(_) => false,
         }
@@ -214,17 +215,17 @@ impl ActiveRun {
 
     /// Returns one more than the largest value any client has tried to write.
     pub fn next_value(&self) -> u32 {
-        let completed = self
+        let requested = self
             .panels
             .history
             .iter()
-            .map(|completed| completed.command);
+            .map(|operation| operation.command);
         let plan = self.run.plan().iter();
         let planned = plan.filter_map(|planned| match planned.action {
             Action::Request { command, .. } => Some(command),
             _ => None,
         });
-        let values = completed
+        let values = requested
             .chain(planned)
             .filter_map(|command| match command {
                 Command::Write { value, .. } | Command::CompareAndSwap { to: value, .. } => {
@@ -235,7 +236,8 @@ impl ActiveRun {
         values.max().map_or(1, |max| max.saturating_add(1))
     }
 
-    /// Returns `true` while the availability probe has work left.
+    /// Returns `true` while the availability probe, which simulates ahead to find out whether requests
+    /// can succeed, has work left.
     pub fn is_probing(&self) -> bool {
         self.probe_driver.is_busy(&self.run)
     }

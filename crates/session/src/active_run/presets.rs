@@ -21,8 +21,8 @@ pub struct Preset {
     pub description: LocalizedString,
     /// The scenario demonstrates a known failure.
     pub is_known_failure: bool,
-    /// The time at which the scenario's narration ends.
-    pub until: Option<Micros>,
+    /// The time up to which the scenario is captioned, if it has assertions.
+    pub narration_end: Option<Micros>,
     pub scenario: Rc<Scenario>,
     /// The scenario file, if it asks for a side-by-side comparison with another run.
     pub comparison_file: Option<Rc<ScenarioFile>>,
@@ -72,7 +72,7 @@ impl Presets {
                         name: localize(if id == protocol { protocol_name } else { name }),
                         description: localize(description),
                         is_known_failure: false,
-                        until: None,
+                        narration_end: None,
                         scenario: Rc::new(scenario),
                         comparison_file: None,
                     })
@@ -83,7 +83,7 @@ impl Presets {
                         name: file.title.clone().unwrap_or_default(),
                         description: file.description.clone().unwrap_or_default(),
                         is_known_failure: file.known_failure,
-                        until: file.expect.as_ref().map(|expect| expect.until),
+                        narration_end: file.expect.as_ref().map(|expect| expect.until),
                         scenario: Rc::new(file.scenario()),
                         comparison_file: file.compare_with.is_some().then(|| Rc::new(file.clone())),
                     })

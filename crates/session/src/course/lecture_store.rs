@@ -185,7 +185,8 @@ impl LectureStore {
                 let number = self.lectures.len() + 1;
                 self.lectures.insert(0, Rc::new(empty_lecture(number)));
             }
-            LectureEdit::Delete => drop(self.lectures.drain(..1.min(before.len()))),
+            LectureEdit::Delete if self.lectures.is_empty() => {}
+            LectureEdit::Delete => drop(self.lectures.remove(0)),
             LectureEdit::AppendBuiltIn => {
                 let (built_in, lecture) = (lecture::built_in(), self.selected_mut());
                 lecture.slides.extend(built_in.slides.iter().cloned());

@@ -18,14 +18,14 @@ use crate::playback::PlaybackLimits;
 use crate::{ActiveRun, View};
 
 /// How long before its question a step starts playing.
-const LEAD_IN: Micros = Micros(350_000);
+const LEAD_IN: Micros = Micros::from_millis(350);
 
 /// Opens the run of the current lesson step: paused at its question, or playing shortly before it.
 /// Returns `None` at the end of a lesson.
 pub(crate) fn open_step(position: &CoursePosition, paused: bool) -> Option<ActiveRun> {
     let lesson_step = position.step()?;
     let mut run = quorate_run::open(&lesson_step.run).expect("lessons are validated when loaded");
-    // `advance_bounded` is bounded, which matters for lessons from untrusted files.
+    // The lesson may come from an untrusted file, so the simulation must be bounded.
     run.advance_bounded(if paused {
         lesson_step.ask_at
     } else {
@@ -37,13 +37,13 @@ pub(crate) fn open_step(position: &CoursePosition, paused: bool) -> Option<Activ
     {
         run.seek_to_step(event_index);
     }
-    let mut stage = ActiveRun::new(Rc::new(lesson_step.run.clone()), run, position.clone());
-    stage.playing = !paused;
+    let mut active = ActiveRun::new(Rc::new(lesson_step.run.clone()), run, position.clone());
+    active.playing = !paused;
     if let Some(slide) = slide {
-        stage.layout = slide.layout.unwrap_or_default();
-        stage.intersection = slide.overlap.then(IntersectionOverlay::majority);
+        active.layout = slide.layout.unwrap_or_default();
+        active.intersection = slide.overlap.then(IntersectionOverlay::majority);
     }
-    Some(stage)
+    Some(active)
 }
 
 /// Read-only queries about the lesson step that a run belongs to. Lessons are inactive in the Explore view.
@@ -86,7 +86,7 @@ impl<'a> LessonState<'a> {
             .filter(|_| self.view != View::Explore && self.is_run_unchanged())
     }
 
-    /// Returns `true` if no lesson or lecture is in control of the run.
+    /// Returns `true` if the run does not belong to a lesson step or a lecture slide.
     pub(crate) fn is_free_run(self) -> bool {
         let is_replaced = self
             .step()
@@ -184,14 +184,14 @@ impl<'a> LessonState<'a> {
 
     /// Returns the run's name, taken from its file, lesson, preset or protocol, in that order.
     pub(crate) fn run_name(self, presets: &Presets, lang: Lang) -> String {
-        let stage = self.active;
-        let title = stage.file().and_then(|file| file.title.as_ref());
+        let active = self.active;
+        let title = active.file().and_then(|file| file.title.as_ref());
         let title = title.or_else(|| self.title());
-        let title = match title.or_else(|| Some(&presets.find_by_scenario(&stage.base)?.name)) {
+        let title = match title.or_else(|| Some(&presets.find_by_scenario(&active.base)?.name)) {
             Some(title) => with_fallback(lang, &title.en, &title.zh).0,
-            None => t(lang, stage.panels.protocol.name),
+            None => t(lang, active.panels.protocol.name),
         };
-        let system = stage.real_system.map(|name| name.in_lang(lang));
+        let system = active.real_system.map(|name| name.in_lang(lang));
         match system.filter(|name| !title.contains(name)) {
             Some(name) => render(
                 &msg!("run.system_title", system = name, title = title),

@@ -1,4 +1,7 @@
 //! The user's position in a lesson or a lecture, together with the content it refers to.
+//!
+//! A lesson is a list of *steps*, each with a run and usually a question. A lecture is a list of *slides*,
+//! each of which shows one step. A *loaded* lesson comes from a file or a link instead of being built in.
 
 use std::rc::Rc;
 
@@ -23,7 +26,7 @@ pub struct CoursePosition {
     pub lecture_position: Option<LecturePosition>,
     /// The index of the lesson's challenge that is being attempted.
     pub challenge: Option<usize>,
-    /// Claims of a lesson file that its runs contradict.
+    /// The assertions of a lesson file that its runs contradict.
     pub(crate) failed_assertions: Rc<[LocalizedMsg]>,
 }
 
@@ -67,9 +70,9 @@ impl CoursePosition {
 
     /// Returns the start of a built-in lesson step, or the start of the course if the lesson does
     /// not exist.
-    pub(crate) fn at(place: StepIndex) -> CoursePosition {
-        lesson::built_in(place.lesson).map_or_else(CoursePosition::default, |lesson| {
-            CoursePosition::start(lesson).at_step(place.step)
+    pub(crate) fn at(step: StepIndex) -> CoursePosition {
+        lesson::built_in(step.lesson).map_or_else(CoursePosition::default, |lesson| {
+            CoursePosition::start(lesson).at_step(step.step)
         })
     }
 
@@ -146,7 +149,7 @@ impl CoursePosition {
     pub(crate) fn in_lecture(&self, lecture: Rc<Lecture>, slide: usize) -> CoursePosition {
         let slide = slide.min(lecture.slides.len().saturating_sub(1));
         let start = match lecture.slides.get(slide).map(|slide| &slide.content) {
-            Some(SlideContent::BuiltIn(place)) => CoursePosition::at(*place),
+            Some(SlideContent::BuiltIn(step)) => CoursePosition::at(*step),
             // A custom slide belongs to no lesson. Keep the current lesson for when the lecture
             // ends.
             _ => self.at_step(self.step_index),
@@ -157,7 +160,7 @@ impl CoursePosition {
         }
     }
 
-    /// Returns the claims of a lesson file that its runs contradict.
+    /// Returns the assertions of a lesson file that its runs contradict.
     pub fn failed_assertions(&self) -> &[LocalizedMsg] {
         &self.failed_assertions
     }
@@ -217,7 +220,7 @@ impl CoursePosition {
             },
             answer: self.answer,
             answer_shown: self.answer_shown,
-            lecture_position: self
+            slide_index: self
                 .lecture_position
                 .as_ref()
                 .map(|position| position.slide),
@@ -237,7 +240,7 @@ pub struct SavedPosition {
     answer_shown: bool,
     #[serde(default)]
     #[serde(rename = "lecturing")]
-    lecture_position: Option<usize>,
+    slide_index: Option<usize>,
     #[serde(default)]
     #[serde(rename = "task")]
     challenge: Option<usize>,
@@ -263,7 +266,7 @@ impl SavedPosition {
         lecture: Option<Rc<Lecture>>,
     ) -> Option<CoursePosition> {
         let lesson = lesson::built_in(self.step.lesson).or(loaded_lesson)?;
-        let lecture_position = match self.lecture_position {
+        let lecture_position = match self.slide_index {
             Some(slide) => Some(LecturePosition {
                 lecture: lecture?,
                 slide,

@@ -18,11 +18,12 @@ const REQUEST_TIME: Micros = Micros::from_millis(300);
 /// Generates a two-question quiz to follow the lesson with this number. `seed` determines the
 /// cluster sizes and faults.
 pub fn generate(number: u8, seed: u32) -> Lesson {
+    // Four to nine nodes, of which at least one stays up. The divisors make the choices independent.
     let nodes = 4 + (seed % 6) as u8;
-    let down = 1 + (seed / 6) as u8 % (nodes - 1);
+    let crashed_count = 1 + (seed / 6) as u8 % (nodes - 1);
     // The second question has its own cluster size, and both sides of its partition are non-empty.
     let partition_nodes = 4 + (seed / 7 + 1) as u8 % 5;
-    let split_off = 1 + (seed / 11) as u8 % (partition_nodes - 1);
+    let split_count = 1 + (seed / 11) as u8 % (partition_nodes - 1);
     let title = localize(&msg!("review.title"));
     Lesson {
         version: VERSION,
@@ -31,8 +32,8 @@ pub fn generate(number: u8, seed: u32) -> Lesson {
         aim: title.clone(),
         title,
         steps: vec![
-            crash_question(nodes, down),
-            partition_question(partition_nodes, split_off),
+            crash_question(nodes, crashed_count),
+            partition_question(partition_nodes, split_count),
         ],
         challenge: None,
         parameter_exercise: None,
@@ -50,7 +51,8 @@ fn localize(message: &LocalizedMsg) -> LocalizedString {
     }
 }
 
-fn request(client: u8, node: u8, value: u32) -> TimedAction {
+/// Returns a write of `value` that `client` sends to `node`.
+fn write_request(client: u8, node: u8, value: u32) -> TimedAction {
     let (client, node) = (ClientId(client), Some(NodeId(node)));
     let command = Command::Write { key: Key(0), value };
     TimedAction {
@@ -63,8 +65,8 @@ fn request(client: u8, node: u8, value: u32) -> TimedAction {
     }
 }
 
-/// Builds a leaderless-vote step with the given faults and requests. Each option is its text and
-/// whether it is correct.
+/// Builds a lesson step that runs a leaderless majority vote with these faults and requests.
+/// Each option is its text and whether it is correct.
 fn question_step(
     nodes: u8,
     faults: Vec<Action>,
@@ -80,7 +82,7 @@ fn question_step(
     run.clients.timeout = Micros::from_millis(9_000);
     run.network.delay = Delay::Fixed(Micros::from_millis(40));
     run.plan = faults.chain(requests).collect();
-    let choice = |(text, correct): &(LocalizedMsg, bool)| QuizOption {
+    let to_option = |(text, correct): &(LocalizedMsg, bool)| QuizOption {
         text: localize(text),
         correct: *correct,
         asserts: None,
@@ -92,7 +94,7 @@ fn question_step(
         until: Micros::from_millis(900),
         card: LocalizedString::default(),
         prompt: LocalizedString::default(),
-        options: options.iter().map(choice).collect(),
+        options: options.iter().map(to_option).collect(),
         outcome: LocalizedString::default(),
         explanation: localize(&msg!(
             "review.explanation",
@@ -105,10 +107,10 @@ fn question_step(
     }
 }
 
-/// Asks whether the cluster makes progress with `down` of its nodes crashed.
-fn crash_question(nodes: u8, down: u8) -> LessonStep {
-    let has_quorum = nodes - down >= majority(nodes);
-    let crashes = (nodes - down..nodes).map(|node| Action::Kill(NodeId(node)));
+/// Asks whether the cluster makes progress with `crashed_count` of its nodes crashed.
+fn crash_question(nodes: u8, crashed_count: u8) -> LessonStep {
+    let has_quorum = nodes - crashed_count >= majority(nodes);
+    let crashes = (nodes - crashed_count..nodes).map(|node| Action::Kill(NodeId(node)));
     let options = [
         (msg!("review.yes"), has_quorum),
         (msg!("review.no"), !has_quorum),
@@ -122,40 +124,45 @@ fn crash_question(nodes: u8, down: u8) -> LessonStep {
         card: localize(&msg!(
             "review.kills",
             nodes = u32::from(nodes),
-            down = u32::from(down)
+            down = u32::from(crashed_count)
         )),
         prompt: localize(&msg!("review.kills.question")),
         outcome: localize(&outcome),
-        ..question_step(nodes, crashes.collect(), vec![request(0, 0, 7)], &options)
+        ..question_step(
+            nodes,
+            crashes.collect(),
+            vec![write_request(0, 0, 7)],
+            &options,
+        )
     }
 }
 
-/// Asks which side can decide when the last `split_off` nodes are partitioned from the rest.
-fn partition_question(nodes: u8, split_off: u8) -> LessonStep {
-    let (rest, quorum_size) = (nodes - split_off, majority(nodes));
-    let split_off_nodes: NodeSet = (rest..nodes).map(NodeId).collect();
+/// Asks which side can decide when the last `split_count` nodes are partitioned from the rest.
+fn partition_question(nodes: u8, split_count: u8) -> LessonStep {
+    let (rest_count, quorum_size) = (nodes - split_count, majority(nodes));
+    let split_off_nodes: NodeSet = (rest_count..nodes).map(NodeId).collect();
     let side = |size: u8| msg!("review.side", size = u32::from(size));
-    let mut options = vec![(side(rest), rest >= quorum_size)];
-    if split_off != rest {
-        options.push((side(split_off), split_off >= quorum_size));
+    let mut options = vec![(side(rest_count), rest_count >= quorum_size)];
+    if split_count != rest_count {
+        options.push((side(split_count), split_count >= quorum_size));
     }
     options.push((
         msg!("review.neither"),
-        rest < quorum_size && split_off < quorum_size,
+        rest_count < quorum_size && split_count < quorum_size,
     ));
-    let outcome = match rest.max(split_off) {
+    let outcome = match rest_count.max(split_count) {
         larger_side if larger_side >= quorum_size => {
             msg!("review.decided", size = u32::from(larger_side))
         }
         _ => msg!("review.undecided"),
     };
-    let requests = vec![request(0, 0, 7), request(1, nodes - 1, 9)];
+    let requests = vec![write_request(0, 0, 7), write_request(1, nodes - 1, 9)];
     LessonStep {
         card: localize(&msg!(
             "review.split",
             nodes = u32::from(nodes),
-            first = u32::from(rest),
-            second = u32::from(split_off)
+            first = u32::from(rest_count),
+            second = u32::from(split_count)
         )),
         prompt: localize(&msg!("review.split.question")),
         outcome: localize(&outcome),
@@ -176,7 +183,7 @@ mod tests {
     fn clients_answered(step: &LessonStep) -> Vec<bool> {
         let mut run = quorate_run::open(&step.run).expect("generated scenarios are valid");
         run.advance_to(step.until);
-        let operations = run.history(9);
+        let operations = run.history(usize::MAX);
         let is_answered = |client| {
             operations
                 .iter()

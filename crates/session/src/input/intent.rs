@@ -1,5 +1,7 @@
 //! Intents: user commands as plain data. Every click, key press and text edit reaches the session
 //! as an [`Intent`].
+//!
+//! A *clicker* is a presenter's remote control, which sends the Page Down and Page Up keys.
 
 use std::rc::Rc;
 
@@ -42,7 +44,7 @@ impl From<Option<HitTarget>> for Selection {
             Some(HitTarget::Node(node)) => Selection::Node(node),
             Some(HitTarget::Client(client)) => Selection::Client(client),
             Some(HitTarget::Link(a, b)) => Selection::Link(a, b),
-            Some(HitTarget::Message(number)) => Selection::Message(number),
+            Some(HitTarget::Message(id)) => Selection::Message(id),
         }
     }
 }
@@ -174,14 +176,16 @@ pub enum Intent {
     /// Applies several actions as one undo step.
     ApplyActions(Vec<Action>),
     TogglePlay,
+    /// Starts (`true`) or pauses playback.
     Play(bool),
     StepForward,
     StepBack,
     GoToStart,
     GoToEnd,
     GoToTime(Micros),
+    /// Moves the cursor to just after this many simulation events.
     GoToStep(u64),
-    /// Seeks to the response to a client's request and selects the message that carried it.
+    /// Seeks to the response to a client's request with this number, and selects its message.
     ShowResponse(ClientId, u32),
     SwitchBranch(BranchId),
     Branches(BranchIntent),
@@ -193,18 +197,17 @@ pub enum Intent {
     /// Applies a tool to the selection, or else to the next object selected.
     ArmTool(PendingTool),
     DisarmTool,
-
     /// Partitions the selected nodes from the others.
     PartitionSelection,
     /// Makes a client write a value that has not been written yet.
     WriteNextValue,
     /// Selects the next or previous link of the selected node.
     NextLink {
-        back: bool,
+        backwards: bool,
     },
     /// Selects the next or previous message in flight.
     NextMessage {
-        back: bool,
+        backwards: bool,
     },
     Speed(Speed),
     /// Sets whether the playback speed adapts to the activity in the run.
@@ -214,6 +217,7 @@ pub enum Intent {
     OverrideLanguage(Lang),
     Theme(Theme),
     View(View),
+    /// Opens a panel, or closes the open one with `None`.
     Panel(Option<Panel>),
     ExpandTimeline(bool),
     /// Blacks out the presentation, or shows it again.
@@ -246,6 +250,7 @@ pub enum Intent {
     UpdateAvailable,
     /// Reloads into the new version.
     InstallUpdate,
+    /// Closes the toast with this id.
     CloseToast(u32),
     /// Shows an error toast.
     ShowError(LocalizedMsg),

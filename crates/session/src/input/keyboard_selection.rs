@@ -12,7 +12,7 @@ use crate::Selection;
 pub(crate) fn next_link(
     cluster: &ClusterView,
     selection: Selection,
-    back: bool,
+    backwards: bool,
 ) -> Result<Selection, LocalizedMsg> {
     let (from, current) = match selection {
         Selection::Node(node) => (Endpoint::Node(node), None),
@@ -22,7 +22,7 @@ pub(crate) fn next_link(
     };
     let nodes = (0..cluster.nodes.len() as u8).map(|id| Endpoint::Node(NodeId(id)));
     let peers: Vec<Endpoint> = nodes.filter(|peer| *peer != from).collect();
-    let to = cycle(&peers, current, back).ok_or_else(|| msg!("toast.no_link"))?;
+    let to = cycle(&peers, current, backwards).ok_or_else(|| msg!("toast.no_link"))?;
     Ok(Selection::Link(from, to))
 }
 
@@ -30,7 +30,7 @@ pub(crate) fn next_link(
 pub(crate) fn next_message(
     run: &Run,
     selection: Selection,
-    back: bool,
+    backwards: bool,
 ) -> Result<Selection, LocalizedMsg> {
     let mut in_flight = Vec::new();
     run.in_flight_messages(&mut in_flight);
@@ -42,17 +42,20 @@ pub(crate) fn next_message(
         .map(|message| message.message)
         .collect();
     let current = match selection {
-        Selection::Message(number) => Some(number),
+        Selection::Message(id) => Some(id),
         _ => None,
     };
-    let next = cycle(&messages, current, back).ok_or_else(|| msg!("toast.no_message"))?;
+    let next = cycle(&messages, current, backwards).ok_or_else(|| msg!("toast.no_message"))?;
     Ok(Selection::Message(next))
 }
 
 /// Returns the item after or before `current`, wrapping around.
-fn cycle<T: Copy + PartialEq>(items: &[T], current: Option<T>, back: bool) -> Option<T> {
+fn cycle<T: Copy + PartialEq>(items: &[T], current: Option<T>, backwards: bool) -> Option<T> {
     let len = items.len().max(1);
-    let index = match (items.iter().position(|item| Some(*item) == current), back) {
+    let index = match (
+        items.iter().position(|item| Some(*item) == current),
+        backwards,
+    ) {
         (Some(index), false) => (index + 1) % len,
         (Some(index), true) => (index + len - 1) % len,
         (None, false) => 0,

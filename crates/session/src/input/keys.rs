@@ -60,7 +60,7 @@ pub(crate) fn default_binding(
     key: &str,
     shift: bool,
     lesson: LessonState,
-    pace: SpeedControl,
+    speed_control: SpeedControl,
 ) -> Option<Intent> {
     let active = lesson.active();
     let cluster = &active.panels.cluster;
@@ -75,9 +75,9 @@ pub(crate) fn default_binding(
         "arrowleft" | "pageup" => Intent::StepBack,
         "home" => Intent::GoToStart,
         "end" => Intent::GoToEnd,
-        "[" => Intent::Speed(pace.speed.slower()),
-        "]" => Intent::Speed(pace.speed.faster()),
-        "a" => Intent::AutoSpeed(!pace.automatic),
+        "[" => Intent::Speed(speed_control.speed.slower()),
+        "]" => Intent::Speed(speed_control.speed.faster()),
+        "a" => Intent::AutoSpeed(!speed_control.automatic),
         "z" if shift => Intent::Redo,
         "z" => Intent::Undo,
         "k" => Intent::ArmTool(PendingTool::Kill),
@@ -86,8 +86,8 @@ pub(crate) fn default_binding(
         "s" => Intent::PartitionMode(!is_partitioning),
         "enter" | "x" if is_partitioning => Intent::PartitionSelection,
         "x" => Intent::ArmTool(PendingTool::Cut),
-        "n" => Intent::NextLink { back: shift },
-        "m" => Intent::NextMessage { back: shift },
+        "n" => Intent::NextLink { backwards: shift },
+        "m" => Intent::NextMessage { backwards: shift },
         "h" => Intent::ApplyActions(commands::heal_all(cluster)),
         "/" => Intent::OpenTool(Tool::Library),
         "r" => Intent::WriteNextValue,

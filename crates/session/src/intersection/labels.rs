@@ -1,4 +1,7 @@
 //! The text of the quorum intersection overlay.
+//!
+//! In the formulas, `n` is the number of nodes, `a` and `b` are the two quorum sizes, and `f` is the number
+//! of faulty nodes.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::{LocalizedMsg, MsgArg};
@@ -6,8 +9,11 @@ use quorate_core::msg;
 use quorate_core::op::{Command, Key};
 use quorate_protocols::common::quorum::Quorum;
 
-use super::trial::TrialOutcome;
+use super::trial::{OTHER_VALUE, TrialOutcome};
 use super::{QuorumPicker, QuorumSystemKind, TutorialStep};
+
+/// With more nodes, the number of quorum pairs is too large to be meaningful.
+const MAX_NODES_TO_COUNT_PAIRS: u8 = 9;
 
 /// The heading and body of the explanation card, and the caption under the picture.
 #[derive(Clone, PartialEq, Debug)]
@@ -133,8 +139,12 @@ impl QuorumPicker {
                             Some(true),
                         )
                     }
-                    Some(TrialOutcome::Votes { yes, need }) if yes.len() < need => {
-                        let votes = msg!("intersection.vote.result", yes = yes.len(), need = need);
+                    Some(TrialOutcome::Votes { yes, quorum_size }) if yes.len() < quorum_size => {
+                        let votes = msg!(
+                            "intersection.vote.result",
+                            yes = yes.len(),
+                            need = quorum_size
+                        );
                         result(
                             msg!("intersection.vote.explanation", nodes = nodes),
                             votes,
@@ -215,8 +225,7 @@ impl QuorumPicker {
         }
         let tolerated_failures = n - a.max(b);
         Some(match self.rule.is_guaranteed() {
-            // The number of quorum pairs becomes too large to be meaningful.
-            false if n > 9 => return None,
+            false if n > MAX_NODES_TO_COUNT_PAIRS => return None,
             false => {
                 let disjoint_pairs = binomial(n, a) * binomial(n - a, b);
                 msg!(
@@ -257,7 +266,7 @@ impl QuorumPicker {
                     "intersection.node_value",
                     value = Command::Write {
                         key: Key(0),
-                        value: 9
+                        value: OTHER_VALUE
                     }
                 ))
             }
@@ -281,7 +290,7 @@ impl QuorumPicker {
         let trial = self.trial.as_ref()?;
         let conflicting_write = Command::Write {
             key: Key(0),
-            value: 9,
+            value: OTHER_VALUE,
         };
         Some(match trial.outcome {
             TrialOutcome::Read(Some(value)) if self.is_revealed() => {
@@ -289,8 +298,12 @@ impl QuorumPicker {
                 msg!("intersection.node_value", value = read)
             }
             TrialOutcome::Read(_) => msg!("intersection.node_value", value = "x = ?"),
-            TrialOutcome::Votes { yes, need } if self.is_revealed() => {
-                msg!("intersection.vote_count", yes = yes.len(), need = need)
+            TrialOutcome::Votes { yes, quorum_size } if self.is_revealed() => {
+                msg!(
+                    "intersection.vote_count",
+                    yes = yes.len(),
+                    need = quorum_size
+                )
             }
             TrialOutcome::Votes { .. } => {
                 msg!("intersection.node_value", value = conflicting_write)
@@ -301,10 +314,10 @@ impl QuorumPicker {
     /// Describes what each of the two quorums requires.
     pub fn requirement_labels(&self) -> [LocalizedMsg; 2] {
         let rule = &self.rule;
-        let is_row = |lines: &[NodeSet]| {
-            lines[0]
+        let is_row = |sets: &[NodeSet]| {
+            sets[0]
                 .iter()
-                .zip(lines[0].iter().skip(1))
+                .zip(sets[0].iter().skip(1))
                 .all(|(a, b)| a.0 + 1 == b.0)
         };
         [&rule.first, &rule.second].map(|(name, quorum)| {
@@ -329,7 +342,7 @@ impl QuorumPicker {
                         total = rule.nodes - 1 + weight
                     )
                 }
-                Quorum::Sets(lines) if is_row(lines) => msg!("intersection.need.row", name = name),
+                Quorum::Sets(sets) if is_row(sets) => msg!("intersection.need.row", name = name),
                 Quorum::Sets(_) => msg!("intersection.need.column", name = name),
             }
         })

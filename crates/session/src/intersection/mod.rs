@@ -3,8 +3,9 @@
 //! The user picks two quorums and sees which nodes they share: first any three of five nodes, then
 //! any two, then under custom quorum rules, which can be those of the active run.
 
-mod groups;
+mod custom_rule;
 mod labels;
+mod picker;
 pub mod trial;
 
 use std::rc::Rc;
@@ -15,8 +16,8 @@ use quorate_core::msg;
 use quorate_protocols::view_model::ProtocolInfo;
 use quorate_sim::scenario::Scenario;
 
-pub use groups::{QuorumPicker, QuorumSystemKind, TutorialStep};
 pub use labels::CardText;
+pub use picker::{QuorumPicker, QuorumSystemKind, TutorialStep};
 
 /// The number of choices that can be undone.
 const MAX_HISTORY: usize = 100;
@@ -49,8 +50,8 @@ pub enum IntersectionIntent {
     SetNodeCount(u8),
     SetKind(QuorumSystemKind),
     SetFirstSize(u8),
-    /// Sets the number of votes of the first node.
     SetSecondSize(u8),
+    /// Sets the number of votes of the first node.
     SetWeight(u8),
 }
 
@@ -74,12 +75,12 @@ impl IntersectionOverlay {
 
     /// Starts with the protocol's quorum rule of this index.
     pub(crate) fn for_run(
-        spec: &ProtocolInfo,
+        protocol: &ProtocolInfo,
         rule: usize,
     ) -> Result<IntersectionOverlay, LocalizedMsg> {
-        let groups = QuorumPicker::from_protocol(spec, rule)
+        let picker = QuorumPicker::from_protocol(protocol, rule)
             .ok_or_else(|| msg!("intersection.no_quorums"))?;
-        Ok(IntersectionOverlay::new(groups))
+        Ok(IntersectionOverlay::new(picker))
     }
 
     pub fn picker(&self) -> &QuorumPicker {
@@ -100,19 +101,17 @@ impl IntersectionOverlay {
             IntersectionIntent::Back => {
                 self.undo();
             }
-            _ => self.record(|groups| groups.apply(intent)),
+            _ => self.record(|picker| picker.apply(intent)),
         }
     }
 
-    /// Handles a clicker, which chooses a whole group at once. Returns `false` at either end.
-    pub(crate) fn click(&mut self, forward: bool) -> bool {
-        if forward {
-            self.record(QuorumPicker::click_forward)
-        } else {
-            self.undo()
-        }
+    /// Handles the forward button of a presenter's remote control, which picks a whole quorum at once.
+    /// Returns `false` at the end of the tutorial.
+    pub(crate) fn click_forward(&mut self) -> bool {
+        self.record(QuorumPicker::click_forward)
     }
 
+    /// Applies a change so that it can be undone.
     fn record<T>(&mut self, change: impl FnOnce(&mut QuorumPicker) -> T) -> T {
         let before = self.picker.clone();
         let result = change(&mut self.picker);
@@ -125,7 +124,8 @@ impl IntersectionOverlay {
         result
     }
 
-    fn undo(&mut self) -> bool {
+    /// Undoes the last change. Returns `false` if there is none.
+    pub(crate) fn undo(&mut self) -> bool {
         let Some(before) = self.history.pop() else {
             return false;
         };
@@ -144,20 +144,20 @@ impl IntersectionOverlay {
 
     /// Maps a lower-case key to an intent.
     pub(crate) fn key_binding(&self, key: &str) -> Option<IntersectionIntent> {
-        let groups = &self.picker;
+        let picker = &self.picker;
         let node = match key {
             "escape" => return Some(IntersectionIntent::Close),
-            " " if groups.is_complete() => {
-                return Some(IntersectionIntent::Separate(!groups.is_separated()));
+            " " if picker.is_complete() => {
+                return Some(IntersectionIntent::Separate(!picker.is_separated()));
             }
             "arrowright" | "pagedown" => return Some(IntersectionIntent::Forward),
             "arrowleft" | "pageup" => return Some(IntersectionIntent::Back),
             _ => match key.as_bytes() {
                 [digit @ b'1'..=b'9'] => digit - b'1',
-                [letter @ b'a'..=b'i'] if groups.run_rule.is_none() => letter - b'a',
+                [letter @ b'a'..=b'i'] if picker.run_rule.is_none() => letter - b'a',
                 _ => return None,
             },
         };
-        (node < groups.rule.nodes).then_some(IntersectionIntent::ToggleNode(NodeId(node)))
+        (node < picker.rule.nodes).then_some(IntersectionIntent::ToggleNode(NodeId(node)))
     }
 }

@@ -23,6 +23,11 @@ pub(crate) fn write_quorum() -> NodeSet {
 
 const NODE_COUNT: u8 = 5;
 
+/// The value that the write quorum accepts.
+const QUORUM_VALUE: u32 = 7;
+/// The stale value in the register run, and the conflicting one in the voting run.
+pub(super) const OTHER_VALUE: u32 = 9;
+
 /// Time of the write of x = 9 to all nodes (register run only).
 const INITIAL_WRITE_TIME: Micros = Micros::from_millis(60);
 /// Time of the write of x = 7 to the first three nodes.
@@ -46,7 +51,11 @@ pub struct Trial {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum TrialOutcome {
     Read(Option<u32>),
-    Votes { yes: NodeSet, need: u8 },
+    /// The nodes that voted for the conflicting value, and the number of votes it needed.
+    Votes {
+        yes: NodeSet,
+        quorum_size: u8,
+    },
 }
 
 impl Trial {
@@ -76,9 +85,9 @@ impl Trial {
             }
             _ => {
                 let tally = run.cluster_view().summary.tally;
-                let (yes, need) =
+                let (yes, quorum_size) =
                     tally.map_or((NodeSet::EMPTY, 0), |tally| (tally.yes, tally.quorum_size));
-                TrialOutcome::Votes { yes, need }
+                TrialOutcome::Votes { yes, quorum_size }
             }
         };
         Trial {
@@ -96,7 +105,7 @@ pub(crate) fn go_to_request(run: &mut Run) {
 }
 
 fn scenario(step: TutorialStep, quorum: NodeSet) -> Scenario {
-    let (protocol, params) = match step {
+    let (protocol, mut params) = match step {
         TutorialStep::Read => ("register", Params::new()),
         _ => {
             let mode = ParamValue::Text("leaderless".to_owned());
@@ -104,7 +113,6 @@ fn scenario(step: TutorialStep, quorum: NodeSet) -> Scenario {
         }
     };
     let nodes = ParamValue::Number(NODE_COUNT.into());
-    let mut params = params;
     params.insert("nodes".to_owned(), nodes);
     let request = |client, node, command| Action::Request {
         client: ClientId(client),
@@ -118,17 +126,26 @@ fn scenario(step: TutorialStep, quorum: NodeSet) -> Scenario {
     let coordinator = stale_node.or(quorum.iter().next()).unwrap_or(NodeId(0));
     let final_command = match step {
         TutorialStep::Read => read,
-        _ => write(9),
+        _ => write(OTHER_VALUE),
     };
     let mut plan = vec![
         (QUORUM_WRITE_TIME, Action::Partition(write_quorum())),
-        (QUORUM_WRITE_TIME, request(0, NodeId(0), write(7))),
+        (
+            QUORUM_WRITE_TIME,
+            request(0, NodeId(0), write(QUORUM_VALUE)),
+        ),
         (REQUEST_TIME, Action::HealAll),
         (REQUEST_TIME, Action::Partition(quorum)),
         (REQUEST_TIME, request(1, coordinator, final_command)),
     ];
     if step == TutorialStep::Read {
-        plan.insert(0, (INITIAL_WRITE_TIME, request(0, NodeId(0), write(9))));
+        plan.insert(
+            0,
+            (
+                INITIAL_WRITE_TIME,
+                request(0, NodeId(0), write(OTHER_VALUE)),
+            ),
+        );
     }
     Scenario {
         version: VERSION,
@@ -158,8 +175,8 @@ mod tests {
 
     /// Returns all sets of three nodes.
     fn all_triples() -> impl Iterator<Item = NodeSet> {
-        let groups = (0u32..1 << NODE_COUNT).filter(|bits| bits.count_ones() == 3);
-        groups.map(|bits| {
+        let bit_masks = (0u32..1 << NODE_COUNT).filter(|bits| bits.count_ones() == 3);
+        bit_masks.map(|bits| {
             let members = (0..NODE_COUNT).filter(|node| bits >> node & 1 == 1);
             members.map(NodeId).collect()
         })
@@ -169,7 +186,11 @@ mod tests {
     fn every_read_quorum_returns_latest_value() {
         for quorum in all_triples() {
             let trial = Trial::simulate(TutorialStep::Read, quorum);
-            assert_eq!(trial.outcome, TrialOutcome::Read(Some(7)), "{quorum:?}");
+            assert_eq!(
+                trial.outcome,
+                TrialOutcome::Read(Some(QUORUM_VALUE)),
+                "{quorum:?}"
+            );
         }
     }
 
@@ -180,7 +201,10 @@ mod tests {
             let yes = quorum.difference(write_quorum());
             assert_eq!(
                 trial.outcome,
-                TrialOutcome::Votes { yes, need: 3 },
+                TrialOutcome::Votes {
+                    yes,
+                    quorum_size: 3
+                },
                 "{quorum:?}"
             );
         }

@@ -24,6 +24,8 @@ const FRAME_BUDGET_MS: f64 = 6.0;
 const MAX_SPEED_STEPS: usize = 8;
 /// Real time within which playback reaches the next caption or the answer to a question.
 const MAX_WAIT_MS: f64 = 7_000.0;
+/// Frames slower than this do not make up for lost time when hurrying to a caption or an answer.
+const SLOW_FRAME_MS: f64 = 50.0;
 
 /// The part of a run between two captions.
 #[derive(Clone, Copy, PartialEq)]
@@ -43,22 +45,22 @@ pub(crate) struct PlaybackLimits {
 
 #[derive(Default)]
 pub(crate) struct Playback {
-    pace: SpeedControl,
+    speed_control: SpeedControl,
     /// When the panels were last updated.
     refreshed_at_ms: f64,
 }
 
 impl Playback {
-    pub(crate) fn pace(&self) -> SpeedControl {
-        self.pace
+    pub(crate) fn speed_control(&self) -> SpeedControl {
+        self.speed_control
     }
 
     pub(crate) fn set_speed(&mut self, speed: Speed) {
-        self.pace.speed = speed;
+        self.speed_control.speed = speed;
     }
 
     pub(crate) fn set_automatic(&mut self, automatic: bool) {
-        self.pace.automatic = automatic;
+        self.speed_control.automatic = automatic;
     }
 
     /// Advances simulated time by one frame of `frame_ms` real milliseconds.
@@ -75,7 +77,8 @@ impl Playback {
             .segment
             .map(|segment| segment.to.saturating_sub(segment.from));
         let wait_duration = segment_length.or(limits.time_to_answer).unwrap_or_default();
-        let min_step = Micros((wait_duration.0 as f64 * frame_ms.min(50.0) / MAX_WAIT_MS) as u64);
+        let min_step =
+            Micros((wait_duration.0 as f64 * frame_ms.min(SLOW_FRAME_MS) / MAX_WAIT_MS) as u64);
         let factor = active
             .counterexample()
             .map_or(1.0, |replay| replay.speed_factor(active.now()));
@@ -95,7 +98,7 @@ impl Playback {
                 has_foreground_traffic,
                 has_traffic,
             };
-            let target = self.pace.target(frame_ms * factor, activity);
+            let target = self.speed_control.next_time(frame_ms * factor, activity);
             let target = target.max(run.position().at.saturating_add(min_step));
             let target = stop.map_or(target, |stop| target.min(stop));
             // Go event by event, so that the budget can interrupt a burst.
@@ -108,7 +111,7 @@ impl Playback {
                 break;
             }
             run.advance_to(target);
-            if self.pace.speed != Speed::Max {
+            if self.speed_control.speed != Speed::Max {
                 break;
             }
         }
@@ -117,7 +120,7 @@ impl Playback {
 
     /// Returns `true` if the panels may be updated again.
     pub(crate) fn is_refresh_due(&self, now_ms: f64) -> bool {
-        let interval_ms = match self.pace.speed {
+        let interval_ms = match self.speed_control.speed {
             Speed::Max => MAX_SPEED_PANEL_INTERVAL_MS,
             _ => PANEL_INTERVAL_MS,
         };
@@ -139,7 +142,7 @@ impl Playback {
         is_due
     }
 
-    /// Starts a moment of slow motion if something was decided since `before`.
+    /// Starts a short period of slow motion if something was decided since `before`.
     pub(crate) fn highlight_decision(&mut self, active: &ActiveRun, before: &PanelData) {
         let panels = &active.panels;
         let kind = panels.cluster.summary.status.kind;
@@ -154,8 +157,8 @@ impl Playback {
         });
         // Under continuous load a single decision is not worth a closer look.
         let is_under_load = active.base.clients.request_interval.is_some();
-        if (decided || status_changed) && !is_under_load && self.pace.speed <= Speed::One {
-            self.pace.start_slow_motion();
+        if (decided || status_changed) && !is_under_load && self.speed_control.speed <= Speed::One {
+            self.speed_control.start_slow_motion();
         }
     }
 }
@@ -179,9 +182,9 @@ pub(crate) fn pause_at_violation(active: &mut ActiveRun, before: &PanelData) {
     };
     let (violated_at, now) = (first.violated_at, active.panels.position);
     active.playing = false;
-    let is_past = |moment: &RunPosition| (moment.at, moment.step) < (now.at, now.step);
-    if let Some(moment) = violated_at.filter(is_past) {
-        active.run.seek_to_violation(moment);
+    let is_past = |position: &RunPosition| (position.at, position.step) < (now.at, now.step);
+    if let Some(position) = violated_at.filter(is_past) {
+        active.run.seek_to_violation(position);
         active.rebuild_panels(None);
     }
 }

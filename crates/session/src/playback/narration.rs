@@ -1,6 +1,8 @@
 //! Captions, and the stops that a clicker moves between.
 //!
-//! Captions come from the scenario file or the lecture. Without those, they are generated from the run.
+//! A *clicker* is a presenter's remote control, and a *stop* is a time at which the caption changes.
+//! Captions come from the scenario file or the lecture. Without those, they are generated
+//! from the run.
 
 use std::cell::Cell;
 use std::rc::Rc;
@@ -17,19 +19,19 @@ use crate::course::lesson::LessonState;
 use crate::{LearnIntent, View};
 
 /// How long narration continues after the last action.
-const TAIL: Micros = Micros::from_millis(2_000);
+const NARRATION_TAIL: Micros = Micros::from_millis(2_000);
 
 /// Generated captions, which are expensive because they replay the scenario.
 #[derive(Default)]
-pub(crate) struct StopCache(Cell<Option<CachedStops>>);
+pub(crate) struct CaptionCache(Cell<Option<CachedCaptions>>);
 
-struct CachedStops {
-    /// The branch and the length of its plan.
+struct CachedCaptions {
+    /// The branch and the number of actions in its schedule.
     key: (BranchId, usize),
     captions: Rc<[Caption]>,
 }
 
-impl StopCache {
+impl CaptionCache {
     fn get_or_insert_with(
         &self,
         key: (BranchId, usize),
@@ -37,7 +39,7 @@ impl StopCache {
     ) -> Rc<[Caption]> {
         let cached = self.0.take().filter(|cached| cached.key == key);
         let captions = cached.map_or_else(generate, |cached| cached.captions);
-        self.0.set(Some(CachedStops {
+        self.0.set(Some(CachedCaptions {
             key,
             captions: captions.clone(),
         }));
@@ -48,7 +50,7 @@ impl StopCache {
 /// Where a clicker press leads within a run.
 pub(crate) enum ClickerStop {
     Caption(Micros),
-    /// Back to the run from which the detour started.
+    /// Back to the presented run from a [`Detour`](crate::active_run::mode::Detour).
     LeaveDetour,
     /// There are no more captions.
     End,
@@ -191,7 +193,9 @@ impl<'a> Narration<'a> {
     fn generated(self) -> Rc<[Caption]> {
         let active = self.lesson.active();
         let key = (active.run().current_branch_id(), active.run().plan().len());
-        active.stops.get_or_insert_with(key, || self.generate())
+        active
+            .caption_cache
+            .get_or_insert_with(key, || self.generate())
     }
 
     fn generate(self) -> Rc<[Caption]> {
@@ -199,14 +203,14 @@ impl<'a> Narration<'a> {
         let scenario = active.run().scenario();
         let expect = active.file().and_then(|file| file.expect.as_ref());
         let until = expect.map(|expect| expect.until);
-        let until = until.or_else(|| self.presets.find_by_scenario(&active.base)?.until);
+        let until = until.or_else(|| self.presets.find_by_scenario(&active.base)?.narration_end);
         let last_action = scenario.plan.last().map_or(Micros::ZERO, |last| last.at);
         let until = if active.is_modified() {
             until
                 .unwrap_or_default()
-                .max(last_action.saturating_add(TAIL))
+                .max(last_action.saturating_add(NARRATION_TAIL))
         } else {
-            until.unwrap_or(last_action.saturating_add(TAIL))
+            until.unwrap_or(last_action.saturating_add(NARRATION_TAIL))
         };
         let stops = quorate_run::narrate(&scenario, until, active.is_modified());
         let mut captions: Vec<Caption> = stops.iter().map(caption_for).collect();
@@ -223,7 +227,11 @@ impl<'a> Narration<'a> {
             Some(file) => file.description.as_ref(),
             None => {
                 let preset = self.presets.find_by_scenario(&active.base);
-                Some(&preset.filter(|preset| preset.until.is_some())?.description)
+                Some(
+                    &preset
+                        .filter(|preset| preset.narration_end.is_some())?
+                        .description,
+                )
             }
         };
         description.filter(|description| !active.is_modified() && !description.en.is_empty())

@@ -3,10 +3,14 @@
 use crate::course::lesson::LessonState;
 use crate::{Intent, LearnIntent, View};
 
+/// Slide numbers have at most two digits. A third digit clears the number.
+const MAX_TYPED_SLIDE: usize = 99;
+
+/// State of the projector view that does not belong to the run.
 #[derive(Default)]
 pub struct Presentation {
     blacked_out: bool,
-    closing: bool,
+    shows_closing_slide: bool,
     typed_slide: Option<usize>,
 }
 
@@ -18,7 +22,7 @@ impl Presentation {
 
     /// Returns `true` if the lecture is over and its summary is shown.
     pub fn is_closing(&self) -> bool {
-        self.closing
+        self.shows_closing_slide
     }
 
     /// The slide number typed so far, counted from 1.
@@ -30,22 +34,22 @@ impl Presentation {
         self.blacked_out = blacked_out;
     }
 
-    pub(crate) fn set_closing(&mut self, closing: bool) {
-        self.closing = closing;
+    pub(crate) fn set_closing(&mut self, shows_closing_slide: bool) {
+        self.shows_closing_slide = shows_closing_slide;
     }
 
     pub(crate) fn type_digit(&mut self, digit: usize) {
         let number = self.typed_slide.unwrap_or_default() * 10 + digit;
-        self.typed_slide = Some(number).filter(|number| (1..100).contains(number));
+        self.typed_slide = Some(number).filter(|number| (1..=MAX_TYPED_SLIDE).contains(number));
     }
 
     pub(crate) fn start_slide(&mut self) {
         self.typed_slide = None;
-        self.closing = false;
+        self.shows_closing_slide = false;
     }
 
-    /// Maps a lower-case key to an intent. Clickers also send Escape and F5, so neither ends the
-    /// presentation.
+    /// Maps a lower-case key to an intent. Presenters' remote controls also send Escape and F5, so
+    /// neither ends the presentation.
     pub(crate) fn key_binding(
         &self,
         key: &str,

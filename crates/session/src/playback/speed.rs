@@ -123,44 +123,44 @@ impl SpeedControl {
     }
 
     /// Returns the simulated time to advance to after a frame of `frame_ms` real milliseconds.
-    pub(crate) fn target(&mut self, frame_ms: f64, scenery: Activity) -> Micros {
+    pub(crate) fn next_time(&mut self, frame_ms: f64, activity: Activity) -> Micros {
         let frame_ms = frame_ms.clamp(0.0, MAX_FRAME_MS);
         let is_slow_motion = self.slow_motion_ms > 0.0;
         self.slow_motion_ms = (self.slow_motion_ms - frame_ms).max(0.0);
         if self.speed == Speed::Max {
-            return scenery.now.saturating_add(Micros(MAX_SPEED_STEP_MICROS));
+            return activity.now.saturating_add(Micros(MAX_SPEED_STEP_MICROS));
         }
         let base_step = BASE_RATE * self.speed.factor() * frame_ms;
         if !self.automatic {
-            return scenery.now.saturating_add(Micros(base_step as u64));
+            return activity.now.saturating_add(Micros(base_step as u64));
         }
-        if scenery.has_foreground_traffic {
+        if activity.has_foreground_traffic {
             let step = if is_slow_motion {
                 base_step * DECISION_FACTOR
             } else {
                 base_step
             };
-            return scenery.now.saturating_add(Micros(step as u64));
+            return activity.now.saturating_add(Micros(step as u64));
         }
-        let Some(next) = scenery.next_event else {
+        let Some(next) = activity.next_event else {
             // No events are pending, so time stops until the user acts.
-            return scenery.now;
+            return activity.now;
         };
         if is_slow_motion {
             return next.min(
-                scenery
+                activity
                     .now
                     .saturating_add(Micros((base_step * DECISION_FACTOR) as u64)),
             );
         }
-        let step = if scenery.has_traffic {
+        let step = if activity.has_traffic {
             base_step * BACKGROUND_FACTOR
         } else {
-            let gap = next.saturating_sub(scenery.now).0 as f64;
+            let gap = next.saturating_sub(activity.now).0 as f64;
             base_step + gap * (1.0 - libm::exp(-frame_ms * LN_2 / IDLE_HALF_LIFE_MS))
         };
         // Stop at the next event: it may send a message that should be seen from the start.
-        next.min(scenery.now.saturating_add(Micros(step as u64)))
+        next.min(activity.now.saturating_add(Micros(step as u64)))
     }
 }
 
@@ -168,58 +168,69 @@ impl SpeedControl {
 mod tests {
     use super::*;
 
-    fn activity(next_event: Option<u64>, has_foreground_traffic: bool) -> Activity {
+    fn idle_network(next_event_ms: Option<u64>) -> Activity {
         Activity {
             now: Micros::ZERO,
-            next_event: next_event.map(Micros::from_millis),
-            has_foreground_traffic,
-            has_traffic: has_foreground_traffic,
+            next_event: next_event_ms.map(Micros::from_millis),
+            has_foreground_traffic: false,
+            has_traffic: false,
+        }
+    }
+
+    fn busy_network(next_event_ms: u64) -> Activity {
+        Activity {
+            has_foreground_traffic: true,
+            has_traffic: true,
+            ..idle_network(Some(next_event_ms))
         }
     }
 
     #[test]
     fn one_real_second_covers_45_simulated_ms() {
-        let mut pace = SpeedControl::default();
-        let mut current = activity(Some(500), true);
+        let mut control = SpeedControl::default();
+        let mut activity = busy_network(500);
         for _ in 0..60 {
-            current.now = pace.target(1_000.0 / 60.0, current);
+            activity.now = control.next_time(1_000.0 / 60.0, activity);
         }
-        assert!(current.now.0.abs_diff(45_000) < 100, "{:?}", current.now);
+        assert!(activity.now.0.abs_diff(45_000) < 100, "{:?}", activity.now);
     }
 
     #[test]
     fn idle_period_is_skipped_up_to_next_event() {
-        let mut pace = SpeedControl::default();
-        let mut current = activity(Some(1_500), false);
+        let mut control = SpeedControl::default();
+        let mut activity = idle_network(Some(1_500));
         for _ in 0..120 {
-            current.now = pace.target(1_000.0 / 60.0, current);
+            activity.now = control.next_time(1_000.0 / 60.0, activity);
         }
-        assert_eq!(current.now, Micros::from_millis(1_500));
+        assert_eq!(activity.now, Micros::from_millis(1_500));
     }
 
     #[test]
     fn time_stops_without_events_only_in_automatic_mode() {
-        let mut pace = SpeedControl::default();
-        assert_eq!(pace.target(16.0, activity(None, false)), Micros::ZERO);
-        pace.automatic = false;
-        assert_eq!(pace.target(16.0, activity(None, false)), Micros(720));
+        let mut control = SpeedControl::default();
+        assert_eq!(control.next_time(16.0, idle_network(None)), Micros::ZERO);
+        control.automatic = false;
+        assert_eq!(
+            control.next_time(16.0, idle_network(None)),
+            Micros(16 * BASE_RATE as u64)
+        );
     }
 
     #[test]
     fn long_frame_is_clamped() {
-        let mut pace = SpeedControl::default();
-        let target = pace.target(3_600_000.0, activity(Some(5_000), true));
-        assert_eq!(target, Micros(4_500));
+        let mut control = SpeedControl::default();
+        let time = control.next_time(3_600_000.0, busy_network(5_000));
+        assert_eq!(time, Micros((MAX_FRAME_MS * BASE_RATE) as u64));
     }
 
     #[test]
     fn decision_slows_playback_temporarily() {
-        let mut pace = SpeedControl::default();
-        pace.start_slow_motion();
-        let slow = pace.target(16.0, activity(Some(500), true));
+        let mut control = SpeedControl::default();
+        control.start_slow_motion();
+        let slow = control.next_time(16.0, busy_network(500));
         for _ in 0..60 {
-            pace.target(16.0, activity(Some(500), true));
+            control.next_time(16.0, busy_network(500));
         }
-        assert!(slow < pace.target(16.0, activity(Some(500), true)));
+        assert!(slow < control.next_time(16.0, busy_network(500)));
     }
 }

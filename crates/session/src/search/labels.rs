@@ -113,13 +113,18 @@ pub fn format_budget_kinds(selected: &[BudgetKind], lang: Lang) -> String {
 }
 
 /// Returns the name of a property. Workers report only its id.
-pub fn property_name(spec: &ProtocolInfo, id: PropertyId) -> LocalizedMsg {
-    let property = spec.properties.iter().find(|property| property.id == id);
+pub fn property_name(protocol: &ProtocolInfo, id: PropertyId) -> LocalizedMsg {
+    let property = protocol
+        .properties
+        .iter()
+        .find(|property| property.id == id);
     LocalizedMsg::from(property.map_or(key!("event.evicted"), |property| property.name))
 }
 
-pub fn format_properties(spec: &ProtocolInfo, ids: &[PropertyId], lang: Lang) -> String {
-    let items = ids.iter().map(|id| render(&property_name(spec, *id), lang));
+pub fn format_properties(protocol: &ProtocolInfo, ids: &[PropertyId], lang: Lang) -> String {
+    let items = ids
+        .iter()
+        .map(|id| render(&property_name(protocol, *id), lang));
     join_list(&items.collect::<Vec<_>>(), lang)
 }
 

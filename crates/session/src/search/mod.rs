@@ -1,8 +1,11 @@
 //! Counterexample search. The model checker runs in workers; this module tracks their progress.
+//!
+//! A search is limited by its *bounds*: a budget for each kind of fault, and limits on states and memory.
+//! A counterexample's *symptom* is the violation that appears when it is replayed.
 
 pub mod labels;
 mod persist;
-mod playback;
+mod replay;
 pub mod state;
 mod verify_program;
 
@@ -16,10 +19,13 @@ use quorate_run::search::{MEGABYTE, SearchJob, Symptom};
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
 
 use crate::{BrowserEffect, Storage, ToastKind};
-pub use playback::CounterexampleReplay;
+pub use replay::CounterexampleReplay;
 use state::{SearchState, SearchStatus};
 pub use verify_program::Verification;
 use verify_program::WorkerResult;
+
+/// The number of the worker that runs a single search. Only program verification uses several.
+const SEARCH_WORKER: usize = 0;
 
 /// A command from the user, or a message from a worker.
 #[derive(Clone, PartialEq, Debug)]
@@ -28,6 +34,7 @@ pub enum SearchIntent {
     Close,
     /// Sets the budget for one kind of fault.
     SetBudget(BudgetKind, u8),
+    /// Sets the number of client requests that the model checker may add.
     SetRequests(u8),
     CheckLiveness(bool),
     SetMaxStates(u32),
@@ -95,10 +102,10 @@ impl SearchController {
 
     /// Returns `true` if the current branch of `run` is the one being searched.
     pub fn targets(&self, run: &Run) -> bool {
-        let subject = self.state.target.as_ref();
-        subject.is_some_and(|subject| {
+        let target = self.state.target.as_ref();
+        target.is_some_and(|target| {
             run.scenario()
-                .is_same_until(subject.job.from, &subject.scenario)
+                .is_same_until(target.job.from, &target.scenario)
         })
     }
 
@@ -167,11 +174,11 @@ impl SearchController {
             SearchIntent::Retry { lower_limits } => self.start(lower_limits, effects),
             SearchIntent::Pause => {
                 state.status = SearchStatus::Paused;
-                effects.push(BrowserEffect::PostToWorker(0, ToWorker::Pause));
+                effects.push(BrowserEffect::PostToWorker(SEARCH_WORKER, ToWorker::Pause));
             }
             SearchIntent::Resume => {
                 state.resume();
-                effects.push(BrowserEffect::PostToWorker(0, ToWorker::Resume));
+                effects.push(BrowserEffect::PostToWorker(SEARCH_WORKER, ToWorker::Resume));
             }
             SearchIntent::Stop if is_verifying => {
                 self.end_workers(effects);
@@ -182,7 +189,9 @@ impl SearchController {
                 state.status = SearchStatus::Configuring;
                 self.end_workers(effects);
             }
-            SearchIntent::Stop => effects.push(BrowserEffect::PostToWorker(0, ToWorker::Stop)),
+            SearchIntent::Stop => {
+                effects.push(BrowserEffect::PostToWorker(SEARCH_WORKER, ToWorker::Stop))
+            }
             SearchIntent::Open
             | SearchIntent::Close
             | SearchIntent::VerifyProgram
@@ -196,7 +205,7 @@ impl SearchController {
     fn start(&mut self, lower_limits: bool, effects: &mut Vec<BrowserEffect>) {
         self.end_workers(effects);
         self.pending = self.state_mut().start(lower_limits);
-        effects.push(BrowserEffect::StartWorker(0));
+        effects.push(BrowserEffect::StartWorker(SEARCH_WORKER));
     }
 
     /// Terminates all workers, which frees their memory.
@@ -222,7 +231,7 @@ impl SearchController {
         if message == FromWorker::Ready
             && let Some(pending) = self.pending.take()
         {
-            effects.push(BrowserEffect::PostToWorker(0, pending));
+            effects.push(BrowserEffect::PostToWorker(SEARCH_WORKER, pending));
         }
         let is_progress = matches!(message, FromWorker::Progress(..));
         let notice = self.state.toast_for(&message);
@@ -283,8 +292,8 @@ impl SearchController {
     }
 
     /// Records that the program fails the task's own run, so that no search is needed.
-    pub(crate) fn fail_verification(&mut self, outcome: Grade) {
-        self.verification = Verification::failed_run(outcome);
+    pub(crate) fn fail_verification(&mut self, grade: Grade) {
+        self.verification = Verification::failed_run(grade);
     }
 
     /// Discards verification results, because the program or the run has changed.

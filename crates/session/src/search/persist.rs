@@ -24,7 +24,7 @@ struct SavedSearch {
 
 /// Saves the search and its results so far. Does nothing if it has not started.
 pub(crate) fn save(state: &SearchState, storage: &dyn Storage) {
-    let Some(subject) = &state.target else {
+    let Some(target) = &state.target else {
         return;
     };
     if state.status == SearchStatus::Configuring {
@@ -32,7 +32,7 @@ pub(crate) fn save(state: &SearchState, storage: &dyn Storage) {
     }
     let bytes = to_bytes(&SavedSearch {
         version: FORMAT_VERSION,
-        job: subject.job.clone(),
+        job: target.job.clone(),
         counterexamples: state.counterexamples.to_vec(),
         coverage: state.coverage.clone(),
     });

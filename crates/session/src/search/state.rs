@@ -18,6 +18,11 @@ use crate::toast::ToastKind;
 
 /// Retrying with lower limits divides the state and memory limits by this.
 const LIMIT_DIVISOR: u32 = 3;
+const MIN_STATE_LIMIT: u32 = 1_000;
+const MIN_MEMORY_LIMIT: u64 = 32 * MEGABYTE;
+
+/// The weight of the latest sample in the moving average of the search speed.
+const SAMPLE_WEIGHT: f64 = 0.4;
 
 #[derive(Clone, PartialEq, Debug)]
 pub enum SearchStatus {
@@ -112,10 +117,10 @@ impl SearchState {
         from: Micros,
         branch: BranchId,
     ) -> Result<(), LocalizedMsg> {
-        let spec = protocol_info(&scenario).map_err(|error| error.into_message())?;
+        let protocol = protocol_info(&scenario).map_err(|error| error.into_message())?;
         let mut job = SearchJob::for_scenario(&scenario, from)?;
         let previous = self.target.take().filter(|_| self.has_custom_bounds);
-        if let Some(previous) = previous.filter(|previous| previous.protocol.id == spec.id) {
+        if let Some(previous) = previous.filter(|previous| previous.protocol.id == protocol.id) {
             job = SearchJob {
                 link: job.link,
                 from,
@@ -126,7 +131,7 @@ impl SearchState {
             target: Some(SearchTarget {
                 job,
                 scenario: Rc::new(scenario),
-                protocol: Rc::new(spec),
+                protocol: Rc::new(protocol),
                 branch,
             }),
             has_custom_bounds: self.has_custom_bounds,
@@ -145,7 +150,7 @@ impl SearchState {
         let Ok(scenario) = job.scenario() else {
             return;
         };
-        let Ok(spec) = protocol_info(&scenario) else {
+        let Ok(protocol) = protocol_info(&scenario) else {
             return;
         };
         self.status = match coverage {
@@ -155,7 +160,7 @@ impl SearchState {
         self.target = Some(SearchTarget {
             job,
             scenario: Rc::new(scenario),
-            protocol: Rc::new(spec),
+            protocol: Rc::new(protocol),
             branch: BranchId::default(),
         });
         self.counterexamples = Rc::new(counterexamples);
@@ -178,8 +183,8 @@ impl SearchState {
     pub(crate) fn start(&mut self, lower_limits: bool) -> Option<ToWorker> {
         let job = &mut self.target.as_mut()?.job;
         if lower_limits {
-            job.max_states = (job.max_states / LIMIT_DIVISOR).max(1_000);
-            job.max_bytes = (job.max_bytes / u64::from(LIMIT_DIVISOR)).max(32 * MEGABYTE);
+            job.max_states = (job.max_states / LIMIT_DIVISOR).max(MIN_STATE_LIMIT);
+            job.max_bytes = (job.max_bytes / u64::from(LIMIT_DIVISOR)).max(MIN_MEMORY_LIMIT);
         }
         let job = job.clone();
         self.status = SearchStatus::Starting;
@@ -249,7 +254,8 @@ impl SearchState {
             let current_rate =
                 states.saturating_sub(previous_states) as f64 * 1_000.0 / (now_ms - previous_ms);
             let average = self.states_per_second.map_or(current_rate, f64::from);
-            self.states_per_second = Some((0.6 * average + 0.4 * current_rate) as u32);
+            self.states_per_second =
+                Some((average + SAMPLE_WEIGHT * (current_rate - average)) as u32);
         }
         self.last_sample = Some((now_ms, states));
     }
@@ -282,7 +288,7 @@ mod tests {
 
     use super::*;
 
-    fn configure() -> SearchState {
+    fn configured_search() -> SearchState {
         let mut state = SearchState::default();
         let scenario = catalog::default_scenario();
         state
@@ -309,7 +315,7 @@ mod tests {
 
     #[test]
     fn custom_bounds_carry_over_only_for_same_protocol() {
-        let mut state = configure();
+        let mut state = configured_search();
         state.edit_bounds(|job| job.budgets = job.budgets.with(BudgetKind::Kill, 3));
         let mut reconfigure = |scenario| {
             state
@@ -330,15 +336,15 @@ mod tests {
 
     #[test]
     fn inapplicable_budgets_are_not_offered() {
-        let state = configure();
-        let offers = state.applicable_budgets();
-        assert!(offers.contains(&BudgetKind::Kill));
-        assert!(!offers.contains(&BudgetKind::Admin) && !offers.contains(&BudgetKind::Tick));
+        let state = configured_search();
+        let budgets = state.applicable_budgets();
+        assert!(budgets.contains(&BudgetKind::Kill));
+        assert!(!budgets.contains(&BudgetKind::Admin) && !budgets.contains(&BudgetKind::Tick));
     }
 
     #[test]
     fn running_search_measures_speed_and_locks_bounds() {
-        let mut state = configure();
+        let mut state = configured_search();
         assert!(matches!(state.start(false), Some(ToWorker::StartSearch(_))));
         assert_eq!(state.status, SearchStatus::Starting);
         assert!(!state.on_worker_message(FromWorker::Ready, 0.0));
@@ -366,7 +372,7 @@ mod tests {
 
     #[test]
     fn worker_crash_is_distinguished_from_load_failure() {
-        let mut state = configure();
+        let mut state = configured_search();
         state.start(false);
         state.fail("404".to_owned());
         let load_failure = WorkerFailure {

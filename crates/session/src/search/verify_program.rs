@@ -1,4 +1,6 @@
 //! Verification of the user's program: several searches in parallel, until one finds a counterexample.
+//!
+//! A counterexample's *symptom* is the violation that appears when it is replayed.
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
@@ -15,8 +17,8 @@ pub struct Verification {
     phase: Phase,
     /// One entry per search. A worker's number is its index here.
     searches: Vec<JobProgress>,
-    started: usize,
-    ended: usize,
+    started_count: usize,
+    ended_count: usize,
     /// A worker failed or the user stopped the search, so finding nothing proves nothing.
     incomplete: bool,
 }
@@ -67,8 +69,8 @@ impl Verification {
         }
     }
 
-    pub(super) fn failed_run(outcome: Grade) -> Verification {
-        Verification::in_phase(Phase::FailedRun(outcome))
+    pub(super) fn failed_run(grade: Grade) -> Verification {
+        Verification::in_phase(Phase::FailedRun(grade))
     }
 
     pub(super) fn refuted(symptom: Option<Symptom>) -> Verification {
@@ -86,11 +88,11 @@ impl Verification {
         effects: &mut Vec<BrowserEffect>,
     ) -> bool {
         let total = self.searches.len();
-        while self.started < total.min(self.ended + max_workers) {
-            effects.push(BrowserEffect::StartWorker(self.started));
-            self.started += 1;
+        while self.started_count < total.min(self.ended_count + max_workers) {
+            effects.push(BrowserEffect::StartWorker(self.started_count));
+            self.started_count += 1;
         }
-        if self.ended < total {
+        if self.ended_count < total {
             return false;
         }
         self.phase = Phase::NothingFound;
@@ -126,7 +128,7 @@ impl Verification {
             FromWorker::Done(coverage) => *states = coverage.states(),
             FromWorker::Failed(_) => self.incomplete = true,
         }
-        self.ended += 1;
+        self.ended_count += 1;
         effects.push(BrowserEffect::TerminateWorker(worker));
         Some(WorkerResult::Ended)
     }
@@ -142,7 +144,7 @@ impl Verification {
     /// Returns the program line that caused the failure.
     pub fn faulty_line(&self, active: &ActiveRun) -> Option<u32> {
         match &self.phase {
-            Phase::FailedRun(outcome) => outcome.line(),
+            Phase::FailedRun(grade) => grade.line(),
             _ => self.symptom(active.panels.position.at)?.line,
         }
     }
@@ -153,7 +155,7 @@ impl Verification {
         let states = states.as_str();
         Some(match &self.phase {
             Phase::Idle => return None,
-            Phase::FailedRun(outcome) => outcome.reason()?,
+            Phase::FailedRun(grade) => grade.reason()?,
             Phase::Searching => msg!("editor.searching", states = states),
             Phase::Refuted(_) => match self.symptom(active.panels.position.at) {
                 Some(symptom) => symptom.reason.clone(),

@@ -1,4 +1,7 @@
 //! Navigation through views, lessons, lectures and tasks.
+//!
+//! A *clicker* is a presenter's remote control with a forward and a back button. It moves between *stops*,
+//! the times at which the caption changes.
 
 use std::rc::Rc;
 
@@ -14,6 +17,7 @@ use crate::course::lesson::open_step;
 use crate::course::position::{Answer, CoursePosition};
 use crate::course::task::{TaskAttempt, TaskIntent};
 use crate::course::{challenge, lecture, progress, review_quiz};
+use crate::intersection::IntersectionOverlay;
 use crate::playback::Segment;
 use crate::playback::narration::ClickerStop;
 use crate::search::SearchIntent;
@@ -77,7 +81,7 @@ impl Session {
             LearnIntent::Next => self.go_to_step(position.next()),
             LearnIntent::Forward => self.click_forward(),
             LearnIntent::Back => self.click_back(),
-            LearnIntent::NextCaption => self.go_to_stop(true),
+            LearnIntent::NextCaption => self.go_to_next_stop(),
             LearnIntent::GoTo(step) => self.go_to_step(CoursePosition::at(step)),
             LearnIntent::GoToSlide(index) => {
                 self.modal.close(Modal::SlideList);
@@ -116,19 +120,19 @@ impl Session {
         if self.presentation.is_closing() {
             self.on_learn(LearnIntent::Next);
         } else if self.active_run.intersection.is_some() {
-            if !self.click_in_intersection(true) {
+            if !self.click_in_intersection(IntersectionOverlay::click_forward) {
                 self.on_learn(LearnIntent::Next);
             }
         } else if self.lesson().is_free_run()
             || (self.embedded.is_some() && self.active_run.position.answer_shown)
         {
             // An embedded page asks one question and never moves on to another.
-            self.go_to_stop(true);
+            self.go_to_next_stop();
         } else {
             let intent = self.narration().forward_intent();
             self.on_learn(intent);
             if intent == LearnIntent::Reveal && self.narration().has_captions_left() {
-                self.go_to_stop(true);
+                self.go_to_next_stop();
             }
         }
     }
@@ -138,11 +142,11 @@ impl Session {
         if self.presentation.is_closing() {
             self.presentation.set_closing(false);
         } else if self.active_run.intersection.is_some() {
-            if !self.click_in_intersection(false) {
+            if !self.click_in_intersection(IntersectionOverlay::undo) {
                 self.on_learn(LearnIntent::GoToSlide(slide.saturating_sub(1)));
             }
         } else if self.lesson().is_free_run() {
-            self.go_to_stop(false);
+            self.go_to_previous_stop();
         } else if self.embedded.is_some() {
             self.on_learn(LearnIntent::DiscardChanges);
         } else {
@@ -153,13 +157,9 @@ impl Session {
 
     /// Steps through the intersection overlay, closing it after its last step. Returns `false` if the
     /// overlay is a slide of its own and the click should go to the adjacent slide.
-    fn click_in_intersection(&mut self, forward: bool) -> bool {
+    fn click_in_intersection(&mut self, click: fn(&mut IntersectionOverlay) -> bool) -> bool {
         let active = &mut self.active_run;
-        if active
-            .intersection
-            .as_mut()
-            .is_some_and(|overlay| overlay.click(forward))
-        {
+        if active.intersection.as_mut().is_some_and(click) {
             return true;
         }
         let is_slide = active
@@ -172,30 +172,33 @@ impl Session {
         !is_slide
     }
 
-    /// Plays to the next caption, jumps there if it is already playing, or goes back to the previous one.
-    fn go_to_stop(&mut self, forward: bool) {
-        let stop = if forward {
-            self.narration().next_stop()
-        } else {
-            self.narration().previous_stop()
-        };
-        match stop {
-            ClickerStop::Caption(to)
-                if forward && self.active_run.segment.is_none() && !self.reduced_motion() =>
-            {
+    /// Plays to the next caption, or jumps there if the run is already playing towards it.
+    fn go_to_next_stop(&mut self) {
+        let can_animate = self.active_run.segment.is_none() && !self.reduced_motion();
+        match self.narration().next_stop() {
+            ClickerStop::Caption(to) if can_animate => {
                 let from = self.active_run.now();
                 self.active_run.segment = Some(Segment { from, to });
                 self.active_run.playing = true;
             }
-            ClickerStop::Caption(at) => {
-                self.active_run.run.advance_bounded(at);
+            stop => self.jump_to_stop(stop, Run::step_forward),
+        }
+    }
+
+    fn go_to_previous_stop(&mut self) {
+        self.jump_to_stop(self.narration().previous_stop(), Run::step_back);
+    }
+
+    fn jump_to_stop(&mut self, stop: ClickerStop, step_one_event: fn(&mut Run)) {
+        match stop {
+            ClickerStop::Caption(time) => {
+                self.active_run.run.advance_bounded(time);
                 self.active_run.segment = None;
-                self.seek(|run| run.seek_to_time(at));
+                self.seek(|run| run.seek_to_time(time));
             }
             ClickerStop::LeaveDetour => self.restore_previous_run(),
             ClickerStop::End => self.offer_to_end(msg!("presentation.last_slide")),
-            ClickerStop::Event if forward => self.seek(Run::step_forward),
-            ClickerStop::Event => self.seek(Run::step_back),
+            ClickerStop::Event => self.seek(step_one_event),
         }
     }
 
@@ -207,7 +210,7 @@ impl Session {
         }
     }
 
-    /// Pauses if the run has reached the question or its answer. Returns `true` if the card changes.
+    /// Pauses if the run has reached the question or its answer. Returns `true` if the lesson card changes.
     pub(super) fn pause_for_lesson(&mut self) -> bool {
         let stop = self.lesson().stop_at();
         let active = &mut self.active_run;

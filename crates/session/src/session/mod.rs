@@ -3,6 +3,7 @@
 //! This file has the state, read access and the per-frame update. Its fields are private to this module
 //! tree, so neither features nor the UI can reach into them.
 
+mod actions;
 mod course;
 mod open;
 mod runs;
@@ -45,8 +46,7 @@ pub struct Session {
     view: View,
     panel: Option<Panel>,
     modal: Modal,
-    /// The large space-time diagram is shown.
-    diagram: bool,
+    is_diagram_open: bool,
     /// Whether the user has expanded or collapsed the timeline.
     timeline_expanded: Option<bool>,
     toasts: Toasts,
@@ -112,11 +112,13 @@ impl Session {
                 .is_some_and(IntersectionOverlay::is_moving)
     }
 
+    /// Returns `true` while a run's availability is being diagnosed by simulating ahead.
     fn is_probing(&self) -> bool {
         let second = self.active_run.comparison.second();
         self.active_run.is_probing() || second.is_some_and(|second| second.active.is_probing())
     }
 
+    /// Advances the intro's demonstration. Returns `true` if its prompt changes.
     fn tick_intro(&mut self, frame_ms: f64) -> bool {
         let before = self.intro_prompt();
         let active = &mut self.active_run;
@@ -130,12 +132,13 @@ impl Session {
             active.playing,
             reduced_motion,
         ) {
-            self.act(&[action]);
+            self.apply_actions(&[action]);
             self.refresh();
         }
         self.intro_prompt() != before
     }
 
+    /// Plays one frame. Returns `true` if more than the messages in flight must be redrawn.
     fn play(&mut self, frame_ms: f64) -> bool {
         let limits = self.lesson().playback_limits();
         self.playback
@@ -201,7 +204,7 @@ impl Session {
         } else if self.active_run.mode.intro().is_some() {
             intro::key_binding(key, self.panel.is_some())
         } else if key == "escape" {
-            keys::escape_binding(&self.active_run, self.diagram, self.panel.is_some())
+            keys::escape_binding(&self.active_run, self.is_diagram_open, self.panel.is_some())
         } else {
             keys::default_binding(key, shift, self.lesson(), self.speed_control())
         }
@@ -291,7 +294,7 @@ impl Session {
     }
 
     pub fn has_diagram(&self) -> bool {
-        self.diagram
+        self.is_diagram_open
     }
 
     pub fn timeline_expanded(&self) -> Option<bool> {
@@ -303,7 +306,7 @@ impl Session {
     }
 
     pub fn speed_control(&self) -> SpeedControl {
-        self.playback.pace()
+        self.playback.speed_control()
     }
 
     pub fn presentation(&self) -> &Presentation {

@@ -1,4 +1,4 @@
-//! Content that comes from or goes to the outside: startup, links and files.
+//! Starts the session, and opens and shares links and files.
 
 use std::rc::Rc;
 
@@ -38,7 +38,7 @@ impl Session {
             view,
             panel: None,
             modal: Modal::None,
-            diagram: false,
+            is_diagram_open: false,
             timeline_expanded: None,
             toasts: Toasts::default(),
             playback: Playback::default(),
@@ -62,14 +62,14 @@ impl Session {
         });
         let (fragment, query) = (params.link, &params.query);
         // After a reload the user continues, so neither a task nor a question starts over.
-        let is_new = params.saved_state.is_none();
+        let is_fresh_visit = params.saved_state.is_none();
         if let Some(fragment) = &fragment {
             if let Some(lang) = fragment.lang {
                 session.preferences.override_lang(lang);
             }
-            session.open_link_extras(fragment, is_new);
+            session.open_link_extras(fragment, is_fresh_visit);
         }
-        session.apply_link_info(&info, is_new);
+        session.apply_link_info(&info, is_fresh_visit);
         if let Some(saved) = params.saved_state {
             session.restore(&saved, info.question, query);
         } else if fragment.is_none() || (!info.modified && startup::names_lesson_file(query)) {
@@ -112,7 +112,7 @@ impl Session {
     }
 
     /// Opens the comparison and the task that a link names.
-    fn open_link_extras(&mut self, fragment: &UrlFragment, is_new: bool) {
+    fn open_link_extras(&mut self, fragment: &UrlFragment, is_fresh_visit: bool) {
         match fragment.comparison.as_deref().map(permalink::decode) {
             Some(Ok(setup)) => self.compare_with(&setup),
             Some(Err(error)) => self.reject_link(error),
@@ -121,7 +121,7 @@ impl Session {
         match fragment.task.as_deref().map(coding::from_link) {
             // A link to the starter code opens the user's own solution, if there is one.
             Some(Ok(task))
-                if is_new && self.active_run.program() == Some(&task.starter.program) =>
+                if is_fresh_visit && self.active_run.program() == Some(&task.starter.program) =>
             {
                 self.start_task(TaskAttempt::new(task));
             }
@@ -131,8 +131,12 @@ impl Session {
         }
     }
 
-    fn apply_link_info(&mut self, info: &LinkInfo, is_new: bool) {
-        if let Some(question) = info.question.as_ref().filter(|_| is_new && !info.modified) {
+    fn apply_link_info(&mut self, info: &LinkInfo, is_fresh_visit: bool) {
+        if let Some(question) = info
+            .question
+            .as_ref()
+            .filter(|_| is_fresh_visit && !info.modified)
+        {
             let opened = self.active_run.source_file.take();
             self.go_to_step(question.clone());
             self.active_run.source_file = opened;

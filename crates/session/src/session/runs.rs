@@ -1,4 +1,7 @@
 //! Operations that replace the run: settings, undo, comparison, program edits and counterexamples.
+//!
+//! A *setup* is the part of a scenario in which two compared runs differ: the protocol, its parameters and
+//! its disabled rules. A *preset* is a built-in scenario from the library.
 
 use std::rc::Rc;
 
@@ -224,8 +227,8 @@ impl Session {
             SearchIntent::Open => {
                 let opened = self.search.open(run, storage, effects);
                 self.active_run.playing = false;
-                let has_subject = self.search.state().target.is_some();
-                self.modal.set_open(Modal::Search, has_subject);
+                let has_target = self.search.state().target.is_some();
+                self.modal.set_open(Modal::Search, has_target);
                 opened?;
             }
             SearchIntent::Close => self.modal.close(Modal::Search),
@@ -282,16 +285,16 @@ impl Session {
             Some(attempt) => {
                 let (task, program) =
                     (&attempt.task, self.active_run.program().unwrap_or_default());
-                if let Some(outcome) = task.grade_scenario(program) {
+                if let Some(grade) = task.grade_scenario(program) {
                     // Some failures show only with a longer message delay.
-                    if let Some(slowed) = outcome
+                    if let Some(slow_scenario) = grade
                         .delay()
                         .map(|delay| task.scenario_with_delay(program, delay))
-                        && let Ok(run) = quorate_run::open(&slowed)
+                        && let Ok(run) = quorate_run::open(&slow_scenario)
                     {
-                        self.replace_program_run(slowed, run);
+                        self.replace_program_run(slow_scenario, run);
                     }
-                    self.search.fail_verification(outcome);
+                    self.search.fail_verification(grade);
                     self.seek(|run| run.seek_to_step(run.earliest_position().step));
                     self.active_run.playing = true;
                     return Ok(());

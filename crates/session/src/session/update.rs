@@ -7,7 +7,6 @@ use quorate_core::ids::ClientId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_run::Run;
-use quorate_sim::action::Action;
 
 use super::Session;
 use crate::input::{commands, keyboard_selection};
@@ -18,7 +17,7 @@ use crate::search::SearchIntent;
 use crate::share::embed::{self, EmbedCommand};
 use crate::{
     Announcement, BranchDialogState, BranchIntent, BrowserEffect, Intent, LearnIntent, Modal,
-    Panel, PendingTool, PointerMode, RunMode, Selection, ToastKind, Tool, View, course, program,
+    Panel, RunMode, Selection, ToastKind, Tool, View, course, program,
 };
 
 impl Session {
@@ -83,11 +82,11 @@ impl Session {
             self.active_run.segment = None;
         }
         // Playing on would give away the answer to an open question.
-        let plays = matches!(
+        let advances_run = matches!(
             intent,
             Intent::TogglePlay | Intent::Play(true) | Intent::StepForward | Intent::GoToEnd
         );
-        if plays && self.lesson().is_asking() {
+        if advances_run && self.lesson().is_asking() {
             return self.apply(Intent::ShowError(msg!("learn.guess_first")));
         }
         if self.panel == Some(Panel::Menu) && !matches!(intent, Intent::CloseToast(_)) {
@@ -109,20 +108,23 @@ impl Session {
             }
             Intent::NextLink { .. } | Intent::NextMessage { .. }
                 if active.pointer.is_partitioning() => {}
-            Intent::NextLink { back } => {
-                let link =
-                    keyboard_selection::next_link(&active.panels.cluster, active.selection, back)?;
+            Intent::NextLink { backwards } => {
+                let link = keyboard_selection::next_link(
+                    &active.panels.cluster,
+                    active.selection,
+                    backwards,
+                )?;
                 self.select(link);
             }
-            Intent::NextMessage { back } => {
+            Intent::NextMessage { backwards } => {
                 let run = active.focused().run();
-                let message = keyboard_selection::next_message(run, active.selection, back)?;
+                let message = keyboard_selection::next_message(run, active.selection, backwards)?;
                 active.playing = false;
                 self.select(message);
             }
 
-            Intent::ApplyAction(action) => self.act(&[action]),
-            Intent::ApplyActions(actions) => self.act(&actions),
+            Intent::ApplyAction(action) => self.apply_actions(&[action]),
+            Intent::ApplyActions(actions) => self.apply_actions(&actions),
             Intent::ArmTool(tool) => self.use_tool(tool),
             Intent::DisarmTool => active.pointer.disarm(),
             Intent::PartitionMode(enabled) => {
@@ -132,7 +134,7 @@ impl Session {
             }
             Intent::PartitionSelection => {
                 let action = commands::partition(&active.panels.cluster, active.selection)?;
-                self.act(&[action]);
+                self.apply_actions(&[action]);
                 self.active_run.set_partitioning(false);
             }
             Intent::WriteNextValue => {
@@ -141,7 +143,7 @@ impl Session {
                     active.selection,
                     active.next_value(),
                 );
-                self.act(&[action]);
+                self.apply_actions(&[action]);
             }
             Intent::Undo => self.undo()?,
             Intent::Redo => self.redo()?,
@@ -172,7 +174,7 @@ impl Session {
             Intent::View(view) => self.switch_view(view),
             Intent::Panel(panel) => self.panel = panel,
             Intent::ExpandTimeline(expanded) => self.timeline_expanded = Some(expanded),
-            Intent::Blackout(black) => self.presentation.set_blacked_out(black),
+            Intent::Blackout(blacked_out) => self.presentation.set_blacked_out(blacked_out),
             Intent::CloseHelp => self.modal.close(Modal::Help),
             Intent::CloseLibrary => self.modal.close(Modal::Library),
             Intent::CloseToast(id) => self.toasts.close(id),
@@ -238,10 +240,10 @@ impl Session {
             IntroResponse::Forward(intent) => return Some(intent),
             IntroResponse::Ignore => {}
             IntroResponse::StartCourse => self.go_to_step(course::progress::resume(&*self.storage)),
-            IntroResponse::Act(actions) => {
+            IntroResponse::ApplyActions(actions) => {
                 active.playing = true;
                 for action in actions {
-                    self.act(&[action]);
+                    self.apply_actions(&[action]);
                 }
                 self.refresh();
             }
@@ -254,7 +256,7 @@ impl Session {
             Tool::Library => self.modal = Modal::Library,
             Tool::Help => self.modal = Modal::Help,
             Tool::Branches => self.modal = Modal::Branches(BranchDialogState::default()),
-            Tool::Diagram => self.diagram = !self.diagram,
+            Tool::Diagram => self.is_diagram_open = !self.is_diagram_open,
             Tool::Compare => self.toggle_comparison(),
             Tool::Share => self.open_share(false),
             Tool::Slides => self.open_share(true),
@@ -278,68 +280,6 @@ impl Session {
         self.active_run.pointer.disarm();
         self.presentation = Presentation::default();
         self.effects.push(BrowserEffect::ViewChanged);
-    }
-
-    fn select(&mut self, selection: Selection) {
-        self.active_run.selection = selection;
-        // The inspector replaces the open panel, except for experiments, whose runs are there to inspect.
-        if selection != Selection::Nothing && !matches!(self.panel, Some(Panel::Experiments(_))) {
-            self.panel = None;
-        }
-        self.effects
-            .push(BrowserEffect::Announce(Announcement::Selection));
-        if let Some(tool) = self.active_run.pointer.armed() {
-            self.use_tool(tool);
-        }
-    }
-
-    /// Applies a tool to the selection, or arms it until something suitable is selected.
-    fn use_tool(&mut self, tool: PendingTool) {
-        let active = &mut self.active_run;
-        if let Some(action) = commands::apply_tool(&active.panels.cluster, tool, active.selection) {
-            active.pointer.disarm();
-            self.act(&[action]);
-            if self.view == View::Present {
-                self.active_run.selection = Selection::Nothing;
-            }
-        } else if active.pointer.armed() == Some(tool) && active.selection == Selection::Nothing {
-            active.pointer.disarm();
-        } else if self.view == View::Learn {
-            // This view has no toolbar to show that a tool is armed.
-            active.pointer.disarm();
-            self.toasts.error(msg!("toast.choose_node"));
-        } else {
-            if active.pointer.is_partitioning() {
-                active.set_partitioning(false);
-            }
-            active.pointer = PointerMode::Armed(tool);
-            if self.view == View::Present {
-                self.toasts
-                    .add(ToastKind::Info, msg!("presentation.select_node"), None);
-            }
-        }
-    }
-
-    /// Applies actions to the cluster as one undoable step. In a presentation this starts a detour.
-    pub(super) fn act(&mut self, actions: &[Action]) {
-        if self.view == View::Present
-            && self.active_run.mode.detour().is_none()
-            && let Some(first) = actions.first()
-        {
-            // The inspector would cover the presentation.
-            self.active_run.selection = Selection::Nothing;
-            if let Some(detour) = self.active_run.detour_for(first) {
-                self.load(detour);
-            }
-        }
-        match self.active_run.run.act_as_group(actions) {
-            Ok(()) => {
-                self.history.record_action();
-                self.effects
-                    .push(BrowserEffect::Announce(Announcement::LastEvent));
-            }
-            Err(error) => self.toasts.error(error),
-        }
     }
 
     /// Pauses and moves the cursor.

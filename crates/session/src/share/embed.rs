@@ -1,5 +1,7 @@
 //! The `postMessage` API for running inside an `<iframe>`: the commands that the embedding page can
 //! send, the state reported back to it, and the division of keys between the two pages.
+//!
+//! *Clicker keys* are those sent by a presenter's remote control.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
@@ -67,6 +69,7 @@ pub fn parse_command(
                 (number_field("ms").unwrap_or_default() * 1_000.0) as u64,
             ))
         }
+        // The public API calls a branch a lane.
         "lane" => {
             EmbedCommand::SwitchBranch(BranchId(integer_field("lane", u32::MAX.into())? as u32))
         }
@@ -141,6 +144,7 @@ pub struct LastPostedState {
     pub status: String,
     /// The revision of the run when the status was posted.
     pub revision: Option<u64>,
+    /// When the state was posted, on the session's clock.
     pub at_ms: f64,
 }
 
@@ -209,77 +213,70 @@ pub fn parent_origin(
 
 #[cfg(test)]
 mod tests {
+    use serde_json::{Value, json};
+
     use super::*;
     use crate::course::lecture_store::LectureIntent;
     use crate::{Theme, Tool};
 
-    fn parse(
-        name: &str,
-        number: (&str, f64),
-        string: (&str, &str),
-    ) -> Result<EmbedCommand, LocalizedMsg> {
-        parse_command(
-            name,
-            |field| (field == number.0).then_some(number.1),
-            |field| (field == string.0).then(|| string.1.to_owned()),
-        )
+    /// Parses a message whose `command` field names the command.
+    fn parse(message: &Value) -> Result<EmbedCommand, LocalizedMsg> {
+        let string_field = |field: &str| message[field].as_str().map(str::to_owned);
+        let name = string_field("command").unwrap_or_default();
+        parse_command(&name, |field| message[field].as_f64(), string_field)
     }
 
     #[test]
     fn valid_commands_parse() {
-        let none = ("", "");
-        for (name, number, string, expected) in [
-            ("play", ("", 0.0), none, EmbedCommand::Play(true)),
-            ("pause", ("", 0.0), none, EmbedCommand::Play(false)),
+        for (message, expected) in [
+            (json!({"command": "play"}), EmbedCommand::Play(true)),
+            (json!({"command": "pause"}), EmbedCommand::Play(false)),
             (
-                "goTo",
-                ("ms", 318.25),
-                none,
+                json!({"command": "goTo", "ms": 318.25}),
                 EmbedCommand::GoToTime(Micros(318_250)),
             ),
-            ("goTo", ("step", 17.0), none, EmbedCommand::GoToStep(17)),
             (
-                "lane",
-                ("lane", 2.0),
-                none,
+                json!({"command": "goTo", "step": 17}),
+                EmbedCommand::GoToStep(17),
+            ),
+            (
+                json!({"command": "lane", "lane": 2}),
                 EmbedCommand::SwitchBranch(BranchId(2)),
             ),
             (
-                "speed",
-                ("speed", 5.0),
-                none,
+                json!({"command": "speed", "speed": 5}),
                 EmbedCommand::Speed(Speed::Max),
             ),
             (
-                "speak",
-                ("", 0.0),
-                ("lang", "zh"),
+                json!({"command": "speak", "lang": "zh"}),
                 EmbedCommand::SetLanguage(Lang::Zh),
             ),
         ] {
-            assert_eq!(parse(name, number, string), Ok(expected), "{name}");
+            assert_eq!(parse(&message), Ok(expected), "{message}");
         }
-        let opened = parse("open", ("", 0.0), ("run", "s=AQ&at=1.2"));
+        let opened = parse(&json!({"command": "open", "run": "s=AQ&at=1.2"}));
         assert!(matches!(opened, Ok(EmbedCommand::Open(fragment)) if fragment.scenario == "AQ"));
     }
 
     #[test]
     fn invalid_commands_are_rejected() {
-        for (name, number, string) in [
-            ("", ("", 0.0), ("", "")),
-            ("<b>", ("", 0.0), ("", "")),
-            ("goTo", ("", 0.0), ("", "")),
-            ("goTo", ("ms", f64::NAN), ("", "")),
-            ("goTo", ("ms", -1.0), ("", "")),
-            ("goTo", ("ms", f64::INFINITY), ("", "")),
-            ("goTo", ("step", 1e300), ("", "")),
-            ("lane", ("lane", -0.5), ("", "")),
-            ("speed", ("speed", 6.0), ("", "")),
-            ("speak", ("", 0.0), ("lang", "fr")),
-            ("open", ("", 0.0), ("run", "javascript:alert(1)")),
+        for message in [
+            json!({}),
+            json!({"command": "<b>"}),
+            json!({"command": "goTo"}),
+            json!({"command": "goTo", "ms": -1}),
+            json!({"command": "goTo", "step": 1e300}),
+            json!({"command": "lane", "lane": -0.5}),
+            json!({"command": "speed", "speed": 6}),
+            json!({"command": "speak", "lang": "fr"}),
+            json!({"command": "open", "run": "javascript:alert(1)"}),
         ] {
-            let result = parse(name, number, string);
-            assert!(result.is_err(), "{name} {number:?} {string:?}: {result:?}");
+            assert!(parse(&message).is_err(), "{message}");
+        }
+        // JSON cannot express these numbers, but `postMessage` can.
+        for time_ms in [f64::NAN, f64::INFINITY] {
+            let number_field = |field: &str| (field == "ms").then_some(time_ms);
+            assert!(parse_command("goTo", number_field, |_| None).is_err());
         }
     }
 

@@ -12,6 +12,7 @@ use crate::{Storage, storage};
 
 /// The URLs at which this page can be reached.
 pub(crate) struct PageUrls {
+    /// The URL that the page was loaded from.
     own: String,
     /// Entered by the user if other devices cannot reach the page's own URL.
     public: Option<String>,
@@ -51,8 +52,9 @@ pub(crate) fn with_current_query(page: &str, lesson: LessonState) -> String {
     let position = &lesson.active().position;
     let is_in_file = lesson.is_run_unchanged() && position.built_in_step().is_none();
     let mut parts: Vec<&str> = query.split('&').collect();
-    parts.retain(|part| !part.starts_with("beat=") && (is_in_file || !part.starts_with("lesson=")));
-    let step_param = format!("beat={}", position.step_index + 1);
+    let is_step = |part: &str| part.starts_with("step=") || part.starts_with("beat=");
+    parts.retain(|part| !is_step(part) && (is_in_file || !part.starts_with("lesson=")));
+    let step_param = format!("step={}", position.step_index + 1);
     if parts.iter().any(|part| part.starts_with("lesson=")) {
         parts.push(&step_param);
     }
@@ -80,8 +82,8 @@ pub(crate) fn current_fragment(lesson: LessonState) -> UrlFragment {
     let slide = position.lecture_slide();
     let is_custom_slide =
         slide.is_some_and(|slide| matches!(slide.content, SlideContent::Custom(_)));
-    if let Some(opened) = &active.source_file {
-        fragment.narration = opened.narration.clone();
+    if let Some(source_file) = &active.source_file {
+        fragment.narration = source_file.narration.clone();
     } else if lesson.active_step().is_some() && !is_custom_slide {
         // A built-in question is linked by name, any other with its full text.
         fragment.question = position.built_in_step().and_then(StepIndex::name);

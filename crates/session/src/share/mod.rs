@@ -126,9 +126,9 @@ impl ShareState {
                 let (link, text) = (self.link(), self.embed_code(title));
                 return effects.push(BrowserEffect::CopyToClipboard { link, text });
             }
-            ShareIntent::Copied(link, done) => {
+            ShareIntent::Copied(link, succeeded) => {
                 if link == self.link() {
-                    self.copy_status = if done {
+                    self.copy_status = if succeeded {
                         CopyStatus::Copied
                     } else {
                         CopyStatus::Failed
@@ -258,11 +258,11 @@ mod tests {
             (MAX_LINK_BYTES + 1, MAX_LINK_BYTES, false, true),
             (MAX_LINK_BYTES + 2, MAX_LINK_BYTES + 1, false, false),
         ] {
-            let mut sharing = share_state(full_len, single_branch_len);
-            assert_eq!(sharing.is_within_limit(), full_fits, "{full_len}");
-            sharing.with_branches = false;
+            let mut state = share_state(full_len, single_branch_len);
+            assert_eq!(state.is_within_limit(), full_fits, "{full_len}");
+            state.with_branches = false;
             assert_eq!(
-                sharing.is_within_limit(),
+                state.is_within_limit(),
                 single_branch_fits,
                 "{single_branch_len}"
             );

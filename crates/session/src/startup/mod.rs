@@ -125,13 +125,13 @@ pub(crate) fn open_link(
 ) -> Result<(ActiveRun, LinkInfo), LocalizedMsg> {
     let mut tree = permalink::decode_tree(&fragment.scenario)?;
     let RestoredRun { mut run, truncated } = quorate_run::restore_run(&tree, MAX_REPLAY_EVENTS)?;
-    if let Some(moment) = fragment.position {
-        run.seek_or_simulate_position(moment);
+    if let Some(cursor) = fragment.position {
+        run.seek_or_simulate_position(cursor);
     }
     let modified = !tree.is_plain();
     tree.branches[0].plan.retain(|action| !action.manual);
     let base = tree.scenario(0);
-    let (question, opened) = match &fragment.narration {
+    let (question, source_file) = match &fragment.narration {
         Some(narration) => {
             let file = permalink::decode_narration(narration)?.into_file(base.clone())?;
             let lesson = lesson::from_quiz(&file).map(lesson::open).transpose()?;
@@ -151,7 +151,7 @@ pub(crate) fn open_link(
     };
     let mut active = ActiveRun::new(Rc::new(base), run, position);
     active.playing = fragment.play;
-    active.source_file = opened;
+    active.source_file = source_file;
     let info = LinkInfo {
         truncated,
         question,
@@ -162,6 +162,7 @@ pub(crate) fn open_link(
 
 /// Content that the URL's query asks for.
 pub(crate) enum QueryRequest<'a> {
+    /// A lecture, and the index of the slide to start at.
     Lecture(Lecture, usize),
     Lesson(CoursePosition),
     Task(Content<CodingTask>),
@@ -170,13 +171,16 @@ pub(crate) enum QueryRequest<'a> {
 }
 
 impl QueryRequest<'_> {
-    /// Parses `open=FILE`, or `lesson=`, `lecture=` or `task=` with a file or a built-in name. `beat=`
-    /// counts from 1, and `minutes=` shortens the built-in lecture. `step` overrides `beat=` and counts
-    /// from 0.
-    pub(crate) fn parse(query: &Query, step: Option<usize>) -> Option<QueryRequest<'_>> {
+    /// Parses `open=FILE`, or `lesson=`, `lecture=` or `task=` with a file or a built-in name. `step=`
+    /// counts from 1, and `minutes=` shortens the built-in lecture. `step_index` overrides `step=` and
+    /// counts from 0.
+    pub(crate) fn parse(query: &Query, step_index: Option<usize>) -> Option<QueryRequest<'_>> {
         let get = |name: &str| query.get(name).map(String::as_str);
-        let step_param = get("beat").and_then(|step_param| step_param.parse::<usize>().ok());
-        let step = step.unwrap_or(step_param.unwrap_or(1).saturating_sub(1));
+        // Older links spell the parameter `beat`.
+        let step_number = get("step")
+            .or(get("beat"))
+            .and_then(|number| number.parse::<usize>().ok());
+        let step = step_index.unwrap_or(step_number.unwrap_or(1).saturating_sub(1));
         Some(match (get("lecture"), get("lesson"), get("open")) {
             (Some("quorums"), ..) => {
                 let minutes = get("minutes").and_then(|minutes| minutes.parse().ok());

@@ -21,7 +21,8 @@ pub struct SavedState {
     pub link: String,
     view: View,
     speed: Speed,
-    automatic: bool,
+    #[serde(rename = "automatic")]
+    auto_speed: bool,
     layout: LayoutName,
     selection: Selection,
     #[serde(rename = "learning")]
@@ -31,7 +32,7 @@ pub struct SavedState {
     lecture: Option<String>,
     #[serde(default)]
     #[serde(rename = "exercise")]
-    attempt: Option<SavedTaskAttempt>,
+    task_attempt: Option<SavedTaskAttempt>,
     /// Editor contents that were not running yet.
     #[serde(default)]
     draft: Option<String>,
@@ -45,7 +46,7 @@ impl SavedState {
     pub(crate) fn capture(
         link: String,
         lesson: LessonState,
-        pace: SpeedControl,
+        speed_control: SpeedControl,
         presentation_start_ms: f64,
     ) -> SavedState {
         let active = lesson.active();
@@ -53,13 +54,13 @@ impl SavedState {
         SavedState {
             link,
             view: lesson.view(),
-            speed: pace.speed,
-            automatic: pace.automatic,
+            speed: speed_control.speed,
+            auto_speed: speed_control.automatic,
             layout: active.layout,
             selection: active.selection,
             position: active.position.save(),
             lecture: lecture.and_then(|lecture| serde_json::to_string(lecture).ok()),
-            attempt: active.mode.task_attempt().map(TaskAttempt::save),
+            task_attempt: active.mode.task_attempt().map(TaskAttempt::save),
             draft: active.editor.draft().map(|draft| draft.text.to_string()),
             presentation_start_ms,
         }
@@ -88,27 +89,29 @@ impl SavedState {
         let lecture = self.lecture.as_ref();
         let lecture = lecture.and_then(|text| lecture::parse(text.as_bytes()).ok());
         let lecture = Rc::new(lecture.unwrap_or_else(|| lecture::built_in().clone()));
-        let learning = match question {
+        let position = match question {
             Some(question) if self.step_in_file().is_some() => {
                 let saved = self.position.with_step_index(question.step_index);
                 saved.restore(Some(question.lesson), Some(lecture))
             }
             _ => self.position.restore(None, Some(lecture)),
         };
-        learning.unwrap_or_else(|| progress::resume(storage))
+        position.unwrap_or_else(|| progress::resume(storage))
     }
 
     /// Restores the speed, layout, task and selection.
     pub(crate) fn restore(&self, active: &mut ActiveRun, playback: &mut Playback) {
         playback.set_speed(self.speed);
-        playback.set_automatic(self.automatic);
+        playback.set_automatic(self.auto_speed);
         active.layout = self.layout;
         let linked_task = active
             .mode
             .task_attempt()
-            .map(|attempt| attempt.task.clone());
-        let attempt = self.attempt.and_then(|saved| saved.restore(linked_task));
-        active.mode = attempt.map_or(RunMode::Normal, RunMode::Task);
+            .map(|task_attempt| task_attempt.task.clone());
+        let task_attempt = self
+            .task_attempt
+            .and_then(|saved| saved.restore(linked_task));
+        active.mode = task_attempt.map_or(RunMode::Normal, RunMode::Task);
         if active.contains(self.selection) {
             active.selection = self.selection;
         }

@@ -1,4 +1,7 @@
-//! Presenting with a clicker: lectures, narrated runs, and detours for audience questions.
+//! Presenting lectures and narrated runs with a clicker, a remote control that sends Page Down and Page Up.
+//!
+//! Each press plays to the next *stop*, where the caption changes. An action during a presentation starts
+//! a *detour*, a scratch copy of the run.
 
 use std::rc::Rc;
 
@@ -238,6 +241,7 @@ fn custom_lecture_is_saved_presented_and_exported() {
         ..Launch::default()
     }
     .open();
+    // Kill node 4, send a write and step through two events. The W key then adds a slide.
     user.press_keys(&["4", "k", "Escape", "r", "ArrowRight", "ArrowRight"]);
     let slide_hash = user.hash();
     user.press_keys(&["w"]);

@@ -77,7 +77,7 @@ fn undo_after_second_task_file_restores_first_task() {
 
 #[test]
 fn undo_after_second_lecture_restores_first_lecture() {
-    let mut user = open_with_query(&[("lecture", "quorums"), ("beat", "3")]);
+    let mut user = open_with_query(&[("lecture", "quorums"), ("step", "3")]);
     let first = user.session.active_run().position.clone();
     user.dispatch_learn(LearnIntent::StartLecture(Some(10)));
     assert_ne!(

@@ -36,13 +36,13 @@ fn lint_warnings_appear_only_for_locally_opened_lessons() {
 
 /// Also checks that an out-of-range step in the URL is clamped.
 #[test]
-fn fetched_lesson_resolves_next_file_and_reports_false_claims() {
+fn fetched_lesson_resolves_next_file_and_reports_false_assertions() {
     let file = include_str!("../../../../../static/lessons/02-majority.json");
     let file = file.replacen("\"number\"", "\"next\": \"week-3.json\", \"number\"", 1);
-    let with_false_claim = file.replacen("\"committed\"", "\"blocked\"", 1);
-    assert_ne!(file, with_false_claim);
-    for (file, claims_hold) in [(file, true), (with_false_claim, false)] {
-        let mut user = open_with_query(&[("lesson", "course/week-2.json"), ("beat", "99")]);
+    let with_false_assertion = file.replacen("\"committed\"", "\"blocked\"", 1);
+    assert_ne!(file, with_false_assertion);
+    for (file, assertions_hold) in [(file, true), (with_false_assertion, false)] {
+        let mut user = open_with_query(&[("lesson", "course/week-2.json"), ("step", "99")]);
         user.dispatch(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
         let lesson = &user.session.active_run().position.lesson;
         assert_eq!(user.step_index(), lesson.steps.len() - 1);
@@ -53,7 +53,7 @@ fn fetched_lesson_resolves_next_file_and_reports_false_claims() {
                 .position
                 .failed_assertions()
                 .is_empty(),
-            claims_hold
+            assertions_hold
         );
     }
 }
@@ -73,12 +73,12 @@ fn link_to_step_loads_whole_lesson_file() {
     student.dispatch_learn(LearnIntent::GoToSlide(1));
     let link = student.session.link();
     assert!(
-        link.contains("?lesson=course/week-2.json&beat=2#"),
+        link.contains("?lesson=course/week-2.json&step=2#"),
         "{link}"
     );
 
     let mut recipient = Launch {
-        query: &[lesson, ("beat", "2")],
+        query: &[lesson, ("step", "2")],
         link: Some(&link),
         ..Launch::default()
     }

@@ -1,4 +1,6 @@
-//! Modes that exclude each other, and modes that do not.
+//! Transitions between pointer modes, dialogs and overlays.
+//!
+//! The K key arms the kill tool, S enters partition mode, and O opens the quorum intersection overlay.
 
 use std::rc::Rc;
 

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use quorate_core::key;
+use quorate_core::localized::LocalizedMsg;
 use quorate_course::exercise::coding;
 use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
@@ -62,6 +63,12 @@ fn run_workers(user: &mut TestUser) {
     }
 }
 
+fn verification_status(user: &TestUser) -> LocalizedMsg {
+    let session = &user.session;
+    let status = session.search().verification().status(session.active_run());
+    status.expect("verification has a status")
+}
+
 fn type_program(user: &mut TestUser, program: &str) {
     user.dispatch(Intent::EditProgram(program.into()));
 }
@@ -87,26 +94,22 @@ fn edited_program_runs_and_verification_finds_counterexample() {
         .editor
         .draft()
         .expect("the draft stays in the editor");
-    assert_eq!(draft.error.as_ref().expect("the draft has an error").0, 5);
+    let (error_line, _) = draft.error.as_ref().expect("the draft has an error");
+    assert_eq!(*error_line, 5);
     assert_eq!(user.hash(), hash);
 
     // A valid edit runs automatically.
-    let slow = program.replace("return True", "sleep(10)\n        return True");
-    type_program(&mut user, &slow);
+    let slow_program = program.replace("return True", "sleep(10)\n        return True");
+    type_program(&mut user, &slow_program);
     user.wait_for("the program to run", |session| {
         session.active_run().editor.draft().is_none()
     });
-    assert_eq!(user.session.active_run().program(), Some(&*slow));
+    assert_eq!(user.session.active_run().program(), Some(&*slow_program));
 
     // Verification finds a counterexample and replays it.
     user.dispatch(Intent::Search(SearchIntent::VerifyProgram));
     run_workers(&mut user);
-    let status = user
-        .session
-        .search()
-        .verification()
-        .status(user.session.active_run())
-        .expect("verification has a status");
+    let status = verification_status(&user);
     assert_eq!(status.key, key!("editor.found"));
     user.wait_for("the linearizability violation", |session| {
         let mut properties = session.active_run().panels.properties.iter();
@@ -117,12 +120,7 @@ fn edited_program_runs_and_verification_finds_counterexample() {
     });
 
     // Once playback reaches the violation, the status explains it and identifies the line.
-    let status = user
-        .session
-        .search()
-        .verification()
-        .status(user.session.active_run())
-        .expect("verification has a status");
+    let status = verification_status(&user);
     assert_eq!(
         status.key,
         key!("violation.with_stored_values"),
@@ -134,7 +132,7 @@ fn edited_program_runs_and_verification_finds_counterexample() {
         .verification()
         .faulty_line(user.session.active_run())
         .expect("the faulty line is known");
-    let line = slow.lines().nth(line as usize - 1);
+    let line = slow_program.lines().nth(line as usize - 1);
     assert_eq!(line.map(str::trim), Some("return self.disk.get(key)"));
 
     // Editing the program discards the counterexample.
@@ -164,12 +162,7 @@ fn task_rejects_starter_code_and_accepts_solution() {
     let verify = Intent::Search(SearchIntent::VerifyProgram);
     user.dispatch(verify.clone());
     run_workers(&mut user);
-    let status = user
-        .session
-        .search()
-        .verification()
-        .status(user.session.active_run())
-        .expect("verification has a status");
+    let status = verification_status(&user);
     assert_ne!(status.key, key!("editor.task.solved"));
     assert!(
         user.session.active_run().playing,
@@ -218,12 +211,7 @@ fn worker_failure_does_not_stop_other_searches() {
     user.dispatch(Intent::Search(SearchIntent::WorkerMessage(0, failure)));
     assert!(user.session.search().verification().is_running());
     run_workers(&mut user);
-    let status = user
-        .session
-        .search()
-        .verification()
-        .status(user.session.active_run())
-        .expect("verification has a status");
+    let status = verification_status(&user);
     assert_eq!(status.key, key!("editor.incomplete"));
 }
 
@@ -380,12 +368,7 @@ fn fixed_sleep_fails_under_longer_message_delay() {
     let program = task_solution(&task.id).replace("sleep(random(50, 500))", "sleep(1000)");
     type_program(&mut user, &program);
     user.dispatch(Intent::Search(SearchIntent::VerifyProgram));
-    let status = user
-        .session
-        .search()
-        .verification()
-        .status(user.session.active_run())
-        .expect("verification has a status");
+    let status = verification_status(&user);
     assert_eq!(status.key, key!("exercise.slow_network"));
     assert_eq!(user.session.active_run().program(), Some(&*program));
     let delay = |user: &TestUser| user.session.active_run().base.network.delay;

@@ -105,7 +105,7 @@ impl TestUser {
         self.dispatch(Intent::Learn(intent));
     }
 
-    /// Presses each key in turn. The prefix `⇧` holds Shift.
+    /// Presses each key in turn. The prefix `⇧` holds Shift. `input::keys` has the key bindings.
     pub fn press_keys(&mut self, keys: &[&str]) {
         for key in keys {
             let shift = key.starts_with('⇧');

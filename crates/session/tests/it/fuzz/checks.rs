@@ -77,8 +77,8 @@ fn run_queries(session: &Session) {
     if let Some(replay) = active.counterexample() {
         check_message(session, &replay.caption(active.panels.position.at).0);
     }
-    if let Selection::Message(number) = active.selection {
-        black_box(focused.run().message(number));
+    if let Selection::Message(id) = active.selection {
+        black_box(focused.run().message(id));
     }
     if let Some(overlay) = &active.intersection {
         let picker = overlay.picker();
@@ -116,7 +116,7 @@ pub struct Snapshot {
     position: RunPosition,
     hash: u64,
     view: View,
-    coding_task: Option<String>,
+    task_id: Option<String>,
 }
 
 impl Snapshot {
@@ -128,7 +128,7 @@ impl Snapshot {
             position: run.position(),
             hash: run.hash(),
             view: session.view(),
-            coding_task: attempt.map(|attempt| attempt.task.id.clone()),
+            task_id: attempt.map(|attempt| attempt.task.id.clone()),
         }
     }
 
@@ -144,9 +144,6 @@ impl Snapshot {
         assert_eq!(after.scenario, self.scenario, "reload changed the scenario");
         assert_eq!(after.position, self.position, "reload moved the cursor");
         assert_eq!(after.hash, self.hash, "reload changed the history");
-        assert_eq!(
-            after.coding_task, self.coding_task,
-            "reload changed the task"
-        );
+        assert_eq!(after.task_id, self.task_id, "reload changed the task");
     }
 }

@@ -1,4 +1,4 @@
-//! Runs steps against a session, playing the part of the browser.
+//! Applies the fuzzer's steps (intents, key presses, frames and so on) to a session, in place of a browser.
 
 use std::cell::Cell;
 use std::fmt;
@@ -15,8 +15,8 @@ use crate::flows::user::{MemoryStorage, parse_fragment};
 
 const FRAME_MS: f64 = 50.0;
 // Every read advances the clock, so work with a time budget ends after a deterministic number of
-// slices. A frame gets a few simulation events. Any other step gets one slice of probing, which
-// would otherwise dominate the run time.
+// slices. A frame gets a few simulation events. Any other step gets one slice of the availability
+// probe, which would otherwise dominate the run time.
 const FRAME_TICK_MS: f64 = 1.6;
 const OTHER_TICK_MS: f64 = 4.0;
 
@@ -41,6 +41,7 @@ pub struct Start {
 #[derive(Clone, Debug)]
 pub enum Step {
     Intent(Intent),
+    /// Advances this many animation frames.
     Frames(u8),
     Key {
         key: &'static str,
@@ -53,7 +54,7 @@ pub enum Step {
     /// A command from the page that embeds this one.
     Host(EmbedCommand),
     FollowLink(String),
-    /// Follows the link to the current moment.
+    /// Follows the link to the current position.
     FollowOwnLink,
     Reload,
     StorageFull(bool),
@@ -81,7 +82,7 @@ impl Driver {
         NOW_MS.set(0.0);
         TICK_MS.set(OTHER_TICK_MS);
         let storage = Rc::new(MemoryStorage::default());
-        let (session, effects) = begin(start, None, &storage);
+        let (session, effects) = start_session(start, None, &storage);
         checks::after_step(&session);
         Driver {
             session,
@@ -139,7 +140,7 @@ impl Driver {
                 serde_json::from_str::<SavedState>(&json).expect("saved state deserializes")
             });
         let before = saved.is_some().then(|| checks::Snapshot::of(&self.session));
-        let (session, effects) = begin(&self.start, saved, &self.storage);
+        let (session, effects) = start_session(&self.start, saved, &self.storage);
         self.session = session;
         if let Some(before) = before {
             before.check_reloaded(&self.session);
@@ -157,7 +158,7 @@ fn follow(session: &mut Session, link: &str) -> Vec<BrowserEffect> {
     session.follow_link(&parsed).expect("generated links open")
 }
 
-fn begin(
+fn start_session(
     start: &Start,
     saved: Option<SavedState>,
     storage: &Rc<MemoryStorage>,

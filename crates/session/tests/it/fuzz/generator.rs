@@ -1,4 +1,4 @@
-//! Generates starts and steps from a seed.
+//! Generates the fuzzer's input from a seed: how the page is opened, and the steps taken after that.
 
 use quorate_core::i18n::Lang;
 use quorate_course::exercise::coding;
@@ -125,7 +125,7 @@ impl<'a> Generator<'a> {
             query.push(("view", self.pick(&View::ALL).id().to_owned()));
         }
         if self.one_in(3) {
-            query.push(("beat", self.below(8).to_string()));
+            query.push(("step", self.below(8).to_string()));
         }
         Start {
             query: query
@@ -160,6 +160,7 @@ impl<'a> Generator<'a> {
         if session.embedded().is_some() && self.one_in(5) {
             return Step::Host(self.host_command(session));
         }
+        // The width of each range is the weight of its step.
         match self.below(400) {
             0 => Step::Reload,
             1 => Step::FollowOwnLink,
@@ -198,38 +199,38 @@ impl<'a> Generator<'a> {
         self.fragment().link("https://quorate.example/")
     }
 
-    /// Returns the address of a plain run, a built-in or custom question, or a programming task.
+    /// Returns the URL fragment of a plain run, a built-in or custom question, or a programming task.
     fn fragment(&mut self) -> UrlFragment {
-        let mut address = UrlFragment {
+        let mut fragment = UrlFragment {
             play: self.bool(),
             ..UrlFragment::default()
         };
-        let place = self.lesson_step();
-        let lesson = &lesson::all()[place.lesson];
+        let step_index = self.lesson_step();
+        let lesson = &lesson::all()[step_index.lesson];
         let scenario = match self.below(5) {
             0 => {
-                address.question = place.name();
-                lesson.steps[place.step].run.clone()
+                fragment.question = step_index.name();
+                lesson.steps[step_index.step].run.clone()
             }
             1 => {
-                let narration = lesson::narration_for(lesson, place.step);
-                address.narration = narration.as_ref().and_then(permalink::encode_narration);
-                lesson.steps[place.step].run.clone()
+                let narration = lesson::narration_for(lesson, step_index.step);
+                fragment.narration = narration.as_ref().and_then(permalink::encode_narration);
+                lesson.steps[step_index.step].run.clone()
             }
             2 => {
                 let task = self.pick(coding::all());
-                address.task = Some(task.id.clone());
+                fragment.task = Some(task.id.clone());
                 task.scenario(&task.starter.program)
             }
             _ => self.pick(&self.corpus.scenarios).clone(),
         };
-        address.scenario = permalink::encode(&scenario);
-        address
+        fragment.scenario = permalink::encode(&scenario);
+        fragment
     }
 
     pub fn lesson_step(&mut self) -> StepIndex {
         let lesson = self.below(lesson::all().len());
-        let beat = self.below(lesson::all()[lesson].steps.len());
-        StepIndex { lesson, step: beat }
+        let step = self.below(lesson::all()[lesson].steps.len());
+        StepIndex { lesson, step }
     }
 }

@@ -63,8 +63,8 @@ impl RenderedScreen {
 
         let run = active.run();
         let occupied: Vec<Rect> = occupied_areas(&groups).collect();
-        let mut flight = MessageLayer::default();
-        let backdrop = DrawContext {
+        let mut message_layer = MessageLayer::default();
+        let context = DrawContext {
             layout: &layout,
             occupied: &occupied,
             lang,
@@ -72,18 +72,21 @@ impl RenderedScreen {
             selected: None,
         };
         let highlights =
-            quorum_highlight::draw(&cluster.quorum_formations, run.position().at, backdrop);
+            quorum_highlight::draw(&cluster.quorum_formations, run.position().at, context);
         let occupied: Vec<Rect> = occupied
             .iter()
             .copied()
             .chain(highlights.text_bounds())
             .collect();
-        flight.draw(run, backdrop.with_occupied(&occupied));
+        message_layer.draw(run, context.with_occupied(&occupied));
 
         let owned_shapes = groups.iter();
         let owned_shapes =
             owned_shapes.flat_map(|group| group.shapes.iter().map(|shape| (group.owner, shape)));
-        let unowned_shapes = highlights.labels.iter().chain(&flight.picture.shapes);
+        let unowned_shapes = highlights
+            .labels
+            .iter()
+            .chain(&message_layer.picture.shapes);
         let unowned_shapes = unowned_shapes.map(|shape| (GroupOwner::Stage, shape));
         let texts = owned_shapes
             .chain(unowned_shapes)
@@ -140,9 +143,9 @@ impl RenderedScreen {
                     problems.push(format!("“{content}” overlaps node {}", node + 1));
                 }
             }
-            for (client, block) in self.layout.clients.iter().enumerate() {
+            for (client, client_box) in self.layout.clients.iter().enumerate() {
                 let is_owner = matches!(text.owner, GroupOwner::Peer(Endpoint::Client(owner)) if owner.index() == client);
-                if !is_owner && text.bounds.overlaps(block.inflate(-1.0)) {
+                if !is_owner && text.bounds.overlaps(client_box.inflate(-1.0)) {
                     problems.push(format!("“{content}” overlaps client {}", client + 1));
                 }
             }

@@ -142,9 +142,9 @@ fn visit_library(on_screen: ScreenCallback) {
         session.update(Intent::OpenScenario(scenario));
         session.update(Intent::Play(false));
         for ms in (200..=3_000).step_by(200) {
-            let at = Micros::from_millis(ms);
+            let time = Micros::from_millis(ms);
             session
-                .handle_command(EmbedCommand::GoToTime(at))
+                .handle_command(EmbedCommand::GoToTime(time))
                 .expect("seeking should succeed");
             settle(&mut session);
             let name = format!("system {}, at {ms} ms", system.id);
@@ -201,8 +201,8 @@ impl Screen<'_> {
 
 /// Returns the text of the lesson card once the answer is shown.
 fn card_text(step: &LessonStep, lang: Lang) -> String {
-    let correct = step.options.iter().find(|choice| choice.correct);
-    let correct = correct.map(|choice| &choice.text);
+    let correct = step.options.iter().find(|option| option.correct);
+    let correct = correct.map(|option| &option.text);
     let texts = [&step.prompt, &step.outcome, &step.explanation]
         .into_iter()
         .chain(correct);

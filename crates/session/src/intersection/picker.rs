@@ -7,8 +7,8 @@ use std::rc::Rc;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::key;
 use quorate_protocols::common::intersection::QuorumIntersection;
-use quorate_protocols::common::quorum::{Quorum, majority};
-use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums, grid_width};
+use quorate_protocols::common::quorum::Quorum;
+use quorate_protocols::paxos::quorums::{QuorumSystem, grid_width};
 use quorate_protocols::view_model::ProtocolInfo;
 use quorate_render::intersection::{
     GroupPair, INITIAL_PAUSE_MS, PARTITION_START_MS, READ_DONE_MS, SETTLED_MS, SHARED_MOVE_START_MS,
@@ -68,9 +68,9 @@ pub struct QuorumPicker {
     pub trial: Option<Rc<Trial>>,
     /// Time since the quorums began to separate on screen; negative during the pause before that.
     /// `None` while the user is picking or has put them back.
-    separation_ms: Option<f64>,
+    pub(super) separation_ms: Option<f64>,
     /// Time until the next quorum is tried automatically, if that is in progress.
-    next_try_ms: Option<f64>,
+    pub(super) next_try_ms: Option<f64>,
 }
 
 impl QuorumPicker {
@@ -111,8 +111,8 @@ impl QuorumPicker {
     }
 
     /// Starts with the protocol's quorum rule of this index, if it exists.
-    pub(super) fn from_protocol(spec: &ProtocolInfo, index: usize) -> Option<QuorumPicker> {
-        let rule = spec.intersections.get(index)?.clone();
+    pub(super) fn from_protocol(protocol: &ProtocolInfo, index: usize) -> Option<QuorumPicker> {
+        let rule = protocol.intersections.get(index)?.clone();
         Some(QuorumPicker {
             run_rule: Some(index),
             ..QuorumPicker::with_rule(rule)
@@ -124,10 +124,10 @@ impl QuorumPicker {
         match intent {
             IntersectionIntent::GoTo(step) => *self = QuorumPicker::new(step),
             IntersectionIntent::ToggleNode(node) => self.toggle_node(node),
-            IntersectionIntent::TrySecond(group)
+            IntersectionIntent::TrySecond(quorum)
                 if self.completeness()[0] && !self.is_auto_trying() =>
             {
-                self.second = group;
+                self.second = quorum;
                 // Once all quorums have been tried, selecting one does not replay the animation.
                 if !self.is_exhausted() {
                     self.on_pair_complete();
@@ -174,7 +174,7 @@ impl QuorumPicker {
         let is_preset_pair = self.step == TutorialStep::CustomRule && self.tried.is_empty();
         let is_animation_done = || {
             self.separation_ms
-                .is_none_or(|ms| ms >= self.reveal_time_ms())
+                .is_none_or(|elapsed_ms| elapsed_ms >= self.reveal_time_ms())
         };
         self.is_complete() && (is_preset_pair || is_animation_done())
     }
@@ -203,15 +203,15 @@ impl QuorumPicker {
     /// Returns every possible second quorum in the three-of-five step. Empty in the other steps.
     pub fn second_quorums(&self) -> Vec<NodeSet> {
         let has_three_nodes = |bits: &u32| bits.count_ones() == 3;
-        let group = |bits: u32| (0..5).filter(move |node| bits >> node & 1 == 1);
+        let quorum = |bits: u32| (0..5).filter(move |node| bits >> node & 1 == 1);
         let mut quorums: Vec<NodeSet> = match self.step {
             TutorialStep::ThreeOfFive => (0..1 << 5)
                 .filter(has_three_nodes)
-                .map(|bits| group(bits).map(NodeId).collect())
+                .map(|bits| quorum(bits).map(NodeId).collect())
                 .collect(),
             _ => Vec::new(),
         };
-        quorums.sort_by_key(|group| group.iter().map(|node| node.0).collect::<Vec<_>>());
+        quorums.sort_by_key(|quorum| quorum.iter().map(|node| node.0).collect::<Vec<_>>());
         quorums
     }
 
@@ -229,15 +229,15 @@ impl QuorumPicker {
             self.separation_ms = None;
         }
         let [is_first_complete, _] = self.completeness();
-        let group = if is_first_complete {
+        let quorum = if is_first_complete {
             &mut self.second
         } else {
             &mut self.first
         };
-        *group = if group.contains(node) {
-            group.without(node)
+        *quorum = if quorum.contains(node) {
+            quorum.without(node)
         } else {
-            group.with(node)
+            quorum.with(node)
         };
         if self.is_complete() {
             self.on_pair_complete();
@@ -254,10 +254,10 @@ impl QuorumPicker {
 
     fn try_next(&mut self) {
         let mut candidates = self.second_quorums().into_iter();
-        let next = candidates.find(|group| !self.tried.contains(group));
-        self.next_try_ms = next.map(|group| {
-            self.second = group;
-            self.tried.insert(group);
+        let next = candidates.find(|quorum| !self.tried.contains(quorum));
+        self.next_try_ms = next.map(|quorum| {
+            self.second = quorum;
+            self.tried.insert(quorum);
             self.separation_ms = self.separation_ms.or(Some(0.0));
             AUTO_TRY_INTERVAL_MS
         });
@@ -277,7 +277,7 @@ impl QuorumPicker {
             self.tried.extend(self.second_quorums());
             self.next_try_ms = None;
         } else if !self.is_complete() {
-            let group = if is_first_complete {
+            let quorum = if is_first_complete {
                 self.second
             } else {
                 self.first
@@ -288,9 +288,9 @@ impl QuorumPicker {
                 self.rule.least_overlapping_pair().0
             };
             // Prefer the nodes of the target quorum, and otherwise take any node.
-            let preferred = target.difference(group).iter().next();
+            let preferred = target.difference(quorum).iter().next();
             let fallback = NodeSet::all(self.rule.nodes)
-                .difference(group)
+                .difference(quorum)
                 .iter()
                 .next();
             if let Some(node) = preferred.or(fallback) {
@@ -317,14 +317,14 @@ impl QuorumPicker {
         true
     }
 
-    /// Like [`Self::forward`], but for a clicker: picks a whole quorum at once and skips the
+    /// Like [`Self::forward`], but for a presenter's remote control: picks a whole quorum at once and skips the
     /// custom-rule and voting steps.
     pub(super) fn click_forward(&mut self) -> bool {
-        let closed = self.completeness();
-        while !self.is_complete() && self.completeness() == closed {
+        let completeness_before = self.completeness();
+        while !self.is_complete() && self.completeness() == completeness_before {
             self.forward();
         }
-        if closed != self.completeness() {
+        if completeness_before != self.completeness() {
             return true;
         }
         match self.step {
@@ -338,13 +338,13 @@ impl QuorumPicker {
     }
 
     /// Advances the animation. Returns `true` if the text changes.
-    pub(super) fn tick(&mut self, ms: f64) -> bool {
+    pub(super) fn tick(&mut self, elapsed_ms: f64) -> bool {
         let (was_revealed, end) = (self.is_revealed(), self.settle_time_ms());
         if let Some(separation_ms) = &mut self.separation_ms {
-            *separation_ms = (*separation_ms + ms).min(end);
+            *separation_ms = (*separation_ms + elapsed_ms).min(end);
         }
         if let Some(remaining_ms) = &mut self.next_try_ms {
-            *remaining_ms -= ms;
+            *remaining_ms -= elapsed_ms;
             if *remaining_ms <= 0.0 {
                 self.try_next();
                 return true;
@@ -357,99 +357,7 @@ impl QuorumPicker {
         self.is_auto_trying()
             || self
                 .separation_ms
-                .is_some_and(|ms| ms < self.settle_time_ms())
-    }
-
-    fn set_rule(&mut self, rule: QuorumIntersection) {
-        // A rule taken from the run keeps that run's node labels when its sizes change.
-        *self = QuorumPicker {
-            run_rule: self.run_rule,
-            separation_ms: self.separation_ms.or(Some(0.0)),
-            ..QuorumPicker::with_rule(rule)
-        };
-    }
-
-    pub fn kind(&self) -> QuorumSystemKind {
-        match (&self.rule.first.1, &self.rule.second.1) {
-            (Quorum::Votes { weight: 1, .. }, Quorum::Votes { weight: 1, .. }) => {
-                QuorumSystemKind::Sizes
-            }
-            (Quorum::Votes { .. }, Quorum::Votes { .. }) => QuorumSystemKind::Weights,
-            _ => QuorumSystemKind::Grid,
-        }
-    }
-
-    /// Returns the number of votes that each quorum needs.
-    pub fn quorum_sizes(&self) -> [u8; 2] {
-        [&self.rule.first.1, &self.rule.second.1].map(|quorum| match quorum {
-            Quorum::Votes { required: size, .. } => *size,
-            Quorum::Sets(_) => quorum.min_size(),
-        })
-    }
-
-    /// Returns the number of votes of the first node.
-    pub fn weight(&self) -> u8 {
-        match self.rule.first.1 {
-            Quorum::Votes { weight, .. } => weight,
-            Quorum::Sets(_) => 1,
-        }
-    }
-
-    pub(super) fn set_sizes(&mut self, nodes: u8, first: u8, second: u8) {
-        self.set_rule(QuorumIntersection {
-            first: (self.rule.first.0, Quorum::of_size(first.clamp(1, nodes))),
-            second: (self.rule.second.0, Quorum::of_size(second.clamp(1, nodes))),
-            nodes,
-            max_byzantine: self.rule.max_byzantine,
-        });
-    }
-
-    pub(super) fn set_system(&mut self, nodes: u8, system: QuorumSystem) {
-        let quorums = Quorums {
-            nodes,
-            system,
-            allow_disjoint: false,
-        };
-        self.set_rule(QuorumIntersection {
-            first: (self.rule.first.0, quorums.phase1()),
-            second: (self.rule.second.0, quorums.phase2()),
-            nodes,
-            max_byzantine: self.rule.max_byzantine,
-        });
-    }
-
-    pub(super) fn set_nodes(&mut self, nodes: u8) {
-        let [first, second] = self.quorum_sizes();
-        match self.kind() {
-            QuorumSystemKind::Sizes => {
-                // Quorums that intersected in exactly one node still do after resizing.
-                let intersects_minimally = first + second == self.rule.nodes + 1;
-                if intersects_minimally || first.max(second) > nodes {
-                    self.set_sizes(nodes, majority(nodes), nodes + 1 - majority(nodes));
-                } else {
-                    self.set_sizes(nodes, first, second);
-                }
-            }
-            QuorumSystemKind::Weights => self.set_system(
-                nodes,
-                QuorumSystem::Weighted {
-                    weight: self.weight(),
-                },
-            ),
-            QuorumSystemKind::Grid => self.set_system(nodes, QuorumSystem::Grid),
-        }
-    }
-
-    pub(super) fn set_kind(&mut self, kind: QuorumSystemKind) {
-        let nodes = self.rule.nodes;
-        match kind {
-            QuorumSystemKind::Sizes => self.set_sizes(nodes, majority(nodes), majority(nodes)),
-            QuorumSystemKind::Weights => {
-                self.set_system(nodes, QuorumSystem::Weighted { weight: 3 });
-            }
-            // A grid needs at least 2×2 nodes.
-            QuorumSystemKind::Grid => self.set_system(nodes.max(4), QuorumSystem::Grid),
-        }
+                .is_some_and(|elapsed_ms| elapsed_ms < self.settle_time_ms())
     }
 
     /// Returns the data for rendering.

@@ -17,6 +17,8 @@ use super::state::SearchTarget;
 /// Playback is scaled so that the shortest step lasts as long as this much simulated time does at
 /// normal speed.
 const TARGET_STEP_DURATION: Micros = Micros::from_millis(50);
+const MIN_SPEED_FACTOR: f64 = 0.004;
+const MAX_SPEED_FACTOR: f64 = 2.0;
 
 /// A counterexample that has been added to the run as a branch.
 #[derive(Clone, PartialEq)]
@@ -35,15 +37,15 @@ impl CounterexampleReplay {
     /// Adds a counterexample to `run` as a new branch.
     pub(crate) fn add_as_branch(
         run: &mut Run,
-        subject: &SearchTarget,
+        target: &SearchTarget,
         counterexample: &Counterexample,
         schedule: &Schedule,
         lang: Lang,
     ) -> Result<CounterexampleReplay, LocalizedMsg> {
-        let property = labels::property_name(&subject.protocol, counterexample.property);
+        let property = labels::property_name(&target.protocol, counterexample.property);
         let branch_name = render(&msg!("search.branch", property = property), lang);
         run.graft(
-            (subject.job.from, schedule.until),
+            (target.job.from, schedule.until),
             &schedule.plan,
             branch_name,
         )?;
@@ -106,24 +108,28 @@ impl CounterexampleReplay {
             branch_name: branch.as_ref().and_then(|branch| branch.name.clone()),
             fork_point: branch.and_then(|branch| Some(branch.parent?.1)),
             captions: Rc::new(captions.collect()),
-            speed_factor: (shortest.0 as f64 / TARGET_STEP_DURATION.0 as f64).clamp(0.004, 2.0),
+            speed_factor: (shortest.0 as f64 / TARGET_STEP_DURATION.0 as f64)
+                .clamp(MIN_SPEED_FACTOR, MAX_SPEED_FACTOR),
         }
     }
 
     /// Returns `true` if this counterexample is replayed on the given branch.
     pub(crate) fn is_on_branch(&self, branch: &BranchSummary) -> bool {
         branch.name == self.branch_name
-            && branch.parent.map(|(_, moment)| moment) == self.fork_point
+            && branch.parent.map(|(_, position)| position) == self.fork_point
     }
 
     /// Returns the heading and the description of the step at a simulated time.
     pub fn caption(&self, at: Micros) -> (LocalizedMsg, Option<LocalizedMsg>) {
         let count = self.captions.len() as u32;
-        let done = self.captions.partition_point(|(time, _)| *time <= at);
-        match done.checked_sub(1).and_then(|last| self.captions.get(last)) {
+        let completed_steps = self.captions.partition_point(|(time, _)| *time <= at);
+        match completed_steps
+            .checked_sub(1)
+            .and_then(|last| self.captions.get(last))
+        {
             None => (msg!("search.caption.begin", count = count), None),
             Some((_, description)) => (
-                msg!("search.caption", n = done as u32, count = count),
+                msg!("search.caption", n = completed_steps as u32, count = count),
                 Some(description.clone()),
             ),
         }

@@ -1,0 +1,102 @@
+//! Edits the custom quorum rule of the intersection tutorial: its node count, quorum sizes and quorum
+//! system.
+
+use quorate_protocols::common::intersection::QuorumIntersection;
+use quorate_protocols::common::quorum::{Quorum, majority};
+use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
+
+use super::{QuorumPicker, QuorumSystemKind};
+
+impl QuorumPicker {
+    fn set_rule(&mut self, rule: QuorumIntersection) {
+        // A rule taken from the run keeps that run's node labels when its sizes change.
+        *self = QuorumPicker {
+            run_rule: self.run_rule,
+            separation_ms: self.separation_ms.or(Some(0.0)),
+            ..QuorumPicker::with_rule(rule)
+        };
+    }
+
+    pub fn kind(&self) -> QuorumSystemKind {
+        match (&self.rule.first.1, &self.rule.second.1) {
+            (Quorum::Votes { weight: 1, .. }, Quorum::Votes { weight: 1, .. }) => {
+                QuorumSystemKind::Sizes
+            }
+            (Quorum::Votes { .. }, Quorum::Votes { .. }) => QuorumSystemKind::Weights,
+            _ => QuorumSystemKind::Grid,
+        }
+    }
+
+    /// Returns the number of votes that each quorum needs.
+    pub fn quorum_sizes(&self) -> [u8; 2] {
+        [&self.rule.first.1, &self.rule.second.1].map(|quorum| match quorum {
+            Quorum::Votes { required: size, .. } => *size,
+            Quorum::Sets(_) => quorum.min_size(),
+        })
+    }
+
+    /// Returns the number of votes of the first node.
+    pub fn weight(&self) -> u8 {
+        match self.rule.first.1 {
+            Quorum::Votes { weight, .. } => weight,
+            Quorum::Sets(_) => 1,
+        }
+    }
+
+    pub(super) fn set_sizes(&mut self, nodes: u8, first: u8, second: u8) {
+        self.set_rule(QuorumIntersection {
+            first: (self.rule.first.0, Quorum::of_size(first.clamp(1, nodes))),
+            second: (self.rule.second.0, Quorum::of_size(second.clamp(1, nodes))),
+            nodes,
+            max_byzantine: self.rule.max_byzantine,
+        });
+    }
+
+    pub(super) fn set_system(&mut self, nodes: u8, system: QuorumSystem) {
+        let quorums = Quorums {
+            nodes,
+            system,
+            allow_disjoint: false,
+        };
+        self.set_rule(QuorumIntersection {
+            first: (self.rule.first.0, quorums.phase1()),
+            second: (self.rule.second.0, quorums.phase2()),
+            nodes,
+            max_byzantine: self.rule.max_byzantine,
+        });
+    }
+
+    pub(super) fn set_nodes(&mut self, nodes: u8) {
+        let [first, second] = self.quorum_sizes();
+        match self.kind() {
+            QuorumSystemKind::Sizes => {
+                // Quorums that intersected in exactly one node still do after resizing.
+                let intersects_minimally = first + second == self.rule.nodes + 1;
+                if intersects_minimally || first.max(second) > nodes {
+                    self.set_sizes(nodes, majority(nodes), nodes + 1 - majority(nodes));
+                } else {
+                    self.set_sizes(nodes, first, second);
+                }
+            }
+            QuorumSystemKind::Weights => self.set_system(
+                nodes,
+                QuorumSystem::Weighted {
+                    weight: self.weight(),
+                },
+            ),
+            QuorumSystemKind::Grid => self.set_system(nodes, QuorumSystem::Grid),
+        }
+    }
+
+    pub(super) fn set_kind(&mut self, kind: QuorumSystemKind) {
+        let nodes = self.rule.nodes;
+        match kind {
+            QuorumSystemKind::Sizes => self.set_sizes(nodes, majority(nodes), majority(nodes)),
+            QuorumSystemKind::Weights => {
+                self.set_system(nodes, QuorumSystem::Weighted { weight: 3 });
+            }
+            // A grid needs at least 2×2 nodes.
+            QuorumSystemKind::Grid => self.set_system(nodes.max(4), QuorumSystem::Grid),
+        }
+    }
+}

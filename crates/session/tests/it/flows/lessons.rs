@@ -1,0 +1,131 @@
+//! Playing lessons and solving their challenges.
+
+use std::rc::Rc;
+
+use quorate_core::key;
+use quorate_course::exercise::challenge::ChallengeStatus;
+use quorate_course::lesson;
+use quorate_protocols::view_model::StatusKind;
+use quorate_session::course::position::Answer;
+use quorate_session::share::embed::EmbedCommand;
+use quorate_session::{Intent, LearnIntent, Session, View};
+
+use super::user::{Launch, MemoryStorage, open_with_query};
+
+#[test]
+fn all_lessons_play_to_completion() {
+    let storage = Rc::new(MemoryStorage::default());
+    let first = lesson::all()[0].id.as_str();
+    let mut user = Launch {
+        query: &[("lesson", first)],
+        storage: storage.clone(),
+        ..Launch::default()
+    }
+    .open();
+    for (lesson_index, lesson) in lesson::all().iter().enumerate() {
+        assert_eq!(
+            user.session.active_run().position.lesson.built_in_index(),
+            Some(lesson_index)
+        );
+        for (index, step) in lesson.steps.iter().enumerate() {
+            let label = format!("{}/{}", lesson.id, index + 1);
+            assert_eq!(user.step_index(), index, "{label}");
+            if step.has_question() {
+                user.wait_for(&label, |session| session.lesson().is_asking());
+                assert_eq!(user.now(), step.ask_at, "{label}");
+                // Playback is blocked until the question is answered, and a toast explains why.
+                user.press_keys(&[" "]);
+                assert_eq!(user.toast_key(), Some(key!("learn.guess_first")), "{label}");
+                assert!(
+                    user.session.lesson().is_answer_hidden() && !user.session.active_run().playing
+                );
+                user.dispatch_learn(LearnIntent::Guess(index % step.options.len()));
+                assert!(user.session.active_run().playing, "{label}");
+            }
+            user.dispatch_learn(LearnIntent::Skip);
+            assert!(
+                user.session.active_run().position.answer_shown || !step.has_question(),
+                "{label}"
+            );
+            user.dispatch_learn(LearnIntent::Next);
+        }
+        assert!(user.session.active_run().position.step().is_none());
+        user.dispatch_learn(LearnIntent::Next);
+    }
+    // The course wraps around after the last lesson, and progress survives into the next visit.
+    assert_eq!(user.step_index(), 0);
+    let next_visit = Launch {
+        storage,
+        ..Launch::default()
+    };
+    let completed = next_visit.open().session.completed_lessons().count();
+    assert_eq!(completed, lesson::all().len());
+}
+
+#[test]
+fn answering_plays_to_the_result_and_pauses() {
+    let mut user = open_with_query(&[("lesson", "split")]);
+    user.wait_for("the question", |session| session.lesson().is_asking());
+    user.press_keys(&["1"]);
+    assert_eq!(
+        user.session.active_run().position.answer,
+        Some(Answer::Guessed(0))
+    );
+    user.wait_for("the answer", |session| {
+        session.active_run().position.answer_shown
+    });
+    assert!(!user.session.active_run().playing);
+    let kind = user.session.active_run().panels.cluster.summary.status.kind;
+    assert_ne!(kind, StatusKind::Idle);
+}
+
+#[test]
+fn solved_challenge_can_be_undone_and_reentered() {
+    let has_solvable_challenge = |lesson: &&lesson::Lesson| {
+        let challenge = lesson.challenge.as_ref();
+        challenge.is_some_and(|challenge| !challenge.is_impossible())
+    };
+    for lesson in lesson::all().iter().filter(has_solvable_challenge) {
+        let mut user = open_with_query(&[("lesson", &lesson.id)]);
+        let before = user.hash();
+        user.dispatch_learn(LearnIntent::StartChallenge(0));
+        assert_eq!(user.session.view(), View::Explore);
+        let challenge = lesson
+            .challenge
+            .as_ref()
+            .expect("lessons were filtered to those with a challenge");
+        for planned in &challenge.solution {
+            let reached = user
+                .session
+                .handle_command(EmbedCommand::GoToTime(planned.at));
+            reached.expect("seeking should succeed");
+            user.dispatch(Intent::ApplyAction(planned.action));
+        }
+        let is_solved = |session: &Session| {
+            let status = session.active_run().grader.status();
+            matches!(status, ChallengeStatus::Solved { .. })
+        };
+        // Playback pauses at each property violation, so keep resuming it.
+        while !is_solved(&user.session) {
+            user.dispatch(Intent::Play(true));
+            let is_stopped =
+                |session: &Session| is_solved(session) || !session.active_run().playing;
+            user.wait_for(&lesson.id, is_stopped);
+        }
+        // Undo resets the grade. One more undo returns to the lesson, and redo returns to the
+        // challenge.
+        for _ in &challenge.solution {
+            user.press_keys(&["z"]);
+            assert_eq!(
+                user.session.active_run().grader.status(),
+                ChallengeStatus::Unsolved
+            );
+        }
+        while user.session.active_run().position.challenge.is_some() {
+            user.press_keys(&["z"]);
+        }
+        assert_eq!(user.hash(), before, "{}", lesson.id);
+        user.press_keys(&["⇧z"]);
+        assert_eq!(user.session.active_run().position.challenge, Some(0));
+    }
+}

@@ -1,0 +1,121 @@
+//! Switching between runs, and comparing two of them.
+
+use std::rc::Rc;
+
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_course::lesson::StepIndex;
+use quorate_protocols::view_model::NodeStatus;
+use quorate_run::view_model::BranchId;
+use quorate_session::{
+    BranchIntent, Intent, LearnIntent, Panel, PendingTool, Selection, Side, Tool,
+};
+use quorate_sim::action::Action;
+use quorate_sim::scenario::catalog;
+use quorate_sim::scenario::file::LayoutName;
+
+use super::user::{Launch, open_with_query};
+
+#[test]
+fn per_run_state_does_not_leak_into_next_run() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.wait_for("the run to pass step 40", |session| {
+        session.active_run().panels.position.step > 40
+    });
+    // Build up per-run state: a branch comparison, a partition selection and a layout.
+    user.dispatch(Intent::GoToStep(20));
+    user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(1))));
+    user.dispatch(Intent::Branches(BranchIntent::Compare(BranchId(0))));
+    assert!(user.session.active_run().comparison.second().is_some());
+    user.dispatch(Intent::PartitionMode(true));
+    user.dispatch(Intent::Select(Selection::Nodes(NodeSet::all(2))));
+    user.dispatch(Intent::Layout(LayoutName::Chart));
+    let previous_hash = user.hash();
+
+    // A run opened from the library starts with none of that state.
+    let scenario = Rc::new(catalog::default_for_protocol("raft"));
+    user.dispatch(Intent::OpenTool(Tool::Library));
+    user.dispatch(Intent::OpenScenario(scenario));
+    let active = &user.session.active_run();
+    assert!(
+        active.comparison.second().is_none()
+            && !active.pointer.is_partitioning()
+            && active.pointer.armed().is_none()
+    );
+    assert_eq!(
+        (active.selection, active.layout),
+        (Selection::Nothing, LayoutName::Ring)
+    );
+    assert_eq!(user.session.panel(), Some(Panel::About));
+
+    // Going back restores the comparison but not the partition mode.
+    user.dispatch(Intent::RestorePreviousRun);
+    assert_eq!(user.hash(), previous_hash);
+    let active = &user.session.active_run();
+    assert!(active.comparison.second().is_some() && !active.pointer.is_partitioning());
+
+    // An armed tool does not carry over into a lesson.
+    user.dispatch(Intent::Select(Selection::Nothing));
+    user.dispatch(Intent::ArmTool(PendingTool::Kill));
+    assert_eq!(
+        user.session.active_run().pointer.armed(),
+        Some(PendingTool::Kill)
+    );
+    user.dispatch_learn(LearnIntent::GoTo(StepIndex { lesson: 2, step: 0 }));
+    user.dispatch(Intent::Select(Selection::Node(NodeId(0))));
+    assert_eq!(user.node_status(0), NodeStatus::Up);
+}
+
+#[test]
+fn escape_leaves_innermost_mode() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    // Select node 1, open the diagram and enter partition mode.
+    user.press_keys(&["1", "d", "s"]);
+    assert!(user.session.active_run().pointer.is_partitioning() && user.session.has_diagram());
+    user.press_keys(&["Escape"]);
+    assert!(!user.session.active_run().pointer.is_partitioning() && user.session.has_diagram());
+    user.press_keys(&["Escape"]);
+    assert!(!user.session.has_diagram());
+    assert_eq!(user.session.intent_for_key("Escape", false), None);
+}
+
+#[test]
+fn compared_runs_share_faults() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.press_keys(&["c"]);
+    assert_eq!(user.session.active_run().comparison.side(), Side::Second);
+    let mut second_setup = (*user.session.active_run().focused().base.clone()).clone();
+    second_setup.disabled_rules = vec![
+        user.session.active_run().panels.protocol.rules[0]
+            .id
+            .to_owned(),
+    ];
+    let change = Intent::OpenScenario(Rc::new(second_setup));
+    user.dispatch(Intent::Configure(Side::Second, Box::new(change)));
+    user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(3))));
+    user.wait_for("the run to pass step 60", |session| {
+        session.active_run().panels.position.step > 60
+    });
+    let second = user
+        .session
+        .active_run()
+        .comparison
+        .second()
+        .expect("a comparison is open");
+    let status = second.active.panels.cluster.nodes[3].status;
+    assert_eq!(status, NodeStatus::Down);
+    assert_eq!(second.active.run().position().at, user.now());
+    // The link includes the comparison, which also survives a change to the first run's settings.
+    let link = user.link();
+    user.dispatch(Intent::DisableRule(
+        user.session.active_run().panels.protocol.rules[0].id,
+        true,
+    ));
+    assert!(user.session.active_run().comparison.second().is_some());
+    let reopened = Launch {
+        link: Some(&link),
+        ..Launch::default()
+    };
+    let reopened = reopened.open();
+    assert_eq!(reopened.link(), link);
+    assert!(reopened.session.active_run().comparison.second().is_some());
+}
