@@ -150,9 +150,7 @@ impl LectureStore {
         self.sync_from_storage();
         let before = self.lectures.clone();
         let lecture = self.selected_mut();
-        if lecture.slides.len() >= MAX_SLIDES {
-            return Err(msg!("error.too_many", max = MAX_SLIDES as u32));
-        }
+        check_room(lecture, 1)?;
         lecture.slides.push(slide);
         self.selected_slide = lecture.slides.len() - 1;
         self.commit(before);
@@ -169,7 +167,7 @@ impl LectureStore {
         self.commit(before);
     }
 
-    pub(crate) fn edit(&mut self, change: LectureEdit) {
+    pub(crate) fn edit(&mut self, change: LectureEdit) -> Result<(), LocalizedMsg> {
         self.sync_from_storage();
         let before = self.lectures.clone();
         match change {
@@ -179,7 +177,7 @@ impl LectureStore {
                     self.selected_slide = 0;
                     self.save();
                 }
-                return;
+                return Ok(());
             }
             LectureEdit::New => {
                 let number = self.lectures.len() + 1;
@@ -189,6 +187,7 @@ impl LectureStore {
             LectureEdit::Delete => drop(self.lectures.remove(0)),
             LectureEdit::AppendBuiltIn => {
                 let (built_in, lecture) = (lecture::built_in(), self.selected_mut());
+                check_room(lecture, built_in.slides.len())?;
                 lecture.slides.extend(built_in.slides.iter().cloned());
                 if lecture.closing.is_empty() {
                     lecture.closing.clone_from(&built_in.closing);
@@ -235,10 +234,11 @@ impl LectureStore {
                     self.lectures = before;
                     self.save();
                 }
-                return;
+                return Ok(());
             }
         }
         self.commit(before);
+        Ok(())
     }
 
     fn swap(&mut self, index: usize, other_index: usize) {
@@ -279,6 +279,14 @@ impl LectureStore {
             self.last_stored = Some(text);
         }
     }
+}
+
+/// Fails if `count` more slides would exceed the limit. Such a lecture could not be loaded again.
+fn check_room(lecture: &Lecture, count: usize) -> Result<(), LocalizedMsg> {
+    if lecture.slides.len() + count > MAX_SLIDES {
+        return Err(msg!("error.too_many", max = MAX_SLIDES as u32));
+    }
+    Ok(())
 }
 
 fn empty_lecture(number: usize) -> Lecture {

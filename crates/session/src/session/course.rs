@@ -322,7 +322,7 @@ impl Session {
             LectureIntent::Save => self.effects.extend(self.lectures.export(self.lang())),
             LectureIntent::Edit(edit) => {
                 let opens_editor = matches!(edit, LectureEdit::SelectLecture(_));
-                self.lectures.edit(edit);
+                self.lectures.edit(edit)?;
                 if opens_editor {
                     self.open_lecture_editor();
                 }

@@ -9,7 +9,7 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
 use quorate_core::key;
 use quorate_core::localized::LocalizedString;
-use quorate_course::lecture::SlideContent;
+use quorate_course::lecture::{MAX_SLIDES, SlideContent};
 use quorate_course::lesson::QuizOption;
 use quorate_course::real_systems::{DemoRef, SYSTEMS};
 use quorate_protocols::view_model::NodeStatus;
@@ -281,4 +281,30 @@ fn custom_lecture_is_saved_presented_and_exported() {
     // A custom slide belongs to no lesson, so leaving it opens the Explore view.
     next_visit.press_keys(&["⇧Escape"]);
     assert_eq!(next_visit.session.view(), View::Explore);
+}
+
+#[test]
+fn appending_built_in_lecture_respects_slide_limit() {
+    let storage = Rc::new(MemoryStorage::default());
+    let visit = || {
+        Launch {
+            storage: storage.clone(),
+            ..Launch::default()
+        }
+        .open()
+    };
+    let mut user = visit();
+    let slide_count = |user: &TestUser| {
+        user.session
+            .lectures()
+            .selected()
+            .map_or(0, |lecture| lecture.slides.len())
+    };
+    while user.toast_key().is_none() {
+        user.dispatch(Intent::Lecture(LectureIntent::Edit(
+            LectureEdit::AppendBuiltIn,
+        )));
+        assert!(slide_count(&user) <= MAX_SLIDES);
+    }
+    assert_eq!(slide_count(&visit()), slide_count(&user));
 }
