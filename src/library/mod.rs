@@ -164,7 +164,7 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
                         </Button>
                     }) }</p>
                     { for props.user_lectures.iter().enumerate().map(|(index, lecture)| html! {
-                        <Button key={index} id={format!("lecture-{}", index + 1)} class="lesson lecture" intent={Intent::Lecture(LectureIntent::Edit(LectureEdit::SelectLecture(index)))}>
+                        <Button key={index} id={format!("user-lecture-{}", index + 1)} class="lesson lecture" intent={Intent::Lecture(LectureIntent::Edit(LectureEdit::SelectLecture(index)))}>
                             { outline_icon(Icon::Bookmark) }<span>{ lecture.title.in_lang(context.lang) }</span><small>{ lecture.slides.len() }</small>
                         </Button>
                     }) }

@@ -64,7 +64,7 @@ test.describe("local storage", () => {
   test("restores a custom lecture with its notes", async ({ page, restore }) => {
     const { run } = await restore("storage-lectures", EXPLORE);
     await page.getByTestId("library").click();
-    await page.getByTestId("lecture-1").click();
+    await page.getByTestId("user-lecture-1").click();
     await page.getByTestId("slide-1").click();
     for (const [testId, value] of Object.entries({
       "lecture-name": "Week 6: partitions",

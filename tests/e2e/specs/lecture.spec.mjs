@@ -176,7 +176,7 @@ test("a custom lecture is edited, stored, presented, saved and reopened", SOAK, 
   await test.step("present after a reload", async () => {
     await page.reload();
     await page.getByTestId("library").click();
-    await page.getByTestId("lecture-1").click();
+    await page.getByTestId("user-lecture-1").click();
     await page.getByTestId("lecture-present").click();
     await expectSlideQuestion(page, "Who notices?");
     await expectRun(page, firstSlide);
