@@ -58,7 +58,7 @@ const systemScene = (id) =>
   });
 
 const VIEW_SCENES = {
-  welcome: async (page, capture) => {
+  intro: async (page, capture) => {
     await page.goto("./");
     await page.getByTestId("intro-caption").waitFor();
     await capture();

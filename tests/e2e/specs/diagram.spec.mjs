@@ -92,8 +92,8 @@ test.describe("on a tablet in Chinese", () => {
 
     const total = await countMessages(page);
     const box = await page.getByTestId("diagram-axis").boundingBox();
-    const session = await context.newCDPSession(page);
-    const touch = (type, touchPoints) => session.send("Input.dispatchTouchEvent", { type, touchPoints });
+    const devtools = await context.newCDPSession(page);
+    const touch = (type, touchPoints) => devtools.send("Input.dispatchTouchEvent", { type, touchPoints });
     const fingers = (spread) =>
       [-spread, spread].map((dx, id) => ({ x: box.x + box.width * 0.7 + dx, y: box.y + box.height / 2, id }));
     await touch("touchStart", fingers(20));

@@ -1,4 +1,5 @@
-// The app in an iframe on another origin, and its postMessage API.
+// The app in an iframe on another origin, and its postMessage API (see docs/embedding.md).
+// In that API, a `moment` event reports the playback position and a `verdict` event the status line.
 
 import { fileURLToPath } from "node:url";
 import { expectAccessible } from "../support/accessibility.mjs";

@@ -14,12 +14,12 @@ const LESSON = "?lesson=split";
 async function expectOnlyBundledFont(page) {
   await expect(page.getByTestId("lesson-question")).toBeVisible();
   await waitForStableLayout(page);
-  const session = await page.context().newCDPSession(page);
-  const { root } = await session.send("DOM.getDocument");
-  await session.send("CSS.enable");
+  const devtools = await page.context().newCDPSession(page);
+  const { root } = await devtools.send("DOM.getDocument");
+  await devtools.send("CSS.enable");
   for (const testId of ["lesson-title", "lesson-question"]) {
-    const { nodeId } = await session.send("DOM.querySelector", { nodeId: root.nodeId, selector: `[data-testid=${testId}]` });
-    const { fonts } = await session.send("CSS.getPlatformFontsForNode", { nodeId });
+    const { nodeId } = await devtools.send("DOM.querySelector", { nodeId: root.nodeId, selector: `[data-testid=${testId}]` });
+    const { fonts } = await devtools.send("CSS.getPlatformFontsForNode", { nodeId });
     expect(fonts, testId).toEqual([expect.objectContaining({ isCustomFont: true })]);
   }
 }

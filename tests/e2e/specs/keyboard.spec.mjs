@@ -1,4 +1,5 @@
-// Selection with the keyboard, and focus handling.
+// Selection with the keyboard, and focus handling. A digit selects a node, `n` its next link and `m` the next
+// message; `k` kills or restarts, `x` cuts, `s` starts a partition and `h` heals.
 
 import {
   expectLinkFaults, expectNodeState, expectPartitions, expectPaused, expectText, openPaused, press, readText, repeat,

@@ -144,8 +144,8 @@ test.describe("on a touch screen", () => {
     await page.getByTestId("heal").tap();
     await expectPartitions(page, "1 2 3 4 5");
 
-    const session = await context.newCDPSession(page);
-    const touch = (type, ...touchPoints) => session.send("Input.dispatchTouchEvent", { type, touchPoints });
+    const devtools = await context.newCDPSession(page);
+    const touch = (type, ...touchPoints) => devtools.send("Input.dispatchTouchEvent", { type, touchPoints });
     const { x, y } = midpoint(await nodeCenter(page, 3), await nodeCenter(page, 4));
     await touch("touchStart", { x, y: y - 25 });
     for (let dy = -20; dy <= 20; dy += 5) await touch("touchMove", { x, y: y + dy });

@@ -3,13 +3,13 @@
 import { expect as baseExpect } from "@playwright/test";
 import { readFile } from "node:fs/promises";
 
-const TIMEOUT = 45_000;
+const TIMEOUT_MS = 45_000;
 
 /** Polling options for state that changes with every animation frame. */
-export const FAST_POLL = { intervals: [20, 50], timeout: TIMEOUT };
+export const FAST_POLL = { intervals: [20, 50], timeout: TIMEOUT_MS };
 
 // Configured here rather than in the config file because the standalone scripts use these helpers too.
-export const expect = baseExpect.configure({ timeout: TIMEOUT });
+export const expect = baseExpect.configure({ timeout: TIMEOUT_MS });
 
 // ---- Navigation ----
 
@@ -77,6 +77,7 @@ export async function closeDialog(page) {
 
 // ---- Input ----
 
+/** Presses keys in turn. The shortcuts are defined in crates/session/src/input/keys.rs; a digit selects a node. */
 export async function press(page, ...keys) {
   for (const key of keys) await page.keyboard.press(key);
 }
@@ -135,7 +136,7 @@ export async function expectRun(page, expected) {
 }
 
 /** Waits until the run's state satisfies `predicate`, and returns it. */
-export async function waitForRun(page, predicate, timeout = TIMEOUT) {
+export async function waitForRun(page, predicate, timeout = TIMEOUT_MS) {
   let run;
   await expect(async () => {
     run = await readRun(page);
@@ -163,7 +164,10 @@ export async function pause(page) {
   await expectPaused(page);
 }
 
-export const setMaxSpeed = (page) => page.getByTestId("speed").selectOption({ index: 5 });
+/** The position of "Max" among the options of the speed control. */
+const MAX_SPEED_INDEX = 5;
+
+export const setMaxSpeed = (page) => page.getByTestId("speed").selectOption({ index: MAX_SPEED_INDEX });
 
 /** Skips the animation before a lesson's question or answer, unless it has already ended. */
 export async function skipAnimation(page) {
@@ -202,7 +206,7 @@ export const readText = async (locator) => normalizeSpaces(await locator.innerTe
 export async function expectText(locator, expected) {
   const visibleTexts = async () => {
     const visible = locator.filter({ visible: true });
-    const texts = await visible.evaluateAll((elements) => elements.map((e) => e.innerText ?? e.textContent));
+    const texts = await visible.evaluateAll((elements) => elements.map((element) => element.innerText ?? element.textContent));
     return texts.map(normalizeSpaces);
   };
   const matcher =

@@ -112,14 +112,14 @@ export const findObscuredContent = (page) =>
         const leading = line.height * 0.2;
         const box = { left: line.left + 1, right: line.right - 1, top: line.top + leading, bottom: line.bottom - leading };
         if (box.right - box.left < 2) continue;
-        const { scrollable, ...shown } = clipToAncestors(box, element);
+        const { scrollable, ...visible } = clipToAncestors(box, element);
         // Text that gets no space at all is omitted on purpose.
-        if (shown.right <= shown.left || shown.bottom <= shown.top) continue;
+        if (visible.right <= visible.left || visible.bottom <= visible.top) continue;
         const isClipped =
-          shown.left > box.left + 2 || shown.right < box.right - 2 || shown.top > box.top + 2 || shown.bottom < box.bottom - 2;
+          visible.left > box.left + 2 || visible.right < box.right - 2 || visible.top > box.top + 2 || visible.bottom < box.bottom - 2;
         const isOffscreen = box.left < -1 || box.right > innerWidth + 1 || box.top < -1 || box.bottom > innerHeight + 1;
         if ((isClipped || isOffscreen) && !scrollable) defects.add(`${quote(text)} is clipped in ${nameOf(element)}`);
-        if (shown.right - shown.left > 2 && shown.bottom - shown.top > 2) lines.push({ ...shown, element, text });
+        if (visible.right - visible.left > 2 && visible.bottom - visible.top > 2) lines.push({ ...visible, element, text });
       }
     }
 
@@ -150,7 +150,8 @@ export const findObscuredContent = (page) =>
     const nodes = dialog ? [] : document.querySelectorAll(".app:not(.with-intersection) .stage :is(.node, .client)");
     for (const node of nodes) {
       const { left, top, width, height } = node.querySelector(".body :first-child").getBoundingClientRect();
-      const [x, y, dx, dy] = [left + width / 2, top + height / 2, width * 0.42, height * 0.42];
+      // Tests the center and four points just inside the edge of the node.
+    const [x, y, dx, dy] = [left + width / 2, top + height / 2, width * 0.42, height * 0.42];
       for (const point of [[x, y], [x - dx, y], [x + dx, y], [x, y - dy], [x, y + dy]]) {
         const topmost = topmostAt(...point);
         if (!topmost && !clipToAncestors({}, node).scrollable) defects.add(`${nameOf(node)} is outside the viewport`);
