@@ -53,23 +53,23 @@ fn read_locale(path: &str) -> Result<Locale, Box<dyn Error>> {
 fn parse_locale(file: &str) -> Result<Vec<(String, String)>, String> {
     let mut entries: Vec<(String, String)> = Vec::new();
     for (index, line) in file.lines().enumerate() {
-        let at = |problem: &str| format!("line {}: {problem}", index + 1);
+        let line_error = |problem: &str| format!("line {}: {problem}", index + 1);
         if line.trim().is_empty() || line.starts_with('#') {
             continue;
         }
         if let Some(continuation) = line.strip_prefix("  ") {
             let (_, text) = entries
                 .last_mut()
-                .ok_or_else(|| at("continuation line without a preceding message"))?;
+                .ok_or_else(|| line_error("continuation line without a preceding message"))?;
             append_line(text, continuation);
             continue;
         }
         let (key, text) = line
             .split_once(" = ")
-            .ok_or_else(|| at("expected `key = text`"))?;
+            .ok_or_else(|| line_error("expected `key = text`"))?;
         let key = key.trim();
         if !is_valid_key(key) {
-            return Err(at("expected a key of the form `part.name`"));
+            return Err(line_error("expected a key of the form `part.name`"));
         }
         entries.push((key.to_owned(), text.trim().to_owned()));
     }

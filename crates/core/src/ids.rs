@@ -117,10 +117,13 @@ pub struct NodeSet(u128);
 impl NodeSet {
     pub const EMPTY: NodeSet = NodeSet(0);
 
+    /// The number of bits in the mask.
+    const CAPACITY: u8 = u128::BITS as u8;
+
     /// Returns the set of the nodes `0..n`.
     pub fn all(n: u8) -> NodeSet {
         debug_assert!(n <= MAX_NODES, "a cluster has at most {MAX_NODES} nodes");
-        NodeSet(if n >= 128 {
+        NodeSet(if n >= NodeSet::CAPACITY {
             u128::MAX
         } else {
             (1u128 << n) - 1
@@ -128,7 +131,7 @@ impl NodeSet {
     }
 
     pub fn contains(self, node: NodeId) -> bool {
-        node.0 < 128 && self.0 >> node.0 & 1 == 1
+        node.0 < NodeSet::CAPACITY && self.0 >> node.0 & 1 == 1
     }
 
     /// Adds a node and returns whether it was newly inserted.
@@ -197,7 +200,10 @@ impl FromIterator<NodeId> for NodeSet {
 impl From<Vec<NodeId>> for NodeSet {
     fn from(nodes: Vec<NodeId>) -> Self {
         // Drop ids that do not fit in the mask. Scenario validation rejects out-of-range ids.
-        nodes.into_iter().filter(|node| node.0 < 128).collect()
+        nodes
+            .into_iter()
+            .filter(|node| node.0 < NodeSet::CAPACITY)
+            .collect()
     }
 }
 
@@ -268,7 +274,7 @@ impl From<Vec<Endpoint>> for EndpointSet {
     fn from(endpoints: Vec<Endpoint>) -> Self {
         // Drop ids that do not fit in the masks, as `NodeSet` does.
         let in_range = |endpoint: &Endpoint| match endpoint {
-            Endpoint::Node(node) => node.0 < 128,
+            Endpoint::Node(node) => node.0 < NodeSet::CAPACITY,
             Endpoint::Client(client) => client.0 < MAX_CLIENTS,
         };
         endpoints.into_iter().filter(in_range).collect()

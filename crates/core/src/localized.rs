@@ -82,9 +82,9 @@ impl From<TextKey> for LocalizedMsg {
 }
 
 macro_rules! arg_from {
-    ($($from:ty => |$value:ident| $make:expr;)*) => {
+    ($($from:ty => |$value:ident| $conversion:expr;)*) => {
         $(impl From<$from> for MsgArg {
-            fn from($value: $from) -> MsgArg { $make }
+            fn from($value: $from) -> MsgArg { $conversion }
         })*
     };
 }

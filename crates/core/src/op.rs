@@ -67,13 +67,16 @@ pub enum Command {
     },
 }
 
+/// The number of nodes that the voter mask of a configuration tag can represent.
+const VOTER_MASK_BITS: u8 = 31;
+
 impl Command {
     /// Set in a configuration tag whose lower 31 bits are a bit mask of the voters.
-    pub const VOTER_MASK_FLAG: u32 = 1 << 31;
+    pub const VOTER_MASK_FLAG: u32 = 1 << VOTER_MASK_BITS;
 
     /// Encodes `voters` as a configuration tag, or returns `None` if a node id is 31 or higher.
     pub fn encode_voters(voters: NodeSet) -> Option<u32> {
-        let fits = voters.iter().all(|node| node.0 < 31);
+        let fits = voters.iter().all(|node| node.0 < VOTER_MASK_BITS);
         fits.then(|| {
             voters
                 .iter()
@@ -87,8 +90,8 @@ impl Command {
     pub(crate) fn new_voters(self) -> Option<NodeSet> {
         match self {
             Command::Reconfigure { config_tag } if config_tag & Self::VOTER_MASK_FLAG != 0 => Some(
-                (0..31)
-                    .filter(|i| config_tag >> i & 1 == 1)
+                (0..VOTER_MASK_BITS)
+                    .filter(|bit| config_tag >> bit & 1 == 1)
                     .map(NodeId)
                     .collect(),
             ),

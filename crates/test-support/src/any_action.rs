@@ -5,13 +5,19 @@ use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_sim::action::Action;
 
-/// Returns the action that cuts or heals a link in both directions.
-fn link_action(from: NodeId, to: NodeId, cut: bool) -> Action {
-    let (from, to, both) = (from.into(), to.into(), true);
-    if cut {
-        Action::Cut { from, to, both }
-    } else {
-        Action::Heal { from, to, both }
+fn cut_link(from: NodeId, to: NodeId) -> Action {
+    Action::Cut {
+        from: from.into(),
+        to: to.into(),
+        both: true,
+    }
+}
+
+fn heal_link(from: NodeId, to: NodeId) -> Action {
+    Action::Heal {
+        from: from.into(),
+        to: to.into(),
+        both: true,
     }
 }
 
@@ -25,8 +31,8 @@ pub fn any_action() -> impl Strategy<Value = Action> {
         node().prop_map(Action::Resume),
         node().prop_map(Action::LoseDisk),
         node().prop_map(Action::Isolate),
-        (node(), node()).prop_map(|(from, to)| link_action(from, to, true)),
-        (node(), node()).prop_map(|(from, to)| link_action(from, to, false)),
+        (node(), node()).prop_map(|(from, to)| cut_link(from, to)),
+        (node(), node()).prop_map(|(from, to)| heal_link(from, to)),
         Just(Action::HealAll),
         (1u32..100).prop_map(|value| Action::Request {
             client: ClientId(0),

@@ -42,11 +42,11 @@ pub fn random_scenario(protocol: &str, seed: u64, excluded: &[&str]) -> Scenario
         seed,
         ..catalog::default_for_protocol(protocol)
     };
-    let current_spec =
+    let current_info =
         |scenario: &Scenario| protocol_info(scenario).expect("the scenario is valid");
-    // Re-read the specs each time, because a parameter's range can depend on earlier parameters.
-    for index in 0..current_spec(&scenario).params.len() {
-        let param = &current_spec(&scenario).params[index];
+    // Re-read the parameters each time, because a parameter's range can depend on earlier parameters.
+    for index in 0..current_info(&scenario).params.len() {
+        let param = &current_info(&scenario).params[index];
         let is_eligible = !param.hidden && !excluded.contains(&param.id);
         let Some(value) =
             random_value(param, &mut rng).filter(|_| is_eligible && rng.bernoulli_permille(600))

@@ -32,11 +32,11 @@ pub fn runs() -> Vec<(&'static str, Scenario, Micros, u64)> {
     };
     let mut partitioned = catalog::vote("coordinator", 5);
     partitioned.clients.request_interval = Some(ms(100));
-    let group = NodeSet::EMPTY.with(NodeId(0)).with(NodeId(1));
+    let minority = NodeSet::EMPTY.with(NodeId(0)).with(NodeId(1));
     partitioned.plan = vec![
         TimedAction {
             at: ms(400),
-            action: Action::Partition(group),
+            action: Action::Partition(minority),
         },
         TimedAction {
             at: ms(1_500),
@@ -55,7 +55,7 @@ pub fn runs() -> Vec<(&'static str, Scenario, Micros, u64)> {
     let mut mixed_faults = catalog::default_scenario();
     mixed_faults.network.reorder = false;
     mixed_faults.clients.request_interval = Some(ms(150));
-    let key = |from: u8, to: u8| MessageKey {
+    let first_message = |from: u8, to: u8| MessageKey {
         from: NodeId(from).into(),
         to: NodeId(to).into(),
         number: 0,
@@ -71,13 +71,13 @@ pub fn runs() -> Vec<(&'static str, Scenario, Micros, u64)> {
         (
             90,
             Action::Delay {
-                message: key(0, 2),
+                message: first_message(0, 2),
                 by: ms(80),
             },
         ),
-        (90, Action::Duplicate(key(0, 3))),
-        (90, Action::Drop(key(0, 4))),
-        (90, Action::DeliverNow(key(0, 1))),
+        (90, Action::Duplicate(first_message(0, 3))),
+        (90, Action::Drop(first_message(0, 4))),
+        (90, Action::DeliverNow(first_message(0, 1))),
         (
             400,
             Action::Skew {
@@ -98,14 +98,17 @@ pub fn runs() -> Vec<(&'static str, Scenario, Micros, u64)> {
         (2_500, Action::Resume(NodeId(4))),
         (3_000, Action::Isolate(NodeId(0))),
     ];
-    let actions = actions.map(|(at, action)| TimedAction { at: ms(at), action });
+    let actions = actions.map(|(millis, action)| TimedAction {
+        at: ms(millis),
+        action,
+    });
     mixed_faults.plan.extend(actions);
     let pinned = vec![
-        ("meddled", mixed_faults, ms(6_000), 0x2fd37d38604c646f),
-        ("opening", default_scenario, ms(3_000), 0x218b7007ccf8dc2),
-        ("rough", lossy, ms(10_000), 0xd9175109b6f37c90),
+        ("mixed faults", mixed_faults, ms(6_000), 0x2fd37d38604c646f),
+        ("default", default_scenario, ms(3_000), 0x218b7007ccf8dc2),
+        ("lossy", lossy, ms(10_000), 0xd9175109b6f37c90),
         ("exponential", exponential, ms(5_000), 0x74f6a81cd3e2dfe9),
-        ("broken", partitioned, ms(6_000), 0xefb3f48b60a3b121),
+        ("partitioned", partitioned, ms(6_000), 0xefb3f48b60a3b121),
     ];
     // The hashes were recorded with scenario version 1.
     let as_version_1 = |(name, mut scenario, until, hash): (_, Scenario, _, _)| {

@@ -44,12 +44,14 @@ pub fn branch_ends(tree: &BranchTree) -> Vec<String> {
 /// Tries to open a link. Returns `opens`, or the error's message key and the field that it refers
 /// to, if any.
 pub fn open_result(link: &str) -> String {
-    let opened = permalink::decode_tree(link).and_then(|tree| restore_run(&tree, 2_000));
+    // Errors occur before the replay, so a short one is enough.
+    const MAX_EVENTS: u64 = 2_000;
+    let opened = permalink::decode_tree(link).and_then(|tree| restore_run(&tree, MAX_EVENTS));
     let Err(error) = opened.map(|_| ()) else {
         return "opens".to_owned();
     };
     let field_path = error.args.iter().find_map(|(name, arg)| match arg {
-        MsgArg::Verbatim(word) if *name == "field" && word.starts_with('/') => Some(word),
+        MsgArg::Verbatim(path) if *name == "field" && path.starts_with('/') => Some(path),
         _ => None,
     });
     // Omit parameter paths, because an unknown parameter can have any name.

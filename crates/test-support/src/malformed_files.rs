@@ -12,7 +12,7 @@ pub fn files() -> impl Iterator<Item = (String, String)> {
                 Value::Array(fragments) => fragments.iter().map(expand_fragment).collect(),
                 content => expand_fragment(content),
             };
-            let expected_error = case["names"].as_str().expect("`names` is a string");
+            let expected_error = case["error"].as_str().expect("`error` is a string");
             (file, expected_error.to_owned())
         })
 }

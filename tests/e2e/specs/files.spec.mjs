@@ -43,7 +43,7 @@ function readInvalidFiles() {
   const lines = readRepositoryFile("tests/fixtures/malformed_files.jsonl").trim().split("\n");
   return lines
     .map((line) => JSON.parse(line))
-    .map(({ file, names }) => ({ text: Array.isArray(file) ? file.map(expand).join("") : file, error: names }));
+    .map(({ file, error }) => ({ text: Array.isArray(file) ? file.map(expand).join("") : file, error }));
 }
 
 test("an opened file plays with its captions, and opening it can be undone", async ({ page }) => {

@@ -151,7 +151,7 @@ mod tests {
 
     #[test]
     fn unknown_names_are_not_found() {
-        for name in ["", "say.non", "say.none_", "zzz.last"] {
+        for name in ["", "common.non", "common.none_", "zzz.last"] {
             assert_eq!(TextKey::from_name(name), None, "{name}");
         }
     }

@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! # a comment
-//! vote.have = {have} of the {need} {need|vote|votes} needed {have|is|are} in.
+//! vote.received = Node {node} has received {count} {count|vote|votes}.
 //! ```
 //!
 //! `{name}` is a placeholder. `{name|one|other}` selects the singular form if the argument is 1 (or

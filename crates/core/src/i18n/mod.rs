@@ -69,7 +69,7 @@ impl Lang {
     }
 }
 
-/// Returns the message for `key`, with any placeholders left unfilled.
+/// Translates: returns the message for `key` in `lang`, with any placeholders left unfilled.
 pub fn t(lang: Lang, key: TextKey) -> &'static str {
     key.template(lang)
 }
@@ -98,18 +98,18 @@ impl LocalizedString {
 /// Renders a message in `lang`, filling in its placeholders.
 pub fn render(message: &LocalizedMsg, lang: Lang) -> String {
     let template = t(lang, message.key);
-    let pieces =
+    let segments =
         format::parse_template(template).expect("the build script validates every message");
     let mut out = String::with_capacity(template.len() + 16);
-    for piece in pieces {
-        match piece {
+    for segment in segments {
+        match segment {
             Segment::Literal(literal) => out.push_str(literal),
-            Segment::Placeholder(name) => match arg(message, name) {
+            Segment::Placeholder(name) => match find_arg(message, name) {
                 Some(arg) => push_arg(&mut out, arg, lang),
                 None => out.push('…'),
             },
             Segment::Plural { name, one, other } => {
-                let is_one = arg(message, name).is_some_and(|arg| plural_count(arg) == 1);
+                let is_one = find_arg(message, name).is_some_and(|arg| plural_count(arg) == 1);
                 out.push_str(if is_one { one } else { other });
             }
         }
@@ -117,7 +117,7 @@ pub fn render(message: &LocalizedMsg, lang: Lang) -> String {
     out
 }
 
-fn arg<'a>(message: &'a LocalizedMsg, name: &str) -> Option<&'a MsgArg> {
+fn find_arg<'a>(message: &'a LocalizedMsg, name: &str) -> Option<&'a MsgArg> {
     let (_, arg) = message
         .args
         .iter()
@@ -149,14 +149,14 @@ fn push_arg(out: &mut String, arg: &MsgArg, lang: Lang) {
             out.push_str(&join_list(&letters.collect::<Vec<_>>(), lang));
         }
         MsgArg::Client(client) => out.push(client.letter()),
-        MsgArg::Command(command) => out.push_str(&self::format_command(*command, lang)),
-        MsgArg::Duration(duration) => out.push_str(&self::format_duration(*duration, lang)),
+        MsgArg::Command(command) => out.push_str(&format_command(*command, lang)),
+        MsgArg::Duration(duration) => out.push_str(&format_duration(*duration, lang)),
         MsgArg::Message(message) => out.push_str(&render(message, lang)),
         MsgArg::Verbatim(text) => out.push_str(text),
     }
 }
 
-/// Renders a message with its first letter capitalized, unless it starts with a key, as in "x = 7".
+/// Renders a message with its first letter capitalized, unless it starts with a store key, as in "x = 7".
 pub fn render_capitalized(message: &LocalizedMsg, lang: Lang) -> String {
     let text = render(message, lang);
     if text.get(1..).is_some_and(|rest| rest.starts_with(" = ")) {

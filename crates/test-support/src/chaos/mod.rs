@@ -1,21 +1,25 @@
 //! Randomized fault injection. No trace is recorded, so tests can afford millions of actions.
 
+mod random_action;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use quorate_check::consistency::ConsistencyMonitor;
 use quorate_check::monitor::{Monitor, MonitorEvent};
-use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
-use quorate_core::op::{Command, Key, RequestId, Response};
+use quorate_core::ids::{Endpoint, Micros, NodeId};
+use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocols::inspect::Inspect;
 use quorate_protocols::view_model::{NodeStatus, ProtocolInfo};
 use quorate_protocols::{MessageBody, PropertyId, Protocol, ProtocolEvent, Slot};
-use quorate_sim::action::{Action, LinkOverride, TimedAction};
+use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;
 use quorate_sim::observer::{Observer, SentMessage, SimEvent};
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario, catalog};
 use quorate_sim::world::World;
+
+const CLIENT_COUNT: u8 = 3;
 
 /// A simulated cluster under random faults and requests, with monitors that check its behavior.
 pub struct Chaos<P: Protocol> {
@@ -44,17 +48,22 @@ pub struct Chaos<P: Protocol> {
     decided: BTreeSet<RequestId>,
     rejected: BTreeSet<RequestId>,
     rng: KeyedRng,
+    /// Increases with each command, so that every write has a distinct value.
     last_value: u32,
 }
 
 /// The subject of a message: its kind, view or term, and slot.
 pub type MessageSubject = (&'static str, u32, Slot);
 
+enum ClientEvent {
+    Request(Command),
+    Response(Response),
+}
+
 /// The observations collected during one event.
 struct Observations<P: Protocol> {
-    facts: Vec<MonitorEvent>,
-    /// `Ok` is an invocation and `Err` is a response.
-    client_events: Vec<(RequestId, Result<Command, Response>)>,
+    monitor_events: Vec<MonitorEvent>,
+    client_events: Vec<(RequestId, ClientEvent)>,
     /// Sent messages that are checked for equivocation.
     messages: Vec<(NodeId, MessageSubject, P::Message)>,
     subject_of: fn(&P::Message) -> Option<MessageSubject>,
@@ -62,9 +71,9 @@ struct Observations<P: Protocol> {
 
 impl<P: Protocol> Observations<P> {
     fn new(subject_of: fn(&P::Message) -> Option<MessageSubject>) -> Self {
-        let (facts, client_events, messages) = (Vec::new(), Vec::new(), Vec::new());
+        let (monitor_events, client_events, messages) = (Vec::new(), Vec::new(), Vec::new());
         Observations {
-            facts,
+            monitor_events,
             client_events,
             messages,
             subject_of,
@@ -80,24 +89,26 @@ impl<P: Protocol> Observer<P> for Observations<P> {
             self.messages.push((from, subject, message.clone()));
         }
     }
-    fn on_protocol_event(&mut self, node: NodeId, note: ProtocolEvent) {
-        self.facts.push(MonitorEvent::Protocol(node, note));
+    fn on_protocol_event(&mut self, node: NodeId, event: ProtocolEvent) {
+        self.monitor_events
+            .push(MonitorEvent::Protocol(node, event));
     }
     fn on_restart(&mut self, node: NodeId) {
-        self.facts.push(MonitorEvent::Started(node));
+        self.monitor_events.push(MonitorEvent::Started(node));
     }
     fn on_disk_lost(&mut self, node: NodeId) {
-        self.facts.push(MonitorEvent::DiskLost(node));
+        self.monitor_events.push(MonitorEvent::DiskLost(node));
     }
     fn on_request(&mut self, id: RequestId, command: Command) {
-        self.client_events.push((id, Ok(command)));
+        self.client_events.push((id, ClientEvent::Request(command)));
     }
     fn on_response(&mut self, id: RequestId, response: Response) {
-        self.client_events.push((id, Err(response)));
+        self.client_events
+            .push((id, ClientEvent::Response(response)));
     }
     fn on_event(&mut self, _: Micros, event: SimEvent<P>, _: u64) {
         if let SimEvent::Action(_) = event {
-            self.facts.push(MonitorEvent::ActionApplied);
+            self.monitor_events.push(MonitorEvent::ActionApplied);
         }
     }
 }
@@ -132,7 +143,7 @@ pub fn scenario(seed: u64) -> Scenario {
             reorder: rng.bernoulli_permille(800),
         },
         clients: ClientSettings {
-            count: 3,
+            count: CLIENT_COUNT,
             timeout: ms(600),
             ..ClientSettings::default()
         },
@@ -175,25 +186,27 @@ impl<P: Inspect> Chaos<P> {
     }
 
     fn process(&mut self, observed: Observations<P>) {
-        self.monitor.observe(&self.world, &observed.facts);
-        for fact in &observed.facts {
+        self.monitor.observe(&self.world, &observed.monitor_events);
+        for event in &observed.monitor_events {
             // An append that overflows the value is legitimately both decided and rejected.
-            if let MonitorEvent::Protocol(_, ProtocolEvent::Decided { decree, .. }) = fact
+            if let MonitorEvent::Protocol(_, ProtocolEvent::Decided { decree, .. }) = event
                 && let Some(id) = decree.request
                 && !matches!(decree.command, Command::Append { .. })
             {
-                self.record_outcome(id, true);
+                self.decided.insert(id);
+                self.check_outcome(id);
             }
         }
-        let (step, at) = (self.world.steps(), self.world.now());
+        let (step, now) = (self.world.steps(), self.world.now());
         for (id, event) in observed.client_events {
             match event {
-                Ok(command) => self.consistency.on_invoke(id, command),
-                Err(response) => {
+                ClientEvent::Request(command) => self.consistency.on_invoke(id, command),
+                ClientEvent::Response(response) => {
                     if response == Response::Failed {
-                        self.record_outcome(id, false);
+                        self.rejected.insert(id);
+                        self.check_outcome(id);
                     }
-                    self.consistency.on_response(id, response, step, at);
+                    self.consistency.on_response(id, response, step, now);
                 }
             }
         }
@@ -207,15 +220,9 @@ impl<P: Inspect> Chaos<P> {
         }
     }
 
-    /// Records that a request was decided or rejected, and detects requests that are both.
-    fn record_outcome(&mut self, id: RequestId, is_decided: bool) {
-        let (same_outcome, opposite_outcome) = if is_decided {
-            (&mut self.decided, &self.rejected)
-        } else {
-            (&mut self.rejected, &self.decided)
-        };
-        same_outcome.insert(id);
-        if opposite_outcome.contains(&id) {
+    /// Records the request if it has been both decided and rejected.
+    fn check_outcome(&mut self, id: RequestId) {
+        if self.decided.contains(&id) && self.rejected.contains(&id) {
             self.rejected_but_decided.get_or_insert(id);
         }
     }
@@ -243,129 +250,6 @@ impl<P: Inspect> Chaos<P> {
         self.act(action)
     }
 
-    fn random_node(&mut self) -> NodeId {
-        NodeId(
-            self.rng
-                .between(0, u64::from(self.world.protocol.size()) - 1) as u8,
-        )
-    }
-
-    fn random_endpoint(&mut self) -> Endpoint {
-        if self.rng.bernoulli_permille(150) {
-            Endpoint::Client(ClientId(self.rng.between(0, 2) as u8))
-        } else {
-            self.random_node().into()
-        }
-    }
-
-    fn random_action(&mut self) -> Action {
-        let node = self.random_node();
-        match self.rng.between(0, 99) {
-            0..=9 => Action::Kill(node),
-            10..=24 => Action::Restart(node),
-            25..=28 => Action::Pause(node),
-            29..=36 => Action::Resume(node),
-            37..=38 => Action::Skew {
-                node,
-                permille: self.rng.between(0, 1_500) as i16 - 500,
-            },
-            39..=43 => {
-                let (from, to) = (self.random_endpoint(), self.random_endpoint());
-                Action::Cut {
-                    from,
-                    to,
-                    both: self.rng.bernoulli_permille(500),
-                }
-            }
-            44..=48 => {
-                let (from, to) = (self.random_endpoint(), self.random_endpoint());
-                Action::Heal {
-                    from,
-                    to,
-                    both: true,
-                }
-            }
-            49..=51 => {
-                let nodes = NodeSet::all(self.world.protocol.size()).iter();
-                Action::Partition(nodes.filter(|_| self.rng.bernoulli_permille(400)).collect())
-            }
-            52..=53 => Action::Isolate(node),
-            54..=59 => Action::HealAll,
-            60..=61 => {
-                let degradation = LinkOverride {
-                    slow_percent: Some(self.rng.between(50, 500) as u32),
-                    loss_permille: Some(self.rng.between(0, 500) as u16),
-                };
-                Action::Degrade {
-                    a: self.random_endpoint(),
-                    b: self.random_endpoint(),
-                    settings: degradation,
-                }
-            }
-            62..=77 => {
-                let count = self.world.in_flight().count() as u64;
-                if count == 0 {
-                    return Action::HealAll;
-                }
-                let nth = self.rng.between(0, count - 1) as usize;
-                let key = self
-                    .world
-                    .in_flight()
-                    .nth(nth)
-                    .expect("the index is below the count")
-                    .key;
-                match self.rng.between(0, 3) {
-                    0 => Action::Drop(key),
-                    1 => Action::Duplicate(key),
-                    2 => Action::Delay {
-                        message: key,
-                        // Long enough for a message to arrive several terms late.
-                        by: Micros::from_millis(self.rng.between(1, 15_000)),
-                    },
-                    _ => Action::DeliverNow(key),
-                }
-            }
-            _ => {
-                let command = self.random_command();
-                let client = ClientId(self.rng.between(0, 2) as u8);
-                let node = self.rng.bernoulli_permille(500).then_some(node);
-                Action::Request {
-                    client,
-                    node,
-                    command,
-                }
-            }
-        }
-    }
-
-    fn random_command(&mut self) -> Command {
-        let key = match self.key_count {
-            1 => Key(0), // Leaves the RNG untouched, which pinned seeds rely on.
-            keys => Key(self.rng.between(0, u64::from(keys) - 1) as u8),
-        };
-        self.last_value += 1;
-        let value = self.last_value;
-        // Sample only if there is a choice: pinned seeds depend on the number of samples.
-        let kind = match (self.reads, self.swaps) {
-            (false, false) => 0,
-            (true, false) => self.rng.between(0, 1),
-            (reads, true) => self.rng.between(0, 2) + u64::from(!reads),
-        };
-        match kind {
-            0 => Command::Write { key, value },
-            1 if self.reads => Command::Read { key },
-            _ if self.appends && value.is_multiple_of(2) => Command::Append {
-                key,
-                digit: value % 9 + 1,
-            },
-            _ => Command::CompareAndSwap {
-                key,
-                from: Some(self.rng.between(1, u64::from(value)) as u32),
-                to: value,
-            },
-        }
-    }
-
     /// Heals all links, resumes or restarts all nodes, and resets clock skew.
     pub fn heal(&mut self) {
         self.act(Action::HealAll);
@@ -386,21 +270,21 @@ impl<P: Inspect> Chaos<P> {
     /// Runs until every request is answered, and returns the highest latency. Returns `None` if a
     /// request takes longer than `bound` or the events run out.
     pub fn run_until_answered(&mut self, bound: Micros) -> Option<Micros> {
-        let mut asking = vec![None; self.world.clients.len()];
-        let mut since = vec![self.world.now(); asking.len()];
+        let mut pending_ids = vec![None; self.world.clients.len()];
+        let mut pending_since = vec![self.world.now(); pending_ids.len()];
         let mut longest = Micros::ZERO;
         loop {
             let mut has_pending = false;
-            for (client, slot) in self.world.clients.iter().enumerate() {
-                let request = slot.client.pending.map(|asking| asking.id);
-                if request != asking[client] {
-                    asking[client] = request;
-                    since[client] = self.world.now();
+            for (client, sim_client) in self.world.clients.iter().enumerate() {
+                let request = sim_client.client.pending.map(|pending| pending.id);
+                if request != pending_ids[client] {
+                    pending_ids[client] = request;
+                    pending_since[client] = self.world.now();
                 }
                 if request.is_some() {
-                    longest = longest.max(self.world.now().saturating_sub(since[client]));
+                    longest = longest.max(self.world.now().saturating_sub(pending_since[client]));
                 }
-                has_pending |= request.is_some() || !slot.client.queued.is_empty();
+                has_pending |= request.is_some() || !sim_client.client.queued.is_empty();
             }
             if longest > bound {
                 return None;
@@ -412,13 +296,13 @@ impl<P: Inspect> Chaos<P> {
     }
 
     /// Runs until the replicas converge. Returns `false` if the protocol guarantees convergence and
-    /// they still differ after the response deadline in `spec`.
-    pub fn converges(&mut self, spec: &ProtocolInfo) -> bool {
-        let mut properties = spec.properties.iter();
+    /// they still differ after the response deadline in `info`.
+    pub fn converges(&mut self, info: &ProtocolInfo) -> bool {
+        let mut properties = info.properties.iter();
         if !properties.any(|property| property.id == PropertyId::Converges && property.guaranteed) {
             return true;
         }
-        let end = self.world.now().saturating_add(spec.response_deadline);
+        let end = self.world.now().saturating_add(info.response_deadline);
         while self.monitor.find_divergence(&self.world).is_some() {
             if self.world.now() > end || !self.step() {
                 return false;
