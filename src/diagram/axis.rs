@@ -3,7 +3,7 @@
 
 use gloo::events::{EventListener, EventListenerOptions};
 use quorate_core::ids::Micros;
-use quorate_render::diagram::DiagramSpec;
+use quorate_render::diagram::DiagramConfig;
 use quorate_render::diagram::spacetime::{DiagramSize, Lifelines};
 use quorate_render::diagram::timescale::TimeWindow;
 use quorate_run::Run;
@@ -71,8 +71,8 @@ impl Default for TimeAxis {
 }
 
 impl TimeAxis {
-    pub(crate) fn spec(&self) -> DiagramSpec {
-        DiagramSpec {
+    pub(crate) fn config(&self) -> DiagramConfig {
+        DiagramConfig {
             size: self.size,
             dimensions: (self.size_px.0 / self.scale, self.size_px.1 / self.scale),
             nodes: self.lifeline_counts.0,
@@ -82,7 +82,7 @@ impl TimeAxis {
     }
 
     pub(crate) fn lines(&self) -> Lifelines {
-        self.spec().lifelines()
+        self.config().lifelines()
     }
 
     /// Updates the window for the run's cursor. Returns whether the cursor moved.

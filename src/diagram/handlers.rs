@@ -151,7 +151,7 @@ impl DiagramHandlers {
     fn click(&self, p: Point, tolerance: f64) {
         let axis_top = self
             .handle
-            .with_painter(|painter| painter.axis.spec().dimensions.1)
+            .with_painter(|painter| painter.axis.config().dimensions.1)
             - FOOTER_HEIGHT;
         if p.y > axis_top {
             return self.seek_to(p);

@@ -3,7 +3,7 @@
 
 use quorate_core::i18n::render;
 use quorate_core::key;
-use quorate_render::diagram::DiagramSpec;
+use quorate_render::diagram::DiagramConfig;
 use quorate_render::text_metrics::{ellipsize, text_width};
 use quorate_run::Run;
 use quorate_run::view_model::{BranchId, BranchSummary, RunPosition};
@@ -18,13 +18,13 @@ pub(crate) struct BranchLanesData {
     branches: Vec<BranchSummary>,
     current: BranchId,
     /// The geometry of the diagram above.
-    spec: DiagramSpec,
+    config: DiagramConfig,
     /// CSS pixels per diagram unit.
     scale: f64,
 }
 
 impl BranchLanesData {
-    pub(crate) fn new(run: &Run, spec: DiagramSpec, scale: f64) -> BranchLanesData {
+    pub(crate) fn new(run: &Run, config: DiagramConfig, scale: f64) -> BranchLanesData {
         let branches = run.branch_summaries();
         // A run with one branch shows no lanes.
         if branches.len() < 2 {
@@ -33,7 +33,7 @@ impl BranchLanesData {
         BranchLanesData {
             branches,
             current: run.current_branch_id(),
-            spec,
+            config,
             scale,
         }
     }
@@ -55,7 +55,7 @@ pub(crate) fn BranchLanes(props: &BranchLanesProps) -> Html {
     if data.branches.is_empty() {
         return html! { <div class="lanes" hidden=true /> };
     }
-    let (width, _) = data.spec.dimensions;
+    let (width, _) = data.config.dimensions;
     let height = ROW_HEIGHT * data.branches.len() as f64 + 4.0;
     let lanes = data.branches.iter().enumerate();
     html! {
@@ -75,11 +75,11 @@ fn branch_lane(
     row: usize,
     branch: &BranchSummary,
 ) -> Html {
-    let (total_width, _) = data.spec.dimensions;
-    let lines = data.spec.lifelines();
+    let (total_width, _) = data.config.dimensions;
+    let lines = data.config.lifelines();
     let is_current = branch.id == data.current;
     let x = |at| {
-        let x = lines.x(data.spec.window, at);
+        let x = lines.x(data.config.window, at);
         x.clamp(lines.left, lines.right.max(lines.left))
     };
     let y = |row: usize| ROW_HEIGHT * (row as f64 + 0.5) + 2.0;

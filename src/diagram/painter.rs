@@ -148,17 +148,17 @@ impl DiagramPainter {
 
     fn draw(&mut self, run: &Run) {
         self.causal_cone = self.selected.and_then(|step| run.causal_cone(step));
-        let spec = self.axis.spec();
-        let TimeWindow { from, to } = spec.window;
-        let content = match spec.size {
+        let config = self.axis.config();
+        let TimeWindow { from, to } = config.window;
+        let content = match config.size {
             DiagramSize::SingleLine => Spacetime {
                 timeline: run.timeline(from, to),
                 ..Spacetime::default()
             },
             DiagramSize::Small | DiagramSize::Large => run.spacetime(from, to),
         };
-        if spec.size == DiagramSize::Large {
-            self.info.recorded = RecordedLanesData::new(run, spec, self.axis.scale);
+        if config.size == DiagramSize::Large {
+            self.info.recorded = RecordedLanesData::new(run, config, self.axis.scale);
             for edge in &content.edges {
                 self.info.has_background |= edge.arrow.background;
                 if !edge.arrow.background && !self.info.kinds.contains(&edge.kind) {
@@ -173,15 +173,15 @@ impl DiagramPainter {
                 })
             });
         } else {
-            self.info.lanes = BranchLanesData::new(run, spec, self.axis.scale);
+            self.info.lanes = BranchLanesData::new(run, config, self.axis.scale);
         }
         let options = DiagramOptions {
             lang: self.lang,
-            collapse_background: spec.size == DiagramSize::Large && !self.info.expand_background,
+            collapse_background: config.size == DiagramSize::Large && !self.info.expand_background,
             hidden_kinds: &self.info.hidden,
             causality: self.causal_cone.as_ref(),
         };
-        self.diagram = Diagram::new(content, &spec, options, &run.labels());
+        self.diagram = Diagram::new(content, &config, options, &run.labels());
         // Markers are identified by index, which the redraw has invalidated.
         if let Some(DiagramHit::Marker(_)) = self.hover {
             let marker = self
@@ -233,7 +233,7 @@ impl DiagramPainter {
         if let Some(highlight) = &mut elements.highlight {
             let picture = self
                 .diagram
-                .highlight(&self.axis.spec(), self.hover, self.stage_hover);
+                .highlight(&self.axis.config(), self.hover, self.stage_hover);
             highlight.show(&picture, &self.palette, self.axis.scale);
         }
         elements.tooltip.set_hidden(text.is_none());

@@ -5,7 +5,7 @@ use quorate_core::i18n::{Lang, format_command, render};
 use quorate_core::msg;
 use quorate_core::op::Command;
 use quorate_course::real_systems::{RecordedHistory, RecordedOp, RecordedOutcome};
-use quorate_render::diagram::DiagramSpec;
+use quorate_render::diagram::DiagramConfig;
 use quorate_render::text_metrics::text_width;
 use quorate_run::Run;
 use yew::prelude::*;
@@ -20,16 +20,16 @@ const FONT_SIZE: f64 = 12.0;
 pub(crate) struct RecordedLanesData {
     recorded: Option<&'static RecordedHistory>,
     /// The geometry of the diagram above.
-    spec: DiagramSpec,
+    config: DiagramConfig,
     /// CSS pixels per diagram unit.
     scale: f64,
 }
 
 impl RecordedLanesData {
-    pub(crate) fn new(run: &Run, spec: DiagramSpec, scale: f64) -> RecordedLanesData {
+    pub(crate) fn new(run: &Run, config: DiagramConfig, scale: f64) -> RecordedLanesData {
         RecordedLanesData {
             recorded: RecordedHistory::for_scenario(&run.scenario()),
-            spec,
+            config,
             scale,
         }
     }
@@ -46,7 +46,7 @@ pub(crate) fn RecordedLanes(props: &RecordedLanesProps) -> Html {
     let lang = use_app_context().lang;
     let RecordedLanesData {
         recorded,
-        spec,
+        config,
         scale,
     } = &props.data;
     let Some(recorded) = recorded else {
@@ -57,22 +57,23 @@ pub(crate) fn RecordedLanes(props: &RecordedLanesProps) -> Html {
         setup = recorded.setup.as_str(),
         date = recorded.date.as_str()
     );
-    let lines = spec.lifelines();
+    let lines = config.lifelines();
     let mut clients: Vec<_> = recorded.operations.iter().map(|op| op.client).collect();
     clients.sort();
     clients.dedup();
-    let (total_width, total_height) = (spec.dimensions.0, ROW_HEIGHT * clients.len() as f64 + 2.0);
+    let (total_width, total_height) =
+        (config.dimensions.0, ROW_HEIGHT * clients.len() as f64 + 2.0);
     let lane = |(row, client)| {
         let y = ROW_HEIGHT * (row as f64 + 0.5);
         // A label is omitted if it would reach the client's next operation.
         let operations = recorded.operations.iter().filter(|op| op.client == client);
         let operations: Vec<&RecordedOp> = operations.collect();
-        let x = |at| lines.x(spec.window, at).clamp(lines.left, lines.right);
+        let x = |at| lines.x(config.window, at).clamp(lines.left, lines.right);
         let next_starts = operations.iter().skip(1).map(|next| x(next.called_at));
         let next_starts = next_starts.chain([lines.right]);
         let is_visible = |op: &RecordedOp| {
-            lines.x(spec.window, op.returned_at) > lines.left
-                && lines.x(spec.window, op.called_at) < lines.right
+            lines.x(config.window, op.returned_at) > lines.left
+                && lines.x(config.window, op.called_at) < lines.right
         };
         let visible = operations
             .iter()

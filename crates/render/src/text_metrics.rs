@@ -26,17 +26,17 @@ pub fn ellipsize(text: &str, size: f64, max_width: f64) -> String {
         return text.to_owned();
     }
     let max_width = max_width - text_width("…", size);
-    let mut used = 0.0;
-    let mut short: String = text
+    let mut width = 0.0;
+    let mut truncated: String = text
         .chars()
         .take_while(|&c| {
-            used += advance(c) * size;
-            used <= max_width
+            width += advance(c) * size;
+            width <= max_width
         })
         .collect();
-    short.truncate(short.trim_end().len());
-    short.push('…');
-    short
+    truncated.truncate(truncated.trim_end().len());
+    truncated.push('…');
+    truncated
 }
 
 #[cfg(test)]
@@ -46,10 +46,10 @@ mod tests {
     #[test]
     fn only_overlong_text_is_ellipsized() {
         assert_eq!(ellipsize("x = 7", 13.0, 60.0), "x = 7");
-        let short = ellipsize("waiting for three more votes", 13.0, 100.0);
+        let truncated = ellipsize("waiting for three more votes", 13.0, 100.0);
         assert!(
-            short.ends_with('…') && text_width(&short, 13.0) <= 100.0,
-            "{short}"
+            truncated.ends_with('…') && text_width(&truncated, 13.0) <= 100.0,
+            "{truncated}"
         );
         assert_eq!(ellipsize("等待更多选票", 10.0, 35.0), "等待…");
         assert_eq!(ellipsize("long", 13.0, 0.0), "…");

@@ -15,6 +15,8 @@ pub struct Viewport {
 
 /// The area, in square pixels, at which one unit is one pixel.
 const REFERENCE_AREA: f64 = 760.0 * 480.0;
+/// The shorter side, in pixels, at which one unit is at most one pixel.
+const REFERENCE_SIDE: f64 = 390.0;
 const MIN_SCALE: f64 = 0.84;
 const MAX_SCALE: f64 = 2.4;
 /// Page font scales below this value do not affect the viewport.
@@ -25,12 +27,13 @@ const PAGE_FONT_RATIO: f64 = 1.15;
 const MIN_SIDE_UNITS: f64 = 300.0;
 /// Lower bound on each side, so that a hidden or unmeasured stage still has a valid layout.
 const MIN_SIDE_PIXELS: f64 = 120.0;
+const MAX_SIDE_PIXELS: f64 = 20_000.0;
 
 impl Viewport {
     pub fn from_pixels(width: f64, height: f64) -> Viewport {
         let sanitize = |pixels: f64| {
             if pixels.is_finite() {
-                pixels.clamp(MIN_SIDE_PIXELS, 20_000.0)
+                pixels.clamp(MIN_SIDE_PIXELS, MAX_SIDE_PIXELS)
             } else {
                 MIN_SIDE_PIXELS
             }
@@ -40,7 +43,7 @@ impl Viewport {
             .sqrt()
             .clamp(MIN_SCALE, MAX_SCALE)
             // A long, thin stage is limited by its shorter side.
-            .min((width.min(height) / 390.0).max(MIN_SCALE));
+            .min((width.min(height) / REFERENCE_SIDE).max(MIN_SCALE));
         Viewport {
             width: width / scale,
             height: height / scale,

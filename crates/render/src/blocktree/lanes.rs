@@ -1,6 +1,9 @@
 //! Assigns the blocks of a block tree to lanes and groups nodes by the tip that they build on.
 //!
 //! A lane is a signed offset from the center line, measured in rows.
+//!
+//! A *tip* is the last block of a node's chain. A *private* chain is one that an attacker mines
+//! without publishing it. A *component* is a set of nodes that can reach each other.
 
 use std::collections::BTreeMap;
 
@@ -96,33 +99,33 @@ impl LaneAssignment {
         let mut lanes = LaneAssignment {
             max_height: blocks
                 .iter()
-                .map(|shown| shown.block.height)
+                .map(|visible| visible.block.height)
                 .max()
                 .unwrap_or(0),
             ..LaneAssignment::default()
         };
-        for entry in &tree {
-            let own_tips = &entry.tips;
-            let lane = match own_tips.len() {
+        for tree_node in &tree {
+            let subtree_tips = &tree_node.tips;
+            let lane = match subtree_tips.len() {
                 0 => continue,
                 count if count == tips.len() => Lane {
                     row: trunk,
                     branch: ChainBranch::Trunk,
                 },
-                some => Lane {
-                    row: rows[own_tips.clone()].iter().sum::<f64>() / some as f64,
-                    branch: ChainBranch::Competing(own_tips.start),
+                count => Lane {
+                    row: rows[subtree_tips.clone()].iter().sum::<f64>() / count as f64,
+                    branch: ChainBranch::Competing(subtree_tips.start),
                 },
             };
-            lanes.blocks.insert(entry.block.id, lane);
+            lanes.blocks.insert(tree_node.block.id, lane);
         }
         for index in 0..tree.len() {
-            let entry = &tree[index];
+            let tree_node = &tree[index];
             let is_root = |parent: usize| {
                 let first = tree[parent].children[0];
                 !tree[parent].tips.is_empty() || first != index
             };
-            if entry.tips.is_empty() && entry.parent.is_none_or(is_root) {
+            if tree_node.tips.is_empty() && tree_node.parent.is_none_or(is_root) {
                 lanes.place_abandoned(&tree, index);
             }
         }
@@ -149,26 +152,26 @@ impl LaneAssignment {
         } else {
             1.0
         };
-        let is_occupied = |index: f64| {
-            chain.iter().any(|entry| {
-                let height = tree[*entry].block.height;
+        let is_occupied = |row: f64| {
+            chain.iter().any(|index| {
+                let height = tree[*index].block.height;
                 let same_height = tree.iter().filter(|other| other.block.height == height);
                 let mut lanes = same_height.filter_map(|other| self.blocks.get(&other.block.id));
-                lanes.any(|lane| (lane.row - index).abs() < MIN_LANE_GAP)
+                lanes.any(|lane| (lane.row - row).abs() < MIN_LANE_GAP)
             })
         };
         let candidates = [1.0, 1.3, 1.6]
             .map(|distance| [parent_row + side * distance, parent_row - side * distance]);
         let mut candidates = candidates.into_iter().flatten();
-        let free_row = candidates.find(|index| index.abs() <= MAX_LANE && !is_occupied(*index));
+        let free_row = candidates.find(|row| row.abs() <= MAX_LANE && !is_occupied(*row));
         // A branch without a free lane is not drawn.
         let Some(free_row) = free_row else { return };
-        for entry in chain {
+        for index in chain {
             let lane = Lane {
                 row: free_row,
                 branch: ChainBranch::Abandoned,
             };
-            self.blocks.insert(tree[entry].block.id, lane);
+            self.blocks.insert(tree[index].block.id, lane);
         }
     }
 }
@@ -176,8 +179,8 @@ impl LaneAssignment {
 fn build_tree<'a>(blocks: &[&'a VisibleBlock]) -> Vec<TreeNode<'a>> {
     let mut index_by_id = BTreeMap::new();
     let mut tree: Vec<TreeNode<'a>> = Vec::with_capacity(blocks.len());
-    for (index, shown) in blocks.iter().enumerate() {
-        let block = &shown.block;
+    for (index, visible) in blocks.iter().enumerate() {
+        let block = &visible.block;
         let parent = block
             .parent
             .and_then(|parent| index_by_id.get(&parent).copied());
@@ -214,17 +217,19 @@ fn collect_tips(
 ) {
     let start = tips.len();
     let mut children = tree[index].children.clone();
-    children.sort_by_key(|children| is_private(first_leaf(tree, *children)));
-    for children in children {
-        collect_tips(tree, children, is_tip, is_private, tips);
+    children.sort_by_key(|child| is_private(first_leaf(tree, *child)));
+    for child in children {
+        collect_tips(tree, child, is_tip, is_private, tips);
     }
     // If all descendant tips are private, honest nodes still build on this block.
     let mut descendants = tips[start..].iter();
     if is_tip(tree[index].block.id) && descendants.all(|tip| is_private(tree[*tip].block.id)) {
         tips.insert(start, index);
-        let descendants = tree.iter_mut().filter(|entry| !entry.tips.is_empty());
-        for entry in descendants.filter(|entry| entry.tips.start >= start) {
-            entry.tips = entry.tips.start + 1..entry.tips.end + 1;
+        let descendants = tree
+            .iter_mut()
+            .filter(|tree_node| !tree_node.tips.is_empty());
+        for tree_node in descendants.filter(|tree_node| tree_node.tips.start >= start) {
+            tree_node.tips = tree_node.tips.start + 1..tree_node.tips.end + 1;
         }
     }
     tree[index].tips = start..tips.len();
@@ -244,7 +249,7 @@ fn tip_rows(weights: &[(u32, u32)], private: &[bool], trunk: f64) -> Vec<f64> {
         ([_], _) => vec![trunk],
         ([_, _], [_, true]) => vec![trunk, PRIVATE_LANE],
         ([first, second], _) => {
-            let row = |own, second| match Ord::cmp(own, second) {
+            let row = |weight, rival_weight| match Ord::cmp(weight, rival_weight) {
                 std::cmp::Ordering::Greater => 0.55,
                 std::cmp::Ordering::Equal => 0.75,
                 std::cmp::Ordering::Less => 1.0,
@@ -273,19 +278,21 @@ fn group_nodes(
     let mut groups: Vec<(usize, MinerGroup)> = Vec::new();
     for (node, node_tip) in node_tips.iter().enumerate() {
         let node = NodeId(node as u8);
-        let entry = tree.iter().find(|entry| entry.block.id == node_tip.block);
+        let tree_node = tree
+            .iter()
+            .find(|tree_node| tree_node.block.id == node_tip.block);
         // A node whose tip is too old to be shown is placed at the oldest visible block.
-        let Some(entry) = entry.or(tree.first()) else {
+        let Some(tree_node) = tree_node.or(tree.first()) else {
             continue;
         };
         // A lagging node joins the group at the tip of its branch.
-        let tip = match entry.tips.len() {
-            1 => tree[tips[entry.tips.start]].block.id,
-            _ => entry.block.id,
+        let tip = match tree_node.tips.len() {
+            1 => tree[tips[tree_node.tips.start]].block.id,
+            _ => tree_node.block.id,
         };
         let mut lane = lanes[&tip];
-        if let (1, ChainBranch::Competing(_)) = (entry.tips.len(), lane.branch) {
-            lane.row = rows[entry.tips.start];
+        if let (1, ChainBranch::Competing(_)) = (tree_node.tips.len(), lane.branch) {
+            lane.row = rows[tree_node.tips.start];
         }
         if node_tip.is_secret {
             lane.row = PRIVATE_LANE;

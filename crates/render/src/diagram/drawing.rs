@@ -1,4 +1,7 @@
 //! Draws the layers of a space-time diagram: lifelines, fault bands, arrows, markers and labels.
+//!
+//! *Background* messages are periodic ones, such as heartbeats. When the user selects an event,
+//! everything else is colored by its happens-before relation to that event.
 
 use quorate_core::i18n::{format_duration, render, render_capitalized};
 use quorate_core::ids::{Endpoint, Micros};
@@ -6,9 +9,9 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_run::view_model::spacetime::{
     CausalRelation, DiagramEvent, DiagramEventKind, MessageEdge, peer_label,
 };
-use quorate_run::view_model::{FaultInterval, LeaderTerm, MarkerKind, TimelineMarker};
+use quorate_run::view_model::{FaultInterval, LeaderTerm};
 
-use super::{DiagramOptions, DiagramSpec, MessageArrow};
+use super::{DiagramConfig, DiagramOptions, MessageArrow};
 use crate::diagram::spacetime::{BAND_HEIGHT, BAND_TOP, DiagramSize, FOOTER_HEIGHT, Lifelines};
 use crate::geometry::{Point, Rect, point};
 use crate::layout::labels::LabelPlacer;
@@ -26,11 +29,22 @@ const FONT_SIZE: f64 = 12.0;
 /// A sender's background messages share one count while they are at most this many units apart.
 const MAX_COLLAPSE_GAP: f64 = 30.0;
 
+/// How prominently an arrow is drawn, in back-to-front order.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Emphasis {
+    Faint,
+    Normal,
+    /// The message happened before the selected event.
+    Cause,
+    /// The message happened after the selected event.
+    Effect,
+}
+
 pub(crate) struct DiagramPainter<'a> {
     pub picture: &'a mut Picture,
     pub placer: LabelPlacer,
     pub lifelines: Lifelines,
-    pub spec: &'a DiagramSpec,
+    pub config: &'a DiagramConfig,
     pub options: DiagramOptions<'a>,
 }
 
@@ -49,36 +63,35 @@ impl DiagramPainter<'_> {
             w: width,
             h: style.size,
         };
-        let free = self.placer.try_reserve(rect);
-        if free {
+        let is_free = self.placer.try_reserve(rect);
+        if is_free {
             self.picture.text(baseline, text, style);
         }
-        free
+        is_free
     }
 
     /// Draws the lifelines, their names and the time axis.
     pub(crate) fn draw_grid(&mut self) {
         let (lifelines, lang) = (self.lifelines, self.options.lang);
-        let named = lifelines.labeled_peers();
+        let labeled_peers = lifelines.labeled_peers();
         // Skip unnamed lines when they are so dense that they would merge into a gray block.
         for peer in lifelines.peers() {
-            if lifelines.are_distinguishable() || named.contains(&peer) {
+            if lifelines.are_distinguishable() || labeled_peers.contains(&peer) {
                 let y = lifelines.y(peer);
                 self.picture.line(
                     point(lifelines.left, y),
                     point(lifelines.right, y),
                     ColorToken::Border,
                     1.0,
-                    false,
                 );
             }
         }
-        for peer in named {
+        for peer in labeled_peers {
             let color = match peer {
                 Endpoint::Node(_) => ColorToken::Muted,
                 Endpoint::Client(_) => ColorToken::Client,
             };
-            let name = match self.spec.size {
+            let name = match self.config.size {
                 DiagramSize::Large if lifelines.left > 70.0 => {
                     render_capitalized(&peer_label(peer), lang)
                 }
@@ -91,24 +104,19 @@ impl DiagramPainter<'_> {
                 TextStyle::new(FONT_SIZE, Anchor::End, color),
             );
         }
-        let (width, height) = self.spec.dimensions;
+        let (width, height) = self.config.dimensions;
         let max_ticks = ((lifelines.right - lifelines.left) / 80.0).max(2.0) as usize;
-        for tick in self.spec.window.ticks(max_ticks) {
-            let x = lifelines.x(self.spec.window, tick);
+        for tick in self.config.window.ticks(max_ticks) {
+            let x = lifelines.x(self.config.window, tick);
             let top = height - FOOTER_HEIGHT + 1.0;
-            self.picture.line(
-                point(x, top),
-                point(x, top + 4.0),
-                ColorToken::Border,
-                1.0,
-                false,
-            );
+            self.picture
+                .line(point(x, top), point(x, top + 4.0), ColorToken::Border, 1.0);
         }
-        for tick in self.spec.window.ticks(max_ticks) {
+        for tick in self.config.window.ticks(max_ticks) {
             let name = format_duration(tick, lang);
             // Keep the first and last tick labels inside the picture.
             let half = text_width(&name, FONT_SIZE) / 2.0 + 5.0;
-            let x = lifelines.x(self.spec.window, tick);
+            let x = lifelines.x(self.config.window, tick);
             let baseline = point(x.clamp(half, (width - half).max(half)), height - 5.0);
             self.try_draw_text(
                 baseline,
@@ -120,7 +128,7 @@ impl DiagramPainter<'_> {
 
     /// Returns the visible x range of a time interval, which is open-ended if `to` is `None`.
     fn x_range(&self, from: Micros, to: Option<Micros>) -> Option<(f64, f64)> {
-        let x = |when| self.lifelines.x(self.spec.window, when);
+        let x = |time| self.lifelines.x(self.config.window, time);
         let from = x(from).max(self.lifelines.left);
         let to = to.map_or(self.lifelines.right, x).min(self.lifelines.right);
         (to > from).then_some((from, to))
@@ -141,7 +149,7 @@ impl DiagramPainter<'_> {
                 .rect(rect, 0.0, ColorToken::DangerSoft, ColorToken::None);
             if band.peer.is_some() {
                 self.picture
-                    .line(point(from, y), point(to, y), ColorToken::Danger, 1.0, true);
+                    .dashed_line(point(from, y), point(to, y), ColorToken::Danger, 1.0);
             } else {
                 let text = render_capitalized(&band.description, self.options.lang);
                 let style = TextStyle::new(FONT_SIZE, Anchor::Start, ColorToken::Danger);
@@ -151,41 +159,39 @@ impl DiagramPainter<'_> {
     }
 
     /// Colors a node's lifeline by term while it is the leader.
-    pub(crate) fn draw_leaderships(&mut self, leaderships: &[LeaderTerm]) {
-        for leadership in leaderships {
-            if let Some((from, to)) = self.x_range(leadership.from, leadership.to) {
-                let y = self.lifelines.y(Endpoint::Node(leadership.leader));
+    pub(crate) fn draw_leader_terms(&mut self, leader_terms: &[LeaderTerm]) {
+        for leader_term in leader_terms {
+            if let Some((from, to)) = self.x_range(leader_term.from, leader_term.to) {
+                let y = self.lifelines.y(Endpoint::Node(leader_term.leader));
                 let width = (self.lifelines.marker_radius() * 0.6).min(2.5);
                 self.picture.line(
                     point(from, y),
                     point(to, y),
-                    ColorToken::for_term(leadership.term),
+                    ColorToken::for_term(leader_term.term),
                     width,
-                    false,
                 );
             }
         }
     }
 
     /// Draws collapsed background messages as counts on their senders' lifelines.
-    pub(crate) fn draw_collapsed_runs(&mut self, messages: &[MessageEdge]) {
+    pub(crate) fn draw_background_counts(&mut self, messages: &[MessageEdge]) {
         let background = messages.iter().filter(|message| message.arrow.background);
         let sent = background.map(|message| {
-            let x = self.lifelines.x(self.spec.window, message.arrow.sent_at);
+            let x = self.lifelines.x(self.config.window, message.arrow.sent_at);
             (message.arrow.from, x)
         });
-        for collapsed in collapse_runs(sent.filter(|(_, x)| *x >= self.lifelines.left)) {
-            let y = self.lifelines.y(collapsed.peer) + 5.0;
-            let to = collapsed.to.max(collapsed.from + 2.0);
+        for burst in group_into_bursts(sent.filter(|(_, x)| *x >= self.lifelines.left)) {
+            let y = self.lifelines.y(burst.peer) + 5.0;
+            let to = burst.to.max(burst.from + 2.0);
             self.picture.line(
-                point(collapsed.from, y),
+                point(burst.from, y),
                 point(to, y),
                 ColorToken::Inactive,
                 2.0,
-                false,
             );
             if self.lifelines.pitch() >= MIN_PITCH_FOR_LABELS {
-                let text = format!("×{}", collapsed.count);
+                let text = format!("×{}", burst.count);
                 let style = TextStyle::new(FONT_SIZE, Anchor::Start, ColorToken::Muted);
                 self.try_draw_text(point(to + 4.0, y + 8.0), &text, style);
             }
@@ -194,43 +200,60 @@ impl DiagramPainter<'_> {
 
     pub(crate) fn draw_arrows(&mut self, arrows: &[MessageArrow]) {
         let is_crowded = arrows.len() > MAX_ARROWHEADS;
-        // Sorting by weight and color puts thin lines at the back and lets equal lines merge into
+        // Sorting by emphasis and color puts thin lines at the back and lets equal lines merge into
         // one shape.
-        let mut strokes: Vec<(u8, ColorToken, &MessageArrow)> = arrows
+        let mut strokes: Vec<(Emphasis, ColorToken, &MessageArrow)> = arrows
             .iter()
             .map(
                 |arrow| match self.options.message_relation(&arrow.message) {
-                    Some(CausalRelation::Concurrent) => (0, ColorToken::Border, arrow),
-                    Some(CausalRelation::After) => (3, ColorToken::Success, arrow),
-                    Some(_) => (2, ColorToken::Accent, arrow),
+                    Some(CausalRelation::Concurrent) => {
+                        (Emphasis::Faint, ColorToken::Border, arrow)
+                    }
+                    Some(CausalRelation::After) => (Emphasis::Effect, ColorToken::Success, arrow),
+                    Some(_) => (Emphasis::Cause, ColorToken::Accent, arrow),
                     None => {
-                        let thin = is_crowded || arrow.message.arrow.background;
-                        (u8::from(!thin), arrow.color(), arrow)
+                        let is_faint = is_crowded || arrow.message.arrow.background;
+                        let emphasis = if is_faint {
+                            Emphasis::Faint
+                        } else {
+                            Emphasis::Normal
+                        };
+                        (emphasis, arrow.color(), arrow)
                     }
                 },
             )
             .collect();
-        strokes.sort_by_key(|(weight, color, _)| (*weight, *color));
-        for (weight, color, arrow) in &strokes {
-            let width = [0.9, 1.6, 2.2, 2.2][usize::from(*weight)];
-            // Messages after the selected event are dashed, so that color is not the only cue.
-            self.picture
-                .line(arrow.from, arrow.to, *color, width, *weight == 3);
+        strokes.sort_by_key(|(emphasis, color, _)| (*emphasis, *color));
+        for (emphasis, color, arrow) in &strokes {
+            match emphasis {
+                Emphasis::Faint => self.picture.line(arrow.from, arrow.to, *color, 0.9),
+                Emphasis::Normal => self.picture.line(arrow.from, arrow.to, *color, 1.6),
+                Emphasis::Cause => self.picture.line(arrow.from, arrow.to, *color, 2.2),
+                // Dashed, so that color is not the only cue.
+                Emphasis::Effect => self.picture.dashed_line(arrow.from, arrow.to, *color, 2.2),
+            }
         }
-        let small = self.spec.size == DiagramSize::Small;
-        let bold = |weight: u8| weight > 0;
+        let is_small = self.config.size == DiagramSize::Small;
+
         for (_, _, arrow) in strokes
             .iter()
             .filter(|(_, _, arrow)| arrow.end_visible && arrow.message.arrow.lost)
         {
-            self.picture
-                .cross(arrow.to, if small { 3.2 } else { 4.0 }, ColorToken::Danger);
+            self.picture.cross(
+                arrow.to,
+                if is_small { 3.2 } else { 4.0 },
+                ColorToken::Danger,
+            );
             self.placer.reserve(Rect::from_center(arrow.to, 9.0, 9.0));
         }
-        for (weight, color, arrow) in strokes {
-            if bold(weight) && arrow.end_visible && !arrow.message.arrow.lost {
-                self.picture
-                    .arrowhead(arrow.from, arrow.to, if small { 6.0 } else { 7.0 }, color);
+        for (emphasis, color, arrow) in strokes {
+            if emphasis != Emphasis::Faint && arrow.end_visible && !arrow.message.arrow.lost {
+                self.picture.arrowhead(
+                    arrow.from,
+                    arrow.to,
+                    if is_small { 6.0 } else { 7.0 },
+                    color,
+                );
             }
         }
     }
@@ -269,115 +292,13 @@ impl DiagramPainter<'_> {
                 // A timer firing is a tick across the lifeline.
                 (_, DiagramEventKind::TimerFired) => {
                     let half = point(0.0, 5.0);
-                    self.picture.line(
-                        position - half,
-                        position + half,
-                        ColorToken::Muted,
-                        1.6,
-                        false,
-                    );
+                    self.picture
+                        .line(position - half, position + half, ColorToken::Muted, 1.6);
                 }
                 _ => self
                     .picture
                     .circle(position, 2.2, ColorToken::Muted, ColorToken::None, 0.0),
             }
-        }
-    }
-
-    /// Draws a marker. Each kind has a distinct shape.
-    pub(crate) fn draw_marker(&mut self, position: Point, marker: &TimelineMarker) {
-        let r = match marker.peer {
-            Some(_) if self.spec.size != DiagramSize::SingleLine => self.lifelines.marker_radius(),
-            _ => 5.0,
-        };
-        // Markers concurrent with the selected event are grayed out.
-        let event = marker.position.step.saturating_sub(1);
-        let is_concurrent = marker
-            .peer
-            .and_then(|peer| self.options.event_relation(peer, event))
-            == Some(CausalRelation::Concurrent);
-        let color = |color| {
-            if is_concurrent {
-                ColorToken::Border
-            } else {
-                color
-            }
-        };
-        let picture = &mut *self.picture;
-        let strokes = |picture: &mut Picture, color, segments: &[[f64; 4]]| {
-            for [x, y, to_x, to_y] in segments {
-                let corner = |x: f64, y: f64| position + point(x * r * 0.85, y * r * 0.85);
-                picture.line(
-                    corner(*x, *y),
-                    corner(*to_x, *to_y),
-                    color,
-                    (r * 0.5).max(1.6),
-                    false,
-                );
-            }
-        };
-        match marker.kind {
-            MarkerKind::Killed => picture.cross(position, r * 0.85, color(ColorToken::Danger)),
-            MarkerKind::GaveUp => {
-                picture.circle(
-                    position,
-                    r * 0.85,
-                    ColorToken::Background,
-                    color(ColorToken::Danger),
-                    1.8,
-                );
-                strokes(
-                    picture,
-                    color(ColorToken::Danger),
-                    &[[-0.7, 0.7, 0.7, -0.7]],
-                );
-            }
-            MarkerKind::Paused => {
-                let bars = [[-0.5, -1.0, -0.5, 1.0], [0.5, -1.0, 0.5, 1.0]];
-                strokes(picture, color(ColorToken::Pending), &bars);
-            }
-            // A lightning bolt.
-            MarkerKind::Fault => {
-                let bolt = [
-                    [0.35, -1.2, -0.55, 0.15],
-                    [-0.55, 0.15, 0.5, 0.0],
-                    [0.5, 0.0, -0.35, 1.2],
-                ];
-                strokes(picture, color(ColorToken::Danger), &bolt);
-            }
-            MarkerKind::Healed => {
-                strokes(
-                    picture,
-                    color(ColorToken::Success),
-                    &[[-1.0, 0.0, 1.0, 0.0], [0.0, -1.0, 0.0, 1.0]],
-                );
-            }
-            MarkerKind::Answered => picture.circle(
-                position,
-                r * 0.9,
-                color(ColorToken::Client),
-                ColorToken::Background,
-                1.0,
-            ),
-            MarkerKind::Resumed => {
-                picture.regular_polygon(position, r * 1.15, 3, 0.0, color(ColorToken::Pending));
-            }
-            MarkerKind::Restarted => {
-                picture.regular_polygon(position, r * 1.15, 3, -0.25, color(ColorToken::Success));
-            }
-            MarkerKind::Requested => {
-                picture.regular_polygon(position, r * 1.15, 3, 0.25, color(ColorToken::Client));
-            }
-            MarkerKind::Decided => {
-                picture.regular_polygon(position, r * 1.25, 4, 0.0, color(ColorToken::Success));
-            }
-            MarkerKind::AdminCommand => {
-                picture.regular_polygon(position, r, 5, -0.25, color(ColorToken::Accent));
-            }
-            MarkerKind::Violation => {
-                picture.regular_polygon(position, r * 1.3, 8, 0.0625, color(ColorToken::Danger));
-            }
-            MarkerKind::Elected => picture.star(position, r * 1.35, color(ColorToken::Accent)),
         }
     }
 
@@ -391,7 +312,7 @@ impl DiagramPainter<'_> {
             x: self.lifelines.left,
             y: BAND_TOP + BAND_HEIGHT,
             w: self.lifelines.right - self.lifelines.left,
-            h: self.spec.dimensions.1 - FOOTER_HEIGHT - BAND_TOP - BAND_HEIGHT,
+            h: self.config.dimensions.1 - FOOTER_HEIGHT - BAND_TOP - BAND_HEIGHT,
         };
         let mut labeled = Vec::new();
         for arrow in candidates {
@@ -444,34 +365,30 @@ impl DiagramPainter<'_> {
             point(ends.1, center_y),
             ColorToken::Muted,
             1.5,
-            false,
         );
     }
 }
 
-/// A run of background messages from one sender, with its x range.
+/// Background messages sent in quick succession by one sender, with their x range.
 #[derive(Clone, Copy, PartialEq, Debug)]
-struct CollapsedRun {
+struct MessageBurst {
     peer: Endpoint,
     from: f64,
     to: f64,
     count: usize,
 }
 
-/// Groups `(sender, x)` pairs, given in sending order, into runs.
-fn collapse_runs(sent: impl Iterator<Item = (Endpoint, f64)>) -> Vec<CollapsedRun> {
-    let mut runs: Vec<CollapsedRun> = Vec::new();
+/// Groups `(sender, x)` pairs, given in sending order, into bursts.
+fn group_into_bursts(sent: impl Iterator<Item = (Endpoint, f64)>) -> Vec<MessageBurst> {
+    let mut bursts: Vec<MessageBurst> = Vec::new();
     for (peer, x) in sent {
-        let last = runs
-            .iter_mut()
-            .rev()
-            .find(|collapsed| collapsed.peer == peer);
+        let last = bursts.iter_mut().rev().find(|burst| burst.peer == peer);
         match last {
-            Some(collapsed) if x - collapsed.to <= MAX_COLLAPSE_GAP => {
-                collapsed.to = x;
-                collapsed.count += 1;
+            Some(burst) if x - burst.to <= MAX_COLLAPSE_GAP => {
+                burst.to = x;
+                burst.count += 1;
             }
-            _ => runs.push(CollapsedRun {
+            _ => bursts.push(MessageBurst {
                 peer,
                 from: x,
                 to: x,
@@ -479,5 +396,5 @@ fn collapse_runs(sent: impl Iterator<Item = (Endpoint, f64)>) -> Vec<CollapsedRu
             }),
         }
     }
-    runs
+    bursts
 }

@@ -1,8 +1,12 @@
 //! The space-time (Lamport) diagram of a run.
 //!
 //! The timeline below the stage, the full-size diagram and the SVG export all use this module.
+//!
+//! A *step* is the index of an event in the run. A *marker* is a symbol for a notable event, such
+//! as a crash or an election.
 
 mod drawing;
+mod markers;
 pub mod spacetime;
 pub mod timescale;
 
@@ -24,7 +28,7 @@ use timescale::TimeWindow;
 
 /// The size, participants and time range of a diagram.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
-pub struct DiagramSpec {
+pub struct DiagramConfig {
     pub size: DiagramSize,
     /// Width and height, in units.
     pub dimensions: (f64, f64),
@@ -33,7 +37,7 @@ pub struct DiagramSpec {
     pub window: TimeWindow,
 }
 
-impl DiagramSpec {
+impl DiagramConfig {
     pub fn lifelines(&self) -> Lifelines {
         Lifelines::new(self.size, self.dimensions, self.nodes, self.clients)
     }
@@ -116,14 +120,14 @@ impl Diagram {
     /// Draws a diagram. `labels` is the table that the messages' label indices refer to.
     pub fn new(
         content: Spacetime,
-        spec: &DiagramSpec,
+        config: &DiagramConfig,
         options: DiagramOptions<'_>,
         labels: &[LocalizedMsg],
     ) -> Diagram {
-        let lifelines = spec.lifelines();
-        let x = |when| lifelines.x(spec.window, when);
+        let lifelines = config.lifelines();
+        let x = |time| lifelines.x(config.window, time);
         let marker_position = |marker: &TimelineMarker| match marker.peer {
-            _ if spec.size == DiagramSize::SingleLine => {
+            _ if config.size == DiagramSize::SingleLine => {
                 lifelines.on_single_line(x(marker.position.at))
             }
             Some(peer) => point(x(marker.position.at), lifelines.y(peer)),
@@ -133,21 +137,21 @@ impl Diagram {
         let Timeline {
             markers,
             faults,
-            leader_terms: leaderships,
+            leader_terms,
         } = content.timeline;
         let markers = markers.into_iter();
         let markers = markers
-            .filter(|marker| spec.size != DiagramSize::SingleLine || is_key_marker(marker.kind));
+            .filter(|marker| config.size != DiagramSize::SingleLine || is_key_marker(marker.kind));
         let events = content.events.into_iter();
-        let events = events.filter(|_| spec.size == DiagramSize::Large);
+        let events = events.filter(|_| config.size == DiagramSize::Large);
         let arrows = content
             .edges
             .iter()
             .filter(|message| options.is_shown(message));
         let mut diagram = Diagram {
-            picture: Picture::new(spec.dimensions.0, spec.dimensions.1, ""),
+            picture: Picture::new(config.dimensions.0, config.dimensions.1, ""),
             arrows: arrows
-                .filter_map(|message| MessageArrow::new(*message, &lifelines, spec.window))
+                .filter_map(|message| MessageArrow::new(*message, &lifelines, config.window))
                 .collect(),
             events: events
                 .map(|event| (point(x(event.at), lifelines.y(event.peer)), event))
@@ -160,10 +164,10 @@ impl Diagram {
             picture: &mut diagram.picture,
             placer: LabelPlacer::default(),
             lifelines,
-            spec,
+            config,
             options,
         };
-        if spec.size == DiagramSize::SingleLine {
+        if config.size == DiagramSize::SingleLine {
             painter.draw_single_line(&faults);
         } else {
             // Reserve space for the markers first. Labels use what is left.
@@ -174,9 +178,9 @@ impl Diagram {
             }
             painter.draw_grid();
             painter.draw_fault_bands(&faults);
-            painter.draw_leaderships(&leaderships);
+            painter.draw_leader_terms(&leader_terms);
             if options.collapse_background {
-                painter.draw_collapsed_runs(&content.edges);
+                painter.draw_background_counts(&content.edges);
             }
             painter.draw_arrows(&diagram.arrows);
             painter.draw_events(&diagram.events);
@@ -211,13 +215,13 @@ impl Diagram {
         let arrows = self
             .arrows
             .iter()
-            .map(|message| distance_to_segment(p, message.from, message.to));
+            .map(|arrow| distance_to_segment(p, arrow.from, arrow.to));
         nearest(events, tolerance)
-            .map(|event| DiagramHit::Event(self.events[event].1))
+            .map(|index| DiagramHit::Event(self.events[index].1))
             .or_else(|| self.marker_at(p, tolerance).map(DiagramHit::Marker))
             .or_else(|| {
                 nearest(arrows, tolerance * 0.8)
-                    .map(|message| DiagramHit::Message(self.arrows[message].message))
+                    .map(|index| DiagramHit::Message(self.arrows[index].message))
             })
     }
 
@@ -225,12 +229,12 @@ impl Diagram {
     /// the stage (`stage_hover`).
     pub fn highlight(
         &self,
-        spec: &DiagramSpec,
+        config: &DiagramConfig,
         hit: Option<DiagramHit>,
         stage_hover: Option<HitTarget>,
     ) -> Picture {
-        let lifelines = spec.lifelines();
-        let mut picture = Picture::new(spec.dimensions.0, spec.dimensions.1, "");
+        let lifelines = config.lifelines();
+        let mut picture = Picture::new(config.dimensions.0, config.dimensions.1, "");
         let peer = match (hit, stage_hover) {
             (Some(DiagramHit::Lifeline(peer)), _) => Some(peer),
             (_, Some(HitTarget::Node(node))) => Some(Endpoint::Node(node)),
@@ -238,8 +242,8 @@ impl Diagram {
             _ => None,
         };
         if let Some(peer) = peer {
-            let center = point(spec.dimensions.0 / 2.0, lifelines.y(peer));
-            let line = Rect::from_center(center, spec.dimensions.0 - 4.0, 20.0);
+            let center = point(config.dimensions.0 / 2.0, lifelines.y(peer));
+            let line = Rect::from_center(center, config.dimensions.0 - 4.0, 20.0);
             picture.rect(line, 4.0, ColorToken::InactiveSoft, ColorToken::None);
         }
         let message_id = match (hit, stage_hover) {
@@ -248,12 +252,14 @@ impl Diagram {
             _ => None,
         };
         let mut arrows = self.arrows.iter();
-        if let Some(message) = arrows.find(|arrow| Some(arrow.message.arrow.message) == message_id)
-        {
-            picture.line(message.from, message.to, ColorToken::Foreground, 5.0, false);
+        if let Some(arrow) = arrows.find(|arrow| Some(arrow.message.arrow.message) == message_id) {
+            picture.line(arrow.from, arrow.to, ColorToken::Foreground, 5.0);
         }
         if let Some(DiagramHit::Event(event)) = hit {
-            let position = point(lifelines.x(spec.window, event.at), lifelines.y(event.peer));
+            let position = point(
+                lifelines.x(config.window, event.at),
+                lifelines.y(event.peer),
+            );
             picture.circle(position, 8.0, ColorToken::None, ColorToken::Foreground, 2.5);
         }
         picture
@@ -261,8 +267,8 @@ impl Diagram {
 }
 
 /// Returns the index of the smallest distance that is at most `tolerance`.
-fn nearest(distance: impl Iterator<Item = f64>, tolerance: f64) -> Option<usize> {
-    let in_range = distance
+fn nearest(distances: impl Iterator<Item = f64>, tolerance: f64) -> Option<usize> {
+    let in_range = distances
         .enumerate()
         .filter(|(_, distance)| *distance <= tolerance);
     in_range.min_by(|a, b| a.1.total_cmp(&b.1)).map(|(i, _)| i)

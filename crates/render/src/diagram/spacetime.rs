@@ -109,7 +109,7 @@ impl Lifelines {
             .find(|stride| self.pitch * f64::from(*stride) >= MIN_NAME_PITCH)
             .unwrap_or(100);
         let mut next_free_y = f64::NEG_INFINITY;
-        let mut named = Vec::new();
+        let mut labeled = Vec::new();
         for peer in self.peers() {
             let is_candidate = match peer {
                 Endpoint::Client(_) => true,
@@ -117,10 +117,10 @@ impl Lifelines {
             };
             if is_candidate && self.y(peer) >= next_free_y {
                 next_free_y = self.y(peer) + MIN_NAME_PITCH;
-                named.push(peer);
+                labeled.push(peer);
             }
         }
-        named
+        labeled
     }
 
     /// Returns whether adjacent lifelines are far enough apart to be distinguished.
@@ -184,9 +184,9 @@ mod tests {
                             "{peer:?} of {nodes} at {y}"
                         );
                     }
-                    let named = lifelines.labeled_peers();
-                    assert!(!named.is_empty());
-                    for pair in named.windows(2) {
+                    let labeled = lifelines.labeled_peers();
+                    assert!(!labeled.is_empty());
+                    for pair in labeled.windows(2) {
                         assert!(lifelines.y(pair[1]) - lifelines.y(pair[0]) >= MIN_NAME_PITCH);
                     }
                 }
@@ -219,7 +219,7 @@ mod tests {
         let (from, cross) = lifelines.arrow_endpoints(window, &lost);
         assert_eq!(from, start);
         assert!(distance_to_segment(cross, start, end) < 1e-6, "{cross:?}");
-        let next = [2, 3].map(|node| lifelines.y(Endpoint::Node(NodeId(node))));
-        assert!((cross.y - (next[0] + next[1]) / 2.0).abs() < 1e-9);
+        let neighbors = [2, 3].map(|node| lifelines.y(Endpoint::Node(NodeId(node))));
+        assert!((cross.y - (neighbors[0] + neighbors[1]) / 2.0).abs() < 1e-9);
     }
 }

@@ -33,15 +33,15 @@ impl TimeWindow {
 
     /// Returns a window that covers the run, or its end if the run needs more than `max_span`
     /// microseconds. The span grows in steps of 20%, so that it does not change with every event.
-    pub fn fit(beginning: Micros, end: Micros, max_span: u64) -> TimeWindow {
-        let length = end.saturating_sub(beginning).0;
+    pub fn fit(run_start: Micros, end: Micros, max_span: u64) -> TimeWindow {
+        let length = end.saturating_sub(run_start).0;
         let mut span = INITIAL_SPAN;
         while past_span(span) < length && span < max_span {
             span += span / 5;
         }
         let span = span.min(max_span).min(MAX_SPAN);
         TimeWindow::new(
-            end.saturating_sub(Micros(past_span(span))).max(beginning),
+            end.saturating_sub(Micros(past_span(span))).max(run_start),
             span,
         )
     }
@@ -67,31 +67,31 @@ impl TimeWindow {
     ///
     /// The window stays fixed until the cursor leaves its first 90% and then jumps, so that most
     /// frames need no redraw.
-    pub fn following(self, cursor: Micros, beginning: Micros) -> TimeWindow {
+    pub fn following(self, cursor: Micros, run_start: Micros) -> TimeWindow {
         let fraction = self.fraction_of(cursor);
-        if (0.0..=0.9).contains(&fraction) && self.from >= beginning {
+        if (0.0..=0.9).contains(&fraction) && self.from >= run_start {
             return self;
         }
         // Moving forward keeps half a window of history, so that it is never almost empty. Moving
         // back keeps more, to show what led to the cursor.
         let history_fraction = if fraction > 0.9 { 0.5 } else { 0.7 };
         let history = (self.span() as f64 * history_fraction) as u64;
-        let from = cursor.saturating_sub(Micros(history)).max(beginning);
+        let from = cursor.saturating_sub(Micros(history)).max(run_start);
         TimeWindow::new(from, self.span())
     }
 
-    /// Multiplies the span by `factor`, keeping the time `around` at the same position.
-    pub fn zoomed(self, around: Micros, factor: f64, beginning: Micros) -> TimeWindow {
+    /// Multiplies the span by `factor`, keeping the time `pivot` at the same position.
+    pub fn zoomed(self, pivot: Micros, factor: f64, run_start: Micros) -> TimeWindow {
         let span = ((self.span() as f64 * factor) as u64).clamp(MIN_SPAN, MAX_SPAN);
-        let fraction = self.fraction_of(around).clamp(0.0, 1.0);
-        let from = around.saturating_sub(Micros((span as f64 * fraction) as u64));
-        TimeWindow::new(from.max(beginning), span)
+        let fraction = self.fraction_of(pivot).clamp(0.0, 1.0);
+        let from = pivot.saturating_sub(Micros((span as f64 * fraction) as u64));
+        TimeWindow::new(from.max(run_start), span)
     }
 
     /// Shifts the window by a fraction of its span.
-    pub fn panned(self, fraction: f64, beginning: Micros) -> TimeWindow {
+    pub fn panned(self, fraction: f64, run_start: Micros) -> TimeWindow {
         let from = (self.from.0 as f64 + fraction * self.span() as f64).max(0.0);
-        TimeWindow::new(Micros(from as u64).max(beginning), self.span())
+        TimeWindow::new(Micros(from as u64).max(run_start), self.span())
     }
 
     /// Returns up to `max_ticks` evenly spaced round times within the window.
@@ -146,8 +146,8 @@ mod tests {
             );
         }
         let long = TimeWindow::fit(Micros(MS), Micros(90_000 * MS), 4_000 * MS);
-        let shown = (long.from.0 / MS, long.span() / MS);
-        assert_eq!(shown, (86_400, 4_000), "a long run shows only its end");
+        let visible_ms = (long.from.0 / MS, long.span() / MS);
+        assert_eq!(visible_ms, (86_400, 4_000), "a long run shows only its end");
     }
 
     #[test]
@@ -164,8 +164,8 @@ mod tests {
         assert_eq!(window.following(Micros(800 * MS), Micros::ZERO), window);
         let next = window.following(Micros(950 * MS), Micros::ZERO);
         assert_eq!(next.from, Micros(450 * MS));
-        let history = next.following(Micros(100 * MS), Micros::ZERO);
-        assert_eq!(history.from, Micros::ZERO);
+        let rewound = next.following(Micros(100 * MS), Micros::ZERO);
+        assert_eq!(rewound.from, Micros::ZERO);
     }
 
     proptest! {

@@ -38,18 +38,20 @@ pub struct FrameTiming {
 pub fn schedule_frames(span: TimeSpan, seconds: u32, stops: &[Micros]) -> Vec<FrameTiming> {
     let last = (seconds * 100 / u32::from(FRAME_CS)).max(2) - 1;
     let duration = span.to.saturating_sub(span.from).0;
-    let moving = (0..=last).map(|index| FrameTiming {
+    let regular_frames = (0..=last).map(|index| FrameTiming {
         at: span
             .from
             .saturating_add(Micros(u64::from(index) * duration / u64::from(last))),
         duration_cs: FRAME_CS,
     });
-    let stops_in_span = stops.iter().filter(|at| (span.from..span.to).contains(at));
-    let pauses = stops_in_span.map(|at| FrameTiming {
-        at: *at,
+    let stops_in_span = stops
+        .iter()
+        .filter(|time| (span.from..span.to).contains(time));
+    let pauses = stops_in_span.map(|time| FrameTiming {
+        at: *time,
         duration_cs: PAUSE_CS,
     });
-    let mut frames: Vec<FrameTiming> = pauses.chain(moving).collect();
+    let mut frames: Vec<FrameTiming> = pauses.chain(regular_frames).collect();
     frames.sort_by_key(|frame| frame.at);
     frames.dedup_by_key(|frame| frame.at);
     if let Some(last) = frames.last_mut() {
@@ -181,9 +183,9 @@ impl GifEncoder {
             .iter()
             .enumerate()
             .min_by_key(|(_, color)| squared_distance(color));
-        let found = nearest.map_or(0, |(index, _)| index as u8);
-        self.nearest_cache[key] = Some(found);
-        found
+        let index = nearest.map_or(0, |(index, _)| index as u8);
+        self.nearest_cache[key] = Some(index);
+        index
     }
 }
 
@@ -246,10 +248,10 @@ fn rgb(color: ColorToken, theme: Theme) -> [u8; 3] {
 mod tests {
     use super::*;
 
-    /// Returns a white frame with one accent-colored pixel at index `dot`.
-    fn test_frame(dot: usize) -> Vec<u8> {
+    /// Returns a white frame with one accent-colored pixel at `pixel_index`.
+    fn test_frame(pixel_index: usize) -> Vec<u8> {
         let mut pixels = [0xff, 0xff, 0xff, 0xff].repeat(40 * 30);
-        pixels[4 * dot..4 * dot + 4].copy_from_slice(&[0x2f, 0x5b, 0xd7, 0xff]);
+        pixels[4 * pixel_index..4 * pixel_index + 4].copy_from_slice(&[0x2f, 0x5b, 0xd7, 0xff]);
         pixels
     }
 
@@ -271,9 +273,9 @@ mod tests {
     #[test]
     fn decoded_frames_match_input() {
         let mut encoder = GifEncoder::new(40, 30, Theme::Light).expect("the encoder starts");
-        let dots = [0, 41, 41, 1_199];
-        for (index, dot) in (1..).zip(dots) {
-            let added = encoder.add_frame(&test_frame(dot), index);
+        let pixel_indices = [0, 41, 41, 1_199];
+        for (duration_cs, pixel_index) in (1..).zip(pixel_indices) {
+            let added = encoder.add_frame(&test_frame(pixel_index), duration_cs);
             added.expect("the frame is encoded");
         }
         let file = encoder.finish().expect("the GIF is finished");
@@ -285,7 +287,7 @@ mod tests {
         assert_eq!((decoder.width(), decoder.height()), (40, 30));
         let mut decoded = vec![0; 40 * 30 * 4];
         let mut delays = Vec::new();
-        for dot in dots {
+        for pixel_index in pixel_indices {
             let next = decoder
                 .read_next_frame()
                 .expect("the frame decodes")
@@ -306,7 +308,7 @@ mod tests {
             }
             assert_eq!(
                 decoded,
-                test_frame(dot),
+                test_frame(pixel_index),
                 "token colors are reproduced exactly"
             );
         }

@@ -10,14 +10,14 @@ const NO_LIMIT: usize = usize::MAX;
 pub(crate) fn history_csv(run: &Run, lang: Lang) -> String {
     let mut out = String::from("client,number,command,call_us,return_us,outcome,value\r\n");
     for operation in run.history(NO_LIMIT) {
-        let returned = operation.answered.map(|(at, _)| at.0.to_string());
+        let return_us = operation.answered.map(|(time, _)| time.0.to_string());
         let (outcome, value) = operation.outcome();
         let cells = [
             operation.client.letter().to_string(),
             operation.number.to_string(),
             format_command(operation.command, lang),
             operation.invoked_at.0.to_string(),
-            returned.unwrap_or_default(),
+            return_us.unwrap_or_default(),
             outcome.to_owned(),
             value.map(|value| value.to_string()).unwrap_or_default(),
         ];

@@ -1,6 +1,6 @@
 //! Exports the space-time diagram as a standalone picture.
 
-use quorate_core::i18n::{format_duration as time, t};
+use quorate_core::i18n::{format_duration, t};
 use quorate_core::ids::Micros;
 use quorate_run::Run;
 use quorate_run::view_model::spacetime::Spacetime;
@@ -8,29 +8,31 @@ use quorate_run::view_model::spacetime::Spacetime;
 use super::{RenderOptions, TimeSpan};
 use crate::diagram::spacetime::DiagramSize;
 use crate::diagram::timescale::TimeWindow;
-use crate::diagram::{Diagram, DiagramOptions, DiagramSpec};
+use crate::diagram::{Diagram, DiagramConfig, DiagramOptions};
 use crate::picture::Picture;
 
 /// Chosen so that all text is at least 20 pixels high on a slide 1,200 pixels wide.
 const WIDTH: f64 = 720.0;
-const PITCH: f64 = 52.0;
+/// The distance between lifelines.
+const LIFELINE_SPACING: f64 = 52.0;
 /// Total space above and below the lifelines.
 const VERTICAL_PADDING: f64 = 60.0;
 const MAX_HEIGHT: f64 = 960.0;
 /// The time axis is padded on both sides by its length divided by this value.
 const TIME_PADDING_DIVISOR: u64 = 40;
+const MIN_TIME_PADDING: Micros = Micros(500);
 
 pub(crate) fn picture(run: &Run, options: RenderOptions) -> Picture {
     let RenderOptions { span, lang, .. } = options;
-    let stage = run.cluster_view();
-    let (nodes, clients) = (stage.nodes.len(), stage.clients.len());
-    let height = ((nodes + clients) as f64 * PITCH + VERTICAL_PADDING).min(MAX_HEIGHT);
+    let cluster = run.cluster_view();
+    let (nodes, clients) = (cluster.nodes.len(), cluster.clients.len());
+    let height = ((nodes + clients) as f64 * LIFELINE_SPACING + VERTICAL_PADDING).min(MAX_HEIGHT);
     let mut content = run.spacetime(span.from, span.to);
     // A message sent at the very end would have a label but no visible arrow.
     content
         .edges
         .retain(|message| message.arrow.sent_at < span.to);
-    let spec = DiagramSpec {
+    let config = DiagramConfig {
         size: DiagramSize::Large,
         dimensions: (WIDTH, height),
         nodes,
@@ -42,12 +44,12 @@ pub(crate) fn picture(run: &Run, options: RenderOptions) -> Picture {
         collapse_background: options.collapse_background,
         ..DiagramOptions::default()
     };
-    let mut picture = Diagram::new(content, &spec, diagram_options, &run.labels()).picture;
+    let mut picture = Diagram::new(content, &config, diagram_options, &run.labels()).picture;
     picture.title = format!(
         "{}: {} – {}",
         t(lang, run.spec().name),
-        time(span.from, lang),
-        time(span.to, lang)
+        format_duration(span.from, lang),
+        format_duration(span.to, lang)
     );
     picture
 }
@@ -68,7 +70,8 @@ fn fit_window(content: &Spacetime, span: TimeSpan) -> TimeWindow {
     let times = times.map(|time| time.clamp(span.from, span.to));
     let first = times.clone().min().unwrap_or(span.from);
     let last = times.max().unwrap_or(span.to);
-    let padding = Micros((last.saturating_sub(first).0 / TIME_PADDING_DIVISOR).max(500));
+    let padding =
+        Micros((last.saturating_sub(first).0 / TIME_PADDING_DIVISOR).max(MIN_TIME_PADDING.0));
     TimeWindow {
         from: first.saturating_sub(padding),
         to: last.saturating_add(padding),

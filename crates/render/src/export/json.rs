@@ -29,18 +29,21 @@ struct RunRecord {
 struct EventRecord {
     step: u64,
     at_us: u64,
-    what: String,
+    #[serde(rename = "what")]
+    description: String,
 }
 
 #[derive(Serialize)]
 struct MessageRecord {
-    no: u32,
+    #[serde(rename = "no")]
+    id: u32,
     from: String,
     to: String,
     label: String,
     sent_us: u64,
     due_us: u64,
-    fate: &'static str,
+    #[serde(rename = "fate")]
+    status: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     ended_us: Option<u64>,
     sent_in_event: u64,
@@ -105,25 +108,26 @@ fn event_record(event: &EventSummary, lang: Lang) -> EventRecord {
     EventRecord {
         step: event.step,
         at_us: event.at.0,
-        what: render(&event.description, lang),
+        description: render(&event.description, lang),
     }
 }
 
 fn message_record(message: &MessageDetail, lang: Lang) -> MessageRecord {
-    let (fate, ended_us) = match message.status {
+    // These strings are part of version 1 of the file format.
+    let (status, ended_us) = match message.status {
         DeliveryStatus::InFlight => ("under_way", None),
         DeliveryStatus::Deferred => ("at_the_door", None),
-        DeliveryStatus::Delivered(at) => ("delivered", Some(at.0)),
-        DeliveryStatus::Lost(at, _) => ("lost", Some(at.0)),
+        DeliveryStatus::Delivered(time) => ("delivered", Some(time.0)),
+        DeliveryStatus::Lost(time, _) => ("lost", Some(time.0)),
     };
     MessageRecord {
-        no: message.id.0,
+        id: message.id.0,
         from: message.key.from.short_label(),
         to: message.key.to.short_label(),
         label: render(&message.view.label, lang),
         sent_us: message.sent_at.0,
         due_us: message.due.0,
-        fate,
+        status,
         ended_us,
         sent_in_event: message.cause.step,
     }
@@ -136,7 +140,7 @@ fn operation_record(operation: &ClientOp, lang: Lang) -> OperationRecord {
         number: operation.number,
         command: format_command(operation.command, lang),
         call_us: operation.invoked_at.0,
-        return_us: operation.answered.map(|(at, _)| at.0),
+        return_us: operation.answered.map(|(time, _)| time.0),
         outcome,
         value,
     }

@@ -32,8 +32,8 @@ pub(crate) fn sequence_diagram(
     lang: Lang,
 ) -> String {
     let mut out = String::from("sequenceDiagram\n");
-    let stage = run.cluster_view();
-    for client in 0..stage.clients.len() as u8 {
+    let cluster = run.cluster_view();
+    for client in 0..cluster.clients.len() as u8 {
         let participant = Endpoint::Client(ClientId(client));
         let name = render_capitalized(&msg!("peer.client", client = ClientId(client)), lang);
         let _ = writeln!(
@@ -43,7 +43,7 @@ pub(crate) fn sequence_diagram(
             escape(&name)
         );
     }
-    for node in 0..stage.nodes.len() as u8 {
+    for node in 0..cluster.nodes.len() as u8 {
         let name = render_capitalized(&msg!("peer.node", node = NodeId(node)), lang);
         let participant = participant_id(Endpoint::Node(NodeId(node)));
         let _ = writeln!(out, "    participant {participant} as {}", escape(&name));
@@ -58,13 +58,13 @@ pub(crate) fn sequence_diagram(
             }
             Statement::Collapsed(count) => {
                 let text = render(&msg!("export.folded", count = *count), lang);
-                note_over_all(&mut out, stage.nodes.len(), &text);
+                note_over_all(&mut out, cluster.nodes.len(), &text);
             }
         }
     }
     if omitted > 0 {
         let text = render(&msg!("export.omitted", count = omitted as u32), lang);
-        note_over_all(&mut out, stage.nodes.len(), &text);
+        note_over_all(&mut out, cluster.nodes.len(), &text);
     }
     out
 }

@@ -315,11 +315,12 @@ fn expectations(run: &Run, source_file: Option<&ScenarioFile>) -> Option<Expecta
     {
         return Some(original.clone());
     }
-    let mut expect = observed_outcome(run)?;
+    let mut expectations = observed_outcome(run)?;
     if let Some((_, original)) = original {
-        expect.assertions = retain_valid_assertions(run, expect.until, &original.assertions);
+        expectations.assertions =
+            retain_valid_assertions(run, expectations.until, &original.assertions);
     }
-    Some(expect)
+    Some(expectations)
 }
 
 /// Returns the original file's assertions that still hold for this run.
@@ -328,8 +329,8 @@ fn retain_valid_assertions(run: &Run, until: Micros, assertions: &[Assertions]) 
         return Vec::new();
     };
     let assertions = assertions.iter().filter(|assertions| {
-        let at = assertions.at.unwrap_or(until);
-        at <= until && check_assertions_at(&mut replay, assertions, until).is_empty()
+        let time = assertions.at.unwrap_or(until);
+        time <= until && check_assertions_at(&mut replay, assertions, until).is_empty()
     });
     assertions.cloned().collect()
 }
@@ -376,7 +377,7 @@ mod tests {
     #[test]
     fn saving_preserves_file_metadata() {
         let text = || LocalizedString {
-            en: "Words".to_owned(),
+            en: "Sample text".to_owned(),
             zh: String::new(),
         };
         let source_file = ScenarioFile {

@@ -52,15 +52,15 @@ pub fn picture(
     kind: FrameKind,
     pending_quiz_at: Option<Micros>,
 ) -> Picture {
-    let mut stage = run.cluster_view();
-    stage.summary = merge_status(&stage.summary, Some(diagnosis), &run.properties());
+    let mut cluster = run.cluster_view();
+    cluster.summary = merge_status(&cluster.summary, Some(diagnosis), &run.properties());
     if let Some(quiz_time) = pending_quiz_at {
-        hide_answer(&mut stage.summary, run.position().at >= quiz_time);
+        hide_answer(&mut cluster.summary, run.position().at >= quiz_time);
     }
-    let status = &stage.summary.status;
+    let status = &cluster.summary.status;
     let (headline, body) = (render(&status.headline, lang), render(&status.body, lang));
     let mut picture = Picture::new(WIDTH, HEIGHT + STATUS_HEIGHT, &format!("{headline} {body}"));
-    let arrangement = Arrangement::from_layout(layout, stage.summary.coordinator);
+    let arrangement = Arrangement::from_layout(layout, cluster.summary.coordinator);
     let mut viewport = STAGE_VIEWPORT;
     if let FrameKind::Captioned(text) = kind {
         viewport.height -= CAPTION_HEIGHT;
@@ -69,31 +69,31 @@ pub fn picture(
         picture.wrapped_text(top, text, style, WIDTH - 40.0);
     }
     let stage_layout =
-        StageLayout::for_cluster(viewport, arrangement, &stage, kind == FrameKind::Still);
+        StageLayout::for_cluster(viewport, arrangement, &cluster, kind == FrameKind::Still);
     let network = NetworkView::new(
-        &stage,
+        &cluster,
         pending_quiz_at
             .is_none()
-            .then(|| diagnosis.serving_nodes(stage.running_nodes())),
+            .then(|| diagnosis.serving_nodes(cluster.running_nodes())),
     );
-    let groups = stage::draw_stage(&stage, &stage_layout, &network, lang);
+    let groups = stage::draw_stage(&cluster, &stage_layout, &network, lang);
     let mut message_layer = MessageLayer::default();
-    let text: Vec<Rect> = stage::occupied_areas(&groups).collect();
+    let occupied: Vec<Rect> = stage::occupied_areas(&groups).collect();
     let context = DrawContext {
         layout: &stage_layout,
-        occupied: &text,
+        occupied: &occupied,
         lang,
         reduced_motion: false,
         selected: None,
     };
     let now = run.position().at;
-    let highlights = stage::quorum_highlight::draw(&stage.quorum_formations, now, context);
-    let text: Vec<Rect> = text
+    let highlights = stage::quorum_highlight::draw(&cluster.quorum_formations, now, context);
+    let occupied: Vec<Rect> = occupied
         .iter()
         .copied()
         .chain(highlights.text_bounds())
         .collect();
-    message_layer.draw(run, context.with_occupied(&text));
+    message_layer.draw(run, context.with_occupied(&occupied));
     let static_shapes = groups.into_iter().flat_map(|group| group.shapes);
     let static_shapes = highlights.regions.shapes.into_iter().chain(static_shapes);
     let moving_shapes = message_layer.picture.shapes.into_iter();
@@ -102,20 +102,20 @@ pub fn picture(
         .extend(static_shapes.chain(moving_shapes).chain(highlights.labels));
 
     let status_origin = point(24.0, HEIGHT + 14.0);
-    if let Some(tally) = &stage.summary.tally {
+    if let Some(tally) = &cluster.summary.tally {
         picture
             .shapes
             .extend(QuorumGauge::new(tally).translate(status_origin).shapes());
     }
-    let clock = point(WIDTH - 24.0, HEIGHT + 38.0);
+    let clock_position = point(WIDTH - 24.0, HEIGHT + 38.0);
     let now = format_duration(run.position().at, lang);
     picture.text(
-        clock,
+        clock_position,
         &now,
         TextStyle::new(14.0, Anchor::End, ColorToken::Muted),
     );
-    let text = status_origin + point(176.0, 24.0);
-    let max_width = WIDTH - text.x - 110.0;
+    let text_origin = status_origin + point(176.0, 24.0);
+    let max_width = WIDTH - text_origin.x - 110.0;
     let color = match status.kind {
         StatusKind::Broken | StatusKind::Blocked => ColorToken::Danger,
         StatusKind::Committed => ColorToken::Success,
@@ -124,13 +124,13 @@ pub fn picture(
     };
     let heading = TextStyle::new(17.0, Anchor::Start, color).bold();
     let headline = format!("{} {headline}", status_symbol(status.kind));
-    let below = picture.wrapped_text(text, &headline, heading, max_width);
+    let next_line = picture.wrapped_text(text_origin, &headline, heading, max_width);
     let plain = TextStyle::new(14.0, Anchor::Start, ColorToken::Foreground);
-    let below = picture.wrapped_text(below, &body, plain, max_width);
+    let next_line = picture.wrapped_text(next_line, &body, plain, max_width);
     if let Some(details) = &status.detail {
         let details = render(details, lang);
         let small = TextStyle::new(13.0, Anchor::Start, ColorToken::Muted);
-        picture.wrapped_text(below, &details, small, max_width);
+        picture.wrapped_text(next_line, &details, small, max_width);
     }
     picture
 }

@@ -194,10 +194,14 @@ impl QuadBezier {
 
     /// Returns SVG path data for the curve.
     pub(crate) fn svg_path(self) -> String {
-        let (a, c, b) = (self.start, self.control, self.end);
+        let QuadBezier {
+            start,
+            control,
+            end,
+        } = self;
         format!(
             "M{:.1} {:.1}Q{:.1} {:.1} {:.1} {:.1}",
-            a.x, a.y, c.x, c.y, b.x, b.y
+            start.x, start.y, control.x, control.y, end.x, end.y
         )
     }
 
@@ -266,9 +270,9 @@ pub(crate) fn lines_path(lines: impl IntoIterator<Item = (Point, Point)>) -> Str
 pub(crate) fn arc_path(center: Point, radius: f64, from: f64, to: f64) -> String {
     let a = Point::polar(center, from, radius);
     let b = Point::polar(center, to, radius);
-    let large = u8::from(to - from > std::f64::consts::PI);
+    let large_arc_flag = u8::from(to - from > std::f64::consts::PI);
     format!(
-        "M{:.2} {:.2}A{radius:.2} {radius:.2} 0 {large} 1 {:.2} {:.2}",
+        "M{:.2} {:.2}A{radius:.2} {radius:.2} 0 {large_arc_flag} 1 {:.2} {:.2}",
         a.x, a.y, b.x, b.y
     )
 }
@@ -279,6 +283,7 @@ mod tests {
 
     #[test]
     fn segment_intersection_cases() {
+        // Each segment is (x1, y1, x2, y2).
         let cases = [
             ((0., 0., 10., 10.), (0., 10., 10., 0.), true),
             ((0., 0., 10., 0.), (0., 1., 10., 1.), false),
@@ -286,16 +291,11 @@ mod tests {
             ((0., 0., 5., 5.), (5., 5., 9., 0.), true),
             ((0., 0., 4., 0.), (6., -3., 6., 3.), false),
         ];
-        for ((ax, ay, bx, amount), (cx, cy, dx, dy), cross) in cases {
+        for ((ax, ay, bx, by), (cx, cy, dx, dy), intersect) in cases {
             assert_eq!(
-                segments_intersect(
-                    point(ax, ay),
-                    point(bx, amount),
-                    point(cx, cy),
-                    point(dx, dy)
-                ),
-                cross,
-                "{ax},{ay}–{bx},{amount} and {cx},{cy}–{dx},{dy}"
+                segments_intersect(point(ax, ay), point(bx, by), point(cx, cy), point(dx, dy)),
+                intersect,
+                "{ax},{ay}–{bx},{by} and {cx},{cy}–{dx},{dy}"
             );
         }
     }

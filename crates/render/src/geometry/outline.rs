@@ -177,12 +177,15 @@ mod tests {
             MarkerShape::Diamond,
             MarkerShape::Triangle,
         ] {
-            let side = |size| {
+            let edge_distance = |size| {
                 let corners: Vec<Point> = shape.corners(point(0.0, 0.0), size).collect();
                 crate::geometry::distance_to_segment(point(0.0, 0.0), corners[0], corners[1])
             };
-            let grown = side(shape.inflated_size(6.0, 1.5));
-            assert!((grown - side(6.0) - 1.5).abs() < 1e-9, "{shape:?}: {grown}");
+            let inflated = edge_distance(shape.inflated_size(6.0, 1.5));
+            assert!(
+                (inflated - edge_distance(6.0) - 1.5).abs() < 1e-9,
+                "{shape:?}: {inflated}"
+            );
         }
     }
 }

@@ -33,7 +33,7 @@ pub fn crossed_links(
         .collect()
 }
 
-/// The lenient variant for the introductory scene: the line is extended infinitely, and each node
+/// The lenient variant for the intro stage: the line is extended infinitely, and each node
 /// belongs to the side that its center is on. Lines shorter than a node's diameter are ignored.
 fn links_across_line(
     layout: &StageLayout,
@@ -151,11 +151,11 @@ mod tests {
     #[test]
     fn lasso_selects_enclosed_nodes() {
         let (layout, _) = five_node_ring();
-        let c = layout.nodes[2].center;
+        let center = layout.nodes[2].center;
         let lasso = [
-            c + point(-40., -40.),
-            c + point(40., -40.),
-            c + point(0., 50.),
+            center + point(-40., -40.),
+            center + point(40., -40.),
+            center + point(0., 50.),
         ];
         assert_eq!(
             nodes_in_lasso(&layout, &lasso),

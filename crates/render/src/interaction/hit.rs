@@ -46,39 +46,43 @@ impl HitTolerance {
     };
 }
 
-/// Returns the object at `p`, trying messages first, then nodes, clients and links.
+/// Returns the object at `pointer`, trying messages first, then nodes, clients and links.
 pub fn hit_test(
     layout: &StageLayout,
     messages: &[(MessageId, Point)],
     links: &[(Endpoint, Endpoint)],
-    p: Point,
+    pointer: Point,
     tolerance: HitTolerance,
 ) -> Option<HitTarget> {
-    message_at(messages, p, tolerance.message)
+    message_at(messages, pointer, tolerance.message)
         // Near its center, a node takes priority over messages passing above it.
         .filter(|_| {
             !layout
                 .nodes
                 .iter()
-                .any(|d| d.center.distance(p) < d.r * 0.7)
+                .any(|disc| disc.center.distance(pointer) < disc.r * 0.7)
         })
-        .or_else(|| node_at(layout, p, tolerance.body))
-        .or_else(|| client_at(layout, p, tolerance.body))
-        .or_else(|| link_at(layout, links, p, tolerance.link))
+        .or_else(|| node_at(layout, pointer, tolerance.body))
+        .or_else(|| client_at(layout, pointer, tolerance.body))
+        .or_else(|| link_at(layout, links, pointer, tolerance.link))
 }
 
-fn message_at(messages: &[(MessageId, Point)], p: Point, tolerance: f64) -> Option<HitTarget> {
+fn message_at(
+    messages: &[(MessageId, Point)],
+    pointer: Point,
+    tolerance: f64,
+) -> Option<HitTarget> {
     nearest(
         messages
             .iter()
-            .map(|&(id, position)| (id, position.distance(p))),
+            .map(|&(id, position)| (id, position.distance(pointer))),
         tolerance,
     )
     .map(HitTarget::Message)
 }
 
-fn node_at(layout: &StageLayout, p: Point, tolerance: f64) -> Option<HitTarget> {
-    let distance = |disc: &crate::layout::Disc| (disc.center.distance(p) - disc.r).max(0.0);
+fn node_at(layout: &StageLayout, pointer: Point, tolerance: f64) -> Option<HitTarget> {
+    let distance = |disc: &crate::layout::Disc| (disc.center.distance(pointer) - disc.r).max(0.0);
     let nodes = layout.nodes.iter().enumerate();
     nearest(
         nodes.map(|(i, disc)| (NodeId(i as u8), distance(disc))),
@@ -87,10 +91,10 @@ fn node_at(layout: &StageLayout, p: Point, tolerance: f64) -> Option<HitTarget> 
     .map(HitTarget::Node)
 }
 
-fn client_at(layout: &StageLayout, p: Point, tolerance: f64) -> Option<HitTarget> {
+fn client_at(layout: &StageLayout, pointer: Point, tolerance: f64) -> Option<HitTarget> {
     let clients = layout.clients.iter().enumerate();
     nearest(
-        clients.map(|(i, rect)| (ClientId(i as u8), rect.distance(p))),
+        clients.map(|(i, rect)| (ClientId(i as u8), rect.distance(pointer))),
         tolerance,
     )
     .map(HitTarget::Client)
@@ -99,12 +103,12 @@ fn client_at(layout: &StageLayout, p: Point, tolerance: f64) -> Option<HitTarget
 fn link_at(
     layout: &StageLayout,
     links: &[(Endpoint, Endpoint)],
-    p: Point,
+    pointer: Point,
     tolerance: f64,
 ) -> Option<HitTarget> {
     let candidates = links.iter().flat_map(|&(a, b)| {
         let segments = layout.link_segments(a, b).into_iter();
-        segments.map(move |(from, to)| ((a, b), distance_to_segment(p, from, to)))
+        segments.map(move |(from, to)| ((a, b), distance_to_segment(pointer, from, to)))
     });
     nearest(candidates, tolerance).map(|(a, b)| HitTarget::Link(a, b))
 }
@@ -139,7 +143,7 @@ mod tests {
         let center = from.lerp(to, 0.5);
         let links = [(a, b)];
         let messages = [(MessageId(7), center)];
-        let hit = |p, tolerance| hit_test(&layout, &messages, &links, p, tolerance);
+        let hit = |pointer, tolerance| hit_test(&layout, &messages, &links, pointer, tolerance);
 
         assert_eq!(
             hit(center, HitTolerance::MOUSE),

@@ -24,10 +24,10 @@ pub fn neighbor(layout: &StageLayout, from: Endpoint, direction: Direction) -> O
     };
     let cost = |position: Point| {
         let offset = position - origin;
-        let ahead = offset.dot(heading);
+        let forward = offset.dot(heading);
         // Ignore peers that are more than twice as far to the side as they are ahead.
         let sideways = offset.cross(heading).abs();
-        (ahead > 1.0 && sideways <= 2.0 * ahead).then_some(ahead + 2.0 * sideways)
+        (forward > 1.0 && sideways <= 2.0 * forward).then_some(forward + 2.0 * sideways)
     };
     peers(layout)
         .filter(|&peer| peer != from)
@@ -64,17 +64,22 @@ mod tests {
                 coordinator: Some(NodeId(0)),
             },
         ] {
-            for n in [1, 2, 3, 5, 8, 15, 31, 101] {
-                let layout = StageLayout::new(Viewport::from_pixels(812., 520.), arrangement, n, 3);
-                let mut seen = BTreeSet::from([Endpoint::Node(NodeId(0))]);
+            for nodes in [1, 2, 3, 5, 8, 15, 31, 101] {
+                let layout =
+                    StageLayout::new(Viewport::from_pixels(812., 520.), arrangement, nodes, 3);
+                let mut visited = BTreeSet::from([Endpoint::Node(NodeId(0))]);
                 let mut frontier = vec![Endpoint::Node(NodeId(0))];
                 while let Some(peer) = frontier.pop() {
-                    let found = DIRECTIONS
+                    let neighbors = DIRECTIONS
                         .into_iter()
                         .filter_map(|direction| neighbor(&layout, peer, direction));
-                    frontier.extend(found.filter(|&peer| seen.insert(peer)));
+                    frontier.extend(neighbors.filter(|&peer| visited.insert(peer)));
                 }
-                assert_eq!(seen.len(), n + 3, "{arrangement:?} of {n}: {seen:?}");
+                assert_eq!(
+                    visited.len(),
+                    nodes + 3,
+                    "{arrangement:?} of {nodes}: {visited:?}"
+                );
             }
         }
     }

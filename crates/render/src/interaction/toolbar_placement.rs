@@ -90,7 +90,7 @@ mod tests {
             (1_200.0, 700.0),
             (600.0, 600.0),
         ] {
-            for n in 1..=9u8 {
+            for nodes in 1..=9u8 {
                 for arrangement in [
                     Arrangement::Ring,
                     Arrangement::Chart {
@@ -98,11 +98,11 @@ mod tests {
                     },
                 ] {
                     let viewport = Viewport::from_pixels(width, height);
-                    let layout = StageLayout::new(viewport, arrangement, n.into(), 1);
-                    for node in (0..n).map(NodeId) {
+                    let layout = StageLayout::new(viewport, arrangement, nodes.into(), 1);
+                    for node in (0..nodes).map(NodeId) {
                         let toolbar = place_toolbar(&layout, node).expect("the node exists");
                         let context =
-                            format!("{width}×{height}, node {node:?} of {n}, {toolbar:?}");
+                            format!("{width}×{height}, node {node:?} of {nodes}, {toolbar:?}");
                         for disc in &layout.nodes {
                             let scale = layout.viewport.scale;
                             let center = point(disc.center.x * scale, disc.center.y * scale);

@@ -107,6 +107,7 @@ pub struct IntersectionAnimation {
     bodies: Vec<SpringBody>,
     /// Time since each group became a quorum.
     quorum_age_ms: [f64; 2],
+    /// Whether the first group moves to the left.
     first_left: bool,
     /// Each group's horizontal displacement from dragging.
     drag_offsets: [f64; 2],
@@ -149,10 +150,10 @@ impl IntersectionAnimation {
     pub fn set_pair(&mut self, pair: GroupPair, reduced_motion: bool) {
         let previous = std::mem::replace(&mut self.pair, pair);
         self.reduced_motion = reduced_motion;
-        for (index, ms) in self.quorum_age_ms.iter_mut().enumerate() {
+        for (index, age_ms) in self.quorum_age_ms.iter_mut().enumerate() {
             let changed = previous.groups()[index] != self.pair.groups()[index];
             if self.pair.is_quorum[index] && (changed || !previous.is_quorum[index]) {
-                *ms = 0.0;
+                *age_ms = 0.0;
             }
         }
         if self.pair.fixed_sides || previous.separation_ms.is_none() {
@@ -189,11 +190,11 @@ impl IntersectionAnimation {
         }
         if self.dragged.is_none() {
             let decay = libm::exp(-ms * 0.009);
-            self.drag_offsets = self.drag_offsets.map(|drag_offsets| {
-                if drag_offsets.abs() < 0.3 {
+            self.drag_offsets = self.drag_offsets.map(|offset| {
+                if offset.abs() < 0.3 {
                     0.0
                 } else {
-                    drag_offsets * decay
+                    offset * decay
                 }
             });
         }
@@ -298,7 +299,7 @@ mod tests {
         h: 540.0,
     };
 
-    fn set(nodes: &[u8]) -> NodeSet {
+    fn node_set(nodes: &[u8]) -> NodeSet {
         nodes.iter().copied().map(NodeId).collect()
     }
 
@@ -328,7 +329,10 @@ mod tests {
     #[test]
     fn only_disjoint_groups_get_a_partition_line() {
         for reduced_motion in [false, true] {
-            let animation = run_to_rest(pair(5, set(&[0, 1, 2]), set(&[2, 3, 4])), reduced_motion);
+            let animation = run_to_rest(
+                pair(5, node_set(&[0, 1, 2]), node_set(&[2, 3, 4])),
+                reduced_motion,
+            );
             let positions: Vec<Point> = animation.nodes().map(|(_, node)| node.position).collect();
             assert!((positions[2].x - SIZE.w / 2.0).abs() < 1.0, "{positions:?}");
             // The first group started on the right.
@@ -336,7 +340,10 @@ mod tests {
                 positions[0].x > positions[2].x + 100.0 && positions[4].x < positions[2].x - 100.0
             );
             assert_eq!(animation.shapes().partition_line, None);
-            let animation = run_to_rest(pair(5, set(&[0, 1]), set(&[3, 4])), reduced_motion);
+            let animation = run_to_rest(
+                pair(5, node_set(&[0, 1]), node_set(&[3, 4])),
+                reduced_motion,
+            );
             assert!(animation.shapes().partition_line.is_some());
         }
     }
@@ -348,8 +355,9 @@ mod tests {
                 let majority = nodes / 2 + 1;
                 let groups =
                     [0..majority, nodes - majority..nodes].map(|group| group.map(NodeId).collect());
+                let reduced_motion = true;
                 let mut animation =
-                    IntersectionAnimation::new(pair(nodes, groups[0], groups[1]), true);
+                    IntersectionAnimation::new(pair(nodes, groups[0], groups[1]), reduced_motion);
                 animation.resize(size);
                 for separated in [false, true] {
                     animation.advance(if separated { 10_000.0 } else { 0.0 });
@@ -376,7 +384,11 @@ mod tests {
 
     #[test]
     fn settled_groups_have_regions_and_no_ripples() {
-        let animation = run_to_rest(pair(7, set(&[0, 1, 2, 3]), set(&[3, 4, 5, 6])), false);
+        let reduced_motion = false;
+        let animation = run_to_rest(
+            pair(7, node_set(&[0, 1, 2, 3]), node_set(&[3, 4, 5, 6])),
+            reduced_motion,
+        );
         let shapes = animation.shapes();
         assert!(shapes.regions.iter().all(Option::is_some));
         assert_eq!(shapes.ripples, [None, None]);

@@ -1,4 +1,7 @@
 //! Target positions of the nodes before and during the separation.
+//!
+//! Two groups of nodes move apart (the *separation*), while the nodes that they share move to the
+//! middle.
 
 use quorate_core::ids::{NodeId, NodeSet};
 
@@ -114,9 +117,9 @@ impl IntersectionAnimation {
         // Nodes in neither group line up along the bottom.
         let step = (r * 2.1).min(self.size.w * 0.9 / f64::from(other_nodes.len().max(1)));
         let gap = if shared.len() > 2 { r * 1.2 } else { 0.0 };
-        for (position, node) in other_nodes.iter().enumerate() {
-            let offset = position as f64 - f64::from(other_nodes.len() - 1) / 2.0;
-            let gap = if position == 0 { -gap } else { gap };
+        for (index, node) in other_nodes.iter().enumerate() {
+            let offset = index as f64 - f64::from(other_nodes.len() - 1) / 2.0;
+            let gap = if index == 0 { -gap } else { gap };
             targets[node.index()] = point(center.x + offset * step + gap, self.size.h - r * 0.9);
         }
         let fraction = |node: u8| match shared.contains(NodeId(node)) {

@@ -14,6 +14,12 @@ const READ_START_MS: f64 = 900.0;
 const REQUEST_INTERVAL_MS: f64 = 130.0;
 /// How long a shared node's reply, which decides the read, pauses at that node.
 const REPLY_PAUSE_MS: f64 = 1_500.0;
+/// The time that a request or a reply takes to travel.
+const REQUEST_TRAVEL_MS: f64 = 650.0;
+const REPLY_TRAVEL_MS: f64 = 750.0;
+/// The times, measured from the sending of a request, at which its reply appears and departs.
+const REPLY_APPEARS_MS: f64 = 800.0;
+const REPLY_DEPARTS_MS: f64 = 900.0;
 /// The duration of the ripple emitted when a group becomes a quorum.
 pub(super) const RIPPLE_MS: f64 = 850.0;
 /// How far a group's region extends from its nodes' centers, in node radii.
@@ -119,20 +125,20 @@ impl IntersectionAnimation {
             let is_shared = self.pair.shared().contains(node);
             let pause = if is_shared { REPLY_PAUSE_MS } else { 0.0 };
             let body = self.bodies.get(node.index())?;
-            let is_reply = elapsed > 800.0;
+            let is_reply = elapsed > REPLY_APPEARS_MS;
             let fraction = if is_reply {
-                1.0 - ease_out_cubic((elapsed - 900.0 - pause) / 750.0)
+                1.0 - ease_out_cubic((elapsed - REPLY_DEPARTS_MS - pause) / REPLY_TRAVEL_MS)
             } else {
-                ease_out_cubic(elapsed / 650.0)
+                ease_out_cubic(elapsed / REQUEST_TRAVEL_MS)
             };
-            let emphasis = if elapsed < 800.0 + pause {
-                ease_out_cubic((elapsed - 800.0) / 220.0)
+            let emphasis = if elapsed < REPLY_APPEARS_MS + pause {
+                ease_out_cubic((elapsed - REPLY_APPEARS_MS) / 220.0)
             } else {
-                1.0 - ease_out_cubic((elapsed - 800.0 - pause) / 500.0)
+                1.0 - ease_out_cubic((elapsed - REPLY_APPEARS_MS - pause) / 500.0)
             };
             // Stop at the node's edge.
             let max_fraction = 1.0 - r * 1.35 / client.distance(body.position).max(r * 1.35);
-            (0.0..1_650.0 + pause)
+            (0.0..REPLY_DEPARTS_MS + REPLY_TRAVEL_MS + pause)
                 .contains(&elapsed)
                 .then(|| MessageSprite {
                     position: client.lerp(body.position, fraction * max_fraction),

@@ -43,7 +43,7 @@ impl CaptionLine {
 /// Returns each node's caption lines, omitting those that would overlap a node, a client or another
 /// caption.
 pub(crate) fn captions(
-    stage: &ClusterView,
+    cluster: &ClusterView,
     layout: &StageLayout,
     lang: Lang,
 ) -> Vec<Vec<CaptionLine>> {
@@ -54,11 +54,11 @@ pub(crate) fn captions(
     for client in &layout.clients {
         placer.reserve(*client);
     }
-    let mut captions = vec![Vec::new(); stage.nodes.len()];
+    let mut captions = vec![Vec::new(); cluster.nodes.len()];
     // The coordinator's caption is placed first, so it has priority.
-    let is_coordinator = |node: &&NodeDetail| stage.summary.coordinator == Some(node.id);
-    let coordinator = stage.nodes.iter().filter(is_coordinator);
-    let other_nodes = stage.nodes.iter().filter(|node| !is_coordinator(node));
+    let is_coordinator = |node: &&NodeDetail| cluster.summary.coordinator == Some(node.id);
+    let coordinator = cluster.nodes.iter().filter(is_coordinator);
+    let other_nodes = cluster.nodes.iter().filter(|node| !is_coordinator(node));
     for node in coordinator.chain(other_nodes) {
         let Some(slot) = layout.captions.get(node.id.index()).copied().flatten() else {
             continue;
@@ -82,8 +82,8 @@ pub(crate) fn captions(
 /// caption.
 fn caption_texts(node: &NodeDetail, is_coordinator: bool, lang: Lang) -> Vec<(String, bool)> {
     let role = || render(&node.view.role, lang);
-    // Leaders and candidates, which collect votes.
-    let is_collecting = matches!(node.view.tone, SemanticColor::Accent | SemanticColor::Wait);
+    // Protocols give leaders and candidates these colors.
+    let collects_votes = matches!(node.view.tone, SemanticColor::Accent | SemanticColor::Wait);
     let role = match node.status {
         NodeStatus::Down => Some(t(lang, down_label(node)).to_owned()),
         NodeStatus::Paused => Some(t(lang, key!("stage.paused")).to_owned()),
@@ -91,7 +91,7 @@ fn caption_texts(node: &NodeDetail, is_coordinator: bool, lang: Lang) -> Vec<(St
             &msg!("stage.byzantine", role = node.view.role.clone()),
             lang,
         )),
-        NodeStatus::Up => (is_coordinator || is_collecting || node.is_service).then(role),
+        NodeStatus::Up => (is_coordinator || collects_votes || node.is_service).then(role),
     };
     let state_text = node
         .view

@@ -38,11 +38,11 @@ pub(crate) fn chart_layout(
 
     // On a short stage, the coordinator shrinks before the voters do.
     let coordinator_radius = (bounds.h * 0.055).clamp(14.0, MAX_RADIUS);
-    let captioned = nodes <= MAX_CAPTIONED_NODES;
+    let has_captions = nodes <= MAX_CAPTIONED_NODES;
     let level_gap = (bounds.h * 0.05).clamp(6.0, 34.0);
     // Leave enough distance for a client request to be visible in flight.
     let client_gap = (bounds.h * 0.1).clamp(6.0, 64.0);
-    let coordinator_seat = Disc {
+    let coordinator_disc = Disc {
         center: point(
             center_x,
             clients_bottom + client_gap + ARC_CLEARANCE + coordinator_radius,
@@ -54,8 +54,8 @@ pub(crate) fn chart_layout(
         COMMIT_WIDTH.min(bounds.w),
         COMMIT_HEIGHT,
     );
-    let caption_height = if captioned { CAPTION_HEIGHT } else { 4.0 };
-    let top = coordinator_seat.center.y + coordinator_seat.r + ARC_CLEARANCE + level_gap;
+    let caption_height = if has_captions { CAPTION_HEIGHT } else { 4.0 };
+    let top = coordinator_disc.center.y + coordinator_disc.r + ARC_CLEARANCE + level_gap;
     let area = Rect {
         y: top,
         h: commit_box.y - level_gap * 0.7 - top,
@@ -63,27 +63,27 @@ pub(crate) fn chart_layout(
     };
     let grid = choose_grid(area, nodes, caption_height);
 
-    let row_pitch = area.h / grid.rows as f64;
-    let column_pitch = (area.w / grid.columns as f64).min(grid.r * 2.0 + 110.0);
-    let seat = |i: usize| {
+    let row_spacing = area.h / grid.rows as f64;
+    let column_spacing = (area.w / grid.columns as f64).min(grid.r * 2.0 + 110.0);
+    let voter_disc = |i: usize| {
         let row = i / grid.columns;
-        let in_row = grid.columns.min(nodes - row * grid.columns);
-        let from_center = (i % grid.columns) as f64 - (in_row - 1) as f64 / 2.0;
+        let row_length = grid.columns.min(nodes - row * grid.columns);
+        let from_center = (i % grid.columns) as f64 - (row_length - 1) as f64 / 2.0;
         Disc {
             center: point(
-                center_x + from_center * column_pitch,
-                area.y + row as f64 * row_pitch + (row_pitch - caption_height) / 2.0,
+                center_x + from_center * column_spacing,
+                area.y + row as f64 * row_spacing + (row_spacing - caption_height) / 2.0,
             ),
             r: grid.r,
         }
     };
-    let is_coordinator = |i: usize| coordinator.is_some_and(|c| c.index() == i);
+    let is_coordinator = |i: usize| coordinator.is_some_and(|node| node.index() == i);
     let discs: Vec<Disc> = (0..nodes)
         .map(|i| {
             if is_coordinator(i) {
-                coordinator_seat
+                coordinator_disc
             } else {
-                seat(i)
+                voter_disc(i)
             }
         })
         .collect();
@@ -105,11 +105,11 @@ pub(crate) fn chart_layout(
                 CaptionSlot {
                     anchor: point(disc.center.x, disc.center.y + disc.r + ARC_CLEARANCE - 3.0),
                     side: Side::Below,
-                    max_width: (column_pitch * 0.95).clamp(50.0, 150.0),
-                    max_lines: if captioned { 2 } else { 1 },
+                    max_width: (column_spacing * 0.95).clamp(50.0, 150.0),
+                    max_lines: if has_captions { 2 } else { 1 },
                 }
             };
-            (captioned || is_coordinator(i)).then_some(caption)
+            (has_captions || is_coordinator(i)).then_some(caption)
         })
         .collect();
     StageLayout {
@@ -120,8 +120,8 @@ pub(crate) fn chart_layout(
         clients,
         center: area.center(),
         chart: Some(ChartLayout {
-            coordinator_seat,
-            own_vote_seat: coordinator.map(|c| seat(c.index())),
+            coordinator: coordinator_disc,
+            own_vote: coordinator.map(|node| voter_disc(node.index())),
             commit_box,
         }),
         log_grid: None,
@@ -148,8 +148,8 @@ fn place_clients(bounds: Rect, count: usize) -> (Vec<Rect>, f64) {
     let boxes = (0..count)
         .map(|i| {
             let row = i / per_row;
-            let in_row = per_row.min(count - row * per_row);
-            let from_center = (i % per_row) as f64 - (in_row - 1) as f64 / 2.0;
+            let row_length = per_row.min(count - row * per_row);
+            let from_center = (i % per_row) as f64 - (row_length - 1) as f64 / 2.0;
             let x = bounds.center().x + from_center * (w + gap);
             Rect::from_center(point(x, bounds.y + h / 2.0 + row as f64 * (h + 5.0)), w, h)
         })
@@ -159,29 +159,30 @@ fn place_clients(bounds: Rect, count: usize) -> (Vec<Rect>, f64) {
 
 /// Chooses the grid with the largest nodes. More rows are used only if they increase the radius by
 /// over 10%.
-fn choose_grid(area: Rect, seats: usize, caption_height: f64) -> VoterGrid {
+fn choose_grid(area: Rect, voters: usize, caption_height: f64) -> VoterGrid {
     let mut best = VoterGrid {
-        columns: seats,
+        columns: voters,
         rows: 1,
         r: 0.0,
     };
-    for rows in 1..=seats {
-        let columns = seats.div_ceil(rows);
+    for rows in 1..=voters {
+        let columns = voters.div_ceil(rows);
         let radius_by_width = area.w / columns as f64 / 2.5;
         let radius_by_height = (area.h / rows as f64 - caption_height) / 2.3;
         let r = radius_by_width
             .min(radius_by_height)
             .clamp(MIN_RADIUS, MAX_RADIUS);
         // Captions need wider columns than the nodes alone do.
-        let cramped =
+        let is_cramped =
             caption_height > 10.0 && area.w / (columns as f64) < 58.0 && radius_by_height > 12.0;
-        if r > best.r * 1.1 && !(cramped && rows < seats && area.h / (rows as f64 + 1.0) > 80.0) {
+        if r > best.r * 1.1 && !(is_cramped && rows < voters && area.h / (rows as f64 + 1.0) > 80.0)
+        {
             best = VoterGrid { columns, rows, r };
         }
     }
     // If every grid was rejected as cramped, fall back to a single row.
     if best.r == 0.0 {
-        best.r = (area.w / seats as f64 / 2.5).clamp(MIN_RADIUS, MAX_RADIUS);
+        best.r = (area.w / voters as f64 / 2.5).clamp(MIN_RADIUS, MAX_RADIUS);
     }
     best
 }

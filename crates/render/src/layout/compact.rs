@@ -49,10 +49,10 @@ mod tests {
     #[test]
     fn phone_layout_centers_ring_with_client_in_corner() {
         for (width, height) in [(390., 290.), (360., 250.), (390., 420.), (450., 300.)] {
-            for n in 2..=5 {
+            for nodes in 2..=5 {
                 let viewport = Viewport::from_pixels(width, height);
-                let layout = StageLayout::new(viewport, Arrangement::Ring, n, 1);
-                let context = format!("{width}×{height}, {n} nodes");
+                let layout = StageLayout::new(viewport, Arrangement::Ring, nodes, 1);
+                let context = format!("{width}×{height}, {nodes} nodes");
                 let offset = (layout.center.x - viewport.width / 2.0).abs();
                 assert!(offset < 1.0, "{context}: {offset:.1} off center");
                 assert!(layout.clients[0].bottom() < layout.center.y, "{context}");

@@ -27,11 +27,11 @@ impl LabelPlacer {
 
     /// Reserves `rect` if it is free, and returns whether it was.
     pub(crate) fn try_reserve(&mut self, rect: Rect) -> bool {
-        let free = self.is_free(rect);
-        if free {
+        let is_free = self.is_free(rect);
+        if is_free {
             self.occupied.push(rect);
         }
-        free
+        is_free
     }
 
     /// Reserves the first free position around `anchor` for a label of the given size. Candidates

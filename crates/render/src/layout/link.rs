@@ -27,13 +27,12 @@ impl StageLayout {
             return self.message_path(a, b);
         }
         let (from, to) = (self.position(a)?, self.position(b)?);
-        let mut between = self.nodes.iter().filter(|disc| {
+        self.chart?;
+        let mut obstacles = self.nodes.iter().filter(|disc| {
             let is_end = disc.center == from || disc.center == to;
             !is_end && distance_to_segment(disc.center, from, to) < disc.r
         });
-        self.chart?;
-        between.next()?;
-        self.message_path(a, b)
+        obstacles.next().and_then(|_| self.message_path(a, b))
     }
 
     /// Returns the midpoint of a link as drawn, and its unit tangent there.
@@ -114,7 +113,7 @@ mod tests {
             assert_eq!(
                 layout.link_segments(node(1), node(2)).len(),
                 1,
-                "neighbours"
+                "adjacent nodes have a straight link"
             );
         }
     }

@@ -74,12 +74,12 @@ pub(crate) fn log_layout(
 ) -> Option<StageLayout> {
     let bounds = viewport.bounds().inflate(-MARGIN);
     let (top, bottom) = (bounds.y + HEADER_HEIGHT, bounds.bottom() - FOOTER_HEIGHT);
-    let pitch = (bottom - top) / nodes.max(1) as f64;
-    if pitch < MIN_ROW_HEIGHT {
+    let row_height = (bottom - top) / nodes.max(1) as f64;
+    if row_height < MIN_ROW_HEIGHT {
         return None;
     }
-    let clearance = (pitch * 0.12).min(MAX_CLEARANCE);
-    let r = (pitch / 2.0 - clearance - 0.4).min(MAX_RADIUS);
+    let clearance = (row_height * 0.12).min(MAX_CLEARANCE);
+    let r = (row_height / 2.0 - clearance - 0.4).min(MAX_RADIUS);
     let clients = place_clients(bounds, clients);
     let clients_right = clients
         .iter()
@@ -90,17 +90,17 @@ pub(crate) fn log_layout(
     let x = clients_right + arc_space + r + clearance;
     let discs: Vec<Disc> = (0..nodes)
         .map(|row| Disc {
-            center: point(x, top + pitch * (row as f64 + 0.5)),
+            center: point(x, top + row_height * (row as f64 + 0.5)),
             r,
         })
         .collect();
     // On a phone, omit captions to leave space for the slots.
-    let has_captions = pitch > 20.0 && bounds.w > MIN_WIDTH_FOR_CAPTIONS;
+    let has_captions = row_height > 20.0 && bounds.w > MIN_WIDTH_FOR_CAPTIONS;
     let caption = |disc: &Disc| CaptionSlot {
         anchor: point(disc.center.x + r + clearance + 4.0, disc.center.y),
         side: Side::Right,
         max_width: CAPTION_WIDTH,
-        max_lines: if pitch > 34.0 { 2 } else { 1 },
+        max_lines: if row_height > 34.0 { 2 } else { 1 },
     };
     let captions = discs
         .iter()
@@ -127,7 +127,7 @@ pub(crate) fn log_layout(
             left,
             top,
             bottom,
-            cell_height: (pitch * 0.62).min(44.0),
+            cell_height: (row_height * 0.62).min(44.0),
             columns,
         }),
         block_tree: None,
@@ -184,7 +184,8 @@ pub struct LogCell {
     pub node: NodeId,
     pub slot: Slot,
     pub state: SlotState,
-    pub attempt: u32,
+    /// The term or ballot in which the entry was written.
+    pub term: u32,
     pub command: Command,
 }
 
@@ -192,12 +193,12 @@ pub struct LogCell {
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct LogTable {
     /// The first visible slot.
-    pub first: Slot,
+    pub first_slot: Slot,
     pub cells: Vec<LogCell>,
     /// All slots below this one are committed.
-    pub commit: Slot,
+    pub commit_index: Slot,
     /// The labels of the terms or ballots in which the visible entries were written.
-    pub attempts: BTreeMap<u32, LocalizedMsg>,
+    pub term_labels: BTreeMap<u32, LocalizedMsg>,
 }
 
 /// An entry in the legend below the rows.
@@ -205,7 +206,7 @@ pub struct LogTable {
 pub(crate) struct LegendEntry {
     pub state: SlotState,
     /// The term or ballot, or `None` for an entry that explains a slot state.
-    pub attempt: Option<u32>,
+    pub term: Option<u32>,
     pub text: String,
     pub position: Point,
 }
@@ -213,7 +214,7 @@ pub(crate) struct LegendEntry {
 impl LogTable {
     /// Returns the background area of the committed columns, if any are visible.
     pub(crate) fn committed_area(&self, grid: LogGrid) -> Option<Rect> {
-        let count = self.commit.checked_sub(self.first)? as usize;
+        let count = self.commit_index.checked_sub(self.first_slot)? as usize;
         let count = count.min(grid.columns) as f64;
         (count > 0.0).then_some(Rect {
             x: grid.left - 4.0,
@@ -225,23 +226,21 @@ impl LogTable {
 
     /// Returns the legend entries that fit to the left of x coordinate `end`.
     pub(crate) fn legend(&self, grid: LogGrid, end: f64, lang: Lang) -> Vec<LegendEntry> {
-        let legend_entry = |state, attempt, text| LegendEntry {
+        let legend_entry = |state, term, text| LegendEntry {
             state,
-            attempt,
+            term,
             text,
             position: point(0.0, grid.bottom + 16.0),
         };
-        let newest = self.attempts.iter().rev().take(4).rev();
+        let newest = self.term_labels.iter().rev().take(4).rev();
         let mut entries: Vec<LegendEntry> = newest
-            .map(|(attempt, name)| {
-                legend_entry(SlotState::Committed, Some(*attempt), render(name, lang))
-            })
+            .map(|(term, name)| legend_entry(SlotState::Committed, Some(*term), render(name, lang)))
             .collect();
         for (state, key) in [
             (SlotState::Missing, key!("logs.in_flight")),
             (SlotState::Conflicting, key!("logs.conflicting")),
         ] {
-            if self.cells.iter().any(|slot| slot.state == state) {
+            if self.cells.iter().any(|cell| cell.state == state) {
                 entries.push(legend_entry(state, None, t(lang, key).to_owned()));
             }
         }
@@ -267,25 +266,25 @@ impl LogCell {
     }
 }
 
-/// Returns the newest slots of all logs that fit in `count` columns, leaving the last column empty.
-pub fn log_table(stage: &ClusterView, count: usize) -> LogTable {
+/// Returns the newest slots of all logs that fit in `columns`, leaving the last column empty.
+pub fn log_table(cluster: &ClusterView, columns: usize) -> LogTable {
     let logs = || {
-        stage
+        cluster
             .nodes
             .iter()
             .filter_map(|node| Some((node, node.view.log.as_ref()?)))
     };
     let end = logs().map(|(_, log)| log.end()).max().unwrap_or_default();
-    let first = end.saturating_sub(count.saturating_sub(1) as Slot);
-    let commit = logs()
+    let first_slot = end.saturating_sub(columns.saturating_sub(1) as Slot);
+    let commit_index = logs()
         .map(|(_, log)| log.commit_index)
         .max()
         .unwrap_or_default();
     // Compare only with an elected leader, since a candidate overwrites nothing.
-    let leader = stage
+    let leader = cluster
         .summary
         .coordinator
-        .map(|node| &stage.nodes[node.index()]);
+        .map(|node| &cluster.nodes[node.index()]);
     let leader = leader.filter(|node| node.view.tone == SemanticColor::Accent);
     let leader_log = leader.and_then(|node| node.view.log.as_ref());
     let committed_entry = |slot| {
@@ -293,12 +292,12 @@ pub fn log_table(stage: &ClusterView, count: usize) -> LogTable {
         committed_logs.find_map(|(_, log)| log.get(slot))
     };
     let mut table = LogTable {
-        first,
-        commit,
+        first_slot,
+        commit_index,
         ..LogTable::default()
     };
     for (node, log) in logs() {
-        for slot in first..end {
+        for slot in first_slot..end {
             let (local_entry, leader_entry) =
                 (log.get(slot), leader_log.and_then(|log| log.get(slot)));
             let matches = |entry: &LogEntryView, other: Option<&LogEntryView>| {
@@ -316,7 +315,7 @@ pub fn log_table(stage: &ClusterView, count: usize) -> LogTable {
                 (Some(entry), _) if leader_log.is_some() && !matches(entry, leader_entry) => {
                     (entry, SlotState::Conflicting)
                 }
-                (Some(entry), _) if slot < commit => match committed_entry(slot) {
+                (Some(entry), _) if slot < commit_index => match committed_entry(slot) {
                     Some(committed_entry) if committed_entry.command != entry.command => {
                         (entry, SlotState::Conflicting)
                     }
@@ -329,14 +328,14 @@ pub fn log_table(stage: &ClusterView, count: usize) -> LogTable {
                 (None, _) => continue,
             };
             table
-                .attempts
+                .term_labels
                 .entry(entry.term)
                 .or_insert_with(|| entry.term_label.clone());
             table.cells.push(LogCell {
                 node: node.id,
                 slot,
                 state,
-                attempt: entry.term,
+                term: entry.term,
                 command: entry.command,
             });
         }

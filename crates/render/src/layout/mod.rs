@@ -35,7 +35,7 @@ pub enum Arrangement {
     Logs {
         leader: Option<NodeId>,
     },
-    /// The introductory scene: a ring of large nodes that show only their stored value.
+    /// The stage of a first visit: a ring of large nodes that show only their stored value.
     Intro,
 }
 
@@ -101,9 +101,9 @@ impl CaptionSlot {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct ChartLayout {
     /// The coordinator's position, which is drawn empty if there is no coordinator.
-    pub coordinator_seat: Disc,
+    pub coordinator: Disc,
     /// A placeholder among the voters for the coordinator's own vote.
-    pub own_vote_seat: Option<Disc>,
+    pub own_vote: Option<Disc>,
     pub commit_box: Rect,
 }
 
@@ -130,20 +130,20 @@ const CAPTION_LINE_HEIGHT: f64 = 15.0;
 
 impl StageLayout {
     /// Lays out a cluster. Blockchain protocols ignore `arrangement` and use the block tree layout,
-    /// whose transitions are skipped if `settled` is set.
+    /// which is drawn in its final position if `skip_transitions` is set.
     pub fn for_cluster(
         viewport: Viewport,
         arrangement: Arrangement,
-        stage: &ClusterView,
-        settled: bool,
+        cluster: &ClusterView,
+        skip_transitions: bool,
     ) -> StageLayout {
-        let clients = stage.clients.len();
-        match &stage.blocktree {
+        let clients = cluster.clients.len();
+        match &cluster.blocktree {
             Some(block_tree) => {
-                blocktree::block_tree_layout(viewport, block_tree, clients, settled)
+                blocktree::block_tree_layout(viewport, block_tree, clients, skip_transitions)
             }
-            None => StageLayout::new(viewport, arrangement, stage.nodes.len(), clients)
-                .with_clients_near(&stage.default_nodes()),
+            None => StageLayout::new(viewport, arrangement, cluster.nodes.len(), clients)
+                .with_clients_near(&cluster.default_nodes()),
         }
     }
 
@@ -172,7 +172,7 @@ impl StageLayout {
         let center_x = self.center.x;
         let is_on_left = |node: &NodeId| {
             self.node(*node)
-                .is_some_and(|d| d.center.x < center_x - d.r)
+                .is_some_and(|disc| disc.center.x < center_x - disc.r)
         };
         let moves_left: Vec<bool> = targets.iter().map(is_on_left).collect();
         let in_a_column = self.clients.windows(2).all(|pair| pair[0].x == pair[1].x);
@@ -191,7 +191,7 @@ impl StageLayout {
         let ring_extent = self
             .nodes
             .iter()
-            .map(|d| (d.center.x - center_x).abs() + d.r);
+            .map(|disc| (disc.center.x - center_x).abs() + disc.r);
         let ring_extent = ring_extent.fold(0.0, f64::max) + ring::MIN_CLIENT_GAP;
         let offset = (first.x - center_x).min(self.viewport.width / 2.0 - ring::MARGIN - first.w);
         if offset < ring_extent {
@@ -250,20 +250,22 @@ impl StageLayout {
     /// Returns the links that are drawn even when healthy: those of the coordinator or leader in
     /// the chart and log layouts, and otherwise all pairs.
     pub(crate) fn links(&self) -> Vec<(NodeId, NodeId)> {
-        let n = self.nodes.len() as u8;
+        let node_count = self.nodes.len() as u8;
         match self.arrangement {
             Arrangement::Ring | Arrangement::Intro | Arrangement::Chart { coordinator: None } => (0
-                ..n)
-                .flat_map(|a| (a + 1..n).map(move |b| (NodeId(a), NodeId(b))))
+                ..node_count)
+                .flat_map(|a| (a + 1..node_count).map(move |b| (NodeId(a), NodeId(b))))
                 .collect(),
             Arrangement::Chart {
-                coordinator: Some(c),
-            } => (0..n)
-                .filter(|&b| b != c.0)
-                .map(|b| (c.min(NodeId(b)), c.max(NodeId(b))))
+                coordinator: Some(coordinator),
+            } => (0..node_count)
+                .map(NodeId)
+                .filter(|&voter| voter != coordinator)
+                .map(|voter| (coordinator.min(voter), coordinator.max(voter)))
                 .collect(),
             Arrangement::Logs { leader } => {
-                let other_nodes = |leader: NodeId| (0..n).map(NodeId).filter(move |b| *b != leader);
+                let other_nodes =
+                    |leader: NodeId| (0..node_count).map(NodeId).filter(move |b| *b != leader);
                 let links = leader
                     .map(|leader| other_nodes(leader).map(move |b| (leader.min(b), leader.max(b))));
                 links.into_iter().flatten().collect()

@@ -15,7 +15,7 @@ const MIN_RADIUS: f64 = 3.0;
 const LEGIBLE_RADIUS: f64 = 14.0;
 /// Minimum distance between neighboring centers, in radii. Leaves space for a coordinator's vote
 /// arcs.
-const MIN_PITCH: f64 = 2.45;
+const MIN_SPACING: f64 = 2.45;
 /// Space around a node for vote arcs and the selection ring.
 const NODE_CLEARANCE: f64 = 13.0;
 /// Space for a two-line caption above or below a node.
@@ -33,6 +33,9 @@ pub(crate) const MIN_NODES_FOR_SIDE_CAPTIONS: usize = 7;
 const SHORT_STAGE_HEIGHT: f64 = 340.0;
 /// Up to this many nodes, there is space for captions below them.
 const MAX_NODES_FOR_CAPTIONS_BELOW: usize = 8;
+const MAX_ROWS: usize = 3;
+const MIN_NODES_FOR_SEVERAL_ROWS: usize = 12;
+const BISECTION_STEPS: usize = 12;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum CaptionMode {
@@ -49,13 +52,13 @@ pub(crate) fn ring_layout(viewport: Viewport, nodes: usize, clients: usize) -> S
         return layout;
     }
     let (mut clients, area) = place_clients(viewport, clients);
-    let captioned = nodes <= MAX_CAPTIONED_NODES;
+    let has_captions = nodes <= MAX_CAPTIONED_NODES;
     // With many nodes or a short stage, captions do not fit between the nodes, but a wide stage has
     // space at the sides.
     let is_crowded =
         nodes >= MIN_NODES_FOR_SIDE_CAPTIONS || nodes > 3 && viewport.height < SHORT_STAGE_HEIGHT;
     let use_sides = is_crowded && area.w > area.h * 1.2;
-    let caption_mode = match (captioned, use_sides) {
+    let caption_mode = match (has_captions, use_sides) {
         (true, true) => CaptionMode::Around,
         (true, false) if nodes <= MAX_NODES_FOR_CAPTIONS_BELOW => CaptionMode::Below,
         _ => CaptionMode::None,
@@ -109,8 +112,8 @@ fn place_clients(viewport: Viewport, count: usize) -> (Vec<Rect>, Rect) {
         let boxes = (0..count)
             .map(|i| {
                 let row = i / per_row;
-                let in_row = per_row.min(count - row * per_row);
-                let from_center = (i % per_row) as f64 - (in_row - 1) as f64 / 2.0;
+                let row_length = per_row.min(count - row * per_row);
+                let from_center = (i % per_row) as f64 - (row_length - 1) as f64 / 2.0;
                 let x = bounds.center().x + from_center * (w + gap);
                 Rect::from_center(point(x, top + h / 2.0 + row as f64 * (h + gap)), w, h)
             })
@@ -124,14 +127,14 @@ fn place_clients(viewport: Viewport, count: usize) -> (Vec<Rect>, Rect) {
     let max_per_column = ((bounds.h / (h + 6.0)) as usize).max(1);
     let columns = if count > 8.min(max_per_column) { 2 } else { 1 };
     let per_column = count.div_ceil(columns);
-    let pitch = (bounds.h / per_column as f64).min(h + 22.0);
+    let spacing = (bounds.h / per_column as f64).min(h + 22.0);
     // Flatten the boxes if the column is too short for them.
-    let h = h.min(pitch - 4.0);
+    let h = h.min(spacing - 4.0);
     let boxes = (0..count)
         .map(|i| {
             let (column, row) = (i / per_column, i % per_column);
-            let in_column = per_column.min(count - column * per_column);
-            let y = bounds.center().y + (row as f64 - (in_column - 1) as f64 / 2.0) * pitch;
+            let column_length = per_column.min(count - column * per_column);
+            let y = bounds.center().y + (row as f64 - (column_length - 1) as f64 / 2.0) * spacing;
             // Put one or two clients near node 1, which they contact first.
             let y = if count <= 2 { y - bounds.h * 0.24 } else { y };
             let x = if column == 0 {
@@ -167,9 +170,12 @@ fn center_with_clients(
     };
     let left = discs
         .iter()
-        .map(|d| d.center.x - d.r)
+        .map(|disc| disc.center.x - disc.r)
         .fold(f64::INFINITY, f64::min);
-    let right = discs.iter().map(|d| d.center.x + d.r).fold(0.0, f64::max);
+    let right = discs
+        .iter()
+        .map(|disc| disc.center.x + disc.r)
+        .fold(0.0, f64::max);
     let caption_space = if caption_mode == CaptionMode::Around {
         SIDE_CAPTION_WIDTH
     } else {
@@ -194,12 +200,12 @@ pub(crate) fn place_nodes(
     caption_mode: CaptionMode,
 ) -> (Vec<Disc>, Point) {
     let mut best: Option<(f64, Vec<Point>, Point)> = None;
-    for rows in 1..=3 {
-        if rows > 1 && nodes < 12 {
+    for rows in 1..=MAX_ROWS {
+        if rows > 1 && nodes < MIN_NODES_FOR_SEVERAL_ROWS {
             break;
         }
         let (mut low, mut high) = (MIN_RADIUS, MAX_RADIUS);
-        for _ in 0..12 {
+        for _ in 0..BISECTION_STEPS {
             let mid = (low + high) / 2.0;
             if fits(
                 &staggered_positions(area, nodes, rows, mid, caption_mode).0,
@@ -213,10 +219,10 @@ pub(crate) fn place_nodes(
         }
         // A single row is easier to follow, so prefer it strongly while its numbers are legible.
         let required_gain = |r: f64| if r < LEGIBLE_RADIUS { 1.08 } else { 1.45 };
-        let better = best
+        let is_better = best
             .as_ref()
             .is_none_or(|(r, ..)| low > r * required_gain(*r));
-        if better {
+        if is_better {
             let (positions, center) = staggered_positions(area, nodes, rows, low, caption_mode);
             best = Some((low, positions, center));
         }
@@ -235,9 +241,9 @@ pub(crate) fn place_nodes(
 fn fits(positions: &[Point], r: f64, caption_mode: CaptionMode) -> bool {
     // Leave space for captions between neighbors.
     let min_distance = match caption_mode {
-        CaptionMode::Below => (r * MIN_PITCH).max(2.0 * r + 26.0),
-        CaptionMode::Around => (r * MIN_PITCH).max(2.0 * r + 22.0),
-        CaptionMode::None => r * MIN_PITCH,
+        CaptionMode::Below => (r * MIN_SPACING).max(2.0 * r + 26.0),
+        CaptionMode::Around => (r * MIN_SPACING).max(2.0 * r + 22.0),
+        CaptionMode::None => r * MIN_SPACING,
     };
     let are_spaced = positions.iter().enumerate().all(|(i, a)| {
         positions[i + 1..]
@@ -245,7 +251,7 @@ fn fits(positions: &[Point], r: f64, caption_mode: CaptionMode) -> bool {
             .all(|b| a.distance(*b) >= min_distance)
     });
     // On a flat ring, a caption can also reach a node that is not a direct neighbor.
-    let is_clear = |caption_mode: Rect| positions.iter().all(|b| caption_mode.distance(*b) >= r);
+    let is_clear = |caption: Rect| positions.iter().all(|b| caption.distance(*b) >= r);
     let caption_bounds = |a: &Point| {
         Rect::from_center(
             point(a.x, a.y + r + NODE_CLEARANCE + LINE_HEIGHT / 2.0),
@@ -267,35 +273,39 @@ fn staggered_positions(
     r: f64,
     caption_mode: CaptionMode,
 ) -> (Vec<Point>, Point) {
-    let captioned = caption_mode != CaptionMode::None;
-    let caption_height = if captioned { CAPTION_HEIGHT } else { 0.0 };
-    let clearance = if captioned { NODE_CLEARANCE } else { 5.0 };
+    let has_captions = caption_mode != CaptionMode::None;
+    let caption_height = if has_captions { CAPTION_HEIGHT } else { 0.0 };
+    let clearance = if has_captions { NODE_CLEARANCE } else { 5.0 };
     let side_margin = match caption_mode {
         CaptionMode::None => r + clearance,
         // Captions below the leftmost and rightmost nodes extend beyond them.
         CaptionMode::Below => (r + clearance).max(50.0),
         CaptionMode::Around => r + clearance + SIDE_CAPTION_WIDTH,
     };
-    let mut a = (area.w / 2.0 - side_margin).max(r);
-    let mut b = ((area.h - 2.0 * caption_height) / 2.0 - r - clearance).max(r);
+    let mut radius_x = (area.w / 2.0 - side_margin).max(r);
+    let mut radius_y = ((area.h - 2.0 * caption_height) / 2.0 - r - clearance).max(r);
     let max_aspect = match nodes {
         0..=4 => 1.2,
         5..=16 => (area.w / area.h).clamp(1.4, 1.75),
         _ => 2.4,
     };
-    a = a.min(b * max_aspect);
-    b = b.min(a * max_aspect);
+    radius_x = radius_x.min(radius_y * max_aspect);
+    radius_y = radius_y.min(radius_x * max_aspect);
     let center = area.center();
     // Round up to a multiple of `rows`, so that the first and last node are not adjacent in the
     // same row.
     let slots = nodes.div_ceil(rows) * rows;
-    let angles = equal_arc_angles(a, b, slots);
+    let angles = equal_arc_angles(radius_x, radius_y, slots);
     let depth = r * 2.3;
     let positions = (0..nodes)
         .map(|i| {
             let inward = (i % rows) as f64 * depth;
-            let (a, b) = ((a - inward).max(r), (b - inward).max(r));
-            center + point(a * libm::cos(angles[i]), b * libm::sin(angles[i]))
+            let (radius_x, radius_y) = ((radius_x - inward).max(r), (radius_y - inward).max(r));
+            center
+                + point(
+                    radius_x * libm::cos(angles[i]),
+                    radius_y * libm::sin(angles[i]),
+                )
         })
         .collect();
     (positions, center)
@@ -345,7 +355,7 @@ pub(crate) fn caption_slots(
     };
     let top = discs
         .iter()
-        .map(|d| d.center.y)
+        .map(|disc| disc.center.y)
         .fold(f64::INFINITY, f64::min);
     discs
         .iter()
@@ -353,7 +363,7 @@ pub(crate) fn caption_slots(
             let direction = disc.center - center;
             let is_top = discs.len() > 1 && disc.center.y < top + 1.0 && direction.y < 0.0;
             let is_sideways = direction.x.abs() > 0.4 * direction.y.abs();
-            let side_margin = match caption_mode {
+            let side = match caption_mode {
                 CaptionMode::Around if is_sideways && direction.x > 0.0 => Side::Right,
                 CaptionMode::Around if is_sideways => Side::Left,
                 CaptionMode::Around if direction.y < 0.0 => Side::Above,
@@ -361,7 +371,7 @@ pub(crate) fn caption_slots(
                 _ => Side::Below,
             };
             let offset = disc.r + NODE_CLEARANCE;
-            let (anchor, max_width) = match side_margin {
+            let (anchor, max_width) = match side {
                 Side::Right => (
                     point(disc.center.x + offset, disc.center.y),
                     SIDE_CAPTION_WIDTH,
@@ -384,7 +394,7 @@ pub(crate) fn caption_slots(
                 ),
             };
             // Captions outside the ring have space for two lines.
-            let is_outside = match side_margin {
+            let is_outside = match side {
                 Side::Left | Side::Right => disc.r > 17.0,
                 Side::Above => caption_mode == CaptionMode::Around && anchor.y > 36.0,
                 Side::Below => false,
@@ -393,7 +403,7 @@ pub(crate) fn caption_slots(
             let max_lines = if has_room { 2 } else { 1 };
             Some(CaptionSlot {
                 anchor,
-                side: side_margin,
+                side,
                 max_width,
                 max_lines,
             })

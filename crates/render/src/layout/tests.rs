@@ -25,7 +25,7 @@ fn assert_no_overlap(layout: &StageLayout, context: &str) {
         .chain(layout.chart.map(|chart| chart.commit_box))
         .collect();
     let mut discs = layout.nodes.clone();
-    discs.extend(layout.chart.and_then(|chart| chart.own_vote_seat));
+    discs.extend(layout.chart.and_then(|chart| chart.own_vote));
     for (i, disc) in discs.iter().enumerate() {
         let square = Rect::from_center(disc.center, 2.0 * disc.r, 2.0 * disc.r);
         assert!(
@@ -64,20 +64,21 @@ fn assert_no_overlap(layout: &StageLayout, context: &str) {
 fn layouts_fit_without_overlap_at_every_size() {
     for (width, height) in STAGE_SIZES {
         let viewport = Viewport::from_pixels(width, height);
-        for n in 1..=usize::from(MAX_NODES) {
+        for nodes in 1..=usize::from(MAX_NODES) {
             for clients in [0, 1, 2, 5, usize::from(MAX_CLIENTS)] {
                 for arrangement in [
                     Arrangement::Ring,
                     Arrangement::Logs { leader: None },
                     Arrangement::Chart { coordinator: None },
                     Arrangement::Chart {
-                        coordinator: Some(NodeId((n / 2) as u8)),
+                        coordinator: Some(NodeId((nodes / 2) as u8)),
                     },
                 ] {
-                    let layout = StageLayout::new(viewport, arrangement, n, clients);
-                    assert_eq!((layout.nodes.len(), layout.clients.len()), (n, clients));
-                    let context =
-                        format!("{width}×{height}, {n} nodes, {clients} clients, {arrangement:?}");
+                    let layout = StageLayout::new(viewport, arrangement, nodes, clients);
+                    assert_eq!((layout.nodes.len(), layout.clients.len()), (nodes, clients));
+                    let context = format!(
+                        "{width}×{height}, {nodes} nodes, {clients} clients, {arrangement:?}"
+                    );
                     assert_no_overlap(&layout, &context);
                 }
             }
@@ -88,14 +89,14 @@ fn layouts_fit_without_overlap_at_every_size() {
 #[test]
 fn captions_below_nodes_cover_no_node() {
     let stages = [(360., 250.), (320., 180.), (390., 420.), (812., 520.)];
-    for ((width, height), n) in stages
+    for ((width, height), nodes) in stages
         .into_iter()
-        .flat_map(|s| (2..=6).map(move |n| (s, n)))
+        .flat_map(|s| (2..=6).map(move |nodes| (s, nodes)))
     {
         let layout = StageLayout::new(
             Viewport::from_pixels(width, height),
             Arrangement::Ring,
-            n,
+            nodes,
             1,
         );
         let captions = layout.captions.iter().flatten();
@@ -106,7 +107,7 @@ fn captions_below_nodes_cover_no_node() {
                 let gap = text_bounds.distance(disc.center) - disc.r;
                 assert!(
                     gap > -0.5,
-                    "{width}×{height}, {n} nodes: on node {i} ({gap:.1})"
+                    "{width}×{height}, {nodes} nodes: on node {i} ({gap:.1})"
                 );
             }
         }
@@ -115,19 +116,24 @@ fn captions_below_nodes_cover_no_node() {
 
 #[test]
 fn node_1_is_on_top_of_the_ring() {
-    for n in 2..=usize::from(MAX_NODES) {
-        let layout = StageLayout::new(Viewport::from_pixels(812., 520.), Arrangement::Ring, n, 1);
+    for nodes in 2..=usize::from(MAX_NODES) {
+        let layout = StageLayout::new(
+            Viewport::from_pixels(812., 520.),
+            Arrangement::Ring,
+            nodes,
+            1,
+        );
         let top = layout.nodes[0].center;
         assert!(
             layout
                 .nodes
                 .iter()
                 .all(|disc| disc.center.y >= top.y - 1e-6),
-            "n={n}"
+            "n={nodes}"
         );
         assert!(
             (top.x - layout.center.x).abs() < 1.0,
-            "n={n}: node 1 is horizontally centered"
+            "n={nodes}: node 1 is horizontally centered"
         );
     }
 }

@@ -30,13 +30,13 @@ pub(crate) fn vote_lines(layout: &StageLayout, tally: Option<&Tally>) -> Vec<Vot
     let line = |(index, disc)| {
         let id = NodeId(index as u8);
         // The coordinator's line starts at the placeholder for its own vote.
-        let seat = chart.own_vote_seat.filter(|_| coordinator == Some(id));
-        let seat = seat.unwrap_or(disc);
-        let x = seat.center.x.clamp(center_x - spread, center_x + spread);
+        let voter = chart.own_vote.filter(|_| coordinator == Some(id));
+        let voter = voter.unwrap_or(disc);
+        let x = voter.center.x.clamp(center_x - spread, center_x + spread);
         let to = point(x, chart.commit_box.y);
-        let direction = (to - seat.center).normalize();
+        let direction = (to - voter.center).normalize();
         VoteLine {
-            from: seat.center + direction * seat.r,
+            from: voter.center + direction * voter.r,
             to,
             voted_yes: voted_yes(id),
         }
@@ -83,10 +83,9 @@ mod tests {
             [false, true, false, true, false]
         );
         // The coordinator's line starts at its placeholder among the voters.
-        let own_vote_seat = chart.own_vote_seat.expect("there is a coordinator");
+        let own_vote = chart.own_vote.expect("there is a coordinator");
         assert!(
-            lines[1].from.y > own_vote_seat.center.y
-                && own_vote_seat.center.y > chart.coordinator_seat.center.y
+            lines[1].from.y > own_vote.center.y && own_vote.center.y > chart.coordinator.center.y
         );
     }
 

@@ -194,10 +194,10 @@ fn bridged_outline(
     while !remaining.is_empty() {
         let mut nearest = (f64::INFINITY, 0, 0);
         for &from in &joined {
-            for (slot, &to) in remaining.iter().enumerate() {
+            for (index, &to) in remaining.iter().enumerate() {
                 let distance = member_discs[from].center.distance(member_discs[to].center);
                 if distance < nearest.0 {
-                    nearest = (distance, from, slot);
+                    nearest = (distance, from, index);
                 }
             }
         }
@@ -271,18 +271,15 @@ mod tests {
     use crate::layout::Arrangement;
     use crate::viewport::Viewport;
 
-    fn test_layout(n: u8, chart: bool) -> StageLayout {
-        let arrangement = if chart {
-            Arrangement::Chart {
-                coordinator: Some(NodeId(0)),
-            }
-        } else {
-            Arrangement::Ring
-        };
+    const CHART: Arrangement = Arrangement::Chart {
+        coordinator: Some(NodeId(0)),
+    };
+
+    fn test_layout(nodes: u8, arrangement: Arrangement) -> StageLayout {
         StageLayout::new(
             Viewport::from_pixels(812., 520.),
             arrangement,
-            usize::from(n),
+            usize::from(nodes),
             1,
         )
     }
@@ -313,24 +310,25 @@ mod tests {
         #![proptest_config(quorate_test_support::tier::proptest_config(100, 300))]
         #[test]
         fn outline_encloses_exactly_its_members(
-            n in 2..=MAX_NODES, bits in any::<u128>(), chart in any::<bool>(),
+            nodes in 2..=MAX_NODES, bits in any::<u128>(), arrangement in prop::sample::select(vec![Arrangement::Ring, CHART]),
         ) {
-            let members: NodeSet = (0..n).filter(|i| bits >> i & 1 == 1).map(NodeId).collect();
+            let members: NodeSet = (0..nodes).filter(|i| bits >> i & 1 == 1).map(NodeId).collect();
             prop_assume!(!members.is_empty());
-            check_encloses_only_members(&test_layout(n, chart), members)?;
+            check_encloses_only_members(&test_layout(nodes, arrangement), members)?;
         }
 
         #[test]
-        fn outline_encloses_exactly_a_contiguous_arc(n in 2..=MAX_NODES, first in 0..MAX_NODES, count in 1..50u8) {
-            let members = (0..count.min(n - 1)).map(|i| NodeId((first % n + i) % n)).collect();
-            check_encloses_only_members(&test_layout(n, false), members)?;
+        fn outline_encloses_exactly_a_contiguous_arc(nodes in 2..=MAX_NODES, first in 0..MAX_NODES, count in 1..50u8) {
+            let members = (0..count.min(nodes - 1)).map(|i| NodeId((first % nodes + i) % nodes)).collect();
+            check_encloses_only_members(&test_layout(nodes, Arrangement::Ring), members)?;
         }
     }
 
     #[test]
     fn two_adjacent_nodes_get_a_capsule() {
         let members: NodeSet = [NodeId(3), NodeId(4)].into_iter().collect();
-        let region = component_region(&test_layout(5, false), members).expect("there are members");
+        let region = component_region(&test_layout(5, Arrangement::Ring), members)
+            .expect("there are members");
         let path = region.outline.hull_path().expect("the outline is a hull");
         assert_eq!(path.matches('A').count(), 2, "{path}");
         assert_eq!(region.outline.distance(region.label), 0.0);
@@ -338,7 +336,7 @@ mod tests {
 
     #[test]
     fn single_node_has_outside_label_and_empty_set_has_no_region() {
-        let layout = test_layout(5, false);
+        let layout = test_layout(5, Arrangement::Ring);
         let single = component_region(&layout, NodeSet::EMPTY.with(NodeId(2))).expect("one member");
         assert!(
             single.outline.distance(single.label) > 0.0,
@@ -350,7 +348,8 @@ mod tests {
     #[test]
     fn alternating_nodes_get_a_bridged_outline() {
         let members = (0..31).step_by(2).map(NodeId).collect();
-        let region = component_region(&test_layout(31, false), members).expect("there are members");
+        let region = component_region(&test_layout(31, Arrangement::Ring), members)
+            .expect("there are members");
         assert!(matches!(region.outline, RegionOutline::Bridged { .. }));
     }
 }

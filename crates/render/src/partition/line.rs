@@ -231,8 +231,13 @@ mod tests {
     use crate::layout::Arrangement;
     use crate::viewport::Viewport;
 
-    fn ring(n: usize) -> StageLayout {
-        StageLayout::new(Viewport::from_pixels(1000., 540.), Arrangement::Ring, n, 2)
+    fn ring(node_count: usize) -> StageLayout {
+        StageLayout::new(
+            Viewport::from_pixels(1000., 540.),
+            Arrangement::Ring,
+            node_count,
+            2,
+        )
     }
 
     fn nodes(ids: &[u8]) -> NodeSet {
@@ -241,7 +246,7 @@ mod tests {
 
     #[test]
     fn line_separates_sides_without_touching_nodes() {
-        for (n, side_a) in [
+        for (node_count, side_a) in [
             (5, &[3, 4][..]),
             (5, &[0]),
             (4, &[2, 3]),
@@ -249,24 +254,28 @@ mod tests {
             (3, &[1]),
             (9, &[0, 1, 8]),
         ] {
-            let layout = ring(n);
+            let layout = ring(node_count);
             let side_a = nodes(side_a);
-            let side_b = NodeSet::all(n as u8)
+            let side_b = NodeSet::all(node_count as u8)
                 .iter()
                 .filter(|node| !side_a.contains(*node))
                 .collect();
             let line = partition_line(&layout, side_a, side_b);
-            let line = line.unwrap_or_else(|| panic!("{n} nodes: contiguous sides are separable"));
+            let line = line
+                .unwrap_or_else(|| panic!("{node_count} nodes: contiguous sides are separable"));
             for (id, disc) in layout.nodes.iter().enumerate() {
                 assert!(
                     !polygon_contains(&line, disc.center),
-                    "{n} nodes: the line crosses node {id}"
+                    "{node_count} nodes: the line crosses node {id}"
                 );
-                let near = line
+                let distance = line
                     .iter()
                     .map(|corner| corner.distance(disc.center))
                     .fold(f64::INFINITY, f64::min);
-                assert!(near > disc.r, "{n} nodes: the line touches node {id}");
+                assert!(
+                    distance > disc.r,
+                    "{node_count} nodes: the line touches node {id}"
+                );
             }
         }
     }

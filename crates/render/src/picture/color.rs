@@ -124,8 +124,8 @@ impl ColorToken {
             .map_or("none", |(_, variable, _)| variable)
     }
 
-    pub(crate) fn from_semantic(tone: SemanticColor) -> ColorToken {
-        match tone {
+    pub(crate) fn from_semantic(color: SemanticColor) -> ColorToken {
+        match color {
             SemanticColor::Neutral => ColorToken::Muted,
             SemanticColor::Accent => ColorToken::Accent,
             SemanticColor::Yes => ColorToken::Success,
@@ -147,7 +147,8 @@ impl ColorToken {
         colors[term.saturating_sub(1) as usize % colors.len()]
     }
 
-    /// Returns the color of a Byzantine node's `index`th twin. Twins cycle through three colors.
+    /// Returns the color of the `index`th twin (one of the honest copies that simulate a Byzantine
+    /// node). Twins cycle through three colors.
     pub(crate) fn for_twin(index: usize) -> ColorToken {
         [ColorToken::Term3, ColorToken::Term2, ColorToken::Term4][index % 3]
     }

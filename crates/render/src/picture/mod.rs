@@ -33,24 +33,27 @@ impl Shape {
         else {
             return None;
         };
-        let w = text_metrics::text_width(text, style.size);
+        let width = text_metrics::text_width(text, style.size);
         let x = match style.anchor {
             Anchor::Start => position.x,
-            Anchor::Middle => position.x - w / 2.0,
-            Anchor::End => position.x - w,
+            Anchor::Middle => position.x - width / 2.0,
+            Anchor::End => position.x - width,
         };
         Some(Rect {
             x,
             y: position.y - style.size + 1.0,
-            w,
+            w: width,
             h: style.size + 2.0,
         })
     }
 }
 
-const DASH_PATTERN: &[f64] = &[3.0, 5.0];
+pub(crate) const DASH_PATTERN: &[f64] = &[3.0, 5.0];
 const RECT_STROKE_WIDTH: f64 = 1.2;
 const POLYGON_STROKE_WIDTH: f64 = 1.0;
+const CROSS_STROKE_WIDTH: f64 = 1.6;
+/// The distance between baselines, relative to the font size.
+const LINE_SPACING: f64 = 1.4;
 
 /// A list of shapes in back-to-front order.
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -76,16 +79,16 @@ impl Picture {
         self.shapes.push(Shape::Path(outline, paint));
     }
 
+    pub(crate) fn line(&mut self, from: Point, to: Point, color: ColorToken, width: f64) {
+        self.push_line(from, to, Paint::line(color, width));
+    }
+
+    pub(crate) fn dashed_line(&mut self, from: Point, to: Point, color: ColorToken, width: f64) {
+        self.push_line(from, to, Paint::line(color, width).dashed(DASH_PATTERN));
+    }
+
     /// Draws a line. Consecutive lines with the same paint are merged into one shape.
-    pub(crate) fn line(
-        &mut self,
-        from: Point,
-        to: Point,
-        color: ColorToken,
-        width: f64,
-        dashed: bool,
-    ) {
-        let paint = Paint::line(color, width).dashed(if dashed { DASH_PATTERN } else { &[] });
+    pub(crate) fn push_line(&mut self, from: Point, to: Point, paint: Paint) {
         if let Some(Shape::Path(Outline::Lines(lines), last_paint)) = self.shapes.last_mut()
             && *last_paint == paint
         {
@@ -98,13 +101,13 @@ impl Picture {
     pub(crate) fn circle(
         &mut self,
         center: Point,
-        r: f64,
+        radius: f64,
         fill: ColorToken,
         stroke: ColorToken,
         width: f64,
     ) {
         self.draw(
-            Outline::Circle(center, r),
+            Outline::Circle(center, radius),
             Paint::fill(fill).with_stroke(stroke, width),
         );
     }
@@ -146,7 +149,7 @@ impl Picture {
     pub(crate) fn regular_polygon(
         &mut self,
         center: Point,
-        r: f64,
+        radius: f64,
         corners: u32,
         rotation: f64,
         fill: ColorToken,
@@ -155,26 +158,38 @@ impl Picture {
             Point::polar(
                 center,
                 TAU * (rotation + f64::from(i) / f64::from(corners)),
-                r,
+                radius,
             )
         };
         let corners: Vec<Point> = (0..corners).map(corner).collect();
         self.polygon(&corners, fill, ColorToken::Background);
     }
 
-    pub(crate) fn star(&mut self, center: Point, r: f64, fill: ColorToken) {
+    /// Draws a five-pointed star with one tip pointing up.
+    pub(crate) fn star(&mut self, center: Point, radius: f64, fill: ColorToken) {
         let corner = |i: u32| {
-            let radius = if i.is_multiple_of(2) { r } else { r * 0.45 };
-            Point::polar(center, TAU * (f64::from(i) / 10.0 - 0.25), radius)
+            let is_tip = i.is_multiple_of(2);
+            let distance = if is_tip { radius } else { radius * 0.45 };
+            Point::polar(center, TAU * (f64::from(i) / 10.0 - 0.25), distance)
         };
         let corners: Vec<Point> = (0..10).map(corner).collect();
         self.polygon(&corners, fill, ColorToken::Background);
     }
 
-    pub(crate) fn cross(&mut self, center: Point, r: f64, color: ColorToken) {
+    pub(crate) fn cross(&mut self, center: Point, radius: f64, color: ColorToken) {
         let corner = |x: f64, y: f64| center + point(x, y);
-        self.line(corner(-r, -r), corner(r, r), color, 1.6, false);
-        self.line(corner(-r, r), corner(r, -r), color, 1.6, false);
+        self.line(
+            corner(-radius, -radius),
+            corner(radius, radius),
+            color,
+            CROSS_STROKE_WIDTH,
+        );
+        self.line(
+            corner(-radius, radius),
+            corner(radius, -radius),
+            color,
+            CROSS_STROKE_WIDTH,
+        );
     }
 
     pub(crate) fn text(&mut self, position: Point, text: &str, style: TextStyle) {
@@ -196,7 +211,7 @@ impl Picture {
         let mut position = top;
         for line in wrap_lines(text, style.size, max_width) {
             self.text(position, &line, style);
-            position = position + point(0.0, style.size * 1.4);
+            position = position + point(0.0, style.size * LINE_SPACING);
         }
         position
     }

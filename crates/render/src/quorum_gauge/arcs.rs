@@ -38,8 +38,8 @@ impl VoteArcs {
         let mut first = 0;
         for seat in 0..votes.len() {
             let vote = votes[seat].1;
-            let ends_run = votes.get(seat + 1).is_none_or(|next| next.1 != vote);
-            if votes.len() <= MAX_SEPARATE_ARCS || ends_run {
+            let is_last_of_kind = votes.get(seat + 1).is_none_or(|next| next.1 != vote);
+            if votes.len() <= MAX_SEPARATE_ARCS || is_last_of_kind {
                 let arc = CircularArc {
                     center: disc.center,
                     r: radius,
@@ -69,18 +69,18 @@ mod tests {
     use super::*;
     use crate::geometry::point;
 
-    fn arcs(n: u8, yes: u8) -> VoteArcs {
+    fn arcs(nodes: u8, yes: u8) -> VoteArcs {
         let disc = Disc {
             center: point(100.0, 100.0),
             r: 30.0,
         };
         let tally = Tally {
             title: quorate_core::msg!("common.none"),
-            members: NodeSet::all(n),
+            members: NodeSet::all(nodes),
             yes: (0..yes).map(NodeId).collect(),
             no: NodeSet::EMPTY,
-            possible: NodeSet::all(n),
-            quorum_size: n / 2 + 1,
+            possible: NodeSet::all(nodes),
+            quorum_size: nodes / 2 + 1,
             weighted_voter: None,
             counts_blocks: false,
         };

@@ -175,37 +175,26 @@ fn threshold_line(
     rows.dedup();
     let last_row = rows.len().saturating_sub(1);
     let mut line = Vec::new();
-    for (i, &row) in rows.iter().enumerate() {
-        let in_row = |positions: &[SeatPosition], first: bool| {
-            let mut angles = positions
-                .iter()
-                .filter(|p| p.distance == row)
-                .map(|p| p.angle);
-            if first {
-                angles.next()
-            } else {
-                angles.next_back()
-            }
-        };
+    for (i, &row_radius) in rows.iter().enumerate() {
+        let is_in_row = |position: &&SeatPosition| position.distance == row_radius;
+        let last_required = positions[..required].iter().rfind(is_in_row);
+        let first_surplus = positions[required..].iter().find(is_in_row);
         // Midway between the last required seat and the next, or at an end if the row has all or
         // none of them.
-        let angle = match (
-            in_row(&positions[..required], false),
-            in_row(&positions[required..], true),
-        ) {
-            (Some(last), Some(next)) => (last + next) / 2.0,
+        let angle = match (last_required, first_surplus) {
+            (Some(last), Some(next)) => (last.angle + next.angle) / 2.0,
             (Some(_), None) => 2.0 * PI,
             (None, _) => PI,
         };
         let from = if i == 0 {
             inner_radius - 5.0
         } else {
-            (rows[i - 1] + row) / 2.0
+            (rows[i - 1] + row_radius) / 2.0
         };
         let to = if i == last_row {
             OUTER_RADIUS + 8.0
         } else {
-            (rows[i + 1] + row) / 2.0
+            (rows[i + 1] + row_radius) / 2.0
         };
         line.push(Point::polar(center, angle, from));
         line.push(Point::polar(center, angle, to));
@@ -262,14 +251,14 @@ fn row_seats(count: usize) -> Vec<SeatPosition> {
             });
     let mut positions: Vec<SeatPosition> = seats_by_row(rows, count)
         .into_iter()
-        .flat_map(|(distance, in_row)| {
+        .flat_map(|(distance, seat_count)| {
             // A margin of half a seat at both ends keeps the seats above the baseline.
             let margin = r / distance;
-            (0..in_row).map(move |i| {
-                let fraction = if in_row == 1 {
+            (0..seat_count).map(move |i| {
+                let fraction = if seat_count == 1 {
                     0.5
                 } else {
-                    i as f64 / (in_row - 1) as f64
+                    i as f64 / (seat_count - 1) as f64
                 };
                 SeatPosition {
                     angle: PI + margin + (PI - 2.0 * margin) * fraction,
@@ -301,9 +290,9 @@ fn seats_by_row(rows: usize, count: usize) -> Vec<(f64, usize)> {
             cumulative_length += radius;
             // Rounding the running total ensures that the counts add up exactly.
             let cumulative_seats = (count as f64 * cumulative_length / length).round() as usize;
-            let in_row = cumulative_seats - seated;
+            let seat_count = cumulative_seats - seated;
             seated = cumulative_seats;
-            (radius, in_row)
+            (radius, seat_count)
         })
         .collect()
 }
@@ -324,11 +313,18 @@ mod tests {
 
     use super::*;
 
-    fn tally(n: u8, yes: u8, no: u8, pending: u8, required: u8) -> Tally {
+    /// Node counts by vote. The remaining nodes are unavailable.
+    struct Votes {
+        yes: u8,
+        no: u8,
+        pending: u8,
+    }
+
+    fn tally(nodes: u8, required: u8, Votes { yes, no, pending }: Votes) -> Tally {
         let range = |from: u8, to: u8| (from..to).map(NodeId).collect::<NodeSet>();
         Tally {
             title: quorate_core::msg!("common.none"),
-            members: NodeSet::all(n),
+            members: NodeSet::all(nodes),
             yes: range(0, yes),
             no: range(yes, yes + no),
             possible: range(yes + no, yes + no + pending),
@@ -353,25 +349,33 @@ mod tests {
 
     /// Returns whether a seat is left of the threshold line in its row.
     fn is_left(gauge: &QuorumGauge, seat: &GaugeSeat) -> bool {
-        let row = seat.center.distance(gauge.center);
-        let passes = |pair: &&[Point]| {
+        let row_radius = seat.center.distance(gauge.center);
+        let crosses_row = |pair: &&[Point]| {
             let (from, to) = (
                 pair[0].distance(gauge.center),
                 pair[1].distance(gauge.center),
             );
-            from < row && row < to
+            from < row_radius && row_radius < to
         };
         let segment = gauge
             .threshold_line
             .chunks(2)
-            .find(passes)
+            .find(crosses_row)
             .expect("the line passes every row");
         angle(gauge, seat.center) < angle(gauge, segment[0].lerp(segment[1], 0.5))
     }
 
     #[test]
     fn threshold_follows_third_of_five_seats() {
-        let gauge = QuorumGauge::new(&tally(5, 2, 0, 1, 3));
+        let gauge = QuorumGauge::new(&tally(
+            5,
+            3,
+            Votes {
+                yes: 2,
+                no: 0,
+                pending: 1,
+            },
+        ));
         let votes: Vec<_> = gauge.seats.iter().map(|seat| seat.vote).collect();
         assert_eq!(
             votes,
@@ -395,14 +399,15 @@ mod tests {
         #![proptest_config(quorate_test_support::tier::proptest_config(256, 256))]
         #[test]
         fn seats_match_members_and_threshold_matches_quorum(
-            n in 1..=MAX_NODES, a in 0u8..=101, b in 0u8..=101, c in 0u8..=101, required in 0u8..=101,
+            nodes in 1..=MAX_NODES, yes in 0..=MAX_NODES, no in 0..=MAX_NODES,
+            pending in 0..=MAX_NODES, required in 0..=MAX_NODES,
         ) {
-            let yes = a % (n + 1);
-            let no = b % (n - yes + 1);
-            let pending = c % (n - yes - no + 1);
-            let required = required % (n + 1);
-            let gauge = QuorumGauge::new(&tally(n, yes, no, pending, required));
-            prop_assert_eq!(gauge.seats.len(), usize::from(n));
+            let yes = yes % (nodes + 1);
+            let no = no % (nodes - yes + 1);
+            let pending = pending % (nodes - yes - no + 1);
+            let required = required % (nodes + 1);
+            let gauge = QuorumGauge::new(&tally(nodes, required, Votes { yes, no, pending }));
+            prop_assert_eq!(gauge.seats.len(), usize::from(nodes));
             prop_assert_eq!(gauge.yes_votes, yes);
             let left = gauge.seats.iter().filter(|seat| is_left(&gauge, seat)).count();
             prop_assert_eq!(left, usize::from(required), "seats to the left of the line");
@@ -419,7 +424,15 @@ mod tests {
 
     #[test]
     fn weighted_node_has_one_seat_per_vote() {
-        let mut tally = tally(5, 1, 0, 1, 4);
+        let mut tally = tally(
+            5,
+            4,
+            Votes {
+                yes: 1,
+                no: 0,
+                pending: 1,
+            },
+        );
         tally.weighted_voter = Some((NodeId(0), 3));
         let gauge = QuorumGauge::new(&tally);
         let seat_ids: Vec<_> = gauge
@@ -438,7 +451,15 @@ mod tests {
 
     #[test]
     fn non_member_votes_are_ignored() {
-        let mut tally = tally(3, 2, 0, 0, 2);
+        let mut tally = tally(
+            3,
+            2,
+            Votes {
+                yes: 2,
+                no: 0,
+                pending: 0,
+            },
+        );
         tally.yes.insert(NodeId(7));
         assert_eq!(QuorumGauge::new(&tally).yes_votes, 2);
     }

@@ -12,8 +12,8 @@ impl QuorumGauge {
     pub fn shapes(&self) -> Vec<Shape> {
         let seats = self.seats.iter().flat_map(|seat| self.seat_shapes(seat));
         // Omit the threshold line if all seats are required.
-        let separates = usize::from(self.required) < self.seats.len();
-        let corners = self.threshold_line.windows(2).filter(|_| separates);
+        let has_threshold = usize::from(self.required) < self.seats.len();
+        let corners = self.threshold_line.windows(2).filter(|_| has_threshold);
         let threshold = Outline::Lines(corners.map(|pair| (pair[0], pair[1])).collect());
         let line = Paint::line(ColorToken::Foreground, 2.4).round_caps();
         seats
@@ -135,11 +135,11 @@ impl QuorumGauge {
         let corner = |angle: f64, radius: f64, sign: f64| {
             Point::polar(self.center, angle + sign * GAP / 2.0 / radius, radius)
         };
-        let (a, b) = (
+        let (outer_start, outer_end) = (
             corner(from, self.outer_radius, 1.0),
             corner(to, self.outer_radius, -1.0),
         );
-        let (c, d) = (
+        let (inner_end, inner_start) = (
             corner(to, self.inner_radius, -1.0),
             corner(from, self.inner_radius, 1.0),
         );
@@ -147,11 +147,11 @@ impl QuorumGauge {
         let arcs = [
             format!(
                 "M{:.2} {:.2}A{:.2} {:.2} 0 0 1 {:.2} {:.2}",
-                a.x, a.y, outer, outer, b.x, b.y
+                outer_start.x, outer_start.y, outer, outer, outer_end.x, outer_end.y
             ),
             format!(
                 "L{:.2} {:.2}A{:.2} {:.2} 0 0 0 {:.2} {:.2}Z",
-                c.x, c.y, inner, inner, d.x, d.y
+                inner_end.x, inner_end.y, inner, inner, inner_start.x, inner_start.y
             ),
         ];
         arcs.concat()

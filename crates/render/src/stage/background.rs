@@ -9,7 +9,7 @@ use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
 use crate::layout::caption::CAPTION_FONT_SIZE;
-use crate::layout::logs::{SlotState, log_table as shown};
+use crate::layout::logs::{SlotState, log_table};
 use crate::layout::vote_lines::vote_lines;
 use crate::layout::{Arrangement, MAX_CAPTIONED_NODES, StageLayout};
 use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
@@ -46,25 +46,25 @@ pub(crate) fn draw_chart(
     }
     let muted = Paint::line(ColorToken::Muted, 1.6);
     if coordinator.is_none() {
-        let seat = chart.coordinator_seat;
+        let placeholder = chart.coordinator;
         background.draw(
-            Outline::Circle(seat.center, seat.r),
+            Outline::Circle(placeholder.center, placeholder.r),
             muted.dashed(&[4.0, 5.0]),
         );
-        let label_position = seat.center + point(seat.r + 10.0, 4.5);
+        let label_position = placeholder.center + point(placeholder.r + 10.0, 4.5);
         let style = TextStyle::new(CAPTION_FONT_SIZE, Anchor::Start, ColorToken::Muted).halo(7.0);
         background.text(label_position, t(lang, key!("stage.no_coordinator")), style);
     }
     // The placeholder has no node number, which would make it look like a second node.
-    if let Some(own_vote_seat) = chart.own_vote_seat {
+    if let Some(own_vote) = chart.own_vote {
         background.draw(
-            Outline::Circle(own_vote_seat.center, own_vote_seat.r),
+            Outline::Circle(own_vote.center, own_vote.r),
             muted.dashed(&[3.0, 4.0]),
         );
-        if own_vote_seat.r >= 20.0 {
+        if own_vote.r >= 20.0 {
             let style =
                 TextStyle::new(CAPTION_FONT_SIZE, Anchor::Middle, ColorToken::Muted).halo(5.0);
-            let baseline = own_vote_seat.center + point(0.0, 4.5);
+            let baseline = own_vote.center + point(0.0, 4.5);
             background.text(baseline, t(lang, key!("stage.own_vote")), style);
         }
     }
@@ -108,11 +108,15 @@ pub fn tally_text(tally: &Tally, lang: Lang) -> String {
 }
 
 /// Draws each node's log as a row of cells, colored by term.
-pub(crate) fn draw_logs(layout: &StageLayout, stage: &ClusterView, lang: Lang) -> Vec<ShapeGroup> {
+pub(crate) fn draw_logs(
+    layout: &StageLayout,
+    cluster: &ClusterView,
+    lang: Lang,
+) -> Vec<ShapeGroup> {
     let Some(grid) = layout.log_grid else {
         return Vec::new();
     };
-    let table = shown(stage, grid.columns);
+    let table = log_table(cluster, grid.columns);
     let mut grid_group = ShapeGroup::new(GroupOwner::Stage, GroupKind::LogGrid);
     let style = |anchor, color| TextStyle::new(CAPTION_FONT_SIZE, anchor, color).halo(0.0);
     // Shade the committed columns.
@@ -130,7 +134,7 @@ pub(crate) fn draw_logs(layout: &StageLayout, stage: &ClusterView, lang: Lang) -
         );
     }
     for column in 0..grid.columns {
-        let number = (table.first as usize + column + 1).to_string();
+        let number = (table.first_slot as usize + column + 1).to_string();
         grid_group.text(
             grid.header_position(column),
             number,
@@ -144,9 +148,7 @@ pub(crate) fn draw_logs(layout: &StageLayout, stage: &ClusterView, lang: Lang) -
             w: 16.0,
             h: 11.0,
         };
-        let color = entry
-            .attempt
-            .map_or(ColorToken::Muted, ColorToken::for_term);
+        let color = entry.term.map_or(ColorToken::Muted, ColorToken::for_term);
         grid_group.draw(Outline::Rect(rect, 3.0), cell_style(entry.state, color).0);
         let baseline = entry.position + point(21.0, 1.0);
         grid_group.text(
@@ -156,7 +158,7 @@ pub(crate) fn draw_logs(layout: &StageLayout, stage: &ClusterView, lang: Lang) -
         );
     }
     let mut groups = vec![grid_group];
-    for node in &stage.nodes {
+    for node in &cluster.nodes {
         let Some(row) = layout.node(node.id) else {
             continue;
         };
@@ -166,8 +168,8 @@ pub(crate) fn draw_logs(layout: &StageLayout, stage: &ClusterView, lang: Lang) -
             .iter()
             .filter(|log_cell| log_cell.node == node.id)
         {
-            let rect = grid.cell((log_cell.slot - table.first) as usize, row);
-            let (paint, color) = cell_style(log_cell.state, ColorToken::for_term(log_cell.attempt));
+            let rect = grid.cell((log_cell.slot - table.first_slot) as usize, row);
+            let (paint, color) = cell_style(log_cell.state, ColorToken::for_term(log_cell.term));
             group.draw(Outline::Rect(rect, 7.0), paint);
             let Some(text) = log_cell.label(grid, lang) else {
                 continue;

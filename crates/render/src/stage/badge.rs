@@ -16,22 +16,25 @@ pub enum Badge {
     Leader,
     /// The node's clock is skewed.
     ClockSkew,
+    /// The node voted yes.
     Accepted,
+    /// The node voted no.
     Rejected,
+    /// The node is waiting for votes.
     Waiting,
     Byzantine,
 }
 
 impl Badge {
-    /// Returns the node's most important badge. `collector_is_leader` is whether the node that collects votes
-    /// acts as a leader.
-    pub(crate) fn for_node(node: &NodeDetail, collector_is_leader: bool) -> Option<Badge> {
+    /// Returns the node's most important badge. `protocol_has_leader` is false for protocols in
+    /// which the node that collects votes is only a coordinator.
+    pub(crate) fn for_node(node: &NodeDetail, protocol_has_leader: bool) -> Option<Badge> {
         match (node.status, node.view.tone) {
             (NodeStatus::Down, _) => Some(Badge::Down),
             (NodeStatus::Paused, _) => Some(Badge::Paused),
             _ if !node.twins.is_empty() => Some(Badge::Byzantine),
             // A candidate does not get the leader's badge.
-            (_, SemanticColor::Accent) if collector_is_leader => Some(Badge::Leader),
+            (_, SemanticColor::Accent) if protocol_has_leader => Some(Badge::Leader),
             _ if node.skew_permille != 0 => Some(Badge::ClockSkew),
             (_, SemanticColor::Yes) => Some(Badge::Accepted),
             (_, SemanticColor::No) => Some(Badge::Rejected),

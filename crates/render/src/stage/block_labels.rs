@@ -1,5 +1,8 @@
 //! Labels for blocks: payments, confirmation counts and finality. A label that does not fit is
 //! shortened or omitted.
+//!
+//! With finality votes, as in Casper FFG, a block is *justified* once a quorum has voted for it,
+//! and *finalized* once it can no longer be reverted.
 
 use quorate_core::i18n::{format_command, render, t};
 use quorate_core::{key, msg};
@@ -71,12 +74,12 @@ impl BlockTreePainter<'_> {
                     style: TextStyle::new(FONT_SIZE, *anchor, color).bold().halo(5.0),
                 })
             });
-            let free = shapes.filter_map(|shape| Some((shape.text_bounds()?, shape)));
+            let measured = shapes.filter_map(|shape| Some((shape.text_bounds()?, shape)));
             let is_free = |rect: &Rect| {
                 bounds.contains_rect(*rect) && !occupied.iter().any(|other| other.overlaps(*rect))
             };
-            let free = free.into_iter().find(|(rect, _)| is_free(rect));
-            if let Some((rect, shape)) = free {
+            let first_free = measured.into_iter().find(|(rect, _)| is_free(rect));
+            if let Some((rect, shape)) = first_free {
                 occupied.push(rect);
                 label_group.shapes.push(shape);
             }
@@ -117,16 +120,16 @@ impl BlockTreePainter<'_> {
         } else {
             0..=0
         };
-        let along = steps_back.map(|step| -placement.size * BLOCK_PITCH * f64::from(step));
-        let candidates = along.map(|along| {
+        let shifts = steps_back.map(|step| -placement.size * BLOCK_PITCH * f64::from(step));
+        let candidates = shifts.map(|shift| {
             if is_vertical {
                 (
-                    placement.center + point(-offset - 6.0, 4.5 + along),
+                    placement.center + point(-offset - 6.0, 4.5 + shift),
                     Anchor::End,
                 )
             } else {
                 (
-                    placement.center + point(along, offset + 17.0),
+                    placement.center + point(shift, offset + 17.0),
                     Anchor::Middle,
                 )
             }

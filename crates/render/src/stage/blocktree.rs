@@ -1,4 +1,7 @@
 //! Draws a block tree: the blocks, the edges between them and the groups of nodes at each tip.
+//!
+//! A *tip* is the last block of the chain that a node follows. A *private* block has been mined by
+//! an attacker but not yet published.
 
 use std::collections::BTreeSet;
 
@@ -16,7 +19,7 @@ use crate::blocktree::{BlockPlacement, BlockTreeLayout};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
 use crate::layout::StageLayout;
-use crate::partition::hull::RegionOutline as Hull;
+use crate::partition::hull::RegionOutline;
 use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
 
 const FONT_SIZE: f64 = 13.0;
@@ -38,10 +41,10 @@ pub(crate) fn branch_color(branch: ChainBranch) -> ColorToken {
 /// tip. Returns `None` if the stage shows no block tree.
 pub(crate) fn node_border_color(
     layout: &StageLayout,
-    stage: &ClusterView,
+    cluster: &ClusterView,
     node: NodeId,
 ) -> Option<ColorToken> {
-    let (tree_layout, tree) = (layout.block_tree.as_ref()?, stage.blocktree.as_ref()?);
+    let (tree_layout, tree) = (layout.block_tree.as_ref()?, cluster.blocktree.as_ref()?);
     let miners = tree_layout
         .groups
         .iter()
@@ -165,10 +168,10 @@ impl<'a> BlockTreePainter<'a> {
             group.draw(curve, paint.dashed(&[2.0, 6.0]).round_caps());
         }
         // Draw abandoned branches first, so that they are at the back.
-        let abandoned = |placement: &BlockPlacement| placement.branch == ChainBranch::Abandoned;
+        let is_abandoned = |placement: &BlockPlacement| placement.branch == ChainBranch::Abandoned;
         let (abandoned, active): (Vec<_>, Vec<_>) = self
             .blocks()
-            .partition(|(placement, _)| abandoned(placement));
+            .partition(|(placement, _)| is_abandoned(placement));
         for (placement, block) in abandoned.into_iter().chain(active) {
             let Some(parent) = block.parent else { continue };
             let paint = match placement.branch {
@@ -210,7 +213,7 @@ impl<'a> BlockTreePainter<'a> {
         let r = discs.iter().map(|disc| disc.r).fold(0.0, f64::max);
         let points = discs.iter().map(|disc| disc.center).collect();
         let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::MinerGroup);
-        if let Some(path) = Hull::padded_hull(points, r + GROUP_PADDING).hull_path() {
+        if let Some(path) = RegionOutline::padded_hull(points, r + GROUP_PADDING).hull_path() {
             let color = branch_color(miners.lane.branch);
             let path = Outline::Path(path);
             group.draw(path.clone(), Paint::fill(ColorToken::Background));
@@ -247,7 +250,7 @@ impl<'a> BlockTreePainter<'a> {
 
 /// Returns the block's rounded square, with its rotation applied.
 fn block_outline(placement: &BlockPlacement) -> Outline {
-    let (midpoint, corner_radius) = (placement.size / 2.0, placement.size * 0.2);
+    let (half_size, corner_radius) = (placement.size / 2.0, placement.size * 0.2);
     if placement.rotation == 0.0 {
         return Outline::Rect(
             Rect::from_center(placement.center, placement.size, placement.size),
@@ -260,7 +263,7 @@ fn block_outline(placement: &BlockPlacement) -> Outline {
         format!("{:.1} {:.1}", rotated.x, rotated.y)
     };
     let arc = format!("A{corner_radius:.1} {corner_radius:.1} 0 0 1 ");
-    let (inner, outer) = (midpoint - corner_radius, midpoint);
+    let (inner, outer) = (half_size - corner_radius, half_size);
     let sides = [
         (corner(-inner, -outer), corner(inner, -outer)),
         (corner(outer, -inner), corner(outer, inner)),

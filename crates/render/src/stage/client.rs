@@ -11,6 +11,13 @@ use crate::layout::StageLayout;
 use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
 use crate::text_metrics::{ellipsize, text_width};
 
+const NAME_FONT_SIZE: f64 = 14.0;
+const REQUEST_FONT_SIZE: f64 = 13.0;
+/// Shorter boxes have one line of text instead of two.
+const MIN_TWO_LINE_HEIGHT: f64 = 40.0;
+/// The largest count that fits in the queue badge.
+const MAX_QUEUE_COUNT: usize = 99;
+
 pub(crate) fn draw(client: &ClientDetail, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
     let Some(&bounds) = layout.clients.get(client.id.index()) else {
         return Vec::new();
@@ -29,27 +36,27 @@ pub(crate) fn draw(client: &ClientDetail, layout: &StageLayout, lang: Lang) -> V
 fn draw_text(body: &mut ShapeGroup, client: &ClientDetail, bounds: Rect, lang: Lang) {
     let center = bounds.center();
     let style = |size, color| TextStyle::new(size, Anchor::Middle, color).halo(0.0);
-    // A flat box has a single line. A taller one has the name above the request.
-    let is_flat = bounds.h < 40.0;
+
+    let is_single_line = bounds.h < MIN_TWO_LINE_HEIGHT;
     let max_width = bounds.w - 14.0;
     let letter = || client.id.letter().to_string();
     let name = render(&msg!("stage.client", client = client.id), lang);
-    let name = if text_width(&name, 14.0) > max_width
-        || is_flat && (client.pending.is_some() || client.last_read.is_some())
+    let name = if text_width(&name, NAME_FONT_SIZE) > max_width
+        || is_single_line && (client.pending.is_some() || client.last_read.is_some())
     {
         letter()
     } else {
         name
     };
-    let title = style(14.0, ColorToken::Client).bold();
+    let name_style = style(NAME_FONT_SIZE, ColorToken::Client).bold();
     let pending = client
         .pending
         .map(|(request, _, attempts)| (request, attempts));
     let Some((request, attempts)) = pending.or(client.last_read.map(|result| (result, 0))) else {
-        body.text(center + point(0.0, 5.0), name, title);
+        body.text(center + point(0.0, 5.0), name, name_style);
         return;
     };
-    let (title_position, request_position, max_width) = if is_flat {
+    let (name_position, request_position, max_width) = if is_single_line {
         (
             point(bounds.x + 13.0, center.y + 5.0),
             center + point(8.0, 4.8),
@@ -65,16 +72,17 @@ fn draw_text(body: &mut ShapeGroup, client: &ClientDetail, bounds: Rect, lang: L
     let request_text = format_command(request, lang);
     // Show the number of attempts once the request has been retried.
     let with_attempts = format!("{request_text} ({attempts}×)");
-    let request_text = if attempts > 1 && text_width(&with_attempts, 13.0) <= max_width {
+    let request_text = if attempts > 1 && text_width(&with_attempts, REQUEST_FONT_SIZE) <= max_width
+    {
         with_attempts
     } else {
-        ellipsize(&request_text, 13.0, max_width)
+        ellipsize(&request_text, REQUEST_FONT_SIZE, max_width)
     };
-    body.text(title_position, name, title);
+    body.text(name_position, name, name_style);
     body.text(
         request_position,
         request_text,
-        style(13.0, ColorToken::Foreground),
+        style(REQUEST_FONT_SIZE, ColorToken::Foreground),
     );
 }
 
@@ -90,7 +98,7 @@ fn queue_badge(owner: GroupOwner, queued: usize, bounds: Rect) -> ShapeGroup {
     let mut group =
         ShapeGroup::new(owner, GroupKind::Queue).with_shape(Outline::Rect(badge, 8.5), paint);
     let style = TextStyle::new(10.0, Anchor::Middle, ColorToken::Panel).bold();
-    let count = format!("+{}", queued.min(99));
+    let count = format!("+{}", queued.min(MAX_QUEUE_COUNT));
     group.text(badge.center() + point(0.0, 3.7), count, style);
     group
 }

@@ -1,5 +1,5 @@
-//! The simplified introductory scene: a ring of large nodes that show their stored values, with the
-//! committed value in the center.
+//! The simplified stage shown on a first visit: a ring of large nodes that show their stored
+//! values, with the committed value in the center.
 
 use quorate_core::i18n::{Lang, t};
 use quorate_core::ids::{NodeId, NodeSet};
@@ -58,25 +58,27 @@ pub(crate) fn intro_layout(viewport: Viewport, nodes: usize) -> StageLayout {
     }
 }
 
-pub(crate) fn draw(stage: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
-    let formations = stage.quorum_formations.iter();
+pub(crate) fn draw(cluster: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
+    let formations = cluster.quorum_formations.iter();
     let decided = formations.filter(|formation| formation.state == QuorumState::Decided);
     let decided = decided.fold(NodeSet::EMPTY, |nodes, formation| {
         nodes.union(formation.members)
     });
-    let voters = stage.quorum_formations.iter();
+    let voters = cluster.quorum_formations.iter();
     let voters = voters.fold(NodeSet::EMPTY, |nodes, formation| {
         nodes.union(formation.members)
     });
-    let bodies = stage.nodes.iter().filter_map(|node| {
-        let color = match () {
-            () if decided.contains(node.id) => ColorToken::Success,
-            () if voters.contains(node.id) => ColorToken::Pending,
-            () => ColorToken::Inactive,
+    let bodies = cluster.nodes.iter().filter_map(|node| {
+        let color = if decided.contains(node.id) {
+            ColorToken::Success
+        } else if voters.contains(node.id) {
+            ColorToken::Pending
+        } else {
+            ColorToken::Inactive
         };
         Some(draw_node(node, layout.node(node.id)?, color, lang))
     });
-    draw_committed_value(stage, layout)
+    draw_committed_value(cluster, layout)
         .into_iter()
         .chain(bodies)
         .collect()
@@ -86,9 +88,9 @@ fn draw_node(node: &NodeDetail, disc: Disc, color: ColorToken, lang: Lang) -> Sh
     let Disc { center, r } = disc;
     let border_width = (r * 0.1).max(2.0);
     let mut group = ShapeGroup::new(node.id, GroupKind::Body);
-    let is_up = node.status != NodeStatus::Down;
+    let is_running = node.status != NodeStatus::Down;
     let paint = match color {
-        _ if !is_up => {
+        _ if !is_running => {
             let background = Paint::fill(ColorToken::Background);
             background
                 .with_stroke(ColorToken::Inactive, border_width)
@@ -101,14 +103,14 @@ fn draw_node(node: &NodeDetail, disc: Disc, color: ColorToken, lang: Lang) -> Sh
     };
     group.draw(Outline::Circle(center, r), paint);
     let color = match color {
-        _ if !is_up => ColorToken::Inactive,
+        _ if !is_running => ColorToken::Inactive,
         ColorToken::Success => ColorToken::Background,
         _ => ColorToken::Foreground,
     };
     let value = stored_value(node).map_or_else(String::new, |value| value.to_string());
     let style = TextStyle::new(r * 0.76, Anchor::Middle, color).halo(0.0);
     group.text(center + point(0.0, r * 0.26), value, style.bold());
-    if !is_up {
+    if !is_running {
         let style =
             TextStyle::new((r * 0.4).max(13.0), Anchor::Middle, ColorToken::Danger).halo(0.0);
         let baseline = center + point(0.0, r * 0.74);
@@ -118,14 +120,14 @@ fn draw_node(node: &NodeDetail, disc: Disc, color: ColorToken, lang: Lang) -> Sh
 }
 
 /// Draws the committed value in the center, shifted towards the majority during a partition.
-fn draw_committed_value(stage: &ClusterView, layout: &StageLayout) -> Option<ShapeGroup> {
-    let value = committed_value(stage)?;
-    let has_majority = usize::from(stage.running_nodes().len()) * 2 > stage.nodes.len();
-    let mut sides = stage.components.iter();
-    let majority_side = sides.find(|majority_side| {
-        usize::from(majority_side.intersection(stage.running_nodes()).len()) * 2 > stage.nodes.len()
+fn draw_committed_value(cluster: &ClusterView, layout: &StageLayout) -> Option<ShapeGroup> {
+    let value = committed_value(cluster)?;
+    let has_majority = usize::from(cluster.running_nodes().len()) * 2 > cluster.nodes.len();
+    let mut sides = cluster.components.iter();
+    let majority_side = sides.find(|side| {
+        usize::from(side.intersection(cluster.running_nodes()).len()) * 2 > cluster.nodes.len()
     });
-    let (position, is_available) = match (stage.is_partitioned(), majority_side) {
+    let (position, is_available) = match (cluster.is_partitioned(), majority_side) {
         (false, _) => (layout.center, has_majority),
         (true, Some(majority_side)) => {
             let discs = majority_side.iter().filter_map(|node| layout.node(node));
@@ -141,7 +143,7 @@ fn draw_committed_value(stage: &ClusterView, layout: &StageLayout) -> Option<Sha
         // With no majority side, the partition line runs through the center.
         (true, None) => return None,
     };
-    let just_committed = stage
+    let just_committed = cluster
         .quorum_formations
         .iter()
         .any(|formation| formation.state == QuorumState::Decided);
@@ -167,10 +169,13 @@ fn stored_value(node: &NodeDetail) -> Option<u32> {
 }
 
 /// Returns the last value that any node knows to be committed.
-pub fn committed_value(stage: &ClusterView) -> Option<u32> {
-    let logs = stage.nodes.iter().filter_map(|node| node.view.log.as_ref());
-    let furthest = logs.max_by_key(|log| log.commit_index)?;
-    last_written(furthest, furthest.commit_index)
+pub fn committed_value(cluster: &ClusterView) -> Option<u32> {
+    let logs = cluster
+        .nodes
+        .iter()
+        .filter_map(|node| node.view.log.as_ref());
+    let most_committed = logs.max_by_key(|log| log.commit_index)?;
+    last_written(most_committed, most_committed.commit_index)
 }
 
 fn last_written(log: &LogViewModel, end_slot: u32) -> Option<u32> {

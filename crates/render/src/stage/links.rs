@@ -1,4 +1,7 @@
 //! Draws network links: all healthy links as one faint path, and each faulty link on top of it.
+//!
+//! A *component* is a set of nodes that can reach each other. A *twin* is one of the honest copies
+//! that together simulate a Byzantine node; each talks to different peers.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
@@ -26,7 +29,7 @@ pub struct NetworkView {
     /// The faulty links, sorted and without duplicates.
     faulty_links: Vec<(LinkEnds, LinkCondition)>,
     pub(super) components: Vec<NodeSet>,
-    pub(super) up: NodeSet,
+    pub(super) running: NodeSet,
     /// The links between clients and the nodes that they are waiting for.
     pending_requests: Vec<LinkEnds>,
     /// For each twin index, the links from Byzantine nodes to the nodes that this twin talks to.
@@ -56,36 +59,36 @@ const MAX_CUT_MARKS: usize = 14;
 const MAX_CLICKABLE_MESH_NODES: usize = 12;
 
 impl NetworkView {
-    pub fn new(stage: &ClusterView, available: Option<NodeSet>) -> NetworkView {
-        let mut formations = stage.quorum_formations.iter();
+    pub fn new(cluster: &ClusterView, available: Option<NodeSet>) -> NetworkView {
+        let mut formations = cluster.quorum_formations.iter();
         let has_decided = formations.any(|formation| formation.state == QuorumState::Decided);
-        let pending_requests = stage.clients.iter();
+        let pending_requests = cluster.clients.iter();
         let pending_requests = pending_requests
             .filter_map(|client| Some((client.id.into(), client.pending?.1.into())));
         let mut twin_links: Vec<Vec<LinkEnds>> = Vec::new();
-        for node in &stage.nodes {
-            for (twin, (to, _)) in node.twins.iter().enumerate() {
+        for node in &cluster.nodes {
+            for (twin, (peers, _)) in node.twins.iter().enumerate() {
                 twin_links.resize(twin_links.len().max(twin + 1), Vec::new());
-                let nodes = to.nodes.iter().map(|to| (node.id.into(), to.into()));
-                twin_links[twin].extend(nodes);
+                let links = peers.nodes.iter().map(|peer| (node.id.into(), peer.into()));
+                twin_links[twin].extend(links);
             }
         }
-        let nodes = stage.nodes.iter();
+        let nodes = cluster.nodes.iter();
         let leaders =
-            nodes.filter(|node| stage.has_leader && node.view.tone == SemanticColor::Accent);
+            nodes.filter(|node| cluster.has_leader && node.view.tone == SemanticColor::Accent);
         NetworkView {
-            faulty_links: merge_faults(&stage.faults),
-            up: stage.running_nodes(),
-            leader_commits_alone: stage.leads_alone,
+            faulty_links: merge_faults(&cluster.faults),
+            running: cluster.running_nodes(),
+            leader_commits_alone: cluster.leads_alone,
             leaders: leaders.map(|node| node.id).collect(),
-            components: stage.components.clone(),
+            components: cluster.components.clone(),
             pending_requests: pending_requests
                 .map(|(a, b): LinkEnds| (a.min(b), a.max(b)))
                 .collect(),
             twin_links,
             // Availability is shown only during a partition, and is redundant right after one side
             // has decided.
-            available: available.filter(|_| stage.is_partitioned() && !has_decided),
+            available: available.filter(|_| cluster.is_partitioned() && !has_decided),
         }
     }
 
@@ -132,10 +135,10 @@ impl NetworkView {
 
     pub fn draw(&self, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
         let mut groups = partitions::draw_regions(layout, self);
-        let count = layout.nodes.len();
+        let node_count = layout.nodes.len();
         let path =
             |links: &mut dyn Iterator<Item = LinkEnds>| Outline::Path(layout.links_path(links));
-        let healthy_paint = match count {
+        let healthy_paint = match node_count {
             0..=8 => Paint::line(ColorToken::Border, 1.6),
             9..=20 => Paint::line(ColorToken::Border, 1.1),
             21..=40 => Paint::line(ColorToken::Border, 0.5).with_opacity(0.6),
@@ -158,30 +161,25 @@ impl NetworkView {
                 ShapeGroup::new(GroupOwner::Stage, GroupKind::TwinLinks).with_shape(links, paint),
             );
         }
-        for pending_requests in self.pending_requests.iter().copied().filter(is_healthy) {
+        for link in self.pending_requests.iter().copied().filter(is_healthy) {
             let paint = Paint::line(ColorToken::Client, 1.6).dashed(&[2.0, 4.0]);
-            let outline = path(&mut [pending_requests].into_iter());
-            let owner = GroupOwner::Link(pending_requests.0, pending_requests.1);
+            let outline = path(&mut [link].into_iter());
+            let owner = GroupOwner::Link(link.0, link.1);
             groups.push(
                 ShapeGroup::new(owner, GroupKind::PendingRequest)
                     .with_shape(outline, paint.with_opacity(0.5)),
             );
         }
         // In a crowded layout, omit cuts that the component outlines already imply.
-        let crowded = is_block_tree || count > MAX_NODES_FOR_ALL_CUTS;
+        let is_crowded = is_block_tree || node_count > MAX_NODES_FOR_ALL_CUTS;
         let faulty = self.faulty_links.iter().filter(|(link, condition)| {
-            !crowded
+            !is_crowded
                 || !self.crosses_partition(*link)
                 || matches!(condition, LinkCondition::Degraded(_))
         });
         // Draw all lines before any marks, so that no line crosses out a label.
-        groups.extend(
-            faulty
-                .clone()
-                .map(|condition| draw_faulty_link(layout, *condition)),
-        );
-        groups
-            .extend(faulty.filter_map(|condition| self.draw_fault_mark(layout, *condition, lang)));
+        groups.extend(faulty.clone().map(|fault| draw_faulty_link(layout, *fault)));
+        groups.extend(faulty.filter_map(|fault| self.draw_fault_mark(layout, *fault, lang)));
         groups.extend(draw_own_vote_link(layout));
         groups.extend(partitions::draw_overlay(layout, self, lang));
         groups
@@ -293,14 +291,14 @@ fn search_link(faulty: &[(LinkEnds, LinkCondition)], link: LinkEnds) -> Result<u
 /// In the chart layout, draws the line from the coordinator to the placeholder for its own vote.
 fn draw_own_vote_link(layout: &StageLayout) -> Option<ShapeGroup> {
     let chart = layout.chart?;
-    let own_vote_seat = chart.own_vote_seat?;
+    let own_vote = chart.own_vote?;
     let Arrangement::Chart { coordinator } = layout.arrangement else {
         return None;
     };
-    let direction = (own_vote_seat.center - chart.coordinator_seat.center).normalize();
+    let direction = (own_vote.center - chart.coordinator.center).normalize();
     let line = Outline::line(
-        chart.coordinator_seat.center + direction * chart.coordinator_seat.r,
-        own_vote_seat.center - direction * own_vote_seat.r,
+        chart.coordinator.center + direction * chart.coordinator.r,
+        own_vote.center - direction * own_vote.r,
     );
     let paint = Paint::line(ColorToken::Muted, 1.6)
         .dashed(&[1.0, 5.0])
@@ -329,11 +327,11 @@ fn draw_cut_mark(
         };
         let tip = end - direction * 9.0;
         // On a short link, move the break symbol back so that it does not hide the arrowhead.
-        let back = (26.0 - tip.distance(midpoint)).max(0.0);
-        break_position = midpoint - direction * back.min(midpoint.distance(start) * 0.7);
-        let back = tip - direction * 11.0;
+        let setback = (26.0 - tip.distance(midpoint)).max(0.0);
+        break_position = midpoint - direction * setback.min(midpoint.distance(start) * 0.7);
+        let base = tip - direction * 11.0;
         let side = direction.perp() * 5.5;
-        let arrowhead = vec![tip, back + side, back - side];
+        let arrowhead = vec![tip, base + side, base - side];
         group.draw(Outline::Polygon(arrowhead), Paint::fill(ColorToken::Danger));
     }
     group.with_shape(
@@ -343,11 +341,11 @@ fn draw_cut_mark(
 }
 
 /// Returns two slanted strokes, like an axis break. A cross is reserved for lost messages.
-fn break_symbol(p: Point, tangent: Point) -> Outline {
+fn break_symbol(center: Point, tangent: Point) -> Outline {
     let tangent = tangent.normalize();
     let slant = tangent.perp() * 6.0 + tangent * 2.5;
     let strokes = [-2.5, 2.5].map(|offset| {
-        let midpoint = p + tangent * offset;
+        let midpoint = center + tangent * offset;
         (midpoint - slant, midpoint + slant)
     });
     Outline::Lines(strokes.to_vec())
@@ -361,8 +359,8 @@ fn degradation_label(degradation: LinkOverride, lang: Lang) -> String {
         };
         render(&message, lang)
     });
-    let lossy = degradation.loss_permille.map(|permille| {
-        let percent = u32::from(permille).div_ceil(10);
+    let lossy = degradation.loss_permille.map(|loss_permille| {
+        let percent = u32::from(loss_permille).div_ceil(10);
         render(&msg!("stage.lossy", percent = percent), lang)
     });
     let parts: Vec<String> = slow.into_iter().chain(lossy).collect();

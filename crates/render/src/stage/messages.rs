@@ -1,6 +1,9 @@
 //! Draws the objects that move between events: in-flight messages and election timers.
 //!
 //! Positions depend only on the run's cursor. State is kept between frames only as a cache.
+//!
+//! *Background* messages are periodic ones, such as heartbeats. *Queued* messages have reached a
+//! paused node and wait for it to resume.
 
 use std::f64::consts::TAU;
 
@@ -24,7 +27,7 @@ pub const MESSAGE_RADIUS: f64 = 7.5;
 const MINOR_SCALE: f64 = 0.5;
 const LABEL_FONT_SIZE: f64 = 13.0;
 /// Spacing of messages queued at a paused node.
-const QUEUE_PITCH: f64 = 9.0;
+const QUEUE_SPACING: f64 = 9.0;
 const MAX_QUEUE_POSITION: usize = 8;
 /// With more messages than this, markers are drawn smaller.
 const MAX_FULL_SIZE_MARKERS: usize = 400;
@@ -123,9 +126,13 @@ impl MessageLayer {
                 })
             })
             .collect();
-        let not_lost = placed.iter().filter(|item| item.message.lost.is_none());
-        self.positions
-            .extend(not_lost.map(|item| (item.message.message, item.position)));
+        let not_lost = placed
+            .iter()
+            .filter(|placed_message| placed_message.message.lost.is_none());
+        self.positions.extend(
+            not_lost
+                .map(|placed_message| (placed_message.message.message, placed_message.position)),
+        );
         if self.messages.len() > MAX_LABELED_MESSAGES {
             self.draw_batched(&placed);
         } else {
@@ -139,33 +146,34 @@ impl MessageLayer {
 
     /// Draws a large number of messages cheaply, batched by color and without labels.
     fn draw_batched(&mut self, placed: &[PlacedMessage]) {
-        let (lost, not_lost): (Vec<&PlacedMessage>, Vec<&PlacedMessage>) =
-            placed.iter().partition(|item| item.message.lost.is_some());
+        let (lost, not_lost): (Vec<&PlacedMessage>, Vec<&PlacedMessage>) = placed
+            .iter()
+            .partition(|placed_message| placed_message.message.lost.is_some());
         let r = if not_lost.len() > MAX_FULL_SIZE_MARKERS {
             2.6
         } else {
             4.0
         };
         let mut by_color = SEMANTIC_COLORS.map(|_| Vec::new());
-        for item in &not_lost {
-            by_color[item.message.color as usize].push(item.position);
+        for placed_message in &not_lost {
+            by_color[placed_message.message.color as usize].push(placed_message.position);
         }
-        for (tone, positions) in SEMANTIC_COLORS.into_iter().zip(by_color) {
+        for (color, positions) in SEMANTIC_COLORS.into_iter().zip(by_color) {
             let (shape, size) = if not_lost.len() > MAX_SHAPED_MARKERS {
                 (MarkerShape::Square, r)
             } else {
-                marker_for(tone, r)
+                marker_for(color, r)
             };
             if !positions.is_empty() {
                 let markers = Outline::Markers(shape, size, positions);
                 self.picture
-                    .draw(markers, Paint::fill(ColorToken::from_semantic(tone)));
+                    .draw(markers, Paint::fill(ColorToken::from_semantic(color)));
             }
         }
         if !lost.is_empty() {
             let crosses = lost
                 .iter()
-                .flat_map(|item| cross(item.position, r))
+                .flat_map(|placed_message| cross(placed_message.position, r))
                 .collect();
             self.picture.draw(
                 Outline::Lines(crosses),
@@ -181,13 +189,13 @@ impl MessageLayer {
             }
         }
         // Keep messages smaller than nodes, especially in the tightly packed block tree layout.
-        let fraction = if context.layout.block_tree.is_some() {
+        let relative_size = if context.layout.block_tree.is_some() {
             0.18
         } else {
             0.4
         };
         let r = MESSAGE_RADIUS
-            .min(context.layout.node_radius() * fraction)
+            .min(context.layout.node_radius() * relative_size)
             .max(3.2);
         for PlacedMessage {
             message, position, ..
@@ -237,8 +245,8 @@ impl MessageLayer {
     }
 
     fn draw_marker(&mut self, message: &InFlightMessage, position: Point, base_radius: f64) {
-        let small = message.background || message.queued;
-        let r = if small {
+        let is_minor = message.background || message.queued;
+        let r = if is_minor {
             base_radius * MINOR_SCALE
         } else {
             base_radius
@@ -247,7 +255,7 @@ impl MessageLayer {
         let (shape, size) = marker_for(message.color, r);
         // A background-colored border separates the message from whatever it passes. Filling a
         // larger shape is much cheaper for the browser than stroking an outline.
-        let border = if small { 1.0 } else { r * 0.3 };
+        let border = if is_minor { 1.0 } else { r * 0.3 };
         let markers = [
             (shape.inflated_size(size, border), ColorToken::Background),
             (size, message_color(message)),
@@ -257,7 +265,7 @@ impl MessageLayer {
             self.picture
                 .draw(marker, Paint::fill(color).with_opacity(opacity));
         }
-        let symbol = if small {
+        let symbol = if is_minor {
             None
         } else {
             marker_symbol(message.color, position, r)
@@ -319,9 +327,9 @@ impl MessageLayer {
         for rect in layout.clients.iter().chain(context.occupied) {
             self.placer.reserve(*rect);
         }
-        for item in placed {
+        for placed_message in placed {
             self.placer
-                .reserve(Rect::from_center(item.position, 12.0, 12.0));
+                .reserve(Rect::from_center(placed_message.position, 12.0, 12.0));
         }
         self.labeled.clear();
         for PlacedMessage {
@@ -371,8 +379,8 @@ fn message_color(message: &InFlightMessage) -> ColorToken {
 }
 
 /// Returns the marker shape and size for a semantic color.
-fn marker_for(tone: SemanticColor, r: f64) -> (MarkerShape, f64) {
-    match tone {
+fn marker_for(color: SemanticColor, r: f64) -> (MarkerShape, f64) {
+    match color {
         SemanticColor::No => (MarkerShape::Diamond, r * 1.25),
         SemanticColor::Wait => (MarkerShape::Triangle, r * 1.25),
         SemanticColor::Client => (MarkerShape::Square, r * 0.85),
@@ -384,8 +392,8 @@ fn marker_for(tone: SemanticColor, r: f64) -> (MarkerShape, f64) {
 }
 
 /// Returns the symbol drawn inside a marker, if any.
-fn marker_symbol(tone: SemanticColor, center: Point, r: f64) -> Option<Outline> {
-    let lines: &[[f64; 4]] = match tone {
+fn marker_symbol(color: SemanticColor, center: Point, r: f64) -> Option<Outline> {
+    let lines: &[[f64; 4]] = match color {
         SemanticColor::Yes => &[[-0.45, 0.02, -0.1, 0.38], [-0.1, 0.38, 0.48, -0.34]],
         SemanticColor::No => &[[-0.34, -0.34, 0.34, 0.34], [0.34, -0.34, -0.34, 0.34]],
         SemanticColor::Dead => &[[-0.45, 0.0, 0.45, 0.0]],
@@ -400,33 +408,35 @@ fn marker_symbol(tone: SemanticColor, center: Point, r: f64) -> Option<Outline> 
     Some(Outline::Lines(lines.collect()))
 }
 
-fn cross(p: Point, r: f64) -> [(Point, Point); 2] {
-    let corner = |x: f64, y: f64| p + point(x, y);
+fn cross(center: Point, r: f64) -> [(Point, Point); 2] {
+    let corner = |x: f64, y: f64| center + point(x, y);
     [
         (corner(-r, -r), corner(r, r)),
         (corner(r, -r), corner(-r, r)),
     ]
 }
 
-/// Counts the queued messages placed so far at each peer. Nodes use indices below 128, and clients
-/// the rest.
-struct QueueLengths([u8; 256]);
+/// The first index in [`QueueLengths`] that belongs to a client. Lower ones belong to nodes.
+const FIRST_CLIENT_INDEX: usize = 128;
+
+/// Counts the queued messages placed so far at each peer.
+struct QueueLengths([u8; 2 * FIRST_CLIENT_INDEX]);
 
 impl Default for QueueLengths {
     fn default() -> QueueLengths {
-        QueueLengths([0; 256])
+        QueueLengths([0; 2 * FIRST_CLIENT_INDEX])
     }
 }
 
 impl QueueLengths {
     /// Returns the next free position in the peer's queue.
     fn next_position(&mut self, peer: Endpoint) -> usize {
-        let slot = match peer {
+        let index = match peer {
             Endpoint::Node(node) => node.index(),
-            Endpoint::Client(client) => 128 + client.index() % 128,
+            Endpoint::Client(client) => FIRST_CLIENT_INDEX + client.index() % FIRST_CLIENT_INDEX,
         };
-        let position = self.0[slot];
-        self.0[slot] = position.saturating_add(1);
+        let position = self.0[index];
+        self.0[index] = position.saturating_add(1);
         usize::from(position)
     }
 }
@@ -445,11 +455,11 @@ fn message_position(
     let receiver = layout.position(message.to).unwrap_or(path.end);
     let outwards = receiver - layout.center;
     // Extend the queue along the ring's tangent, where it covers nothing.
-    let side = if outwards.length() < 1.0 {
+    let direction = if outwards.length() < 1.0 {
         outwards.normalize()
     } else {
         outwards.normalize().perp()
     };
-    let first = receiver + side * (layout.node_radius() + 12.0);
-    first + side * (QUEUE_PITCH * queue_index as f64)
+    let first = receiver + direction * (layout.node_radius() + 12.0);
+    first + direction * (QUEUE_SPACING * queue_index as f64)
 }

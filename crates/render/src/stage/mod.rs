@@ -53,7 +53,8 @@ pub enum GroupKind {
     ComponentLabel,
     /// All healthy links.
     Links,
-    /// The links over which one twin of a Byzantine node communicates.
+    /// The links used by one twin. A Byzantine node is simulated as several honest copies, its
+    /// twins, which talk to different peers.
     TwinLinks,
     /// The link of a pending client request.
     PendingRequest,
@@ -81,7 +82,7 @@ pub enum GroupKind {
     Caption,
     /// The number of a client's queued requests.
     Queue,
-    /// The committed value in the introductory scene.
+    /// The committed value in the intro shown on a first visit.
     CommittedValue,
 }
 
@@ -158,27 +159,27 @@ impl ShapeGroup {
 
 /// Draws everything that stays fixed between events. Moving objects are drawn by [`MessageLayer`].
 pub fn draw_stage(
-    stage: &ClusterView,
+    cluster: &ClusterView,
     layout: &StageLayout,
     network: &NetworkView,
     lang: Lang,
 ) -> Vec<ShapeGroup> {
     let mut groups = network.draw(layout, lang);
-    groups.extend(draw_cluster(stage, layout, lang));
+    groups.extend(draw_cluster(cluster, layout, lang));
     groups
 }
 
 /// Draws the parts that can change with every event, which is everything except the [`NetworkView`].
-pub fn draw_cluster(stage: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
+pub fn draw_cluster(cluster: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
     if layout.arrangement == Arrangement::Intro {
-        return intro::draw(stage, layout, lang);
+        return intro::draw(cluster, layout, lang);
     }
-    let mut groups = background::draw_chart(layout, &stage.summary, lang);
-    groups.extend(background::draw_logs(layout, stage, lang));
-    groups.extend(blocktree::draw(layout, stage.blocktree.as_ref(), lang));
-    let clients = stage.clients.iter();
+    let mut groups = background::draw_chart(layout, &cluster.summary, lang);
+    groups.extend(background::draw_logs(layout, cluster, lang));
+    groups.extend(blocktree::draw(layout, cluster.blocktree.as_ref(), lang));
+    let clients = cluster.clients.iter();
     groups.extend(clients.flat_map(|client| client::draw(client, layout, lang)));
-    groups.extend(node::draw_all(stage, layout, lang));
+    groups.extend(node::draw_all(cluster, layout, lang));
     groups
 }
 

@@ -14,29 +14,29 @@ use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
 use crate::quorum_gauge::VoteState;
 use crate::quorum_gauge::arcs::VoteArcs;
 
-pub(crate) fn draw_all(stage: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
-    let formations = stage.quorum_formations.iter();
-    let decided = formations.filter(|formation| formation.state == QuorumState::Decided);
-    let decided = decided.fold(NodeSet::EMPTY, |nodes, formation| {
+pub(crate) fn draw_all(cluster: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
+    let formations = cluster.quorum_formations.iter();
+    let decisions = formations.filter(|formation| formation.state == QuorumState::Decided);
+    let deciding_nodes = decisions.fold(NodeSet::EMPTY, |nodes, formation| {
         nodes.union(formation.members)
     });
-    let nodes = stage.nodes.iter().zip(captions(stage, layout, lang));
-    let mut groups = Vec::with_capacity(4 * stage.nodes.len());
+    let nodes = cluster.nodes.iter().zip(captions(cluster, layout, lang));
+    let mut groups = Vec::with_capacity(4 * cluster.nodes.len());
     for (node, lines) in nodes {
         let Some(disc) = layout.node(node.id) else {
             continue;
         };
-        let has_decided = decided.contains(node.id);
-        let branch_color = blocktree::node_border_color(layout, stage, node.id);
+        let has_decided = deciding_nodes.contains(node.id);
+        let branch_color = blocktree::node_border_color(layout, cluster, node.id);
         groups.push(draw_body(node, disc, branch_color, has_decided));
-        let is_up = node.status != NodeStatus::Down;
+        let is_running = node.status != NodeStatus::Down;
         // The block tree layout shows votes through blocks and quorum highlights instead.
         let tally = node.view.tally.as_ref();
-        let tally = tally.filter(|_| is_up && branch_color.is_none());
+        let tally = tally.filter(|_| is_running && branch_color.is_none());
         groups.extend(tally.map(|tally| draw_votes(node, disc, tally)));
         // The check mark is redundant once the vote is part of a decision or the node is drawn at a
         // block.
-        let badge = Badge::for_node(node, stage.has_leader)
+        let badge = Badge::for_node(node, cluster.has_leader)
             .filter(|badge| *badge != Badge::Accepted || !(has_decided || branch_color.is_some()));
         groups.extend(badge.map(|badge| badge.draw(node, disc)));
         if !lines.is_empty() {
@@ -49,6 +49,7 @@ pub(crate) fn draw_all(stage: &ClusterView, layout: &StageLayout, lang: Lang) ->
 }
 
 /// Draws the disc and number. Green marks a decision, and amber a vote towards one.
+/// `branch_color` is set in the block tree layout, to the color of the chain that the node follows.
 fn draw_body(
     node: &NodeDetail,
     disc: Disc,
@@ -61,7 +62,7 @@ fn draw_body(
     let color = branch_color.unwrap_or(match node.view.tone {
         SemanticColor::Neutral => ColorToken::Inactive,
         SemanticColor::Yes => ColorToken::Pending,
-        tone => ColorToken::from_semantic(tone),
+        other => ColorToken::from_semantic(other),
     });
     let panel = Paint::fill(ColorToken::Panel);
     let paint = match node.status {
@@ -86,12 +87,12 @@ fn draw_body(
         Outline::Circle(center, r)
     };
     group.draw(outline, paint);
-    let size = if r >= 20.0 {
+    let font_size = if r >= 20.0 {
         (r * 0.62).max(15.0)
     } else {
         r * 0.82
     };
-    let mut number_style = TextStyle::new(size, Anchor::Middle, ColorToken::Foreground)
+    let mut number_style = TextStyle::new(font_size, Anchor::Middle, ColorToken::Foreground)
         .bold()
         .halo(0.0);
     if has_decided && node.status == NodeStatus::Up {
@@ -106,18 +107,18 @@ fn draw_body(
         number_style.color = ColorToken::Muted;
         number_style.halo = 4.0;
     }
-    let baseline = center + point(0.0, size * 0.36);
+    let baseline = center + point(0.0, font_size * 0.36);
     group.text(baseline, node.id.label().to_string(), number_style);
     group
 }
 
 /// Returns diagonal hatching lines clipped to a circle.
 fn hatch(center: Point, r: f64) -> Vec<(Point, Point)> {
-    const PITCH: f64 = 6.0;
+    const LINE_SPACING: f64 = 6.0;
     let direction = point(1.0, -1.0).normalize();
-    let max_index = (r / PITCH) as i32;
+    let max_index = (r / LINE_SPACING) as i32;
     let line = |index: i32| {
-        let offset = f64::from(index) * PITCH;
+        let offset = f64::from(index) * LINE_SPACING;
         let half_chord = direction * (r * r - offset * offset).sqrt();
         let center = center + direction.perp() * offset;
         (center - half_chord, center + half_chord)

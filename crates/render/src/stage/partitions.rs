@@ -2,6 +2,9 @@
 //!
 //! Two sides are separated by a zigzag line and, once their availability is known, tinted green or
 //! red. Where no line can be drawn, the isolated components are outlined instead.
+//!
+//! A *component*, or side, is a set of nodes that can reach each other. It is *available* if it can
+//! still commit writes.
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::NodeSet;
@@ -15,7 +18,7 @@ use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
 use crate::layout::labels::LabelPlacer;
 use crate::layout::{Arrangement, CaptionSlot, Side, StageLayout};
-use crate::partition::hull::{RegionOutline as Area, component_region};
+use crate::partition::hull::{RegionOutline, component_region};
 use crate::partition::line::partition_line;
 use crate::picture::{Anchor, ColorToken, Paint, Shape, TINT_OPACITY, TextStyle};
 use crate::text_metrics::text_width;
@@ -61,7 +64,7 @@ fn outlined_components(
 
 /// Draws the component regions, which go behind the links.
 pub(crate) fn draw_regions(layout: &StageLayout, network: &NetworkView) -> Vec<ShapeGroup> {
-    // The introductory scene shows only quorum highlights.
+    // The intro shows only quorum highlights.
     if layout.arrangement == Arrangement::Intro {
         return Vec::new();
     }
@@ -81,7 +84,7 @@ fn draw_region(
         _ => (ColorToken::Danger, ColorToken::DangerSoft),
     };
     match component_region(layout, side)?.outline {
-        hull @ Area::Hull { .. } => {
+        hull @ RegionOutline::Hull { .. } => {
             let path = Outline::Path(hull.hull_path()?);
             let fill = match is_available {
                 Some(_) => Paint::fill(color).with_opacity(TINT_OPACITY),
@@ -93,7 +96,7 @@ fn draw_region(
         }
         // Draw all shapes in the border color, then slightly smaller in the fill color. What
         // remains of the first pass is the outline of their union.
-        Area::Bridged {
+        RegionOutline::Bridged {
             discs,
             corridors,
             width,
@@ -185,13 +188,13 @@ fn draw_availability_label(
     is_available: bool,
     lang: Lang,
 ) -> Option<ShapeGroup> {
-    let up = side.intersection(network.up).len();
+    let running = side.intersection(network.running).len();
     let discs: Vec<_> = side.iter().filter_map(|node| layout.node(node)).collect();
     let sum = discs
         .iter()
         .fold(point(0.0, 0.0), |sum, disc| sum + disc.center);
     let center = sum * (1.0 / (discs.len() as f64).max(1.0));
-    let (count, total) = (u32::from(up), layout.nodes.len() as u32);
+    let (count, total) = (u32::from(running), layout.nodes.len() as u32);
     let count = render(&msg!("stage.side", count = count, total = total), lang);
     let color = if is_available {
         ColorToken::Success

@@ -15,15 +15,15 @@ use super::DrawContext;
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
 use crate::layout::{Arrangement, Disc, StageLayout};
-use crate::partition::hull::{RegionOutline as Hull, convex_hull};
+use crate::partition::hull::{RegionOutline, convex_hull};
 use crate::picture::{Anchor, ColorToken, Paint, Picture, Shape, TextStyle};
 use crate::text_metrics::text_width;
 
 /// The simulated time that the region takes to extend to a new voter.
 const EXTEND_TIME: Micros = Micros::from_millis(12);
-/// The same for the deciding vote. It is shorter because playback slows down for this vote and the
-/// ripple.
-const CLOSE_TIME: Micros = Micros::from_millis(5);
+/// The time to extend to the vote that completes the quorum. It is shorter because playback slows
+/// down for this vote and the ripple.
+const FINAL_VOTE_TIME: Micros = Micros::from_millis(5);
 const RIPPLE_TIME: Micros = Micros::from_millis(16);
 /// The duration of the animation in which a failed quorum stretches towards another node and
 /// retracts.
@@ -64,8 +64,8 @@ pub fn draw(formations: &[QuorumFormation], now: Micros, context: DrawContext) -
             now,
             reduced_motion,
         };
-        let count = painter.draw(&mut highlights, lang);
-        occupied.extend(count);
+        let label_bounds = painter.draw(&mut highlights, lang);
+        occupied.extend(label_bounds);
     }
     highlights
 }
@@ -119,7 +119,7 @@ impl HighlightPainter<'_> {
     /// one circle per node in a row layout.
     fn outlines(&self, padding: f64) -> Vec<String> {
         let points = self.points();
-        let path = |corners: Vec<Point>| Hull::Hull { corners, padding }.hull_path();
+        let path = |corners: Vec<Point>| RegionOutline::Hull { corners, padding }.hull_path();
         if self.uses_hull() {
             path(convex_hull(points)).into_iter().collect()
         } else {
@@ -138,9 +138,13 @@ impl HighlightPainter<'_> {
         let position = |node: NodeId| Some(self.layout.node(node)?.center);
         let has_quorum = formation.have >= formation.need;
         let extension_progress = |node: NodeId| {
-            let mut extension_progress = formation.recent_votes.iter();
-            let (_, counted_at) = extension_progress.find(|(vote, _)| *vote == node)?;
-            let time = if has_quorum { CLOSE_TIME } else { EXTEND_TIME };
+            let mut recent_votes = formation.recent_votes.iter();
+            let (_, counted_at) = recent_votes.find(|(voter, _)| *voter == node)?;
+            let time = if has_quorum {
+                FINAL_VOTE_TIME
+            } else {
+                EXTEND_TIME
+            };
             Some(ease_out_cubic(elapsed_fraction(
                 self.now,
                 *counted_at,
@@ -187,13 +191,13 @@ impl HighlightPainter<'_> {
             return None;
         }
         let members = self.formation.members;
-        let obstacles = (0..self.layout.nodes.len() as u8).map(NodeId);
-        let obstacles = obstacles.filter(|node| !members.contains(*node));
-        let obstacles = obstacles.filter_map(|node| Some(self.layout.node(node)?.center));
-        let pairs = obstacles.flat_map(|to| from.iter().map(move |from| (*from, to)));
+        let non_members = (0..self.layout.nodes.len() as u8).map(NodeId);
+        let non_members = non_members.filter(|node| !members.contains(*node));
+        let non_members = non_members.filter_map(|node| Some(self.layout.node(node)?.center));
+        let pairs = non_members.flat_map(|to| from.iter().map(move |from| (*from, to)));
         let (origin, target) =
             pairs.min_by(|(a, b), (c, d)| a.distance(*b).total_cmp(&c.distance(*d)))?;
-        // Vibrate at full extension.
+        // Extend along half a sine wave with its peak cut off, and vibrate while at the peak.
         let extension = libm::sin(progress * std::f64::consts::PI).min(0.85);
         let vibration = 0.03 * libm::sin(progress * 60.0) * f64::from(u8::from(extension >= 0.85));
         Some(origin.lerp(target, 0.45 * extension + vibration))
@@ -216,7 +220,7 @@ impl HighlightPainter<'_> {
         // Show the label only once the region has almost finished moving.
         let duration = match state {
             QuorumState::Unreachable => STRETCH_TIME,
-            QuorumState::Reached | QuorumState::Decided => CLOSE_TIME,
+            QuorumState::Reached | QuorumState::Decided => FINAL_VOTE_TIME,
             QuorumState::Collecting => EXTEND_TIME,
         };
         let is_settled = self.reduced_motion || elapsed_fraction(self.now, since, duration) >= 0.6;
@@ -245,7 +249,7 @@ impl HighlightPainter<'_> {
         // Hide the links behind the label.
         let backing = Outline::Rect(rect.inflate(3.0), 6.0);
         shapes.push(Shape::Path(backing, Paint::fill(soft_color)));
-        let mut write = |position, text, size| {
+        let mut push_text = |position, text, size| {
             let style = TextStyle::new(size, Anchor::Middle, color).bold().halo(0.0);
             shapes.push(Shape::Text {
                 position,
@@ -253,10 +257,10 @@ impl HighlightPainter<'_> {
                 style,
             });
         };
-        write(center, count, size);
+        push_text(center, count, size);
         if let Some(status) = status {
             let status_size = status_font_size(size);
-            write(center + point(0.0, status_size * 1.3), status, status_size);
+            push_text(center + point(0.0, status_size * 1.3), status, status_size);
         }
         Some(rect)
     }
@@ -280,19 +284,20 @@ impl HighlightPainter<'_> {
                 Point::polar(point(0.0, 0.0), f64::from(step) * TAU / 12.0, distance)
             })
         });
-        // In the introductory scene, the center is taken by the committed value.
+        // In the intro, the center is taken by the committed value.
         let is_intro = self.layout.arrangement == Arrangement::Intro;
-        let is_short = self.formation.state == QuorumState::Unreachable;
-        if is_intro && (!is_short || center.distance(self.layout.center) < r * 1.8) {
+        let lacks_quorum = self.formation.state == QuorumState::Unreachable;
+        if is_intro && (!lacks_quorum || center.distance(self.layout.center) < r * 1.8) {
             return None;
         }
         let ring_offsets = ring_offsets.filter(|_| !is_intro);
         let offsets: Vec<Point> = center_offsets.into_iter().chain(ring_offsets).collect();
         let corners = convex_hull(discs.iter().map(|disc| disc.center).collect());
-        let hull = Hull::Hull {
+        let hull = RegionOutline::Hull {
             corners,
             padding: r,
         };
+        // Relax the constraints step by step: first allow the caption areas, then shrink the font.
         for (size, avoid_captions) in [(default_size, true), (default_size, false), (15.0, false)] {
             let (w, status_size) = (text_width(count, size), status_font_size(size));
             let status_lines = if status.is_empty() { 0.2 } else { 1.5 };
@@ -326,12 +331,12 @@ impl HighlightPainter<'_> {
             h: disc.r + 32.0,
         };
         let mut nodes = self.layout.nodes.iter();
-        let clear = |disc: &Disc| {
+        let is_clear = |disc: &Disc| {
             rect.distance(disc.center) > disc.r + 3.0
                 && !(avoid_captions && caption_area(disc).overlaps(rect))
         };
         let mut obstacles = self.occupied.iter().chain(&self.layout.clients);
-        nodes.all(clear) && !obstacles.any(|other| other.overlaps(rect))
+        nodes.all(is_clear) && !obstacles.any(|other| other.overlaps(rect))
     }
 }
 

@@ -25,7 +25,7 @@ const STAGE_SIZES: [(f64, f64); 7] = [
     (768., 900.),
 ];
 /// The interval of simulated time between checks.
-const BLOCK_PITCH: Micros = Micros::from_millis(190);
+const CHECK_INTERVAL: Micros = Micros::from_millis(190);
 const END: Micros = Micros::from_millis(9_000);
 
 /// Returns the named blockchain scenarios from the catalog and the lessons, plus default ones of
@@ -56,7 +56,7 @@ fn block_tree_layouts_have_no_overlaps() {
     for (name, scenario) in chain_scenarios() {
         let mut run = open(&scenario).expect("the scenario is valid");
         while run.position().at < END {
-            run.advance_to(run.position().at.saturating_add(BLOCK_PITCH));
+            run.advance_to(run.position().at.saturating_add(CHECK_INTERVAL));
             for (width, height) in STAGE_SIZES {
                 let context = format!(
                     "{name} at {} on {width}×{height}",
@@ -81,8 +81,9 @@ fn block_tree_layouts_have_no_overlaps() {
 
 /// Describes every element that overlaps another or leaves the viewport.
 fn layout_problems(run: &Run, viewport: Viewport) -> Vec<String> {
-    let stage = run.cluster_view();
-    let layout = StageLayout::for_cluster(viewport, Arrangement::Ring, &stage, true);
+    let cluster = run.cluster_view();
+    let skip_transitions = true;
+    let layout = StageLayout::for_cluster(viewport, Arrangement::Ring, &cluster, skip_transitions);
     let tree = layout
         .block_tree
         .as_ref()
@@ -101,11 +102,11 @@ fn layout_problems(run: &Run, viewport: Viewport) -> Vec<String> {
         .iter()
         .filter(|block| block.size > tree.block_size * 0.8)
     {
-        let height = stage
+        let view = cluster
             .blocktree
             .as_ref()
             .and_then(|tree| tree.block(block.id));
-        let height = height.expect("the block exists").height;
+        let height = view.expect("the block exists").height;
         elements.push((
             format!("block {height}"),
             Rect::from_center(block.center, block.size, block.size),
@@ -113,7 +114,7 @@ fn layout_problems(run: &Run, viewport: Viewport) -> Vec<String> {
     }
     let clients = layout.clients.iter().enumerate();
     elements.extend(clients.map(|(client, rect)| (format!("client {client}"), *rect)));
-    let groups = draw_cluster(&stage, &layout, Lang::En);
+    let groups = draw_cluster(&cluster, &layout, Lang::En);
     let captions = groups
         .iter()
         .filter(|group| group.kind == GroupKind::Caption);

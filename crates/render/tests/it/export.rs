@@ -68,8 +68,11 @@ fn svg_is_well_formed_and_shows_every_node() {
                     "node {node}: {labels:?}"
                 );
             }
-            for number in ["NaN", "inf"] {
-                assert!(!text.contains(number), "{number} in a picture");
+            for invalid_number in ["NaN", "inf"] {
+                assert!(
+                    !text.contains(invalid_number),
+                    "{invalid_number} in a picture"
+                );
             }
         },
     );

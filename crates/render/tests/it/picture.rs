@@ -8,7 +8,7 @@ use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
 use quorate_protocols::view_model::{NodeStatus, SemanticColor};
 use quorate_render::export::stage::STAGE_VIEWPORT;
-use quorate_render::export::{ExportFormat, RenderOptions, export_picture as saved};
+use quorate_render::export::{ExportFormat, RenderOptions, export_picture};
 use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::picture::Shape;
 use quorate_render::stage::{Badge, GroupKind, GroupOwner, NetworkView, ShapeGroup, draw_stage};
@@ -56,7 +56,7 @@ fn fault_actions(nodes: usize) -> Vec<Action> {
 }
 
 struct DrawnStage<'a> {
-    stage: &'a ClusterView,
+    cluster: &'a ClusterView,
     layout: &'a StageLayout,
     groups: &'a [ShapeGroup],
 }
@@ -88,12 +88,12 @@ impl DrawnStage<'_> {
                 missing.push(description);
             }
         };
-        for node in &self.stage.nodes {
+        for node in &self.cluster.nodes {
             let (owner, id) = (GroupOwner::from(node.id), node.id.label());
             let has = |kind| self.group(owner, kind).is_some();
             require(self.has_text(owner, &id.to_string()), format!("node {id}"));
-            let is_up = node.status == NodeStatus::Up;
-            let is_leader = self.stage.has_leader && node.view.tone == SemanticColor::Accent;
+            let is_running = node.status == NodeStatus::Up;
+            let is_leader = self.cluster.has_leader && node.view.tone == SemanticColor::Accent;
             let badge = match node.status {
                 NodeStatus::Down => Some(Badge::Down),
                 NodeStatus::Paused => Some(Badge::Paused),
@@ -106,7 +106,7 @@ impl DrawnStage<'_> {
                 require(has(GroupKind::Badge(badge)), format!("{badge:?} of {id}"));
             }
             // The block tree layout has no vote arcs.
-            if node.view.tally.is_some() && is_up && self.layout.block_tree.is_none() {
+            if node.view.tally.is_some() && is_running && self.layout.block_tree.is_none() {
                 require(has(GroupKind::Votes), format!("the votes of {id}"));
             }
             if node
@@ -123,7 +123,7 @@ impl DrawnStage<'_> {
                 );
             }
         }
-        for client in &self.stage.clients {
+        for client in &self.cluster.clients {
             let (owner, id) = (GroupOwner::Peer(client.id.into()), client.id.letter());
             require(
                 self.group(owner, GroupKind::Body).is_some(),
@@ -142,8 +142,8 @@ impl DrawnStage<'_> {
                 format!("the queue of {id}"),
             );
         }
-        let is_partitioned = self.stage.components.len() > 1;
-        for fault in &self.stage.faults {
+        let is_partitioned = self.cluster.components.len() > 1;
+        for fault in &self.cluster.faults {
             let owner = GroupOwner::Link(fault.from.min(fault.to), fault.from.max(fault.to));
             let kinds = [GroupKind::CutLink, GroupKind::DegradedLink];
             let is_drawn = kinds.iter().any(|kind| self.group(owner, *kind).is_some());
@@ -162,12 +162,12 @@ impl DrawnStage<'_> {
             );
         }
         for block in self.layout.block_tree.iter().flat_map(|tree| &tree.blocks) {
-            let height = self
-                .stage
+            let view = self
+                .cluster
                 .blocktree
                 .as_ref()
                 .and_then(|tree| tree.block(block.id));
-            let height = height.expect("the block exists").height.to_string();
+            let height = view.expect("the block exists").height.to_string();
             let is_present = self.has_text(GroupOwner::Stage, &height);
             require(is_present, format!("block {height}"));
         }
@@ -182,19 +182,21 @@ impl DrawnStage<'_> {
 /// Checks the stage in every layout, and returns the debug names of the group kinds that were
 /// drawn.
 fn check_all_layouts(run: &Run, context: &str) -> BTreeSet<String> {
-    let mut stage = run.cluster_view();
-    stage.summary = merge_status(&stage.summary, Some(&diagnose(run)), &run.properties());
+    let mut cluster = run.cluster_view();
+    cluster.summary = merge_status(&cluster.summary, Some(&diagnose(run)), &run.properties());
     let network = NetworkView::new(
-        &stage,
-        Some(diagnose(run).serving_nodes(stage.running_nodes())),
+        &cluster,
+        Some(diagnose(run).serving_nodes(cluster.running_nodes())),
     );
     let mut kinds = BTreeSet::new();
     for layout in LAYOUTS {
-        let arrangement = Arrangement::from_layout(layout, stage.summary.coordinator);
-        let stage_layout = StageLayout::for_cluster(STAGE_VIEWPORT, arrangement, &stage, true);
-        let groups = draw_stage(&stage, &stage_layout, &network, Lang::En);
+        let arrangement = Arrangement::from_layout(layout, cluster.summary.coordinator);
+        let skip_transitions = true;
+        let stage_layout =
+            StageLayout::for_cluster(STAGE_VIEWPORT, arrangement, &cluster, skip_transitions);
+        let groups = draw_stage(&cluster, &stage_layout, &network, Lang::En);
         let drawn = DrawnStage {
-            stage: &stage,
+            cluster: &cluster,
             layout: &stage_layout,
             groups: &groups,
         };
@@ -207,8 +209,8 @@ fn check_all_layouts(run: &Run, context: &str) -> BTreeSet<String> {
             layout,
             ..RenderOptions::up_to_cursor(run, Lang::En)
         };
-        let exported =
-            saved(run, ExportFormat::Stage, options).expect("the stage format has a picture");
+        let exported = export_picture(run, ExportFormat::Stage, options)
+            .expect("the stage format has a picture");
         let mut shapes = exported.shapes.iter();
         for group in &groups {
             // Skip the commit box, which depends on the status line and thus on the availability

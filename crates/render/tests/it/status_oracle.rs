@@ -31,36 +31,41 @@ fn random_run(index: usize, seed: u64) -> Run {
 
 /// Returns the faults that the timeline shows as still active.
 fn active_faults(run: &Run) -> Vec<FaultInterval> {
-    let bands = run.timeline(Micros::ZERO, run.end().at).faults.into_iter();
-    bands.filter(|band| band.to.is_none()).collect()
+    let faults = run.timeline(Micros::ZERO, run.end().at).faults.into_iter();
+    faults.filter(|fault| fault.to.is_none()).collect()
 }
 
-fn has_fault(bands: &[FaultInterval], node: Option<NodeId>, keys: &[TextKey]) -> bool {
-    let matches = |band: &FaultInterval| {
-        band.peer == node.map(Into::into) && keys.contains(&band.description.key)
+fn has_fault(faults: &[FaultInterval], node: Option<NodeId>, keys: &[TextKey]) -> bool {
+    let matches = |fault: &FaultInterval| {
+        fault.peer == node.map(Into::into) && keys.contains(&fault.description.key)
     };
-    bands.iter().any(matches)
+    faults.iter().any(matches)
 }
 
 /// Returns the log cells whose displayed state contradicts an entry that some node has committed.
-fn inconsistent_log_cells(stage: &ClusterView) -> Vec<LogCell> {
-    let logs = || stage.nodes.iter().filter_map(|node| node.view.log.as_ref());
+fn inconsistent_log_cells(cluster: &ClusterView) -> Vec<LogCell> {
+    let logs = || {
+        cluster
+            .nodes
+            .iter()
+            .filter_map(|node| node.view.log.as_ref())
+    };
     let is_inconsistent = |cell: &LogCell| {
         let mut committed_logs = logs().filter(|log| log.commit_index > cell.slot);
-        let Some(decided) = committed_logs.find_map(|log| log.get(cell.slot)) else {
+        let Some(committed) = committed_logs.find_map(|log| log.get(cell.slot)) else {
             return false;
         };
-        let same = decided.command == cell.command;
+        let is_same_command = committed.command == cell.command;
         match cell.state {
-            SlotState::Committed | SlotState::Missing => !same,
-            SlotState::Conflicting => same && decided.term == cell.attempt,
+            SlotState::Committed | SlotState::Missing => !is_same_command,
+            SlotState::Conflicting => is_same_command && committed.term == cell.term,
             SlotState::Uncommitted => false,
         }
     };
-    let cell = quorate_render::layout::logs::log_table(stage, 32)
+    let cells = quorate_render::layout::logs::log_table(cluster, 32)
         .cells
         .into_iter();
-    cell.filter(is_inconsistent).collect()
+    cells.filter(is_inconsistent).collect()
 }
 
 /// Returns the nodes that store the latest decision, first according to the monitor and then
@@ -98,27 +103,27 @@ proptest! {
             run.advance_to(run.position().at.saturating_add(Micros::from_millis(millis)));
             let _ = run.act(action);
         }
-        let (bands, stage) = (active_faults(&run), run.cluster_view());
-        for NodeDetail { id, status, .. } in &stage.nodes {
-            let (id, condition) = (*id, *status);
-            let down = has_fault(&bands, Some(id), &[key!("action.kill"), key!("action.lose_disk")]);
-            prop_assert_eq!(down, condition == NodeStatus::Down, "{:?}: {:?}", id, bands);
-            let paused = has_fault(&bands, Some(id), &[key!("action.pause")]);
-            prop_assert_eq!(paused, condition == NodeStatus::Paused, "{:?}: {:?}", id, bands);
+        let (faults, cluster) = (active_faults(&run), run.cluster_view());
+        for NodeDetail { id, status, .. } in &cluster.nodes {
+            let (id, status) = (*id, *status);
+            let down = has_fault(&faults, Some(id), &[key!("action.kill"), key!("action.lose_disk")]);
+            prop_assert_eq!(down, status == NodeStatus::Down, "{:?}: {:?}", id, faults);
+            let paused = has_fault(&faults, Some(id), &[key!("action.pause")]);
+            prop_assert_eq!(paused, status == NodeStatus::Paused, "{:?}: {:?}", id, faults);
         }
         let cuts = [key!("action.cut"), key!("action.cut_one_way"), key!("action.partition"), key!("action.isolate")];
-        let cut = stage.faults.iter().any(|fault| fault.cut);
-        prop_assert_eq!(has_fault(&bands, None, &cuts), cut, "{:?}", bands);
-        let agreement_holds = |item: &PropertyState| item.property.id == PropertyId::Agreement && item.status == PropertyStatus::Holds;
-        if run.properties().iter().any(agreement_holds) && stage.blocktree.is_none() {
-            prop_assert_eq!(inconsistent_log_cells(&stage), []);
+        let cut = cluster.faults.iter().any(|fault| fault.cut);
+        prop_assert_eq!(has_fault(&faults, None, &cuts), cut, "{:?}", faults);
+        let agreement_holds = |state: &PropertyState| state.property.id == PropertyId::Agreement && state.status == PropertyStatus::Holds;
+        if run.properties().iter().any(agreement_holds) && cluster.blocktree.is_none() {
+            prop_assert_eq!(inconsistent_log_cells(&cluster), []);
         }
         if let Some((reported, actual)) = reported_and_actual_holders(&run) {
             prop_assert_eq!(reported, actual);
         }
         // A message shown as in flight can be dropped.
         let ids = (0..run.messages_sent()).map(MessageId);
-        let in_flight = ids.filter_map(|id| run.message(id).filter(|item| item.status == DeliveryStatus::InFlight));
+        let in_flight = ids.filter_map(|id| run.message(id).filter(|message| message.status == DeliveryStatus::InFlight));
         if let Some(message) = in_flight.last() {
             prop_assert!(run.act(Action::Drop(message.key)).is_ok());
         }

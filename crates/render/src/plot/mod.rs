@@ -1,5 +1,7 @@
 //! Line charts and CSV tables that compare an experiment's formulas with simulation results.
 
+mod scale;
+
 use std::fmt::Write as _;
 use std::iter::repeat;
 
@@ -9,8 +11,9 @@ use quorate_course::experiments::{Accuracy, AxisUnit, Curve, Estimate, Experimen
 use quorate_run::sweep::SweepSummary;
 
 use crate::geometry::{Point, point};
-use crate::picture::{Anchor, ColorToken, Picture, TextStyle};
+use crate::picture::{Anchor, ColorToken, DASH_PATTERN, Paint, Picture, TextStyle};
 use crate::text_metrics::text_width;
+use scale::YScale;
 
 /// Plot width on a desktop.
 pub const DESKTOP_WIDTH: f64 = 800.0;
@@ -63,19 +66,20 @@ pub fn format_value(value: f64, unit: AxisUnit) -> String {
     format!("{value}{suffix}")
 }
 
-/// Returns the color of a curve and whether it is dashed.
-fn curve_style(curve: &Curve) -> (ColorToken, bool) {
+/// Returns the stroke of a curve. Only exact formulas get a solid line.
+fn curve_paint(curve: &Curve) -> Paint {
+    let line = |color| Paint::line(color, 2.5);
     match curve.accuracy {
-        Accuracy::Exact => (ColorToken::Accent, false),
-        Accuracy::Approximate => (ColorToken::Muted, true),
-        Accuracy::Claimed => (ColorToken::Danger, true),
+        Accuracy::Exact => line(ColorToken::Accent),
+        Accuracy::Approximate => line(ColorToken::Muted).dashed(DASH_PATTERN),
+        Accuracy::Claimed => line(ColorToken::Danger).dashed(DASH_PATTERN),
     }
 }
 
 impl ExperimentPlot<'_> {
     pub fn rows(&self) -> Vec<PlotRow> {
         let summaries = self.summaries.iter().map(Some).chain(repeat(None));
-        let range = (self.experiment.x_values)(self.slider_values);
+        let x_values = (self.experiment.x_values)(self.slider_values);
         let row = |(x, summary): (u32, Option<&SweepSummary>)| {
             let curves = self.experiment.curves.iter();
             let summary = summary.filter(|summary| summary.runs > 0);
@@ -87,24 +91,27 @@ impl ExperimentPlot<'_> {
                 measured: summary.map(self.experiment.simulation.estimate),
             }
         };
-        range.into_iter().zip(summaries).map(row).collect()
+        x_values.into_iter().zip(summaries).map(row).collect()
+    }
+
+    /// Returns whether a second y axis gives the yearly downtime for each availability.
+    fn has_downtime_axis(&self) -> bool {
+        self.experiment.unit == AxisUnit::Nines && self.width == DESKTOP_WIDTH
     }
 
     fn plot_right(&self) -> f64 {
-        let has_downtime_axis =
-            self.experiment.unit == AxisUnit::Nines && self.width == DESKTOP_WIDTH;
-        self.width - if has_downtime_axis { 84.0 } else { 14.0 }
+        self.width - if self.has_downtime_axis() { 84.0 } else { 14.0 }
     }
 
     /// Returns the x value nearest to a horizontal position, given as a fraction of the picture's
     /// width.
     pub fn nearest_x(&self, fraction: f64) -> u32 {
-        let range = (self.experiment.x_values)(self.slider_values);
+        let x_values = (self.experiment.x_values)(self.slider_values);
         let (from, to) = (PLOT_LEFT + MARGIN, self.plot_right() - MARGIN);
         let fraction = (fraction * self.width - from) / (to - from);
-        let last = range.len() - 1;
+        let last = x_values.len() - 1;
         let index = libm::round(fraction.clamp(0.0, 1.0) * last as f64);
-        range[index as usize]
+        x_values[index as usize]
     }
 
     /// Returns the data as CSV, with one row per x value.
@@ -159,26 +166,25 @@ impl ExperimentPlot<'_> {
             anchor: Anchor::End,
             ..plain
         };
-        for n in 0..=scale.steps() {
-            let y = PLOT_BOTTOM - f64::from(n) / f64::from(scale.steps()) * (PLOT_BOTTOM - top);
+        for index in 0..=scale.steps() {
+            let y = PLOT_BOTTOM - f64::from(index) / f64::from(scale.steps()) * (PLOT_BOTTOM - top);
             picture.line(
                 point(PLOT_LEFT, y),
                 point(right, y),
                 ColorToken::Border,
                 1.0,
-                false,
             );
-            let value = format_value(scale.tick_value(n), experiment.unit);
+            let value = format_value(scale.tick_value(index), experiment.unit);
             picture.text(point(PLOT_LEFT - 7.0, y + 5.0), &value, right_aligned);
-            if right < self.width - 20.0 {
+            if self.has_downtime_axis() {
                 picture.text(
                     point(right + 7.0, y + 5.0),
-                    t(lang, DOWNTIME_LABELS[n as usize]),
+                    t(lang, DOWNTIME_LABELS[index as usize]),
                     plain,
                 );
             }
         }
-        if right < self.width - 20.0 {
+        if self.has_downtime_axis() {
             let above = point(self.width - 4.0, top - 12.0);
             picture.text(
                 above,
@@ -191,15 +197,17 @@ impl ExperimentPlot<'_> {
             ..plain
         };
         let selected_base = project(selected_x, 0.0);
-        picture.line(
+        picture.dashed_line(
             point(selected_base.x, top - 4.0),
             selected_base,
             ColorToken::Accent,
             1.5,
-            true,
         );
         let label_stride = (rows.len() as u32).div_ceil(20).max(1);
-        for (_, row) in (0..).zip(&rows).filter(|(n, _)| n % label_stride == 0) {
+        for (_, row) in (0..)
+            .zip(&rows)
+            .filter(|(index, _)| index % label_stride == 0)
+        {
             let below = point(project(row.x, 0.0).x, PLOT_BOTTOM + 18.0);
             let style = if row.x == selected_x {
                 TextStyle {
@@ -211,20 +219,24 @@ impl ExperimentPlot<'_> {
             };
             picture.text(below, &row.x.to_string(), style);
         }
-        let x_value = point((PLOT_LEFT + right) / 2.0, HEIGHT - 4.0);
-        picture.text(x_value, t(lang, experiment.x_label), centered.bold());
+        let x_title_position = point((PLOT_LEFT + right) / 2.0, HEIGHT - 4.0);
+        picture.text(
+            x_title_position,
+            t(lang, experiment.x_label),
+            centered.bold(),
+        );
 
-        for (n, curve) in experiment.curves.iter().enumerate().rev() {
-            let (color, dashed) = curve_style(curve);
+        for (index, curve) in experiment.curves.iter().enumerate().rev() {
+            let paint = curve_paint(curve);
             let points: Vec<Point> = rows
                 .iter()
-                .map(|row| project(row.x, row.curves[n]))
+                .map(|row| project(row.x, row.curves[index]))
                 .collect();
             for pair in points.windows(2) {
-                picture.line(pair[0], pair[1], color, 2.5, dashed);
+                picture.push_line(pair[0], pair[1], paint);
             }
-            for vertex in points.iter().filter(|_| !dashed) {
-                picture.circle(*vertex, 3.2, color, ColorToken::None, 0.0);
+            for vertex in points.iter().filter(|_| curve.accuracy == Accuracy::Exact) {
+                picture.circle(*vertex, 3.2, paint.stroke, ColorToken::None, 0.0);
             }
         }
         // Measurements, with error bars of two standard errors.
@@ -236,7 +248,7 @@ impl ExperimentPlot<'_> {
             {
                 let ends = [value - 2.0 * standard_error, value + 2.0 * standard_error]
                     .map(|y_value| project(row.x, y_value));
-                picture.line(ends[0], ends[1], ColorToken::Success, 2.0, false);
+                picture.line(ends[0], ends[1], ColorToken::Success, 2.0);
                 picture.circle(
                     project(row.x, value),
                     4.5,
@@ -277,7 +289,7 @@ impl ExperimentPlot<'_> {
         let (experiment, lang) = (self.experiment, self.lang);
         let plain = TextStyle::new(FONT_SIZE, Anchor::Start, ColorToken::Muted);
         let (mut x, mut y) = (PLOT_LEFT, 18.0);
-        let mut entry = |line_style: Option<(ColorToken, bool)>, name: TextKey, value: String| {
+        let mut entry = |line_style: Option<Paint>, name: TextKey, value: String| {
             let name = t(lang, name);
             let value_offset = 34.0 + text_width(name, FONT_SIZE);
             let width = value_offset + text_width(&value, FONT_SIZE) * 1.1;
@@ -286,14 +298,8 @@ impl ExperimentPlot<'_> {
             }
             let center_y = y - 4.5;
             match line_style {
-                Some((color, dashed)) => {
-                    picture.line(
-                        point(x, center_y),
-                        point(x + 22.0, center_y),
-                        color,
-                        2.5,
-                        dashed,
-                    );
+                Some(paint) => {
+                    picture.push_line(point(x, center_y), point(x + 22.0, center_y), paint);
                 }
                 None => picture.circle(
                     point(x + 11.0, center_y),
@@ -311,10 +317,10 @@ impl ExperimentPlot<'_> {
             picture.text(point(x + value_offset, y), &value, style);
             x += width + 18.0;
         };
-        for (n, curve) in experiment.curves.iter().enumerate() {
-            let value = selected_row.map_or(0.0, |row| row.curves[n]);
+        for (index, curve) in experiment.curves.iter().enumerate() {
+            let value = selected_row.map_or(0.0, |row| row.curves[index]);
             entry(
-                Some(curve_style(curve)),
+                Some(curve_paint(curve)),
                 curve.name,
                 format_value(value, experiment.unit),
             );
@@ -342,81 +348,6 @@ const DOWNTIME_LABELS: [TextKey; 6] = [
     key!("experiment.downtime.4"),
     key!("experiment.downtime.5"),
 ];
-
-/// The scale of the y axis.
-enum YScale {
-    /// Linear, with the number of steps and the step size.
-    Linear(u32, f64),
-    /// Logarithmic, up to this number of nines of availability.
-    Nines(u32),
-}
-
-impl YScale {
-    fn fit(rows: &[PlotRow], experiment: &Experiment) -> YScale {
-        let y_max = max_value(rows, experiment);
-        if experiment.unit == AxisUnit::Nines {
-            let max_nines = DOWNTIME_LABELS.len() as u32 - 1;
-            return YScale::Nines((libm::ceil(nines(y_max)) as u32).clamp(1, max_nines));
-        }
-        let step = nice_step(y_max / 4.0);
-        YScale::Linear(libm::ceil(y_max / step - 1e-9) as u32, step)
-    }
-
-    fn steps(&self) -> u32 {
-        let (YScale::Linear(steps, _) | YScale::Nines(steps)) = self;
-        *steps
-    }
-
-    /// Returns the value at the `n`th grid line.
-    fn tick_value(&self, n: u32) -> f64 {
-        match self {
-            YScale::Linear(_, step) => round_to_six_decimals(f64::from(n) * step),
-            YScale::Nines(_) => round_to_six_decimals(1.0 - libm::pow(10.0, -f64::from(n))),
-        }
-    }
-
-    /// Maps a value to the range from 0 (lowest grid line) to 1 (highest).
-    fn normalize(&self, value: f64) -> f64 {
-        let value = match self {
-            YScale::Linear(_, step) => value / step,
-            YScale::Nines(_) => nines(value),
-        };
-        (value / f64::from(self.steps())).clamp(0.0, 1.0)
-    }
-}
-
-/// Converts an availability to nines: 0.9 is 1 and 0.99 is 2.
-fn nines(availability: f64) -> f64 {
-    -libm::log10((1.0 - availability).clamp(1e-9, 1.0))
-}
-
-/// Returns the largest value that the y axis must cover. Curves that only show an article's claim
-/// are ignored and may be clipped.
-fn max_value(rows: &[PlotRow], experiment: &Experiment) -> f64 {
-    let row_max = |row: &PlotRow| {
-        let formula_max = experiment.curves.iter().zip(row.curves.clone());
-        let formula_max = formula_max.filter(|(curve, _)| curve.accuracy != Accuracy::Claimed);
-        let formula_max = formula_max.map(|(_, value)| value).fold(0.0, f64::max);
-        row.measured
-            .map_or(formula_max, |y_value| formula_max.max(y_value.value))
-    };
-    rows.iter().map(row_max).fold(1e-6, f64::max)
-}
-
-/// Rounds up to 1, 2, 2.5 or 5 times a power of ten.
-fn nice_step(step: f64) -> f64 {
-    let power = libm::pow(10.0, libm::floor(libm::log10(step)));
-    let multiplier = [1.0, 2.0, 2.5, 5.0, 10.0];
-    let fits = multiplier
-        .into_iter()
-        .find(|multiplier| multiplier * power >= step * 0.999);
-    fits.unwrap_or(10.0) * power
-}
-
-/// Rounds to six decimals to remove floating-point noise.
-fn round_to_six_decimals(value: f64) -> f64 {
-    libm::round(value * 1e6) / 1e6
-}
 
 #[cfg(test)]
 mod tests {

@@ -1,0 +1,122 @@
+//! Draws the symbols for notable events, such as crashes and elections.
+
+use quorate_run::view_model::spacetime::CausalRelation;
+use quorate_run::view_model::{MarkerKind, TimelineMarker};
+
+use super::drawing::DiagramPainter;
+use super::spacetime::DiagramSize;
+use crate::geometry::{Point, point};
+use crate::picture::{ColorToken, Picture};
+
+/// Polygon rotations, in turns, named by where the first corner points.
+const RIGHT: f64 = 0.0;
+const UP: f64 = -0.25;
+const DOWN: f64 = 0.25;
+/// Rotates an octagon so that it rests on a side, like a stop sign.
+const OCTAGON_UPRIGHT: f64 = 1.0 / 16.0;
+
+impl DiagramPainter<'_> {
+    /// Draws a marker. Each kind has a distinct shape.
+    pub(crate) fn draw_marker(&mut self, position: Point, marker: &TimelineMarker) {
+        let r = match marker.peer {
+            Some(_) if self.config.size != DiagramSize::SingleLine => {
+                self.lifelines.marker_radius()
+            }
+            _ => 5.0,
+        };
+        // Markers concurrent with the selected event are grayed out.
+        let step = marker.position.step.saturating_sub(1);
+        let is_concurrent = marker
+            .peer
+            .and_then(|peer| self.options.event_relation(peer, step))
+            == Some(CausalRelation::Concurrent);
+        let color = |color| {
+            if is_concurrent {
+                ColorToken::Border
+            } else {
+                color
+            }
+        };
+        let picture = &mut *self.picture;
+        let strokes = |picture: &mut Picture, color, segments: &[[f64; 4]]| {
+            for [x, y, to_x, to_y] in segments {
+                let corner = |x: f64, y: f64| position + point(x * r * 0.85, y * r * 0.85);
+                picture.line(
+                    corner(*x, *y),
+                    corner(*to_x, *to_y),
+                    color,
+                    (r * 0.5).max(1.6),
+                );
+            }
+        };
+        match marker.kind {
+            MarkerKind::Killed => picture.cross(position, r * 0.85, color(ColorToken::Danger)),
+            MarkerKind::GaveUp => {
+                picture.circle(
+                    position,
+                    r * 0.85,
+                    ColorToken::Background,
+                    color(ColorToken::Danger),
+                    1.8,
+                );
+                strokes(
+                    picture,
+                    color(ColorToken::Danger),
+                    &[[-0.7, 0.7, 0.7, -0.7]],
+                );
+            }
+            MarkerKind::Paused => {
+                let bars = [[-0.5, -1.0, -0.5, 1.0], [0.5, -1.0, 0.5, 1.0]];
+                strokes(picture, color(ColorToken::Pending), &bars);
+            }
+            // A lightning bolt.
+            MarkerKind::Fault => {
+                let bolt = [
+                    [0.35, -1.2, -0.55, 0.15],
+                    [-0.55, 0.15, 0.5, 0.0],
+                    [0.5, 0.0, -0.35, 1.2],
+                ];
+                strokes(picture, color(ColorToken::Danger), &bolt);
+            }
+            MarkerKind::Healed => {
+                strokes(
+                    picture,
+                    color(ColorToken::Success),
+                    &[[-1.0, 0.0, 1.0, 0.0], [0.0, -1.0, 0.0, 1.0]],
+                );
+            }
+            MarkerKind::Answered => picture.circle(
+                position,
+                r * 0.9,
+                color(ColorToken::Client),
+                ColorToken::Background,
+                1.0,
+            ),
+            MarkerKind::Resumed => {
+                picture.regular_polygon(position, r * 1.15, 3, RIGHT, color(ColorToken::Pending));
+            }
+            MarkerKind::Restarted => {
+                picture.regular_polygon(position, r * 1.15, 3, UP, color(ColorToken::Success));
+            }
+            MarkerKind::Requested => {
+                picture.regular_polygon(position, r * 1.15, 3, DOWN, color(ColorToken::Client));
+            }
+            MarkerKind::Decided => {
+                picture.regular_polygon(position, r * 1.25, 4, RIGHT, color(ColorToken::Success));
+            }
+            MarkerKind::AdminCommand => {
+                picture.regular_polygon(position, r, 5, UP, color(ColorToken::Accent));
+            }
+            MarkerKind::Violation => {
+                picture.regular_polygon(
+                    position,
+                    r * 1.3,
+                    8,
+                    OCTAGON_UPRIGHT,
+                    color(ColorToken::Danger),
+                );
+            }
+            MarkerKind::Elected => picture.star(position, r * 1.35, color(ColorToken::Accent)),
+        }
+    }
+}

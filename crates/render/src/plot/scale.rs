@@ -1,0 +1,80 @@
+//! The y axis of a plot.
+
+use quorate_course::experiments::{Accuracy, AxisUnit, Experiment};
+
+use super::{DOWNTIME_LABELS, PlotRow};
+
+/// The scale of the y axis.
+pub(super) enum YScale {
+    /// Linear, with the number of steps and the step size.
+    Linear(u32, f64),
+    /// Logarithmic, up to this number of nines of availability.
+    Nines(u32),
+}
+
+impl YScale {
+    pub(super) fn fit(rows: &[PlotRow], experiment: &Experiment) -> YScale {
+        let y_max = max_value(rows, experiment);
+        if experiment.unit == AxisUnit::Nines {
+            let max_nines = DOWNTIME_LABELS.len() as u32 - 1;
+            return YScale::Nines((libm::ceil(nines(y_max)) as u32).clamp(1, max_nines));
+        }
+        let step = nice_step(y_max / 4.0);
+        YScale::Linear(libm::ceil(y_max / step - 1e-9) as u32, step)
+    }
+
+    pub(super) fn steps(&self) -> u32 {
+        let (YScale::Linear(steps, _) | YScale::Nines(steps)) = self;
+        *steps
+    }
+
+    /// Returns the value at the `n`th grid line.
+    pub(super) fn tick_value(&self, n: u32) -> f64 {
+        match self {
+            YScale::Linear(_, step) => round_to_six_decimals(f64::from(n) * step),
+            YScale::Nines(_) => round_to_six_decimals(1.0 - libm::pow(10.0, -f64::from(n))),
+        }
+    }
+
+    /// Maps a value to the range from 0 (lowest grid line) to 1 (highest).
+    pub(super) fn normalize(&self, value: f64) -> f64 {
+        let value = match self {
+            YScale::Linear(_, step) => value / step,
+            YScale::Nines(_) => nines(value),
+        };
+        (value / f64::from(self.steps())).clamp(0.0, 1.0)
+    }
+}
+
+/// Converts an availability to nines: 0.9 is 1 and 0.99 is 2.
+fn nines(availability: f64) -> f64 {
+    -libm::log10((1.0 - availability).clamp(1e-9, 1.0))
+}
+
+/// Returns the largest value that the y axis must cover. Curves that show a source article's
+/// claimed formula instead of a correct one are ignored and may be clipped.
+fn max_value(rows: &[PlotRow], experiment: &Experiment) -> f64 {
+    let row_max = |row: &PlotRow| {
+        let formula_max = experiment.curves.iter().zip(row.curves.clone());
+        let formula_max = formula_max.filter(|(curve, _)| curve.accuracy != Accuracy::Claimed);
+        let formula_max = formula_max.map(|(_, value)| value).fold(0.0, f64::max);
+        row.measured
+            .map_or(formula_max, |measured| formula_max.max(measured.value))
+    };
+    rows.iter().map(row_max).fold(1e-6, f64::max)
+}
+
+/// Rounds up to 1, 2, 2.5 or 5 times a power of ten.
+fn nice_step(step: f64) -> f64 {
+    let power = libm::pow(10.0, libm::floor(libm::log10(step)));
+    let multipliers = [1.0, 2.0, 2.5, 5.0, 10.0];
+    let smallest = multipliers
+        .into_iter()
+        .find(|multiplier| multiplier * power >= step * 0.999);
+    smallest.unwrap_or(10.0) * power
+}
+
+/// Rounds to six decimals to remove floating-point noise.
+fn round_to_six_decimals(value: f64) -> f64 {
+    libm::round(value * 1e6) / 1e6
+}
