@@ -106,7 +106,10 @@ pub fn default_end(file: &ScenarioFile) -> Micros {
     match &file.expect {
         Some(expect) => expect.until,
         None => {
-            let last_action = file.plan.last().map_or(Micros::ZERO, |action| action.at);
+            let last_action = file
+                .schedule
+                .last()
+                .map_or(Micros::ZERO, |action| action.at);
             last_action.saturating_add(SETTLE_TIME)
         }
     }

@@ -255,7 +255,7 @@ pub const EXPERIMENTS: [Experiment; 7] = [
         simulation: MonteCarlo {
             sweep: |_, nodes| {
                 let mut scenario = catalog::vote("peer", nodes);
-                scenario.plan = vec![request(write(500))];
+                scenario.schedule = vec![request(write(500))];
                 scenario.network.delay = Delay::Fixed(MEAN_DELAY);
                 Sweep {
                     from: Micros::from_millis(450),
@@ -302,7 +302,7 @@ pub const EXPERIMENTS: [Experiment; 7] = [
                     ("block_interval_ms", block_interval_ms),
                 ];
                 let mut scenario = Scenario {
-                    plan: vec![request(write(100))],
+                    schedule: vec![request(write(100))],
                     ..scenario_with_params("blockchain", &params)
                 };
                 let attack = ParamValue::Text("double_spend".to_owned());
@@ -343,7 +343,7 @@ pub const EXPERIMENTS: [Experiment; 7] = [
                 let attack = ParamValue::Text("selfish_mining".to_owned());
                 scenario.params.insert("attack".to_owned(), attack);
                 scenario.network.delay = Delay::Fixed(Micros::from_millis(1));
-                scenario.plan.clear();
+                scenario.schedule.clear();
                 Sweep::new(scenario, Micros::from_millis(80_000))
             },
             estimate: |summary| proportion(summary.attacker_blocks, summary.blocks),
@@ -366,7 +366,7 @@ pub const EXPERIMENTS: [Experiment; 7] = [
             sweep: |params, spread| {
                 let mut scenario =
                     scenario_with_params("raft", &[("nodes", params[0]), ("timeout_ms", 250)]);
-                scenario.plan.clear();
+                scenario.schedule.clear();
                 // Election timeouts are 4 to 8 times `timeout_ms`, so they span 1,000 ms.
                 let delay_micros = Micros::from_millis(1_000).0 / u64::from(spread);
                 scenario.network.delay = Delay::Fixed(Micros(delay_micros));
@@ -440,7 +440,7 @@ fn register_scenario(
     }
     scenario.network.delay = delay;
     scenario.clients.timeout = Micros::from_millis(500);
-    scenario.plan = commands.iter().copied().map(request).collect();
+    scenario.schedule = commands.iter().copied().map(request).collect();
     scenario
 }
 

@@ -1,6 +1,7 @@
 //! Peak memory per state of the model checker and of stateright. Requires Linux.
 //!
-//! Measures the resident set, because divan's allocation profiler does not see stateright's threads.
+//! Measures the resident set, because divan's allocation profiler does not see stateright's
+//! threads.
 
 mod paxos;
 

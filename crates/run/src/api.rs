@@ -22,14 +22,14 @@ impl Run {
     /// Returns the scenario that reproduces the current branch, including the user's actions.
     pub fn scenario(&self) -> Scenario {
         Scenario {
-            plan: self.branch().plan.clone(),
+            schedule: self.branch().schedule.clone(),
             ..self.scenario.clone()
         }
     }
 
     /// Returns the scheduled and user actions of the current branch, in time order.
-    pub fn plan(&self) -> &[TimedAction] {
-        &self.branch().plan
+    pub fn schedule(&self) -> &[TimedAction] {
+        &self.branch().schedule
     }
 
     pub fn spec(&self) -> ProtocolInfo {
@@ -93,7 +93,7 @@ impl Run {
 
     /// Returns the time of the next event or scheduled action, if any.
     pub fn next_event_at(&self) -> Option<Micros> {
-        self.cursor.next_at(&self.branch().plan)
+        self.cursor.next_at(&self.branch().schedule)
     }
 
     /// Returns the event with this zero-based step number on the current branch, if it is retained.
@@ -178,7 +178,7 @@ impl Run {
         let stable_since = self.cursor.monitor.last_action_at;
         ProbeCacheKey {
             branch: self.current_branch_id(),
-            plan_index: self.cursor.plan_index,
+            next_action_index: self.cursor.next_action_index,
             stable_since,
             oldest_pending: self.oldest_pending_request(),
             leader_count: self.cursor.monitor.terms_with_leader,

@@ -20,8 +20,8 @@ use crate::view_model::RunPosition;
 pub struct Cursor {
     pub world: World<AnyProtocol>,
     pub monitor: Monitor,
-    /// The number of plan entries already executed.
-    pub plan_index: usize,
+    /// The number of scheduled actions already executed.
+    pub next_action_index: usize,
     /// The displayed time, which may lie between two events.
     pub at: Micros,
 }
@@ -45,7 +45,7 @@ impl Cursor {
         Cursor {
             world,
             monitor,
-            plan_index: 0,
+            next_action_index: 0,
             at: Micros::ZERO,
         }
     }
@@ -57,10 +57,10 @@ impl Cursor {
         }
     }
 
-    /// Returns the time of the next simulator event or plan entry, whichever is earlier.
-    pub(crate) fn next_at(&self, plan: &[TimedAction]) -> Option<Micros> {
-        let scheduled = plan
-            .get(self.plan_index)
+    /// Returns the time of the next simulator event or scheduled action, whichever is earlier.
+    pub(crate) fn next_at(&self, schedule: &[TimedAction]) -> Option<Micros> {
+        let scheduled = schedule
+            .get(self.next_action_index)
             .map(|next| next.at.max(self.world.now()));
         match (self.world.next_event_time(), scheduled) {
             (Some(due), Some(scheduled)) => Some(due.min(scheduled)),
@@ -85,13 +85,13 @@ impl Cursor {
         facts.clear();
     }
 
-    /// Executes the next event or plan entry. Returns `false` if there is none.
+    /// Executes the next event or scheduled action. Returns `false` if there is none.
     ///
-    /// Plan entries run after simulator events with the same timestamp. Replayed events are not
-    /// recorded again. `facts` is a scratch buffer.
+    /// Scheduled actions run after simulator events with the same timestamp. Replayed events are
+    /// not recorded again. `facts` is a scratch buffer.
     pub(crate) fn step(
         &mut self,
-        plan: &[TimedAction],
+        schedule: &[TimedAction],
         record: &mut Trace,
         facts: &mut Vec<MonitorEvent>,
     ) -> bool {
@@ -101,11 +101,15 @@ impl Cursor {
             trace: is_new.then_some(record),
             facts,
         };
-        let advanced = match (plan.get(self.plan_index), self.world.next_event_time()) {
+        let advanced = match (
+            schedule.get(self.next_action_index),
+            self.world.next_event_time(),
+        ) {
             (Some(next), due) if due.is_none_or(|due| next.at < due) => {
-                self.plan_index += 1;
+                self.next_action_index += 1;
                 self.world.advance_to(next.at);
-                // Skip inapplicable actions: the plan may have been written for other parameters.
+                // Skip inapplicable actions: the schedule may have been written for other
+                // parameters.
                 let _ = self.world.apply_action(next.action, &mut recorder);
                 true
             }

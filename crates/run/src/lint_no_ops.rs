@@ -1,6 +1,6 @@
 //! Warns about entries in a scenario file that have no effect.
 //!
-//! A run silently skips inapplicable actions, because a plan may have been written for other
+//! A run silently skips inapplicable actions, because a schedule may have been written for other
 //! parameters. This lint reports them to the file's author.
 
 use std::rc::Rc;
@@ -15,7 +15,7 @@ use quorate_sim::world::World;
 use crate::open::{build_protocol, protocol_info};
 
 const MAX_WARNINGS: usize = 8;
-/// Limit on the events simulated while checking the plan.
+/// Limit on the events simulated while checking the schedule.
 const MAX_EVENTS: u32 = 100_000;
 
 /// Returns a warning, with a JSON pointer, for each entry of a valid file that has no effect, up to
@@ -63,7 +63,7 @@ fn find_unused_settings(file: &ScenarioFile) -> Vec<LocalizedMsg> {
     told.collect()
 }
 
-/// Simulates the plan and reports the actions that are rejected or match no link.
+/// Simulates the schedule and reports the actions that are rejected or match no link.
 fn find_skipped_actions(file: &ScenarioFile) -> Vec<LocalizedMsg> {
     let scenario = file.scenario();
     let Ok(protocol) = build_protocol(&scenario) else {
@@ -72,8 +72,8 @@ fn find_skipped_actions(file: &ScenarioFile) -> Vec<LocalizedMsg> {
     let mut world = World::new(Rc::new(protocol), &scenario, &mut NoopObserver);
     let mut told = Vec::new();
     let mut events = 0;
-    for (index, entry) in scenario.plan.iter().enumerate() {
-        // Plan entries run after simulator events with the same timestamp.
+    for (index, entry) in scenario.schedule.iter().enumerate() {
+        // Scheduled actions run after simulator events with the same timestamp.
         while world.next_event_time().is_some_and(|due| due <= entry.at) {
             world.step(&mut NoopObserver);
             events += 1;
@@ -102,9 +102,9 @@ mod tests {
 
     use super::*;
 
-    fn warnings(plan: &str) -> Vec<String> {
+    fn warnings(schedule: &str) -> Vec<String> {
         let file = format!(
-            r#"{{"version": 1, "protocol": "vote", "params": {{"nodes": 5}}, "plan": [{plan}]}}"#
+            r#"{{"version": 1, "protocol": "vote", "params": {{"nodes": 5}}, "plan": [{schedule}]}}"#
         );
         let file = parse::scenario_file(file.as_bytes()).expect("the scenario should parse");
         let told = find_no_ops(&file).into_iter();
@@ -113,9 +113,9 @@ mod tests {
 
     #[test]
     fn skipped_actions_are_reported_with_their_path() {
-        let plan = r#"{"at": "50ms", "action": {"kill": 9}}, {"at": "60ms", "action": {"kill": 2}},
+        let schedule = r#"{"at": "50ms", "action": {"kill": 9}}, {"at": "60ms", "action": {"kill": 2}},
             {"at": "70ms", "action": {"restart": 1}}, {"at": "1s", "action": {"restart": 2}}"#;
-        let told = warnings(plan);
+        let told = warnings(schedule);
         assert_eq!(told.len(), 2, "{told:?}");
         assert!(told[0].contains("/plan/0") && told[0].contains("no such node"));
         assert!(told[1].contains("/plan/2") && told[1].contains("not down"));

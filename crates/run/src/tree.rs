@@ -83,12 +83,12 @@ impl Run {
         &self.cursor
     }
 
-    /// Executes or replays one event or plan entry. Returns `false` if there is none.
+    /// Executes or replays one event or scheduled action. Returns `false` if there is none.
     pub(crate) fn execute_next(&mut self) -> bool {
         let branch = &mut self.branches[self.current];
         let advanced = self
             .cursor
-            .step(&branch.plan, &mut branch.trace, &mut self.facts);
+            .step(&branch.schedule, &mut branch.trace, &mut self.facts);
         if advanced {
             self.revision += 1;
             if branch.snapshot_if_due(&self.cursor) {
@@ -113,7 +113,7 @@ impl Run {
     pub fn advance_to(&mut self, at: Micros) {
         while self
             .cursor
-            .next_at(&self.branch().plan)
+            .next_at(&self.branch().schedule)
             .is_some_and(|next| next <= at)
         {
             self.execute_next();
@@ -122,11 +122,11 @@ impl Run {
         self.update_branch_end();
     }
 
-    /// Like [`Run::advance_to`], but stops after `MAX_REPLAY_EVENTS` events to keep the UI responsive.
-    /// Returns `true` if `until` was reached.
+    /// Like [`Run::advance_to`], but stops after `MAX_REPLAY_EVENTS` events to keep the UI
+    /// responsive. Returns `true` if `until` was reached.
     pub fn advance_bounded(&mut self, until: Micros) -> bool {
         let due = |run: &Self| {
-            let next = run.cursor.next_at(&run.branch().plan);
+            let next = run.cursor.next_at(&run.branch().schedule);
             next.is_some_and(|next| next <= until)
         };
         for _ in 0..MAX_REPLAY_EVENTS {
@@ -140,7 +140,7 @@ impl Run {
         false
     }
 
-    /// Advances by one event, passing over plan entries that have no effect.
+    /// Advances by one event, passing over scheduled actions that have no effect.
     pub fn step_forward(&mut self) {
         let steps = self.cursor.world.steps();
         while self.cursor.world.steps() == steps {
@@ -189,7 +189,7 @@ impl Run {
         self.cursor = self.branch().snapshots[0].clone();
         self.seek_to_step(position.step);
         let at = position.at.min(self.branch().end.at);
-        let next = self.cursor.next_at(&self.branch().plan);
+        let next = self.cursor.next_at(&self.branch().schedule);
         if next.is_some_and(|next| next < at) {
             // The branch has not been simulated that far yet.
             self.advance_to(at);
@@ -197,14 +197,14 @@ impl Run {
         self.cursor.at = self.cursor.at.max(at);
     }
 
-    /// Seeks to just before plan entry `index`, which must have been executed and still be
+    /// Seeks to just before scheduled action `index`, which must have been executed and still be
     /// retained.
     fn seek_before_action(&mut self, index: usize) {
-        let at = self.branch().plan[index].at;
-        self.restore_snapshot(&|cursor| cursor.plan_index <= index);
+        let at = self.branch().schedule[index].at;
+        self.restore_snapshot(&|cursor| cursor.next_action_index <= index);
         let has_earlier_event =
             |cursor: &Cursor| cursor.world.next_event_time().is_some_and(|due| due <= at);
-        while (self.cursor.plan_index < index || has_earlier_event(&self.cursor))
+        while (self.cursor.next_action_index < index || has_earlier_event(&self.cursor))
             && self.execute_next()
         {}
         self.cursor.at = at;
@@ -223,9 +223,9 @@ impl Run {
             let shared =
                 fork_point.shared_len + usize::from(fork_point.cause == ForkCause::Omitted);
             fork_point.parent == self.current
-                && (shared > cursor.plan_index || fork_point.position.at > cursor.at)
+                && (shared > cursor.next_action_index || fork_point.position.at > cursor.at)
         });
-        let has_later_action = self.branch().user_actions.last() >= Some(&cursor.plan_index);
+        let has_later_action = self.branch().user_actions.last() >= Some(&cursor.next_action_index);
         has_later_fork || has_later_action || forked_at > Some(cursor.at)
     }
 
@@ -256,13 +256,13 @@ impl Run {
         if must_fork {
             self.fork(ForkCause::Added);
         }
-        let index = self.cursor.plan_index;
+        let index = self.cursor.next_action_index;
         let timed_action = TimedAction {
             at: self.cursor.at,
             action,
         };
         let branch = &mut self.branches[self.current];
-        branch.plan.insert(index, timed_action);
+        branch.schedule.insert(index, timed_action);
         branch.user_actions.push(index);
         self.redo_stack.clear();
         self.execute_next();
@@ -272,11 +272,11 @@ impl Run {
 
     /// Performs several actions as one undo step, stopping at the first that is rejected.
     pub fn act_as_group(&mut self, actions: &[Action]) -> Result<(), LocalizedMsg> {
-        let start = self.cursor.plan_index;
+        let start = self.cursor.next_action_index;
         let result = actions
             .iter()
             .try_for_each(|action| self.perform_action(*action));
-        let group = start..self.cursor.plan_index;
+        let group = start..self.cursor.next_action_index;
         if group.len() > 1 {
             self.branches[self.current].undo_groups.push(group);
         }
@@ -288,7 +288,7 @@ impl Run {
         let fork_point = ForkPoint {
             parent: self.current,
             position: self.cursor.position(),
-            shared_len: self.cursor.plan_index,
+            shared_len: self.cursor.next_action_index,
             cause: kind,
         };
         let branch = self.branch().fork(fork_point, &self.cursor);
@@ -314,7 +314,8 @@ impl Run {
         self.branches[branch].evictable = false;
     }
 
-    /// Returns `true` if the current branch has executed a user action, which [`Run::undo`] would revert.
+    /// Returns `true` if the current branch has executed a user action, which [`Run::undo`] would
+    /// revert.
     pub fn has_action_to_undo(&self) -> bool {
         self.last_user_action().is_some()
     }
@@ -322,7 +323,7 @@ impl Run {
     fn last_user_action(&self) -> Option<usize> {
         let branch = self.branch();
         let mut actions = branch.user_actions.iter().copied();
-        actions.rfind(|index| *index < branch.end.plan_index)
+        actions.rfind(|index| *index < branch.end.next_action_index)
     }
 
     /// Switches to a branch without the last user action or action group, just before it happened.
@@ -349,7 +350,7 @@ impl Run {
                 self.seek_to_position(fork_point.position);
             }
             _ => {
-                if branch.snapshots[0].plan_index > index {
+                if branch.snapshots[0].next_action_index > index {
                     return Err(msg!("rejected.history_evicted"));
                 }
                 self.ensure_branch_capacity(RedoPolicy::Keep)?;

@@ -38,7 +38,7 @@ fn random_value(param: &ParamSpec, rng: &mut KeyedRng) -> Option<ParamValue> {
 pub fn random_scenario(protocol: &str, seed: u64, excluded: &[&str]) -> Scenario {
     let mut rng = KeyedRng::new(seed, RngPurpose::Command, 5, 0);
     let mut scenario = Scenario {
-        plan: Vec::new(),
+        schedule: Vec::new(),
         seed,
         ..catalog::default_for_protocol(protocol)
     };

@@ -33,7 +33,7 @@ pub fn runs() -> Vec<(&'static str, Scenario, Micros, u64)> {
     let mut partitioned = catalog::vote("coordinator", 5);
     partitioned.clients.request_interval = Some(ms(100));
     let minority = NodeSet::EMPTY.with(NodeId(0)).with(NodeId(1));
-    partitioned.plan = vec![
+    partitioned.schedule = vec![
         TimedAction {
             at: ms(400),
             action: Action::Partition(minority),
@@ -102,7 +102,7 @@ pub fn runs() -> Vec<(&'static str, Scenario, Micros, u64)> {
         at: ms(millis),
         action,
     });
-    mixed_faults.plan.extend(actions);
+    mixed_faults.schedule.extend(actions);
     let pinned = vec![
         ("mixed faults", mixed_faults, ms(6_000), 0x2fd37d38604c646f),
         ("default", default_scenario, ms(3_000), 0x218b7007ccf8dc2),

@@ -61,7 +61,7 @@ pub(super) fn actions_until(
     until: Micros,
 ) -> impl Iterator<Item = &TimedAction> {
     scenario
-        .plan
+        .schedule
         .iter()
         .filter(move |timed_action| timed_action.at <= until)
 }

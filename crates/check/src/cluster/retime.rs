@@ -31,9 +31,9 @@ pub fn retime_deliveries<P: Protocol>(
     from: Micros,
     prefix_len: usize,
 ) -> Option<Scenario> {
-    let (prefix_actions, trace_actions) = scheduled.plan.split_at(prefix_len);
+    let (prefix_actions, trace_actions) = scheduled.schedule.split_at(prefix_len);
     let prefix = Scenario {
-        plan: prefix_actions.to_vec(),
+        schedule: prefix_actions.to_vec(),
         ..scheduled.clone()
     };
     // Omit the actions that stall the network.
@@ -51,7 +51,7 @@ pub fn retime_deliveries<P: Protocol>(
         deliveries: deliveries.collect(),
         undelivered_arrival: steps.last()?.at.saturating_add(UNDELIVERED_DELAY),
         on_time: BTreeMap::new(),
-        plan: prefix.plan.clone(),
+        schedule: prefix.schedule.clone(),
     };
     if scheduled.network.loss_permille > 0 {
         retimer.disable_loss()?;
@@ -68,7 +68,7 @@ pub fn retime_deliveries<P: Protocol>(
         retimer.retime_new_messages()?;
     }
     Some(Scenario {
-        plan: retimer.plan,
+        schedule: retimer.schedule,
         ..prefix
     })
 }
@@ -87,14 +87,14 @@ struct Retimer<P: Protocol> {
     undelivered_arrival: Micros,
     /// The messages handled so far, and whether each arrives on time without being forced.
     on_time: BTreeMap<MessageKey, bool>,
-    plan: Vec<TimedAction>,
+    schedule: Vec<TimedAction>,
 }
 
 impl<P: Protocol> Retimer<P> {
     fn apply(&mut self, action: Action) -> Option<()> {
         let at = self.world.now();
         self.world.apply_action(action, &mut NoopObserver).ok()?;
-        self.plan.push(TimedAction { at, action });
+        self.schedule.push(TimedAction { at, action });
         Some(())
     }
 

@@ -105,12 +105,12 @@ fn build_model<P: Inspect>(
 ) -> Cluster<P, ScriptedClients> {
     // Skip actions that precede `from` or refer to a node or client that does not exist.
     let (nodes, client_count) = (protocol.size(), scenario.clients.count.into());
-    let plan = scenario.plan.iter().filter(|timed_action| {
+    let schedule = scenario.schedule.iter().filter(|timed_action| {
         from.is_none_or(|from| timed_action.at > from)
             && timed_action.action.has_valid_targets(nodes, client_count)
     });
     let remaining = Scenario {
-        plan: plan.copied().collect(),
+        schedule: schedule.copied().collect(),
         ..scenario.clone()
     };
     let clients = ScriptedClients {
@@ -135,7 +135,7 @@ fn build_model<P: Inspect>(
 /// Returns the scenario's admin commands, ignoring any beyond [`MAX_ADMIN_COMMANDS`].
 fn admin_commands(scenario: &Scenario) -> Vec<(NodeId, AdminCommand)> {
     let commands = scenario
-        .plan
+        .schedule
         .iter()
         .filter_map(|timed_action| match timed_action.action {
             Action::Admin { node, command } => Some((node, command)),
@@ -148,7 +148,7 @@ fn admin_commands(scenario: &Scenario) -> Vec<(NodeId, AdminCommand)> {
 /// client writes one value.
 fn scripts(scenario: &Scenario, add_default_writes: bool) -> Vec<Vec<(Command, Option<NodeId>)>> {
     let mut scripts = vec![Vec::new(); scenario.clients.count.into()];
-    for timed_action in &scenario.plan {
+    for timed_action in &scenario.schedule {
         if let Action::Request {
             client,
             node,

@@ -75,7 +75,7 @@ pub fn schedule_trace_with<P: Protocol, T>(
     accept: impl Fn(&Scenario) -> Option<T>,
 ) -> Option<(ScheduledTrace, T)> {
     let prefix = from.map(|from| Scenario {
-        plan: actions_until(scenario, from).copied().collect(),
+        schedule: actions_until(scenario, from).copied().collect(),
         ..scenario.clone()
     });
     let base = prefix.unwrap_or_else(|| Scenario {
@@ -90,7 +90,7 @@ pub fn schedule_trace_with<P: Protocol, T>(
             request_interval: None,
             ..scenario.clients
         },
-        plan: Vec::new(),
+        schedule: Vec::new(),
         ..scenario.clone()
     });
     let lagging = trace.iter().find_map(|step| match step {
@@ -108,7 +108,7 @@ pub fn schedule_trace_with<P: Protocol, T>(
             interval,
             tick: protocol.capabilities().time_unit,
             has_skew: clock_skew.is_some(),
-            plan: base.plan.clone(),
+            schedule: base.schedule.clone(),
             setup_actions: Vec::new(),
             step_times: Vec::new(),
             requests_scheduled: vec![0; clients.scripts.len()],
@@ -122,7 +122,7 @@ pub fn schedule_trace_with<P: Protocol, T>(
         }
         builder.add_trace(clients, trace)?;
         let scenario = Scenario {
-            plan: builder.plan,
+            schedule: builder.schedule,
             ..base.clone()
         };
         let accepted = accept(&scenario)?;
@@ -146,7 +146,7 @@ struct ScheduleBuilder<P: Protocol> {
     tick: Option<Micros>,
     /// One node's clock is skewed.
     has_skew: bool,
-    plan: Vec<TimedAction>,
+    schedule: Vec<TimedAction>,
     setup_actions: Vec<TimedAction>,
     step_times: Vec<Micros>,
     /// The number of requests scheduled so far for each client.
@@ -192,7 +192,7 @@ impl<P: Protocol> ScheduleBuilder<P> {
     fn apply_now(&mut self, action: Action) -> Option<()> {
         let at = self.world.now();
         self.world.apply_action(action, &mut NoopObserver).ok()?;
-        self.plan.push(TimedAction { at, action });
+        self.schedule.push(TimedAction { at, action });
         Some(())
     }
 

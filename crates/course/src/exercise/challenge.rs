@@ -81,9 +81,9 @@ impl Challenge {
     /// every frame.
     pub fn evaluate(&self, run: &Run) -> ChallengeStatus {
         let now = run.position().at;
-        let mut scripted = self.run.plan.clone();
+        let mut scripted = self.run.schedule.clone();
         let mut used = Vec::new();
-        for scheduled in run.scenario().plan {
+        for scheduled in run.scenario().schedule {
             match scripted.iter().position(|scripted| *scripted == scheduled) {
                 Some(index) => drop(scripted.swap_remove(index)),
                 None if scheduled.at <= now => used.extend(category_of(scheduled.action)),

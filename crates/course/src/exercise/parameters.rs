@@ -128,7 +128,7 @@ impl Trial {
                 at: Micros::ZERO,
                 action: Action::Kill(NodeId(node as u8)),
             });
-            scenario.plan.splice(0..0, kills);
+            scenario.schedule.splice(0..0, kills);
             if self.reaches_goal(&scenario) {
                 availability +=
                     probability_exactly_up(nodes, nodes - down, probability(target.node));

@@ -119,11 +119,14 @@ fn status_after(
     challenge: &Challenge,
     actions: &[TimedAction],
 ) -> Result<ChallengeStatus, LocalizedMsg> {
-    let mut plan = challenge.run.plan.clone();
-    plan.extend(actions);
-    plan.sort_by_key(|action| action.at);
+    let mut schedule = challenge.run.schedule.clone();
+    schedule.extend(actions);
+    schedule.sort_by_key(|action| action.at);
     let scenario = challenge.run.clone();
-    let mut run = open(&Scenario { plan, ..scenario })?;
+    let mut run = open(&Scenario {
+        schedule,
+        ..scenario
+    })?;
     let last = actions.last().map_or(challenge.from, |last| last.at);
     let mut status = ChallengeStatus::Unsolved;
     let mut now = last;

@@ -173,9 +173,9 @@ fn no_challenge_is_solved_by_waiting() {
             let mut scenario = task.run.clone();
             let is_request = |timed: &&TimedAction| matches!(timed.action, Action::Request { .. });
             scenario
-                .plan
+                .schedule
                 .extend(task.solution.iter().filter(is_request));
-            scenario.plan.sort_by_key(|timed| timed.at);
+            scenario.schedule.sort_by_key(|timed| timed.at);
             let mut run = open(&scenario).expect("the scenario is valid");
             let mut at = task.from;
             while at < task.from.saturating_add(Micros::from_millis(10_000)) {
@@ -294,7 +294,7 @@ fn minority_is_blocked_in_paxos_and_register() {
         // Drop the write of x that precedes the partition, because single-decree Paxos decides a
         // key only once.
         let split = Micros::from_millis(500);
-        scenario.plan.retain(|timed| timed.at >= split);
+        scenario.schedule.retain(|timed| timed.at >= split);
         let mut run = open(&scenario).expect("the scenario is valid");
         run.advance_to(Micros::from_millis(3_000));
         assert!(

@@ -18,7 +18,7 @@ impl Run {
             return Ok(());
         }
         for index in 1..self.branches.len() {
-            if let Some(fork_points) = self.plan_eviction(index, redo) {
+            if let Some(fork_points) = self.reattach_children(index, redo) {
                 for (child, fork_point) in fork_points {
                     self.branches[child].fork_point = Some(fork_point);
                 }
@@ -34,7 +34,7 @@ impl Run {
 
     /// Returns the fork points that reattach a branch's children to its parent, or `None` if the
     /// branch cannot be evicted.
-    fn plan_eviction(&self, index: usize, redo: RedoPolicy) -> Option<Vec<(usize, ForkPoint)>> {
+    fn reattach_children(&self, index: usize, redo: RedoPolicy) -> Option<Vec<(usize, ForkPoint)>> {
         let branch = &self.branches[index];
         if branch.name.is_some() {
             return None;

@@ -1,4 +1,4 @@
-//! Attaches an externally computed plan, such as a counterexample, to a run as a new branch.
+//! Attaches an externally computed schedule, such as a counterexample, to a run as a new branch.
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
@@ -8,33 +8,37 @@ use quorate_sim::scenario::tree::{ForkCause, MAX_BRANCH_NAME_CHARS};
 use crate::tree::{RedoPolicy, Run};
 
 impl Run {
-    /// Forks a branch named `name` at `from`, replaces its remaining actions with `plan`,
-    /// simulates it to `until`, and leaves the cursor at the fork. The whole plan is one undo step.
+    /// Forks a branch named `name` at `from`, replaces its remaining actions with `schedule`,
+    /// simulates it to `until`, and leaves the cursor at the fork. The whole schedule is one undo
+    /// step.
     ///
     /// # Panics
     ///
-    /// Panics if `plan` is empty, unsorted, or starts before `from`.
+    /// Panics if `schedule` is empty, unsorted, or starts before `from`.
     pub fn graft(
         &mut self,
         (from, until): (Micros, Micros),
-        plan: &[TimedAction],
+        schedule: &[TimedAction],
         name: String,
     ) -> Result<(), LocalizedMsg> {
-        assert!(!plan.is_empty(), "the grafted plan must not be empty");
         assert!(
-            plan.is_sorted_by_key(|entry| entry.at) && plan[0].at >= from,
-            "the grafted plan must be sorted and must not start before the fork"
+            !schedule.is_empty(),
+            "the grafted schedule must not be empty"
+        );
+        assert!(
+            schedule.is_sorted_by_key(|entry| entry.at) && schedule[0].at >= from,
+            "the grafted schedule must be sorted and must not start before the fork"
         );
         self.ensure_branch_capacity(RedoPolicy::Discard)?;
         self.advance_to(from);
         self.seek_to_time(from);
         self.fork(ForkCause::Added);
-        let (start, step) = (self.cursor.plan_index, self.cursor.world.steps());
+        let (start, step) = (self.cursor.next_action_index, self.cursor.world.steps());
         let branch = &mut self.branches[self.current];
         branch.name = Some(name.chars().take(MAX_BRANCH_NAME_CHARS).collect());
-        branch.plan.truncate(start);
-        branch.plan.extend(plan);
-        let grafted = start..branch.plan.len();
+        branch.schedule.truncate(start);
+        branch.schedule.extend(schedule);
+        let grafted = start..branch.schedule.len();
         branch.user_actions.extend(grafted.clone());
         branch.undo_groups.push(grafted);
         self.redo_stack.clear();

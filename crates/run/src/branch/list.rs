@@ -53,11 +53,11 @@ impl Run {
             return Some(msg!("branch.custom_name", name = name.as_str()));
         }
         let fork_point = branch.fork_point?;
-        let plan = match fork_point.cause {
-            ForkCause::Added => &branch.plan,
-            ForkCause::Omitted => &self.branches[fork_point.parent].plan,
+        let schedule = match fork_point.cause {
+            ForkCause::Added => &branch.schedule,
+            ForkCause::Omitted => &self.branches[fork_point.parent].schedule,
         };
-        let entry = plan.get(fork_point.shared_len)?;
+        let entry = schedule.get(fork_point.shared_len)?;
         let label = crate::view_model::timeline::describe_action(&entry.action);
         let label = msg!("branch.name", action = label, time = entry.at);
         Some(match fork_point.cause {

@@ -1,4 +1,4 @@
-//! Branches of a run. Each has a plan, the trace it produced, and snapshots for seeking.
+//! Branches of a run. Each has a schedule, the trace it produced, and snapshots for seeking.
 
 mod delete;
 mod evict;
@@ -36,10 +36,10 @@ pub(crate) struct Branch {
     /// The name given by the user.
     pub name: Option<String>,
     /// All scheduled and user actions, sorted by time.
-    pub plan: Vec<TimedAction>,
-    /// Ascending indices of the user's actions in `plan`.
+    pub schedule: Vec<TimedAction>,
+    /// Ascending indices of the user's actions in `schedule`.
     pub user_actions: Vec<usize>,
-    /// Ranges of `plan` that are undone as a unit.
+    /// Ranges of `schedule` that are undone as a unit.
     pub undo_groups: Vec<Range<usize>>,
     /// Undo or redo left this branch, nothing would be lost with it, and the user has not revisited
     /// it.
@@ -53,7 +53,7 @@ pub(crate) struct Branch {
 }
 
 impl Branch {
-    /// Creates a branch at time zero with the scenario's plan.
+    /// Creates a branch at time zero with the scenario's schedule.
     pub(crate) fn new(protocol: &Rc<AnyProtocol>, scenario: &Scenario) -> Branch {
         let mut trace = Trace::default();
         let properties = protocol.info().properties;
@@ -67,7 +67,7 @@ impl Branch {
         Branch {
             fork_point: None,
             name: None,
-            plan: scenario.plan.clone(),
+            schedule: scenario.schedule.clone(),
             user_actions: Vec::new(),
             undo_groups: Vec::new(),
             evictable: false,
@@ -83,7 +83,7 @@ impl Branch {
         let (steps, shared) = (fork_point.position.step, fork_point.shared_len);
         // The child drops later user actions but keeps those scheduled by the scenario.
         let inherited =
-            (0..self.plan.len()).filter(|i| *i < shared || !self.user_actions.contains(i));
+            (0..self.schedule.len()).filter(|i| *i < shared || !self.user_actions.contains(i));
         let user_actions = self.user_actions.iter().copied();
         let undo_groups = self.undo_groups.iter().cloned();
         let snapshots = self.snapshots.iter();
@@ -92,7 +92,7 @@ impl Branch {
         Branch {
             fork_point: Some(fork_point),
             name: None,
-            plan: inherited.map(|i| self.plan[i]).collect(),
+            schedule: inherited.map(|i| self.schedule[i]).collect(),
             user_actions: user_actions.filter(|i| *i < shared).collect(),
             undo_groups: undo_groups
                 .map(|group| group.start..group.end.min(shared))
@@ -140,7 +140,7 @@ impl Branch {
         }
     }
 
-    /// Returns `true` if plan entry `index` is in the same undo group as the previous entry.
+    /// Returns `true` if scheduled action `index` is in the same undo group as the previous entry.
     pub(crate) fn is_grouped_with_previous(&self, index: usize) -> bool {
         let mut undo_groups = self.undo_groups.iter();
         undo_groups.any(|group| group.contains(&index) && group.start < index)

@@ -18,8 +18,8 @@ impl Run {
         branches.map(|branch| branch.trace.retained_events()).sum()
     }
 
-    /// Discards the oldest events of the longest branches until at most `limit` remain in total. The
-    /// current branch has its own limit and is not trimmed.
+    /// Discards the oldest events of the longest branches until at most `limit` remain in total.
+    /// The current branch has its own limit and is not trimmed.
     pub(crate) fn trim_history(&mut self, limit: usize) {
         loop {
             let excess = self.retained_events().saturating_sub(limit);

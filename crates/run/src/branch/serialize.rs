@@ -1,11 +1,11 @@
 //! Converts a run and its branches to and from the serializable [`BranchTree`].
 //!
-//! Loading replays each branch from time zero. Actions beyond the replay budget stay in the plan
-//! and execute when time advances.
+//! Loading replays each branch from time zero. Actions beyond the replay budget stay in the
+//! schedule and execute when time advances.
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::tree::{BranchAction, BranchPlan, BranchTree, MAX_STEPS};
+use quorate_sim::scenario::tree::{BranchAction, BranchTree, MAX_STEPS, SavedBranch};
 use quorate_sim::scenario::validate::MAX_TIME;
 
 use super::Branch;
@@ -24,15 +24,18 @@ pub struct RestoredRun {
     pub truncated: bool,
 }
 
-/// Validates `tree` and restores its run, replaying at most `max_events` events in total, starting with
-/// the selected branch.
+/// Validates `tree` and restores its run, replaying at most `max_events` events in total, starting
+/// with the selected branch.
 pub fn restore_run(tree: &BranchTree, max_events: u64) -> Result<RestoredRun, LocalizedMsg> {
     tree.validate()?;
     let protocol = build_protocol(&tree.setup)?;
     // User actions belong to the branches, not to the base scenario.
-    let scheduled = tree.branches[0].plan.iter().filter(|entry| !entry.manual);
+    let scheduled = tree.branches[0]
+        .schedule
+        .iter()
+        .filter(|entry| !entry.manual);
     let scenario = Scenario {
-        plan: scheduled.map(|entry| entry.timed_action).collect(),
+        schedule: scheduled.map(|entry| entry.timed_action).collect(),
         ..tree.setup.clone()
     };
     let mut run = Run::new(protocol, scenario);
@@ -53,10 +56,10 @@ impl Run {
     /// Returns the serializable form of the run.
     pub fn to_tree(&self) -> BranchTree {
         let mut setup = self.scenario.clone();
-        setup.plan = Vec::new();
+        setup.schedule = Vec::new();
         BranchTree {
             setup,
-            branches: self.branches.iter().map(Branch::to_branch_plan).collect(),
+            branches: self.branches.iter().map(Branch::to_saved).collect(),
             active: self.current,
         }
     }
@@ -71,10 +74,10 @@ impl Run {
                 let mut branch = Branch::new(&self.protocol, &tree.scenario(branch_index));
                 branch.fork_point = saved.fork;
                 branch.name.clone_from(&saved.name);
-                let numbered = saved.plan.iter().enumerate();
+                let numbered = saved.schedule.iter().enumerate();
                 let user_actions = numbered.filter(|(_, entry)| entry.manual);
                 branch.user_actions = user_actions.map(|(index, _)| index).collect();
-                for (index, entry) in saved.plan.iter().enumerate() {
+                for (index, entry) in saved.schedule.iter().enumerate() {
                     match branch.undo_groups.last_mut() {
                         _ if !entry.grouped_with_previous => {}
                         Some(group) if group.end == index => group.end = index + 1,
@@ -97,7 +100,7 @@ impl Run {
     fn replay(&mut self, end: RunPosition, budget: &mut u64) -> bool {
         // `end` may lie between events with the same timestamp.
         let is_before_end = |run: &Self| {
-            let next = run.cursor.next_at(&run.branch().plan);
+            let next = run.cursor.next_at(&run.branch().schedule);
             let has_more_steps = run.cursor.world.steps() < end.step;
             next.is_some_and(|next| next < end.at || (next == end.at && has_more_steps))
         };
@@ -117,16 +120,16 @@ impl Run {
 impl Branch {
     /// Returns the serializable form of the branch. Its end is never before its fork point, even if
     /// replay stopped earlier.
-    fn to_branch_plan(&self) -> BranchPlan {
+    fn to_saved(&self) -> SavedBranch {
         let forked_at = self
             .fork_point
             .map_or(RunPosition::default(), |fork_point| fork_point.position);
         let end = self.end.position();
-        let numbered = self.plan.iter().enumerate();
-        BranchPlan {
+        let numbered = self.schedule.iter().enumerate();
+        SavedBranch {
             fork: self.fork_point,
             name: self.name.clone(),
-            plan: numbered
+            schedule: numbered
                 .map(|(index, action)| BranchAction {
                     timed_action: *action,
                     manual: self.user_actions.contains(&index),

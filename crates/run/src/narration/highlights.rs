@@ -83,8 +83,8 @@ impl Run {
         highlights
     }
 
-    /// Reports requests that have been pending for at least `STALL_THRESHOLD` when the next fault or repair
-    /// occurs.
+    /// Reports requests that have been pending for at least `STALL_THRESHOLD` when the next fault
+    /// or repair occurs.
     fn stalled_requests(&self) -> Vec<TimedHighlight> {
         let trace = &self.branch().trace;
         let action_times = trace.markers.iter().take(MAX_MARKERS);

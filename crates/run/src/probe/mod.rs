@@ -42,8 +42,8 @@ pub fn diagnose(run: &Run) -> Diagnosis {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ProbeCacheKey {
     pub branch: BranchId,
-    /// The number of plan entries executed.
-    pub plan_index: usize,
+    /// The number of scheduled actions executed.
+    pub next_action_index: usize,
     /// The time of the last fault or repair.
     pub stable_since: Micros,
     /// The oldest pending request.
@@ -73,7 +73,7 @@ impl ProbeCacheKey {
 
     /// Returns `true` if no action or branch switch separates the two keys.
     pub fn has_same_actions(self, other: ProbeCacheKey) -> bool {
-        let actions = |key: ProbeCacheKey| (key.branch, key.plan_index, key.stable_since);
+        let actions = |key: ProbeCacheKey| (key.branch, key.next_action_index, key.stable_since);
         actions(self) == actions(other)
     }
 }
@@ -336,8 +336,8 @@ impl Probe {
         self.run_trial(Trial { client, ..trial })
     }
 
-    /// Like `answers_after`, but also requires a new request to be answered. A new leader may assume that
-    /// all nodes are up and serve only one request.
+    /// Like `answers_after`, but also requires a new request to be answered. A new leader may
+    /// assume that all nodes are up and serve only one request.
     fn recovers_after(&mut self, actions: &[Action]) -> Result<bool, OutOfBudget> {
         let all_nodes = NodeSet::all(self.world.protocol.size());
         Ok(self.answers_after(actions)?

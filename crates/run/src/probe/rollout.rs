@@ -88,7 +88,7 @@ impl Rollout {
         let mut world = initial.clone();
         world.prepare_clients_for_probe();
         for action in &trial.actions {
-            // Inapplicable actions are skipped, as in a plan.
+            // Inapplicable actions are skipped, as in a schedule.
             let _ = world.apply_action(*action, &mut NoopObserver);
         }
         // Timers of nodes that were just killed also indicate the protocol's time scale.

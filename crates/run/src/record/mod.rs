@@ -423,8 +423,8 @@ impl Trace {
         });
     }
 
-    /// Discards up to `max_count` of the oldest events, and the messages they sent. At least one event
-    /// is kept.
+    /// Discards up to `max_count` of the oldest events, and the messages they sent. At least one
+    /// event is kept.
     pub(crate) fn discard_oldest(&mut self, max_count: usize) {
         let count = max_count.min(self.events.len().saturating_sub(1));
         self.events.drain(..count);

@@ -1,4 +1,4 @@
-//! Turns a model checker trace into a timed plan, and replays it to confirm that the simulator
+//! Turns a model checker trace into a timed schedule, and replays it to confirm that the simulator
 //! violates the same property.
 
 use quorate_check::cluster::retime::retime_deliveries;
@@ -39,7 +39,7 @@ pub struct Counterexample {
 /// A timed version of a counterexample, to be played from the search's starting point.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Schedule {
-    pub plan: Vec<TimedAction>,
+    pub actions: Vec<TimedAction>,
     /// The time of each step of the counterexample.
     pub times: Vec<Micros>,
     /// A time by which the property is violated.
@@ -62,8 +62,11 @@ impl Counterexample {
     /// schedule or does not reproduce.
     pub fn replay(&self, scenario: Scenario) -> Option<Symptom> {
         let schedule = self.schedule.as_ref()?;
-        let plan = schedule.plan.clone();
-        let mut run = open(&Scenario { plan, ..scenario }).ok()?;
+        let scenario = Scenario {
+            schedule: schedule.actions.clone(),
+            ..scenario
+        };
+        let mut run = open(&scenario).ok()?;
         run.advance_to(schedule.until);
         let mut properties = run.properties().into_iter();
         let violated = properties.find(|state| state.property.id == self.property)?;
@@ -252,7 +255,7 @@ struct ConfirmedSchedule {
     /// Setup actions that precede the first step.
     setup: Vec<TimedAction>,
     times: Vec<Micros>,
-    plan: Vec<TimedAction>,
+    schedule: Vec<TimedAction>,
     until: Micros,
     hash: u64,
 }
@@ -275,11 +278,11 @@ impl ReplayContext<'_> {
         times.extend(best.times);
         let schedule = Schedule {
             times,
-            plan: best.plan,
+            actions: best.schedule,
             until: best.until,
             hash: best.hash,
         };
-        (!schedule.plan.is_empty()).then_some((notes, schedule))
+        (!schedule.actions.is_empty()).then_some((notes, schedule))
     }
 
     /// Truncates each client's script after its last delivered request. The model may issue all
@@ -315,9 +318,10 @@ impl ReplayContext<'_> {
         clients: &ScriptedClients,
         steps: &[Step<AnyProtocol>],
     ) -> Option<ConfirmedSchedule> {
-        let executed = self.scenario.plan.iter().filter(|p| p.at <= self.from);
+        let executed = self.scenario.schedule.iter().filter(|p| p.at <= self.from);
         let executed_count = executed.count();
-        let last = |scheduled: &Scenario| scheduled.plan.last().map_or(self.from, |last| last.at);
+        let last =
+            |scheduled: &Scenario| scheduled.schedule.last().map_or(self.from, |last| last.at);
         // Forced delivery freezes the network, so missing responses would not show a liveness
         // violation.
         let confirm = |scheduled: &Scenario| {
@@ -346,7 +350,7 @@ impl ReplayContext<'_> {
         Some(ConfirmedSchedule {
             setup: scheduled.setup_actions,
             times: scheduled.step_times,
-            plan: best.plan[executed_count..].to_vec(),
+            schedule: best.schedule[executed_count..].to_vec(),
             until,
             hash,
         })

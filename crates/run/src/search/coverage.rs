@@ -40,8 +40,8 @@ pub struct Coverage {
     pub exhausted_budgets: Vec<BudgetKind>,
     /// Properties of the protocol that the search does not check.
     pub unchecked: Vec<PropertyId>,
-    /// The number of later plan entries ignored, because the search injects faults from its budgets
-    /// instead.
+    /// The number of later scheduled actions ignored, because the search injects faults from its
+    /// budgets instead.
     pub ignored_actions: u32,
     /// Whether a value was decided in any visited state, or `None` if no pass checked that.
     pub decided: Option<bool>,

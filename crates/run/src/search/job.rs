@@ -36,7 +36,7 @@ pub struct SearchJob {
     /// The search starts from the state after all events up to this time.
     pub from: Micros,
     pub budgets: Budgets,
-    /// Requests per client in addition to those in the plan.
+    /// Requests per client in addition to those in the schedule.
     pub extra_requests: u8,
     /// Whether to also check liveness once faults stop.
     pub check_liveness: bool,
@@ -135,15 +135,15 @@ impl SearchJob {
         let protocol = build_protocol(&scenario)?;
         let reads = protocol.info().supports_read;
         let mut value = scenario
-            .plan
+            .schedule
             .iter()
             .filter_map(written_value)
             .max()
             .unwrap_or(0);
-        let split_index = scenario.plan.partition_point(|p| p.at <= self.from);
+        let split_index = scenario.schedule.partition_point(|p| p.at <= self.from);
         // Append in round order. The model checker uses only the order, not the times.
-        let at = scenario.plan.last().map_or(self.from, |last| last.at);
-        let mut future_actions = scenario.plan.split_off(split_index);
+        let at = scenario.schedule.last().map_or(self.from, |last| last.at);
+        let mut future_actions = scenario.schedule.split_off(split_index);
         for round in 0..self.extra_requests {
             for client in (0..scenario.clients.count).map(ClientId) {
                 let key = Key(0);
@@ -164,17 +164,20 @@ impl SearchJob {
                 future_actions.push(TimedAction { at, action });
             }
         }
-        scenario.plan.extend(future_actions);
+        scenario.schedule.extend(future_actions);
         Ok((scenario, protocol))
     }
 }
 
-/// Returns the plan entries scheduled after `from`.
+/// Returns the scheduled actions scheduled after `from`.
 pub(super) fn actions_after(
     scenario: &Scenario,
     from: Micros,
 ) -> impl Iterator<Item = &TimedAction> {
-    scenario.plan.iter().filter(move |entry| entry.at > from)
+    scenario
+        .schedule
+        .iter()
+        .filter(move |entry| entry.at > from)
 }
 
 fn written_value(entry: &TimedAction) -> Option<u32> {
@@ -244,16 +247,16 @@ mod tests {
     #[test]
     fn scenario_too_long_for_a_permalink_is_rejected() {
         let mut scenario = catalog::default_scenario();
-        let mut last = scenario.plan[0];
-        for round in 0..(MAX_ACTIONS - scenario.plan.len()) as u32 {
+        let mut last = scenario.schedule[0];
+        for round in 0..(MAX_ACTIONS - scenario.schedule.len()) as u32 {
             last.at = last.at.saturating_add(Micros::from_millis(100));
             let value = u32::MAX - round;
             if let Action::Request { command, .. } = &mut last.action {
                 *command = Command::Write { key: Key(0), value };
             }
-            scenario.plan.push(last);
+            scenario.schedule.push(last);
         }
-        scenario.plan.sort_by_key(|entry| entry.at);
+        scenario.schedule.sort_by_key(|entry| entry.at);
         scenario
             .validate()
             .expect("the scenario is valid as a file");
@@ -267,7 +270,7 @@ mod tests {
     fn workload_is_padded_to_two_requests() {
         let job = SearchJob::for_scenario(&catalog::default_scenario(), Micros::ZERO)
             .expect("the default scenario is valid");
-        assert_eq!(job.extra_requests, 1, "the plan has one request");
+        assert_eq!(job.extra_requests, 1, "the schedule has one request");
         let late = Micros::from_millis(1_000);
         let job = SearchJob::for_scenario(&catalog::default_scenario(), late)
             .expect("the default scenario is valid");

@@ -1,10 +1,10 @@
 //! Resumable counterexample search, built on the model checker.
 //!
-//! A [`SearchJob`] specifies the starting point in a run, the fault budgets and the resource limits. A
-//! [`CounterexampleSearch`] executes it in time slices as a sequence of `passes`: breadth-first for short traces,
-//! then randomized, and finally fair executions for liveness. Each [`Counterexample`] is minimized,
-//! scheduled and replayed before it is reported. [`Coverage`] describes what was and was not
-//! explored, whatever the outcome.
+//! A [`SearchJob`] specifies the starting point in a run, the fault budgets and the resource
+//! limits. A [`CounterexampleSearch`] executes it in time slices as a sequence of `passes`:
+//! breadth-first for short traces, then randomized, and finally fair executions for liveness. Each
+//! [`Counterexample`] is minimized, scheduled and replayed before it is reported. [`Coverage`]
+//! describes what was and was not explored, whatever the outcome.
 //!
 //! In the browser the search runs in a web worker; see `worker_protocol`.
 

@@ -189,7 +189,7 @@ fn safety_job(scenario: &Scenario, workload: &Workload, budgets: Budgets) -> Sea
 
 fn base_job(scenario: &Scenario, workload: &Workload, budgets: Budgets) -> SearchJob {
     let clients = scenario.clients.count.max(1);
-    let plan = workload
+    let schedule = workload
         .iter()
         .zip(1..)
         .map(|((client, node, command), millis)| TimedAction {
@@ -201,7 +201,7 @@ fn base_job(scenario: &Scenario, workload: &Workload, budgets: Budgets) -> Searc
             },
         });
     let scenario = Scenario {
-        plan: plan.collect(),
+        schedule: schedule.collect(),
         ..scenario.clone()
     };
     SearchJob {

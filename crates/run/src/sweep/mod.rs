@@ -84,7 +84,7 @@ impl Sweep {
                 at: Micros::ZERO,
                 action: Action::Kill(node),
             });
-            scenario.plan.splice(0..0, kills.collect::<Vec<_>>());
+            scenario.schedule.splice(0..0, kills.collect::<Vec<_>>());
         }
         Ok(scenario)
     }

@@ -109,7 +109,7 @@ impl Run {
     /// Returns the node that a client contacts first in the scenario. User actions are ignored so
     /// that the client's position on screen is stable.
     fn default_node(&self, id: ClientId) -> NodeId {
-        let mut entry = self.scenario.plan.iter();
+        let mut entry = self.scenario.schedule.iter();
         let requested_node = entry.find_map(|entry| match entry.action {
             Action::Request { client, node, .. } if client == id => Some(node),
             _ => None,

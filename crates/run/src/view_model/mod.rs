@@ -27,7 +27,7 @@ use serde::{Deserialize, Serialize};
 
 use blocktree::Blocktree;
 
-/// The index of a branch. Branch 0 is the root, which follows the scenario's plan.
+/// The index of a branch. Branch 0 is the root, which follows the scenario's schedule.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct BranchId(pub u32);
 

@@ -27,7 +27,7 @@ fn idle_scenario(protocol: &'static str, mode: &str) -> Scenario {
     if !mode.is_empty() {
         params.insert("mode".into(), ParamValue::Text(mode.into()));
     }
-    scenario.plan = Vec::new();
+    scenario.schedule = Vec::new();
     scenario.clients.request_interval = None;
     scenario
 }

@@ -198,7 +198,7 @@ fn total_message_loss_is_diagnosed_as_blocked() {
 /// Returns an idle cluster that has served one write.
 fn idle_cluster(protocol: &str, mode: &str, nodes: u8) -> Run {
     let mut scenario = Scenario {
-        plan: Vec::new(),
+        schedule: Vec::new(),
         ..catalog::default_for_protocol(protocol)
     };
     let nodes = ParamValue::Number(nodes.into());
@@ -319,7 +319,7 @@ fn leader_is_critical_when_election_quorum_is_larger() {
 /// Returns an idle cluster with the given parameters.
 fn idle_cluster_with(protocol: &str, params: &[(&str, &str)]) -> Run {
     let mut scenario = Scenario {
-        plan: Vec::new(),
+        schedule: Vec::new(),
         ..catalog::default_for_protocol(protocol)
     };
     let params = params.iter();

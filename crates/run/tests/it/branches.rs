@@ -142,12 +142,16 @@ fn link_preserves_branch_names() {
 #[test]
 fn link_restores_grafted_branch() {
     let mut run = branched_run();
-    let plan = [(900, kill(2)), (1_300, kill(3))].map(|(at, action)| TimedAction {
+    let schedule = [(900, kill(2)), (1_300, kill(3))].map(|(at, action)| TimedAction {
         at: millis(at),
         action,
     });
-    run.graft((millis(800), millis(2_500)), &plan, "找到的 one".to_owned())
-        .expect("the branch limit is not reached");
+    run.graft(
+        (millis(800), millis(2_500)),
+        &schedule,
+        "找到的 one".to_owned(),
+    )
+    .expect("the branch limit is not reached");
     run.advance_to(millis(2_500));
     let before = describe_branches(&mut run);
     let mut reopened = reopen_via_link(&run);
@@ -394,7 +398,7 @@ fn deleted_branch_is_restored_unchanged() {
 #[test]
 fn link_preserves_request_target() {
     let mut run = open_scenario(&Scenario {
-        plan: Vec::new(),
+        schedule: Vec::new(),
         ..catalog::default_for_protocol("register")
     });
     run.advance_to(millis(100));

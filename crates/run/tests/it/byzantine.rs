@@ -45,7 +45,7 @@ fn two_client_scenario(
             command,
         },
     };
-    scenario.plan = vec![
+    scenario.schedule = vec![
         request(0, 0, commands[0]),
         request(1, nodes as u8 - 1, commands[1]),
     ];
@@ -56,7 +56,8 @@ const fn write(value: u32) -> Command {
     Command::Write { key: Key(0), value }
 }
 
-/// Searches with up to `byzantine_nodes` Byzantine nodes and one timeout until `property` is violated.
+/// Searches with up to `byzantine_nodes` Byzantine nodes and one timeout until `property` is
+/// violated.
 fn search(
     scenario: &Scenario,
     byzantine_nodes: u8,

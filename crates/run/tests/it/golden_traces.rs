@@ -47,7 +47,7 @@ fn variants() -> Vec<(String, Scenario)> {
         let mut base = catalog::default_for_protocol(protocol);
         // The hashes were recorded with version 1, which has different client timeouts.
         base.version = 1;
-        base.plan.truncate(1);
+        base.schedule.truncate(1);
         base.clients.count = 3;
         base.clients.request_interval = Some(Micros::from_millis(70));
         (base.clients.read_percent, base.clients.keys) = (30, 2);
@@ -89,7 +89,7 @@ fn digest(scenario: &Scenario) -> u64 {
             .cluster_view()
             .nodes
             .len();
-        scenario.plan.extend(random_faults(seed, nodes as u8));
+        scenario.schedule.extend(random_faults(seed, nodes as u8));
         let mut run = open(&scenario).expect("the scenario is valid");
         run.advance_to(Micros::from_millis(6_000));
         digest.rotate_left(9) ^ run.hash()

@@ -32,7 +32,7 @@ fn branched_run() -> Run {
 
 fn manual_flags(tree: &BranchTree) -> Vec<Vec<bool>> {
     let branches = tree.branches.iter();
-    let flags = branches.map(|branch| branch.plan.iter().map(|action| action.manual));
+    let flags = branches.map(|branch| branch.schedule.iter().map(|action| action.manual));
     flags.map(Iterator::collect).collect()
 }
 
@@ -54,7 +54,7 @@ fn run_without_manual_actions_encodes_as_scenario() {
 #[test]
 fn single_branch_link_preserves_manual_flags() {
     let run = run_with_manual_crashes();
-    let scheduled = catalog::default_scenario().plan.len();
+    let scheduled = catalog::default_scenario().schedule.len();
     let expected = vec![[vec![false; scheduled], vec![true, true]].concat()];
     assert_eq!(manual_flags(&run.to_tree()), expected);
     let mut reopened = open_link(&permalink::encode_run(&run.to_tree()));

@@ -110,8 +110,8 @@ fn fork_after(run: &Run, millis: u64, actions: &[Action]) -> Run {
     copy
 }
 
-/// Waits for the response to the client's pending request. Returns `None` on timeout, and `Indeterminate`
-/// if no request is pending.
+/// Waits for the response to the client's pending request. Returns `None` on timeout, and
+/// `Indeterminate` if no request is pending.
 fn await_response(run: &mut Run, client: u8) -> Option<Response> {
     let history = run.history(usize::MAX);
     let mut client_ops = history.iter().filter(|op| op.client.0 == client);
@@ -223,7 +223,7 @@ type Setup = (&'static str, &'static [(&'static str, &'static str)]);
 
 fn scenario((protocol, params): Setup, nodes: u8, seed: u64) -> Scenario {
     let mut scenario = Scenario {
-        plan: Vec::new(),
+        schedule: Vec::new(),
         seed,
         ..catalog::default_for_protocol(protocol)
     };
@@ -261,7 +261,7 @@ fn assert_accurate(name: &str, seeds: u64, scenario: impl Fn(u64, &mut SplitMix6
             kinds.push(kind);
             if !is_correct {
                 let text = render(&diagnosis.to_message(), Lang::En);
-                let (at, schedule) = (run.position().at, run.scenario().plan);
+                let (at, schedule) = (run.position().at, run.scenario().schedule);
                 let params = &scenario.params;
                 let description = format!("{params:?}\n  {schedule:?}");
                 wrong.push(format!(

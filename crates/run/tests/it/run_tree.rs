@@ -297,7 +297,7 @@ fn acting_between_simultaneous_actions_drops_later_ones() {
         down.map(|node| node.id.0).collect::<Vec<_>>()
     };
     assert_eq!(down(&run), [1, 3]);
-    let schedule = run.scenario().plan;
+    let schedule = run.scenario().schedule;
     let killed = schedule
         .iter()
         .map(|timed| timed.action)

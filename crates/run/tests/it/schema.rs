@@ -166,7 +166,7 @@ fn times_may_have_units() {
     validate(&file).expect("the file matches the schema");
     let parsed = parse::scenario_file(file.to_string().as_bytes()).expect("the file parses");
     assert_eq!(
-        (parsed.clients.timeout.0, parsed.plan[0].at.0),
+        (parsed.clients.timeout.0, parsed.schedule[0].at.0),
         (1_250_000, 620_000)
     );
 }

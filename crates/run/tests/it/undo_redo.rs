@@ -65,7 +65,7 @@ fn link_preserves_action_groups() {
     assert!(reopened.undo().is_err());
     // Grouping costs two bytes per group and one per branch.
     let mut ungrouped = run.to_tree();
-    for action in &mut ungrouped.branches[0].plan {
+    for action in &mut ungrouped.branches[0].schedule {
         action.grouped_with_previous = false;
     }
     assert!(link.len() <= permalink::encode_run(&ungrouped).len() + 9);
@@ -103,11 +103,11 @@ fn no_op_actions_are_rejected() {
     let mut run = default_run();
     run.advance_to(millis(900));
     let assert_rejected = |run: &mut Run, action, key| {
-        let (before, schedule) = (checkpoint(run), run.scenario().plan);
+        let (before, schedule) = (checkpoint(run), run.scenario().schedule);
         let error = run.act(action).expect_err("the action is a no-op");
         assert_eq!(error.key, key);
         assert_eq!(checkpoint(run), before);
-        assert_eq!(run.scenario().plan, schedule);
+        assert_eq!(run.scenario().schedule, schedule);
         assert_eq!(run.branch_summaries().len(), 1, "no branch was created");
     };
     assert_rejected(&mut run, Action::HealAll, key!("rejected.healthy"));
@@ -200,7 +200,7 @@ fn named_or_revisited_branches_are_not_evicted() {
     run.switch_branch(BranchId(3));
     let schedules = |run: &Run| {
         let branches = run.to_tree().branches.into_iter();
-        branches.map(|branch| branch.plan).collect::<Vec<_>>()
+        branches.map(|branch| branch.schedule).collect::<Vec<_>>()
     };
     let [first, second] = [1, 2].map(|index| schedules(&run)[index].clone());
     for round in 0..40 {
@@ -302,14 +302,14 @@ fn restored_branch_is_not_evicted() {
     run.delete_branch(BranchId(1))
         .expect("the branch is a leaf");
     assert!(run.restore_branch());
-    let schedule = run.to_tree().branches[1].plan.clone();
+    let schedule = run.to_tree().branches[1].schedule.clone();
     for _ in 0..MAX_BRANCHES {
         run.switch_branch(BranchId(0));
         run.seek_to_time(millis(310));
         let _ = run.act(kill(1));
     }
     assert_eq!(run.branch_summaries().len(), MAX_BRANCHES);
-    assert_eq!(run.to_tree().branches[1].plan, schedule);
+    assert_eq!(run.to_tree().branches[1].schedule, schedule);
 }
 
 /// Among events with the same timestamp, the view at one must not include the effects of the next.

@@ -19,7 +19,7 @@ type ThresholdCase<'a> = (&'a str, &'a [(&'a str, ParamValue)], u8);
 
 fn one_write_scenario(mode: &str, nodes: u32) -> Scenario {
     Scenario {
-        plan: vec![catalog::write_at(100, 7)],
+        schedule: vec![catalog::write_at(100, 7)],
         ..catalog::vote(mode, nodes)
     }
 }

@@ -83,7 +83,7 @@ impl Comparison {
     /// Encodes the second run's setup for a link. Links cannot express a comparison of branches.
     pub(crate) fn encode(&self) -> Option<String> {
         Some(permalink::encode(&Scenario {
-            plan: Vec::new(),
+            schedule: Vec::new(),
             ..(*self.setup()?).clone()
         }))
     }

@@ -210,7 +210,7 @@ impl ActiveRun {
 
     /// Returns `true` if the user has added or removed actions.
     pub fn is_modified(&self) -> bool {
-        self.run.plan().len() != self.base.plan.len()
+        self.run.schedule().len() != self.base.schedule.len()
     }
 
     /// Returns one more than the largest value any client has tried to write.
@@ -220,8 +220,8 @@ impl ActiveRun {
             .history
             .iter()
             .map(|operation| operation.command);
-        let plan = self.run.plan().iter();
-        let planned = plan.filter_map(|planned| match planned.action {
+        let schedule = self.run.schedule().iter();
+        let planned = schedule.filter_map(|planned| match planned.action {
             Action::Request { command, .. } => Some(command),
             _ => None,
         });

@@ -163,10 +163,10 @@ impl<'a> LessonState<'a> {
     /// Returns the step's scenario if `scenario` differs from it only in its actions, else `scenario`.
     pub(crate) fn base_of(self, scenario: &Scenario) -> Rc<Scenario> {
         let original = self.step().map(|step| &step.run).filter(|original| {
-            let plan = original.plan.clone();
+            let schedule = original.schedule.clone();
             **original
                 == Scenario {
-                    plan,
+                    schedule,
                     ..scenario.clone()
                 }
         });

@@ -81,7 +81,7 @@ fn question_step(
     run.clients.count = requests.len() as u8;
     run.clients.timeout = Micros::from_millis(9_000);
     run.network.delay = Delay::Fixed(Micros::from_millis(40));
-    run.plan = faults.chain(requests).collect();
+    run.schedule = faults.chain(requests).collect();
     let to_option = |(text, correct): &(LocalizedMsg, bool)| QuizOption {
         text: localize(text),
         correct: *correct,

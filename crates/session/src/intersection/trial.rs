@@ -128,7 +128,7 @@ fn scenario(step: TutorialStep, quorum: NodeSet) -> Scenario {
         TutorialStep::Read => read,
         _ => write(OTHER_VALUE),
     };
-    let mut plan = vec![
+    let mut schedule = vec![
         (QUORUM_WRITE_TIME, Action::Partition(write_quorum())),
         (
             QUORUM_WRITE_TIME,
@@ -139,7 +139,7 @@ fn scenario(step: TutorialStep, quorum: NodeSet) -> Scenario {
         (REQUEST_TIME, request(1, coordinator, final_command)),
     ];
     if step == TutorialStep::Read {
-        plan.insert(
+        schedule.insert(
             0,
             (
                 INITIAL_WRITE_TIME,
@@ -162,7 +162,7 @@ fn scenario(step: TutorialStep, quorum: NodeSet) -> Scenario {
             timeout: Micros::from_millis(9_000),
             ..ClientSettings::default()
         },
-        plan: plan
+        schedule: schedule
             .into_iter()
             .map(|(at, action)| TimedAction { at, action })
             .collect(),

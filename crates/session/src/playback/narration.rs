@@ -192,7 +192,10 @@ impl<'a> Narration<'a> {
 
     fn generated(self) -> Rc<[Caption]> {
         let active = self.lesson.active();
-        let key = (active.run().current_branch_id(), active.run().plan().len());
+        let key = (
+            active.run().current_branch_id(),
+            active.run().schedule().len(),
+        );
         active
             .caption_cache
             .get_or_insert_with(key, || self.generate())
@@ -204,7 +207,10 @@ impl<'a> Narration<'a> {
         let expect = active.file().and_then(|file| file.expect.as_ref());
         let until = expect.map(|expect| expect.until);
         let until = until.or_else(|| self.presets.find_by_scenario(&active.base)?.narration_end);
-        let last_action = scenario.plan.last().map_or(Micros::ZERO, |last| last.at);
+        let last_action = scenario
+            .schedule
+            .last()
+            .map_or(Micros::ZERO, |last| last.at);
         let until = if active.is_modified() {
             until
                 .unwrap_or_default()

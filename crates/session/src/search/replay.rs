@@ -46,7 +46,7 @@ impl CounterexampleReplay {
         let branch_name = render(&msg!("search.branch", property = property), lang);
         run.graft(
             (target.job.from, schedule.until),
-            &schedule.plan,
+            &schedule.actions,
             branch_name,
         )?;
         Ok(CounterexampleReplay::from_branch(

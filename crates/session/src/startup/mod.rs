@@ -129,7 +129,7 @@ pub(crate) fn open_link(
         run.seek_or_simulate_position(cursor);
     }
     let modified = !tree.is_plain();
-    tree.branches[0].plan.retain(|action| !action.manual);
+    tree.branches[0].schedule.retain(|action| !action.manual);
     let base = tree.scenario(0);
     let (question, source_file) = match &fragment.narration {
         Some(narration) => {

@@ -15,7 +15,7 @@ use crate::action::{Action, TimedAction};
 /// Returns the scenario shown at startup: five nodes, one client and one write.
 pub fn default_scenario() -> Scenario {
     Scenario {
-        plan: vec![write_at(60, 7)],
+        schedule: vec![write_at(60, 7)],
         ..vote("coordinator", 5)
     }
 }
@@ -34,7 +34,7 @@ pub fn vote(mode: &str, nodes: u32) -> Scenario {
         seed: 7,
         network: NetworkSettings::default(),
         clients: ClientSettings::default(),
-        plan: Vec::new(),
+        schedule: Vec::new(),
     }
 }
 
@@ -69,7 +69,7 @@ fn default_scripted_scenario() -> Scenario {
             count: 2,
             ..ClientSettings::default()
         },
-        plan: vec![write_at(60, 7), read],
+        schedule: vec![write_at(60, 7), read],
         ..default_scenario()
     }
 }
@@ -82,12 +82,12 @@ pub fn default_presets(protocol: &'static str) -> Vec<(&'static str, [TextKey; 2
         return vec![(protocol, text_keys, default_for_protocol(protocol))];
     }
     let vote = |mode, text_keys| {
-        let plan = default_scenario().plan;
+        let schedule = default_scenario().schedule;
         (
             mode,
             text_keys,
             Scenario {
-                plan,
+                schedule,
                 ..vote(mode, 5)
             },
         )

@@ -74,10 +74,11 @@ pub struct ScenarioFile {
     pub network: NetworkSettings,
     #[serde(default)]
     pub clients: ClientSettings,
-    /// The actions to apply to the cluster, sorted by time.
+    /// The schedule: the actions to apply to the cluster, sorted by time.
     #[serde(default)]
     #[cfg_attr(feature = "schema", schemars(length(max = super::validate::MAX_ACTIONS)))]
-    pub plan: Vec<TimedAction>,
+    #[serde(rename = "plan")]
+    pub schedule: Vec<TimedAction>,
     /// The id of a built-in scenario to show side by side. Its setup runs this file's actions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(alias = "beside")]
@@ -205,7 +206,7 @@ impl ScenarioFile {
             seed: scenario.seed,
             network: scenario.network,
             clients: scenario.clients,
-            plan: scenario.plan,
+            schedule: scenario.schedule,
             compare_with: None,
             captions: Vec::new(),
             question: None,
@@ -222,7 +223,7 @@ impl ScenarioFile {
             seed: self.seed,
             network: self.network,
             clients: self.clients,
-            plan: self.plan.clone(),
+            schedule: self.schedule.clone(),
         }
     }
 

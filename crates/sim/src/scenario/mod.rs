@@ -53,9 +53,10 @@ pub struct Scenario {
     pub network: NetworkSettings,
     #[serde(default)]
     pub clients: ClientSettings,
-    /// The scheduled actions, sorted by time.
+    /// The actions to apply, sorted by time. The field is called `plan` in files.
     #[serde(default)]
-    pub plan: Vec<TimedAction>,
+    #[serde(rename = "plan")]
+    pub schedule: Vec<TimedAction>,
 }
 
 impl Serialize for Scenario {
@@ -95,15 +96,15 @@ impl Scenario {
     pub fn is_same_until(&self, time: Micros, other: &Scenario) -> bool {
         let prefix_len = |scenario: &Scenario| {
             scenario
-                .plan
+                .schedule
                 .partition_point(|timed_action| timed_action.at <= time)
         };
-        let without_plan = |scenario: &Scenario| Scenario {
-            plan: Vec::new(),
+        let without_schedule = |scenario: &Scenario| Scenario {
+            schedule: Vec::new(),
             ..scenario.clone()
         };
-        self.plan[..prefix_len(self)] == other.plan[..prefix_len(other)]
-            && without_plan(self) == without_plan(other)
+        self.schedule[..prefix_len(self)] == other.schedule[..prefix_len(other)]
+            && without_schedule(self) == without_schedule(other)
     }
 }
 

@@ -32,19 +32,19 @@ pub struct BranchTree {
     /// The settings shared by all branches. Its action list is empty.
     pub setup: Scenario,
     /// The trunk comes first, and parents precede their children.
-    pub branches: Vec<BranchPlan>,
+    pub branches: Vec<SavedBranch>,
     /// The index of the active branch.
     pub active: usize,
 }
 
 #[derive(Clone, PartialEq, Debug)]
-pub struct BranchPlan {
+pub struct SavedBranch {
     /// `None` only for the trunk.
     pub fork: Option<ForkPoint>,
     /// The name that the user gave the branch.
     pub name: Option<String>,
     /// All scheduled and manual actions, sorted by time.
-    pub plan: Vec<BranchAction>,
+    pub schedule: Vec<BranchAction>,
     /// How far the branch has been simulated.
     pub end: RunPosition,
 }
@@ -84,11 +84,11 @@ impl BranchTree {
     /// Creates a tree whose only branch is the scenario.
     pub fn from_scenario(scenario: Scenario) -> BranchTree {
         let mut setup = scenario;
-        let plan = std::mem::take(&mut setup.plan).into_iter();
-        let trunk = BranchPlan {
+        let schedule = std::mem::take(&mut setup.schedule).into_iter();
+        let trunk = SavedBranch {
             fork: None,
             name: None,
-            plan: plan
+            schedule: schedule
                 .map(|timed_action| BranchAction {
                     timed_action,
                     manual: false,
@@ -106,7 +106,7 @@ impl BranchTree {
 
     /// Returns a tree that contains only the active branch.
     pub fn active_branch_only(&self) -> BranchTree {
-        let trunk = BranchPlan {
+        let trunk = SavedBranch {
             fork: None,
             ..self.branches[self.active].clone()
         };
@@ -123,14 +123,14 @@ impl BranchTree {
         let [trunk] = &self.branches[..] else {
             return false;
         };
-        trunk.name.is_none() && !trunk.plan.iter().any(|entry| entry.manual)
+        trunk.name.is_none() && !trunk.schedule.iter().any(|entry| entry.manual)
     }
 
     /// Returns the scenario that replays a branch.
     pub fn scenario(&self, branch: usize) -> Scenario {
-        let plan = self.branches[branch].plan.iter();
+        let schedule = self.branches[branch].schedule.iter();
         Scenario {
-            plan: plan.map(|entry| entry.timed_action).collect(),
+            schedule: schedule.map(|entry| entry.timed_action).collect(),
             ..self.setup.clone()
         }
     }
@@ -139,11 +139,11 @@ impl BranchTree {
     pub(crate) fn forking_action(
         &self,
         fork: &ForkPoint,
-        plan: &[BranchAction],
+        schedule: &[BranchAction],
     ) -> Option<TimedAction> {
         let actions = match fork.cause {
-            ForkCause::Added => plan,
-            ForkCause::Omitted => &self.branches[fork.parent].plan,
+            ForkCause::Added => schedule,
+            ForkCause::Omitted => &self.branches[fork.parent].schedule,
         };
         actions.get(fork.shared_len).map(|entry| entry.timed_action)
     }
@@ -160,11 +160,13 @@ impl BranchTree {
             msg!("field.range", min = 0u32, max = last)
         })?;
         for (index, branch) in self.branches.iter().enumerate() {
-            ensure_field("/branches/plan", branch.plan.len() <= MAX_ACTIONS, || {
-                msg!("error.too_many", max = MAX_ACTIONS as u32)
-            })?;
+            ensure_field(
+                "/branches/plan",
+                branch.schedule.len() <= MAX_ACTIONS,
+                || msg!("error.too_many", max = MAX_ACTIONS as u32),
+            )?;
             let mut last = false;
-            for entry in &branch.plan {
+            for entry in &branch.schedule {
                 let last = std::mem::replace(&mut last, entry.manual);
                 let is_valid = !entry.grouped_with_previous || (last && entry.manual);
                 ensure_field("/branches/plan", is_valid, invalid_link_error)?;
@@ -185,12 +187,12 @@ impl BranchTree {
     fn validate_fork(&self, index: usize, fork: &ForkPoint) -> Result<(), LocalizedMsg> {
         ensure_field("/branches/parent", fork.parent < index, invalid_link_error)?;
         validate_position("/branches/moment", fork.position)?;
-        let plan = &self.branches[index].plan;
-        let parent = &self.branches[fork.parent].plan;
-        let start = plan.get(..fork.shared_len);
+        let schedule = &self.branches[index].schedule;
+        let parent = &self.branches[fork.parent].schedule;
+        let start = schedule.get(..fork.shared_len);
         let same = start.is_some() && start == parent.get(..fork.shared_len);
         ensure_field("/branches/shared", same, invalid_link_error)?;
-        let maker = self.forking_action(fork, plan);
+        let maker = self.forking_action(fork, schedule);
         let after = maker.is_some_and(|entry| entry.at >= fork.position.at);
         ensure_field("/branches/made", after, invalid_link_error)?;
         let (end, forked_at) = (self.branches[index].end, fork.position);

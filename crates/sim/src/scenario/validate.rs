@@ -65,15 +65,16 @@ impl Scenario {
         let keys = self.clients.keys.into();
         ensure_in_range("/clients/keys", keys, 1, Key::COUNT.into())?;
         self.validate_delay()?;
-        ensure_field("/plan", self.plan.len() <= MAX_ACTIONS, || {
+        ensure_field("/plan", self.schedule.len() <= MAX_ACTIONS, || {
             msg!("error.too_many", max = MAX_ACTIONS as u32)
         })?;
         ensure_field(
             "/plan",
-            self.plan.is_sorted_by_key(|timed_action| timed_action.at),
+            self.schedule
+                .is_sorted_by_key(|timed_action| timed_action.at),
             || msg!("error.not_sorted"),
         )?;
-        self.plan.iter().try_for_each(validate_timed_action)
+        self.schedule.iter().try_for_each(validate_timed_action)
     }
 
     /// Bounds the protocol, parameter and rule ids, since error messages quote unknown ones.
@@ -249,7 +250,7 @@ mod tests {
             action: Action::HealAll,
         };
         assert_eq!(
-            rejected_path(|s| s.plan.push(late)),
+            rejected_path(|s| s.schedule.push(late)),
             "Verbatim(\"/plan/at\")"
         );
         let long = "x".repeat(61);

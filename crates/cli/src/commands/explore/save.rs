@@ -60,7 +60,10 @@ pub fn save_counterexample(
 
 /// Simulates a scenario. If it violates `property`, returns it as a file that expects the violation.
 fn confirm_violation(scenario: &Scenario, property: PropertyId) -> Option<ScenarioFile> {
-    let last_action = scenario.plan.last().map_or(Micros::ZERO, |last| last.at);
+    let last_action = scenario
+        .schedule
+        .last()
+        .map_or(Micros::ZERO, |last| last.at);
     let until = last_action.saturating_add(TRAILING_TIME);
     let mut run = open(scenario).ok()?;
     run.advance_to(until);

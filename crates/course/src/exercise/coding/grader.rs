@@ -318,8 +318,8 @@ fn find_counterexample(
 
 impl SearchSpec {
     fn job(&self, mut scenario: Scenario) -> SearchJob {
-        if let Some(plan) = &self.plan {
-            scenario.plan.clone_from(plan);
+        if let Some(schedule) = &self.schedule {
+            scenario.schedule.clone_from(schedule);
         }
         // Unknown names are reported when the task is validated.
         let properties: Vec<PropertyId> = self

@@ -106,7 +106,8 @@ pub struct SearchSpec {
     pub strategy: PassStrategy,
     /// Client requests that replace the scenario's schedule.
     #[serde(default)]
-    pub plan: Option<Vec<TimedAction>>,
+    #[serde(rename = "plan")]
+    pub schedule: Option<Vec<TimedAction>>,
 }
 
 /// Deserializes a program from a list of lines.

@@ -91,8 +91,8 @@ fn defects() -> Vec<Defect> {
         raft("early_membership_change", &[4], early_membership_change, 300, &[2, 13, 16]),
         raft("ignore_clock_drift", &[3], slow_leader_clock, 300, &[53]),
 
-        // The rules of PBFT and Bracha's broadcast, and `rejoin_at_high_watermark`, take a coordinated
-        // attack. The model checker finds those in `known_bugs`.
+        // The rules of PBFT and Bracha's broadcast, and `rejoin_at_high_watermark`, take a
+        // coordinated attack. The model checker finds those in `known_bugs`.
         variants("kafka_isr", "unclean_election", &[0]),
         variants("kafka_isr", "truncate_to_high_watermark", &[16]),
         variants("primary_backup", "vote_twice", &[11, 50]),

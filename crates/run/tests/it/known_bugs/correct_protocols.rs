@@ -111,16 +111,16 @@ fn finality() {
     // nodes never see that block and can adopt the minority's longer fork.
     let mut justified = CheckCase::from_catalog("ethereum-partition", 3_510);
     let at = Micros::from_millis(3_390);
-    let plan = &mut justified.scenario.plan;
-    plan.push(TimedAction {
+    let schedule = &mut justified.scenario.schedule;
+    schedule.push(TimedAction {
         at,
         action: Action::HealAll,
     });
-    plan.push(TimedAction {
+    schedule.push(TimedAction {
         at,
         action: Action::Partition([NodeId(1)].into_iter().collect()),
     });
-    plan.sort_by_key(|entry| entry.at);
+    schedule.sort_by_key(|entry| entry.at);
     justified
         .properties(SAFETY_PROPERTIES)
         .budget(BudgetKind::Timeout, 2)

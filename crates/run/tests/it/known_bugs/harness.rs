@@ -44,7 +44,7 @@ pub struct CheckResult {
 /// Returns a case with no requests, no disabled rules and empty fault budgets.
 pub fn small_cluster(protocol: &str, nodes: u32, params: &[(&str, &str)]) -> CheckCase {
     let mut scenario = catalog::default_for_protocol(protocol);
-    scenario.plan.clear();
+    scenario.schedule.clear();
     scenario
         .params
         .insert("nodes".to_owned(), ParamValue::Number(nodes));
@@ -108,7 +108,7 @@ impl CheckCase {
     fn request(mut self, client: u8, node: u8, command: Command) -> CheckCase {
         let clients = &mut self.scenario.clients.count;
         *clients = (*clients).max(client + 1);
-        self.scenario.plan.push(TimedAction {
+        self.scenario.schedule.push(TimedAction {
             at: Micros::from_millis(100),
             action: Action::Request {
                 client: ClientId(client),
@@ -197,7 +197,7 @@ impl CheckCase {
             .map(|transition| model.step(transition))
             .collect();
         let find_violation = |timed: &Scenario| {
-            let last = timed.plan.last().map_or(Micros::ZERO, |last| last.at);
+            let last = timed.schedule.last().map_or(Micros::ZERO, |last| last.at);
             let mut run = open(timed).expect("the schedule is valid");
             run.advance_to(last.saturating_add(Micros(1)));
             let mut states = run.properties().into_iter();
@@ -231,8 +231,8 @@ impl CheckCase {
         correct.assert_holds(steps as u32 + 2);
     }
 
-    /// Like [`Self::assert_counterexample`] for a liveness property, but without the replay. Returns the period
-    /// of the livelock, if the execution cycles.
+    /// Like [`Self::assert_counterexample`] for a liveness property, but without the replay.
+    /// Returns the period of the livelock, if the execution cycles.
     pub fn assert_liveness_violation(
         &self,
         property: &str,

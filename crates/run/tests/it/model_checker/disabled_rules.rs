@@ -17,7 +17,7 @@ pub fn vote_scenario(mode: &str, nodes: u32, clients: u8, disabled_rules: &[&str
     let mut scenario = catalog::vote(mode, nodes);
     scenario.disabled_rules = disabled_rules.iter().map(|&rule| rule.to_owned()).collect();
     scenario.clients.count = clients;
-    scenario.plan = (0..clients)
+    scenario.schedule = (0..clients)
         .map(|client| TimedAction {
             at: Micros::from_millis(10),
             action: Action::Request {

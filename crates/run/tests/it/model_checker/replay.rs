@@ -47,7 +47,7 @@ fn replay_violates(
         .collect();
     let timed = schedule_trace(model.protocol(), model.clients(), scenario, &steps);
     let timed = timed.expect("the trace can be scheduled");
-    let last = timed.plan.last().expect("the schedule is not empty").at;
+    let last = timed.schedule.last().expect("the schedule is not empty").at;
     let mut run = open(&timed).expect("the schedule is valid");
     run.advance_to(last.saturating_add(Micros(1)));
     let mut states = run.properties().into_iter();
@@ -103,7 +103,7 @@ fn step_times_match_schedule_with_and_without_skew() {
         .map(|transition| model.step(transition))
         .collect();
     let skewed = |timed: &Scenario| {
-        let mut actions = timed.plan.iter().map(|scheduled| scheduled.action);
+        let mut actions = timed.schedule.iter().map(|scheduled| scheduled.action);
         actions.any(|action| matches!(action, Action::Skew { .. }))
     };
     for wants_skew in [false, true] {
@@ -122,7 +122,7 @@ fn step_times_match_schedule_with_and_without_skew() {
         assert_eq!(setup.len(), 2 + usize::from(wants_skew), "{setup:?}");
         assert_eq!(timed.step_times.len(), steps.len());
         for (step, at) in steps.iter().zip(&timed.step_times) {
-            let schedule = timed.scenario.plan.iter();
+            let schedule = timed.scenario.schedule.iter();
             let actions_at_step = schedule.filter(|scheduled| scheduled.at == *at);
             let actions_at_step: Vec<_> =
                 actions_at_step.map(|scheduled| scheduled.action).collect();

@@ -30,7 +30,7 @@ fn two_writers(protocol: &str, nodes: u32, params: &[(&str, &str)], rules: &[&st
     }
     scenario.disabled_rules = rules.iter().map(|rule| (*rule).to_owned()).collect();
     scenario.clients.count = 2;
-    scenario.plan = vec![write_request(0, 0, 4), write_request(1, nodes as u8 - 1, 9)];
+    scenario.schedule = vec![write_request(0, 0, 4), write_request(1, nodes as u8 - 1, 9)];
     scenario
 }
 
@@ -77,7 +77,7 @@ fn assert_replays(scenario: &Scenario, from: Micros, counterexample: &Counterexa
     assert!(schedule.times.is_sorted());
     let mut run = open(scenario).expect("the scenario is valid");
     run.advance_to(from.saturating_add(millis(40)));
-    run.graft((from, schedule.until), &schedule.plan, branch_name())
+    run.graft((from, schedule.until), &schedule.actions, branch_name())
         .expect("the branch limit is not reached");
     assert_eq!(
         run.position().at,
@@ -101,7 +101,7 @@ fn assert_replays(scenario: &Scenario, from: Micros, counterexample: &Counterexa
     );
     assert_eq!(run.current_branch_id(), BranchId(0));
     assert!(!is_violated(&run, counterexample.property));
-    assert_eq!(run.scenario().plan, scenario.plan);
+    assert_eq!(run.scenario().schedule, scenario.schedule);
 }
 
 fn is_violated(run: &Run, property: PropertyId) -> bool {
@@ -220,18 +220,18 @@ fn counterexample_replays_with_natural_delivery() {
         let schedule = counterexample
             .schedule
             .expect("the counterexample has a schedule");
-        let actions = schedule.plan.iter();
+        let actions = schedule.actions.iter();
         let distortions = actions
             .filter(|step| matches!(step.action, Action::Degrade { .. } | Action::Skew { .. }));
-        assert_eq!(distortions.count(), 0, "{:?}", schedule.plan);
-        let actions = schedule.plan.iter();
+        assert_eq!(distortions.count(), 0, "{:?}", schedule.actions);
+        let actions = schedule.actions.iter();
         let forced_deliveries = actions.filter(|step| matches!(step.action, Action::DeliverNow(_)));
         let deliveries = counterexample.steps.iter();
         let deliveries = deliveries.filter(|step| matches!(step, TraceStep::Delivered(..)));
         assert!(
             forced_deliveries.count() < deliveries.count(),
             "{:?}",
-            schedule.plan
+            schedule.actions
         );
         assert!(schedule.times.is_sorted_by(|a, b| a < b));
     }
@@ -240,8 +240,8 @@ fn counterexample_replays_with_natural_delivery() {
 #[test]
 fn coverage_reports_whether_search_was_exhaustive() {
     let mut scenario = two_writers("vote", 3, &[], &[]);
-    scenario.plan.truncate(1);
-    scenario.plan.push(TimedAction {
+    scenario.schedule.truncate(1);
+    scenario.schedule.push(TimedAction {
         at: millis(900),
         action: Action::Kill(NodeId(1)),
     });
@@ -286,10 +286,10 @@ fn twins_of_crashed_or_paused_node_take_no_steps() {
     let node = NodeId(1);
     let state_count = |actions: &[Action], budgets: Budgets| {
         let mut scenario = two_writers("vote", 3, &[], &[]);
-        scenario.plan.truncate(1);
+        scenario.schedule.truncate(1);
         let at = millis(100);
         let faults = actions.iter().map(|&action| TimedAction { at, action });
-        scenario.plan.splice(0..0, faults);
+        scenario.schedule.splice(0..0, faults);
         let (_, coverage) = run_search(&SearchJob {
             budgets,
             extra_requests: 0,
@@ -400,13 +400,13 @@ fn acting_on_grafted_branch_drops_its_later_actions() {
         .expect("the counterexample has a schedule");
     let mut run = open(&scenario).expect("the scenario is valid");
     let interval = (Micros::ZERO, schedule.until);
-    run.graft(interval, &schedule.plan, branch_name())
+    run.graft(interval, &schedule.actions, branch_name())
         .expect("the branch limit is not reached");
-    let full_length = run.scenario().plan.len();
+    let full_length = run.scenario().schedule.len();
     run.seek_to_time(schedule.times[2]);
     run.act(Action::Kill(NodeId(0))).expect("the node is up");
     assert_eq!(run.branch_summaries().len(), 3);
-    let actions = run.scenario().plan;
+    let actions = run.scenario().schedule;
     assert!(actions.len() < full_length, "{actions:?}");
     assert_eq!(
         actions.last().map(|last| last.action),

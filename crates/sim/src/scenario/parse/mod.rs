@@ -29,7 +29,7 @@ pub const MAX_FILE_BYTES: usize = 4 << 20;
 pub fn scenario_file(bytes: &[u8]) -> Result<ScenarioFile, LocalizedMsg> {
     let file: ScenarioFile = deserialize(bytes)?;
     file.validate()?;
-    for (index, timed_action) in file.plan.iter().enumerate() {
+    for (index, timed_action) in file.schedule.iter().enumerate() {
         validate_timed_action(timed_action).map_err(|error| with_action_index(error, index))?;
     }
     file.scenario().validate()?;

@@ -14,7 +14,7 @@ use super::{
 use crate::action::{Action, TimedAction};
 use crate::scenario::Scenario;
 use crate::scenario::tree::{
-    BranchAction, BranchPlan, BranchTree, ForkCause, ForkPoint, MAX_BRANCHES, RunPosition,
+    BranchAction, BranchTree, ForkCause, ForkPoint, MAX_BRANCHES, RunPosition, SavedBranch,
 };
 use crate::scenario::validate::MAX_ACTIONS;
 
@@ -46,7 +46,7 @@ struct PackedBranch {
     fork_lead_time: u64,
     cause: PackedForkCause,
     name: Option<String>,
-    changes: Vec<PlanEdit>,
+    changes: Vec<ScheduleEdit>,
     /// The end of the branch, relative to the fork.
     end: PackedOffset,
 }
@@ -60,7 +60,7 @@ enum PackedForkCause {
 /// An edit to the parent's actions after the shared prefix. Actions that remain after the last edit
 /// are kept.
 #[derive(Serialize, Deserialize)]
-enum PlanEdit {
+enum ScheduleEdit {
     Keep(u16),
     Drop(u16),
     /// Inserts a manual action, with the microseconds since the branch's previous action.
@@ -86,7 +86,7 @@ pub fn encode_run(tree: &BranchTree) -> String {
 pub fn encode_tree(tree: &BranchTree) -> String {
     let trunk = &tree.branches[0];
     let mut last = 0;
-    let indexed = (0u16..).zip(&trunk.plan);
+    let indexed = (0u16..).zip(&trunk.schedule);
     let manual = indexed.filter(|(_, entry)| entry.manual);
     let manual_indices = manual.map(|(index, _)| index - std::mem::replace(&mut last, index));
     let branches = tree.branches.iter().skip(1);
@@ -145,11 +145,11 @@ fn add_offset(from: RunPosition, offset: &PackedOffset) -> Option<RunPosition> {
     })
 }
 
-fn pack_branch(tree: &BranchTree, branch: &BranchPlan) -> PackedBranch {
+fn pack_branch(tree: &BranchTree, branch: &SavedBranch) -> PackedBranch {
     let fork = branch.fork.as_ref();
     let fork = fork.expect("every branch except the trunk has a fork point");
-    let parent = &tree.branches[fork.parent].plan;
-    let forking_action = tree.forking_action(fork, &branch.plan);
+    let parent = &tree.branches[fork.parent].schedule;
+    let forking_action = tree.forking_action(fork, &branch.schedule);
     let action_time = forking_action.map_or(fork.position.at, |entry| entry.at);
     PackedBranch {
         parent: fork.parent as u8,
@@ -161,44 +161,48 @@ fn pack_branch(tree: &BranchTree, branch: &BranchPlan) -> PackedBranch {
             ForkCause::Omitted => PackedForkCause::Omitted,
         },
         name: branch.name.clone(),
-        changes: changes(parent, &branch.plan, fork.shared_len),
+        changes: changes(parent, &branch.schedule, fork.shared_len),
         end: offset_between(fork.position, branch.end),
     }
 }
 
-/// Computes the edits that turn `parent` into `plan`. Both are sorted by time, so one merge pass
+/// Computes the edits that turn `parent` into `schedule`. Both are sorted by time, so one merge pass
 /// suffices.
-fn changes(parent: &[BranchAction], plan: &[BranchAction], shared_len: usize) -> Vec<PlanEdit> {
+fn changes(
+    parent: &[BranchAction],
+    schedule: &[BranchAction],
+    shared_len: usize,
+) -> Vec<ScheduleEdit> {
     let mut changes = Vec::new();
     let mut last = shared_len
         .checked_sub(1)
-        .map_or(0, |at| plan[at].timed_action.at.0);
+        .map_or(0, |at| schedule[at].timed_action.at.0);
     let mut next = shared_len;
-    for entry in &plan[shared_len..] {
+    for entry in &schedule[shared_len..] {
         let rest = parent[next..].iter();
         let mut not_later = rest.take_while(|other| other.timed_action.at <= entry.timed_action.at);
         if let Some(skipped) = not_later.position(|other| other == entry) {
             if skipped > 0 {
-                changes.push(PlanEdit::Drop(skipped as u16));
+                changes.push(ScheduleEdit::Drop(skipped as u16));
             }
             match changes.last_mut() {
-                Some(PlanEdit::Keep(count)) => *count += 1,
-                _ => changes.push(PlanEdit::Keep(1)),
+                Some(ScheduleEdit::Keep(count)) => *count += 1,
+                _ => changes.push(ScheduleEdit::Keep(1)),
             }
             next += skipped + 1;
         } else {
             let delta = entry.timed_action.at.0 - last;
             changes.push(if entry.manual {
-                PlanEdit::InsertManual(delta, entry.timed_action.action)
+                ScheduleEdit::InsertManual(delta, entry.timed_action.action)
             } else {
-                PlanEdit::InsertScheduled(delta, entry.timed_action.action)
+                ScheduleEdit::InsertScheduled(delta, entry.timed_action.action)
             });
         }
         last = entry.timed_action.at.0;
     }
     if next < parent.len() {
-        changes.push(PlanEdit::Drop((parent.len() - next) as u16));
-    } else if let Some(PlanEdit::Keep(_)) = changes.last() {
+        changes.push(ScheduleEdit::Drop((parent.len() - next) as u16));
+    } else if let Some(ScheduleEdit::Keep(_)) = changes.last() {
         // Trailing actions are kept implicitly.
         changes.pop();
     }
@@ -210,40 +214,40 @@ fn changes(parent: &[BranchAction], plan: &[BranchAction], shared_len: usize) ->
 fn apply_edits(
     parent: &[BranchAction],
     shared_len: usize,
-    changes: Vec<PlanEdit>,
+    changes: Vec<ScheduleEdit>,
 ) -> Option<Vec<BranchAction>> {
-    let mut plan = parent.get(..shared_len)?.to_vec();
+    let mut schedule = parent.get(..shared_len)?.to_vec();
     let mut rest = &parent[shared_len..];
     for edit in changes {
-        let last = plan.last().map_or(0, |entry| entry.timed_action.at.0);
+        let last = schedule.last().map_or(0, |entry| entry.timed_action.at.0);
         let (delta, action, manual) = match edit {
-            PlanEdit::Keep(count) => {
-                plan.extend_from_slice(rest.get(..count.into())?);
+            ScheduleEdit::Keep(count) => {
+                schedule.extend_from_slice(rest.get(..count.into())?);
                 rest = &rest[count.into()..];
                 continue;
             }
-            PlanEdit::Drop(count) => {
+            ScheduleEdit::Drop(count) => {
                 rest = rest.get(count.into()..)?;
                 continue;
             }
-            PlanEdit::InsertManual(delta, action) => (delta, action, true),
-            PlanEdit::InsertScheduled(delta, action) => (delta, action, false),
+            ScheduleEdit::InsertManual(delta, action) => (delta, action, true),
+            ScheduleEdit::InsertScheduled(delta, action) => (delta, action, false),
         };
         let at = Micros(last.checked_add(delta)?);
-        plan.push(BranchAction {
+        schedule.push(BranchAction {
             timed_action: TimedAction { at, action },
             manual,
             grouped_with_previous: false,
         });
     }
-    plan.extend_from_slice(rest);
-    (plan.len() <= MAX_ACTIONS).then_some(plan)
+    schedule.extend_from_slice(rest);
+    (schedule.len() <= MAX_ACTIONS).then_some(schedule)
 }
 
 /// Run-length encodes the undo groups after the prefix that the branch shares with its parent.
-fn groups(branch: &BranchPlan) -> Vec<(u16, u16)> {
+fn groups(branch: &SavedBranch) -> Vec<(u16, u16)> {
     let shared_len = branch.fork.map_or(0, |fork| fork.shared_len);
-    let runs = branch.plan[shared_len..]
+    let runs = branch.schedule[shared_len..]
         .chunk_by(|previous, other| previous.grouped_with_previous == other.grouped_with_previous);
     let mut groups = Vec::new();
     let mut before = 0;
@@ -259,12 +263,12 @@ fn groups(branch: &BranchPlan) -> Vec<(u16, u16)> {
 }
 
 /// Restores the undo groups of a branch. Returns `None` if they are out of range.
-fn apply_groups(branch: &mut BranchPlan, groups: &[(u16, u16)]) -> Option<()> {
+fn apply_groups(branch: &mut SavedBranch, groups: &[(u16, u16)]) -> Option<()> {
     let mut next = branch.fork.map_or(0, |fork| fork.shared_len);
     for &(before, count) in groups {
         let first = next + usize::from(before);
         next = first + usize::from(count);
-        for entry in branch.plan.get_mut(first..next)? {
+        for entry in branch.schedule.get_mut(first..next)? {
             entry.grouped_with_previous = true;
         }
     }
@@ -290,7 +294,7 @@ fn unpack_tree(
     for delta in packed.manual_indices {
         index += usize::from(delta);
         trunk
-            .plan
+            .schedule
             .get_mut(index)
             .ok_or_else(invalid_link_error)?
             .manual = true;
@@ -298,7 +302,7 @@ fn unpack_tree(
     trunk.name = packed.name;
     trunk.end = add_offset(RunPosition::default(), &packed.end).ok_or_else(invalid_link_error)?;
     let mut groups = groups.iter();
-    let mut apply_next_groups = |branch: &mut BranchPlan| match groups.next() {
+    let mut apply_next_groups = |branch: &mut SavedBranch| match groups.next() {
         Some(groups) => apply_groups(branch, groups).ok_or_else(invalid_link_error),
         None => Ok(()),
     };
@@ -315,10 +319,10 @@ fn unpack_tree(
     Ok(tree)
 }
 
-fn unpack(tree: &BranchTree, packed: PackedBranch) -> Option<BranchPlan> {
+fn unpack(tree: &BranchTree, packed: PackedBranch) -> Option<SavedBranch> {
     let parent = tree.branches.get(usize::from(packed.parent))?;
     let shared_len = usize::from(packed.shared_len);
-    let plan = apply_edits(&parent.plan, shared_len, packed.changes)?;
+    let schedule = apply_edits(&parent.schedule, shared_len, packed.changes)?;
     let cause = match packed.cause {
         PackedForkCause::Added => ForkCause::Added,
         PackedForkCause::Omitted => ForkCause::Omitted,
@@ -332,12 +336,12 @@ fn unpack(tree: &BranchTree, packed: PackedBranch) -> Option<BranchPlan> {
         shared_len,
         cause,
     };
-    let action_time = tree.forking_action(&fork, &plan)?.at;
+    let action_time = tree.forking_action(&fork, &schedule)?.at;
     fork.position.at = Micros(action_time.0.checked_sub(packed.fork_lead_time)?);
-    Some(BranchPlan {
+    Some(SavedBranch {
         end: add_offset(fork.position, &packed.end)?,
         fork: Some(fork),
         name: packed.name,
-        plan,
+        schedule,
     })
 }

@@ -46,7 +46,7 @@ struct PackedScenario {
     network: NetworkSettings,
     clients: PackedClients,
     /// Each action with the microseconds since the previous one.
-    plan: Vec<(u64, Action)>,
+    schedule: Vec<(u64, Action)>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -124,8 +124,8 @@ fn packed(scenario: &Scenario) -> (PackedScenario, PackedMix) {
             timeout: scenario.clients.timeout,
             request_interval: scenario.clients.request_interval,
         },
-        plan: scenario
-            .plan
+        schedule: scenario
+            .schedule
             .iter()
             .map(|timed_action| {
                 let delta = timed_action.at.0 - last;
@@ -180,14 +180,14 @@ pub fn decode(text: &str) -> Result<Scenario, LocalizedMsg> {
 
 /// Converts the wire form to a scenario. Only the number of actions is validated.
 fn scenario(packed: PackedScenario, mix: PackedMix) -> Result<Scenario, LocalizedMsg> {
-    if packed.plan.len() > MAX_ACTIONS {
+    if packed.schedule.len() > MAX_ACTIONS {
         return Err(invalid_link_error());
     }
     let mut at = 0u64;
-    let mut plan = Vec::with_capacity(packed.plan.len());
-    for (delta, action) in packed.plan {
+    let mut schedule = Vec::with_capacity(packed.schedule.len());
+    for (delta, action) in packed.schedule {
         at = at.checked_add(delta).ok_or_else(invalid_link_error)?;
-        plan.push(TimedAction {
+        schedule.push(TimedAction {
             at: Micros(at),
             action,
         });
@@ -215,7 +215,7 @@ fn scenario(packed: PackedScenario, mix: PackedMix) -> Result<Scenario, Localize
             append_percent: mix.append_percent,
             keys: mix.keys,
         },
-        plan,
+        schedule,
     };
     scenario.convert_ids(IdForm::Current);
     Ok(scenario)
