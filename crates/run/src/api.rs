@@ -32,12 +32,13 @@ impl Run {
         &self.branch().schedule
     }
 
-    pub fn spec(&self) -> ProtocolInfo {
-        let spec = || {
+    /// Returns the metadata of the protocol, including its parameters and rules.
+    pub fn protocol_info(&self) -> ProtocolInfo {
+        let build = || {
             protocol_info(&self.scenario)
                 .expect("the scenario was validated when the run was opened")
         };
-        self.spec.get_or_init(spec).clone()
+        self.info.get_or_init(build).clone()
     }
 
     /// Returns a counter that increases whenever the visible state changes, except when only the

@@ -49,13 +49,13 @@ pub fn find_late_captions(captions: &[Caption], end: Micros) -> Vec<LocalizedMsg
 /// Reports parameters and rules that only apply with other settings, such as `votes` with a
 /// non-numeric threshold.
 fn find_unused_settings(file: &ScenarioFile) -> Vec<LocalizedMsg> {
-    let Ok(spec) = protocol_info(&file.scenario()) else {
+    let Ok(info) = protocol_info(&file.scenario()) else {
         return Vec::new();
     };
-    let hidden = spec.params.iter().filter(|param| param.hidden);
+    let hidden = info.params.iter().filter(|param| param.hidden);
     let set = hidden.filter(|param| file.params.contains_key(param.id));
     let params = set.map(|param| format!("/params/{}", param.id));
-    let is_known = |id: &String| spec.rules.iter().any(|rule| rule.id == id);
+    let is_known = |id: &String| info.rules.iter().any(|rule| rule.id == id);
     let rules = file.disabled_rules.iter().enumerate();
     let rules = rules.filter(|(_, id)| !is_known(id));
     let paths = params.chain(rules.map(|(index, _)| format!("/disabled_rules/{index}")));

@@ -28,11 +28,11 @@ pub fn build_protocol(scenario: &Scenario) -> Result<AnyProtocol, LocalizedMsg> 
 /// simulating anything.
 pub fn protocol_info(scenario: &Scenario) -> Result<ProtocolInfo, ParamError> {
     let mut reader = param_reader(scenario);
-    let spec = registry::build(&scenario.protocol, &mut reader)?.info();
+    let info = registry::build(&scenario.protocol, &mut reader)?.info();
     Ok(ProtocolInfo {
         params: reader.params,
         rules: reader.rules,
-        ..spec
+        ..info
     })
 }
 

@@ -47,7 +47,7 @@ pub struct Run {
     /// Scratch buffer for the monitor's input, reused between steps.
     facts: Vec<MonitorEvent>,
     /// Lazily computed protocol metadata.
-    pub(crate) spec: OnceCell<ProtocolInfo>,
+    pub(crate) info: OnceCell<ProtocolInfo>,
     /// Cached prognosis for the oldest pending request.
     pub(crate) prognosis_cache: Cell<Option<(ProbeCacheKey, Prognosis)>>,
     /// The generation and contents of the message label table. Each message caches its index and
@@ -69,7 +69,7 @@ impl Run {
             redo_stack: Vec::new(),
             last_deleted: None,
             facts: Vec::new(),
-            spec: OnceCell::new(),
+            info: OnceCell::new(),
             prognosis_cache: Cell::new(None),
             labels: RefCell::new((1, Vec::new())),
         }

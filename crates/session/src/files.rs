@@ -234,7 +234,7 @@ fn first_warning(warnings: Vec<LocalizedMsg>, source: &[u8]) -> Option<Localized
 pub(crate) fn save_scenario(active: &ActiveRun) -> BrowserEffect {
     let run = active.run();
     BrowserEffect::SaveFile {
-        name: format!("quorate-{}.json", run.spec().id),
+        name: format!("quorate-{}.json", run.protocol_info().id),
         text: scenario_text(run, active.file().map(Rc::as_ref), active.layout, true),
     }
 }

@@ -21,7 +21,7 @@ pub struct Twin<P: Protocol> {
     /// The peers that talk to this copy.
     pub peers: EndpointSet,
     /// The copy's state. Its status and clock are unused; those of the original node apply.
-    pub slot: SimNode<P>,
+    pub state: SimNode<P>,
 }
 
 /// Returns the index of the twin that talks to a peer: the last one that lists it, counting from 1,
@@ -65,14 +65,14 @@ impl<P: Protocol> SimNode<P> {
     pub fn twin(&self, twin_index: usize) -> &SimNode<P> {
         match twin_index.checked_sub(1) {
             None => self,
-            Some(twin) => &self.twins[twin].slot,
+            Some(twin) => &self.twins[twin].state,
         }
     }
 
     pub(crate) fn twin_mut(&mut self, twin_index: usize) -> &mut SimNode<P> {
         match twin_index.checked_sub(1) {
             None => self,
-            Some(twin) => &mut self.twins[twin].slot,
+            Some(twin) => &mut self.twins[twin].state,
         }
     }
 }
@@ -102,7 +102,7 @@ impl<P: Protocol> World<P> {
         }
         self.nodes[node.index()]
             .twins
-            .push(Twin { peers, slot: twin });
+            .push(Twin { peers, state: twin });
     }
 
     pub(crate) fn step_all_twins(

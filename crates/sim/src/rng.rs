@@ -20,7 +20,8 @@ pub enum RngPurpose {
     Timer = 4,
     ClientTimeout = 5,
     Command = 6,
-    Up = 7,
+    /// Whether a node is up in one run of a sweep.
+    NodeAvailability = 7,
 }
 
 /// A generator for one random decision.

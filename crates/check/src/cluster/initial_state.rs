@@ -197,7 +197,7 @@ impl<P: Protocol> Cluster<P, ScriptedClients> {
                 .map(|twin| {
                     (
                         twin.peers,
-                        self.convert_node(&twin.slot, status, clock, now),
+                        self.convert_node(&twin.state, status, clock, now),
                     )
                 })
                 .collect(),

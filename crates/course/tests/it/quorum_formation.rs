@@ -28,7 +28,10 @@ fn only_majority_side_forms_a_quorum() {
     let [majority, minority] = &formations_at(&mut run, 740)[..] else {
         panic!("expected one quorum attempt per side");
     };
-    assert_eq!((majority.have, majority.need, majority.total), (3, 3, 5));
+    assert_eq!(
+        (majority.votes, majority.quorum_size, majority.total),
+        (3, 3, 5)
+    );
     assert_eq!(
         (majority.state, majority.members),
         (QuorumState::Decided, nodes(&[1, 2, 3]))
@@ -40,7 +43,7 @@ fn only_majority_side_forms_a_quorum() {
     // Seeking backward shows the quorum while it is still forming.
     let before = formations_at(&mut run, 700);
     assert_eq!(before[0].state, QuorumState::Collecting);
-    assert_eq!(before[0].have, 1);
+    assert_eq!(before[0].votes, 1);
 }
 
 #[test]
@@ -60,7 +63,7 @@ fn formation_completes_iff_it_has_enough_votes() {
         let mut outcomes = Vec::new();
         for millis in (0..2_000).step_by(5) {
             for formation in formations_at(&mut run, millis) {
-                let has_quorum = formation.have >= formation.need;
+                let has_quorum = formation.votes >= formation.quorum_size;
                 let closed = matches!(formation.state, QuorumState::Decided | QuorumState::Reached);
                 assert_eq!(
                     has_quorum, closed,

@@ -47,7 +47,7 @@ pub(crate) fn picture(run: &Run, options: RenderOptions) -> Picture {
     let mut picture = Diagram::new(content, &config, diagram_options, &run.labels()).picture;
     picture.title = format!(
         "{}: {} – {}",
-        t(lang, run.spec().name),
+        t(lang, run.protocol_info().name),
         format_duration(span.from, lang),
         format_duration(span.to, lang)
     );

@@ -146,7 +146,7 @@ fn statements(run: &Run, span: TimeSpan, collapse_background: bool, lang: Lang) 
 /// Returns a flowchart of the protocol's phases, with completed phases checked and active ones
 /// highlighted.
 pub(crate) fn phase_flowchart(run: &Run, lang: Lang) -> String {
-    let spec = run.spec();
+    let spec = run.protocol_info();
     let progress = run.cluster_view().summary.progress;
     let mut out = String::from("flowchart LR\n");
     for (index, phase) in spec.phases.iter().enumerate() {

@@ -274,7 +274,7 @@ impl ExportOptions {
 
     /// Returns a name such as `quorate-raft-diagram.svg`.
     pub fn file_name(&self, run: &Run, extension: &str) -> String {
-        let protocol = run.spec().id;
+        let protocol = run.protocol_info().id;
         match self.kind {
             ExportKind::Scenario => format!("quorate-{protocol}.{extension}"),
             kind => format!("quorate-{protocol}-{}.{extension}", kind.id()),

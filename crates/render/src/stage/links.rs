@@ -79,7 +79,7 @@ impl NetworkView {
         NetworkView {
             faulty_links: merge_faults(&cluster.faults),
             running: cluster.running_nodes(),
-            leader_commits_alone: cluster.leads_alone,
+            leader_commits_alone: cluster.leader_commits_alone,
             leaders: leaders.map(|node| node.id).collect(),
             components: cluster.components.clone(),
             pending_requests: pending_requests

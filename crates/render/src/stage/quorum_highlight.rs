@@ -136,7 +136,7 @@ impl HighlightPainter<'_> {
     fn points(&self) -> Vec<Point> {
         let formation = self.formation;
         let position = |node: NodeId| Some(self.layout.node(node)?.center);
-        let has_quorum = formation.have >= formation.need;
+        let has_quorum = formation.votes >= formation.quorum_size;
         let extension_progress = |node: NodeId| {
             let mut recent_votes = formation.recent_votes.iter();
             let (_, counted_at) = recent_votes.find(|(voter, _)| *voter == node)?;
@@ -211,7 +211,7 @@ impl HighlightPainter<'_> {
         lang: Lang,
     ) -> Option<Rect> {
         let QuorumFormation {
-            have,
+            votes: have,
             total,
             state,
             since,
@@ -232,7 +232,7 @@ impl HighlightPainter<'_> {
             count = u32::from(have),
             total = u32::from(total)
         );
-        let status = match (state, self.formation.need.saturating_sub(have)) {
+        let status = match (state, self.formation.quorum_size.saturating_sub(have)) {
             (QuorumState::Decided, _) => Some(msg!("area.decided")),
             (QuorumState::Unreachable, 1) => Some(msg!("area.one_short")),
             (QuorumState::Unreachable, missing) => Some(msg!("area.short", n = u32::from(missing))),

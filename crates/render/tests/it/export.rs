@@ -236,9 +236,9 @@ fn flowchart_highlights_current_phase() {
     let run = run_until(&default_scenario(), 150);
     let text = export(&run, ExportFormat::Phases, default_options(&run));
     let progress = run.cluster_view().summary.progress;
-    let active = (0..run.spec().phases.len()).find(|index| progress.is_active(*index));
+    let active = (0..run.protocol_info().phases.len()).find(|index| progress.is_active(*index));
     let phase = active.expect("a vote is in progress");
     assert!(text.contains(&format!("class p{phase} now")), "{text}");
-    let phase_count = run.spec().phases.len();
+    let phase_count = run.protocol_info().phases.len();
     assert_eq!(text.matches("-->").count(), phase_count - 1);
 }

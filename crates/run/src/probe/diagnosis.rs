@@ -58,7 +58,7 @@ pub enum Repair {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 pub struct Blocker {
     pub node: NodeId,
-    pub heard_by: NodeSet,
+    pub recipients: NodeSet,
 }
 
 /// Several repairs that restore availability in combination.
@@ -148,8 +148,12 @@ impl Diagnosis {
             None => msg!("diagnosis.no_repair", request = subject),
         };
         match self.blocker {
-            Some(Blocker { node, heard_by }) => {
-                let reason = msg!("diagnosis.one_way_leader", node = node, heard_by = heard_by);
+            Some(Blocker { node, recipients }) => {
+                let reason = msg!(
+                    "diagnosis.one_way_leader",
+                    node = node,
+                    heard_by = recipients
+                );
                 msg!("diagnosis.both", first = reason, second = blocked)
             }
             None => blocked,

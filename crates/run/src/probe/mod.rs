@@ -176,8 +176,8 @@ impl Probe {
         let up = Connectivity::of(&self.world).up;
         if self.client_facing(diagnosis.serving) != self.client_facing(up) {
             diagnosis.accepting = self.client_facing(diagnosis.serving);
-            let spec = self.world.protocol.info();
-            diagnosis.leader_role = spec.leader_can_commit_alone().then(|| spec.leader_name());
+            let info = self.world.protocol.info();
+            diagnosis.leader_role = info.leader_can_commit_alone().then(|| info.leader_name());
         }
         diagnosis.all_up = up.len() == self.world.protocol.size();
         if diagnosis.serving == up {
@@ -227,13 +227,13 @@ impl Probe {
         let stuck = self.stuck_nodes(&connectivity).iter();
         let blockers = stuck.map(|node| Blocker {
             node,
-            heard_by: connectivity.receivers(node).without(node),
+            recipients: connectivity.receivers(node).without(node),
         });
         let mut blockers: Vec<Blocker> = blockers
-            .filter(|blocker| !blocker.heard_by.is_empty())
+            .filter(|blocker| !blocker.recipients.is_empty())
             .collect();
         if blockers.len() > 1 {
-            blockers.retain(|blocker| blocker.heard_by.with(blocker.node) == connectivity.up);
+            blockers.retain(|blocker| blocker.recipients.with(blocker.node) == connectivity.up);
         }
         match blockers[..] {
             [blocker] if self.recovers_after(&[Action::Kill(blocker.node)])? => Ok(Some(blocker)),

@@ -151,9 +151,9 @@ pub(crate) struct Vote {
     /// All affirmative voters so far, including this one.
     pub yes: NodeSet,
     /// The total weight of `yes`.
-    pub have: u8,
+    pub votes: u8,
     /// The weight required for a quorum.
-    pub need: u8,
+    pub quorum_size: u8,
     /// The total weight of all members.
     pub total: u8,
 }
@@ -161,7 +161,7 @@ pub(crate) struct Vote {
 impl Vote {
     /// Returns `true` if a quorum exists once this vote is counted.
     pub(crate) fn reaches_quorum(&self) -> bool {
-        self.have >= self.need
+        self.votes >= self.quorum_size
     }
 }
 
@@ -406,8 +406,8 @@ impl Trace {
             collector,
             voter,
             yes: yes.intersection(members),
-            have: weight(yes.intersection(members)),
-            need: nearest.map_or(count.quorum_size, |group| group.len()),
+            votes: weight(yes.intersection(members)),
+            quorum_size: nearest.map_or(count.quorum_size, |group| group.len()),
             total: weight(count.members),
         });
     }

@@ -73,13 +73,13 @@ impl CounterexampleSearch {
     /// Prepares a search. Fails if the job's scenario is invalid.
     pub fn new(job: SearchJob) -> Result<CounterexampleSearch, LocalizedMsg> {
         let (scenario, protocol) = job.prepare()?;
-        let spec = protocol.info();
+        let info = protocol.info();
         let pending = match &job.single_pass {
-            Some(only) => vec![single_pass(&spec, only, job.max_states)],
-            None => passes(&spec, job.check_liveness, job.max_states),
+            Some(only) => vec![single_pass(&info, only, job.max_states)],
+            None => passes(&info, job.check_liveness, job.max_states),
         };
         Ok(CounterexampleSearch {
-            unchecked: unchecked_properties(&spec, &pending),
+            unchecked: unchecked_properties(&info, &pending),
             pass_count: pending.len(),
             pending_passes: pending.into(),
             active: None,

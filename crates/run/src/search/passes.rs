@@ -78,7 +78,7 @@ impl Pass {
 
 /// Returns the default passes for the properties that a protocol guarantees. Beam passes come last
 /// and are skipped if a breadth-first pass is conclusive.
-pub(super) fn passes(spec: &ProtocolInfo, check_liveness: bool, max_states: u32) -> Vec<Pass> {
+pub(super) fn passes(info: &ProtocolInfo, check_liveness: bool, max_states: u32) -> Vec<Pass> {
     let mut passes = Vec::new();
     let groups = [
         (
@@ -103,7 +103,7 @@ pub(super) fn passes(spec: &ProtocolInfo, check_liveness: bool, max_states: u32)
         ),
     ];
     let guaranteed = |ids: &[PropertyId]| -> Vec<PropertyId> {
-        let declared = spec
+        let declared = info
             .properties
             .iter()
             .filter(|property| property.guaranteed);
@@ -133,8 +133,8 @@ pub(super) fn passes(spec: &ProtocolInfo, check_liveness: bool, max_states: u32)
 }
 
 /// Builds the requested pass, restricted to the properties that the protocol has.
-pub(super) fn single_pass(spec: &ProtocolInfo, requested: &SinglePass, max_states: u32) -> Pass {
-    let declared = spec.properties.iter().map(|property| property.id);
+pub(super) fn single_pass(info: &ProtocolInfo, requested: &SinglePass, max_states: u32) -> Pass {
+    let declared = info.properties.iter().map(|property| property.id);
     let properties: Vec<_> = declared
         .filter(|id| requested.properties.contains(id))
         .collect();
@@ -149,8 +149,8 @@ pub(super) fn single_pass(spec: &ProtocolInfo, requested: &SinglePass, max_state
 }
 
 /// Returns the guaranteed, falsifiable properties that no pass checks.
-pub(super) fn unchecked_properties(spec: &ProtocolInfo, passes: &[Pass]) -> Vec<PropertyId> {
-    let properties = spec.properties.iter();
+pub(super) fn unchecked_properties(info: &ProtocolInfo, passes: &[Pass]) -> Vec<PropertyId> {
+    let properties = info.properties.iter();
     let unchecked = properties.filter(|property| {
         property.guaranteed
             && is_falsifiable(property.id.kind())

@@ -41,12 +41,12 @@ pub fn verification_jobs(scenario: &Scenario) -> Result<Vec<SearchJob>, Localize
     let restart = Budgets::NONE
         .with(BudgetKind::Kill, 1)
         .with(BudgetKind::Restart, 1);
-    let spec = protocol.info();
+    let info = protocol.info();
     // Omit reads if the program does not support them.
     let filter_reads = |workload: &[(u8, u8, Command)]| {
         let supported = workload
             .iter()
-            .filter(|request| spec.supports_read || request.2 != read);
+            .filter(|request| info.supports_read || request.2 != read);
         supported.copied().collect::<Vec<_>>()
     };
     let mut jobs = Vec::new();
@@ -57,8 +57,8 @@ pub fn verification_jobs(scenario: &Scenario) -> Result<Vec<SearchJob>, Localize
     };
     let append = |digit| Command::Append { key: KEY, digit };
     for (is_supported, first_command, second_command) in [
-        (spec.supports_swap, swap(4), swap(7)),
-        (spec.supports_append, append(4), append(7)),
+        (info.supports_swap, swap(4), swap(7)),
+        (info.supports_append, append(4), append(7)),
     ] {
         let workload = filter_reads(&[
             (0, 0, first_command),
@@ -77,7 +77,7 @@ pub fn verification_jobs(scenario: &Scenario) -> Result<Vec<SearchJob>, Localize
         jobs.push(beam_job(scenario, &[], many_timeouts));
         return Ok(jobs);
     }
-    if spec.supports_read {
+    if info.supports_read {
         jobs.extend([
             // A read returns the new value, and a later read the old one.
             safety_job(
@@ -133,7 +133,7 @@ pub fn verification_jobs(scenario: &Scenario) -> Result<Vec<SearchJob>, Localize
         &filter_reads(&same_node_writes),
         restart_and_timeouts,
     ));
-    if spec.supports_read {
+    if info.supports_read {
         // A new leader may be unaware of earlier writes.
         let failover = Budgets::NONE
             .with(BudgetKind::Kill, 1)

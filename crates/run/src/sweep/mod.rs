@@ -77,7 +77,7 @@ impl Sweep {
         if self.up_permille < 1_000 {
             let nodes = build_protocol(&scenario)?.size();
             let down = (0..nodes).map(NodeId).filter(|node| {
-                let mut rng = KeyedRng::new(seed, RngPurpose::Up, node.0.into(), 0);
+                let mut rng = KeyedRng::new(seed, RngPurpose::NodeAvailability, node.0.into(), 0);
                 !rng.bernoulli_permille(self.up_permille)
             });
             let kills = down.map(|node| TimedAction {

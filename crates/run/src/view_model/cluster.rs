@@ -50,7 +50,7 @@ impl Run {
         } else {
             world.network.components()
         };
-        let spec = self.protocol.info();
+        let info = self.protocol.info();
         ClusterView {
             quorum_formations: self.quorum_formations(&nodes, &components),
             received_values: self.received_values(&nodes),
@@ -86,8 +86,8 @@ impl Run {
                 .collect(),
             components,
             summary: summary::summarize(&*self.protocol, &cluster),
-            has_leader: spec.has_leader,
-            leads_alone: spec.leader_can_commit_alone(),
+            has_leader: info.has_leader,
+            leader_commits_alone: info.leader_can_commit_alone(),
         }
     }
 

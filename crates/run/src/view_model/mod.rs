@@ -151,10 +151,10 @@ pub struct QuorumFormation {
     /// Recently counted votes and their times.
     pub recent_votes: Vec<(NodeId, Micros)>,
     /// The total weight of the votes so far.
+    pub votes: u8,
     /// The weight required for a quorum.
-    pub have: u8,
+    pub quorum_size: u8,
     /// The total weight of all voters.
-    pub need: u8,
     pub total: u8,
     pub state: QuorumState,
     /// The time of the vote that led to this state.
@@ -207,7 +207,7 @@ pub struct ClusterView {
     pub has_leader: bool,
     /// Whether a leader may acknowledge writes alone, so that other nodes are needed only to elect
     /// it.
-    pub leads_alone: bool,
+    pub leader_commits_alone: bool,
 }
 
 impl ClusterView {

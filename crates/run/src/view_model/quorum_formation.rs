@@ -146,8 +146,8 @@ impl Run {
             collector: vote.collector,
             members: vote.yes,
             recent_votes: self.recent_voters(vote.collector, vote.yes),
-            have: vote.have,
-            need: vote.need,
+            votes: vote.votes,
+            quorum_size: vote.quorum_size,
             total: vote.total,
             state: if decides {
                 QuorumState::Decided
@@ -259,8 +259,8 @@ fn best_open_tally(nodes: &[NodeDetail], component: NodeSet) -> Option<QuorumFor
         collector,
         members: tally.yes,
         recent_votes: Vec::new(),
-        have: tally.yes_weight(),
-        need: tally.quorum_size,
+        votes: tally.yes_weight(),
+        quorum_size: tally.quorum_size,
         total: tally.weight_of(tally.members),
         state: if tally.is_reachable() || !tally.possible.is_empty() {
             QuorumState::Collecting

@@ -58,11 +58,11 @@ impl Run {
                 matching.count() as u8
             });
             let max_matching = matching.max().unwrap_or_default();
-            let need = self
+            let quorum_size = self
                 .recent_votes()
                 .find(|vote| vote.collector == node)
-                .map(|vote| vote.need);
-            let is_quorum = need.is_some_and(|need| max_matching >= need);
+                .map(|vote| vote.quorum_size);
+            let is_quorum = quorum_size.is_some_and(|quorum_size| max_matching >= quorum_size);
             ReceivedValues {
                 node,
                 values,

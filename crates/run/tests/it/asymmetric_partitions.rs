@@ -117,7 +117,7 @@ fn send_only_leader_blocks_progress() {
             .blocker
             .expect("the diagnosis names a blocking node");
         assert_eq!(
-            (blocker.node, blocker.heard_by.len()),
+            (blocker.node, blocker.recipients.len()),
             (leader, 4),
             "{name}"
         );

@@ -45,14 +45,14 @@ fn bundled_scenarios_meet_their_expectations() {
         if scenario.disabled_rules.is_empty() {
             continue;
         }
-        let spec = run.spec();
+        let info = run.protocol_info();
         let is_disabled = |id: &str| {
             scenario
                 .disabled_rules
                 .iter()
                 .any(|disabled| disabled == id)
         };
-        let rules = spec.rules.iter().filter(|rule| is_disabled(rule.id));
+        let rules = info.rules.iter().filter(|rule| is_disabled(rule.id));
         let may_violate: Vec<_> = rules
             .flat_map(|rule| rule.violates.iter().copied())
             .collect();

@@ -52,9 +52,9 @@ fn variants() -> Vec<(String, Scenario)> {
         base.clients.request_interval = Some(Micros::from_millis(70));
         (base.clients.read_percent, base.clients.keys) = (30, 2);
         base.network.loss_permille = 10;
-        let spec = protocol_info(&base).expect("the scenario is valid");
+        let info = protocol_info(&base).expect("the scenario is valid");
         variants.push((protocol.to_string(), base.clone()));
-        for param in &spec.params {
+        for param in &info.params {
             let choices: Vec<&str> = match &param.kind {
                 ParamKind::Choice(choices) => {
                     choices.iter().skip(1).map(|(choice, _)| *choice).collect()
@@ -69,7 +69,7 @@ fn variants() -> Vec<(String, Scenario)> {
                 variants.push((format!("{protocol}-{}-{choice}", param.id), variant));
             }
         }
-        for rule in &spec.rules {
+        for rule in &info.rules {
             let mut variant = base.clone();
             variant.disabled_rules.push(rule.id.to_owned());
             variants.push((format!("{protocol}-broken-{}", rule.id), variant));

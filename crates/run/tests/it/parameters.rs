@@ -33,12 +33,12 @@ fn render_document() -> String {
     for (protocol, name, _) in PROTOCOLS {
         let _ = write!(out, "\n## `{protocol}`: {}\n\n", en(*name));
         out.push_str("| Parameter | Values | Default | Description |\n|---|---|---|---|\n");
-        let specs = variants(protocol);
-        for param in &specs[0].1.params {
-            let _ = writeln!(out, "| `{}` | {}", param.id, render_row(param, &specs));
+        let infos = variants(protocol);
+        for param in &infos[0].1.params {
+            let _ = writeln!(out, "| `{}` | {}", param.id, render_row(param, &infos));
         }
         out.push_str("\n| Rule | Effect of disabling it | Can violate |\n|---|---|---|\n");
-        for rule in rules(&specs) {
+        for rule in rules(&infos) {
             let violates = rule.violates.iter().map(|id| format!("`{id}`"));
             let violates = violates.collect::<Vec<_>>().join(", ");
             let _ = writeln!(
@@ -73,16 +73,16 @@ A protocol in parentheses provides the property only in some configurations. In 
 fn render_properties() -> String {
     let mut rows: Vec<(PropertyInfo, Vec<String>)> = Vec::new();
     for (protocol, ..) in PROTOCOLS {
-        let specs = variants(protocol);
-        let properties = || specs.iter().flat_map(|(_, spec)| &spec.properties);
+        let infos = variants(protocol);
+        let properties = || infos.iter().flat_map(|(_, info)| &info.properties);
         for property in properties().filter(|property| property.guaranteed) {
             let index = rows.iter().position(|(known, _)| known.id == property.id);
             let index = index.unwrap_or_else(|| {
                 rows.push((*property, Vec::new()));
                 rows.len() - 1
             });
-            let has_property = |spec: &ProtocolInfo| spec.properties.contains(property);
-            let name = if specs.iter().all(|(_, spec)| has_property(spec)) {
+            let has_property = |info: &ProtocolInfo| info.properties.contains(property);
+            let name = if infos.iter().all(|(_, info)| has_property(info)) {
                 format!("`{protocol}`")
             } else {
                 format!("(`{protocol}`)")
@@ -113,7 +113,7 @@ fn render_properties() -> String {
 /// Returns the protocol's default specification, followed by one for each change of a single
 /// parameter, labeled with that change.
 fn variants(protocol: &str) -> Vec<(String, ProtocolInfo)> {
-    let spec_with = |params: &[(&str, ParamValue)]| {
+    let info_with = |params: &[(&str, ParamValue)]| {
         let params = params
             .iter()
             .map(|(id, value)| ((*id).to_owned(), value.clone()));
@@ -123,16 +123,16 @@ fn variants(protocol: &str) -> Vec<(String, ProtocolInfo)> {
         };
         protocol_info(&scenario).ok()
     };
-    let default_spec = spec_with(&[]).expect("the default parameters are valid");
-    let mut variants = vec![(String::new(), default_spec.clone())];
-    for param in &default_spec.params {
+    let default_info = info_with(&[]).expect("the default parameters are valid");
+    let mut variants = vec![(String::new(), default_info.clone())];
+    for param in &default_info.params {
         let choices: Vec<&str> = match &param.kind {
             ParamKind::Choice(choices) => choices.iter().map(|(choice, _)| *choice).collect(),
             ParamKind::Switch => vec![YES, "no"],
             ParamKind::Number { max, .. } if param.id != "nodes" => {
                 // Use the maximum, to reveal parameters that a small value hides.
-                let spec = spec_with(&[(param.id, ParamValue::Number(*max))]);
-                variants.extend(spec.map(|spec| (format!("`{}: {max}`", param.id), spec)));
+                let info = info_with(&[(param.id, ParamValue::Number(*max))]);
+                variants.extend(info.map(|info| (format!("`{}: {max}`", param.id), info)));
                 continue;
             }
             ParamKind::Number { .. } | ParamKind::Program => continue,
@@ -144,15 +144,15 @@ fn variants(protocol: &str) -> Vec<(String, ProtocolInfo)> {
                 (ParamKind::Switch, _) => "false",
                 _ => choice,
             };
-            if let Some(spec) = spec_with(&[(param.id, value)]) {
-                variants.push((format!("`{}: {shown}`", param.id), spec));
+            if let Some(info) = info_with(&[(param.id, value)]) {
+                variants.push((format!("`{}: {shown}`", param.id), info));
             }
         }
     }
-    let nodes = default_spec.params.iter().find(|param| param.id == "nodes");
+    let nodes = default_info.params.iter().find(|param| param.id == "nodes");
     let larger = nodes.map(|nodes| ParamValue::Number(number(&nodes.value) + 2));
-    let larger = larger.and_then(|larger| spec_with(&[("nodes", larger)]));
-    variants.extend(larger.map(|spec| (LARGER_CLUSTER.to_owned(), spec)));
+    let larger = larger.and_then(|larger| info_with(&[("nodes", larger)]));
+    variants.extend(larger.map(|info| (LARGER_CLUSTER.to_owned(), info)));
     variants
 }
 
@@ -167,19 +167,19 @@ fn number(value: &ParamValue) -> u32 {
 }
 
 /// Renders the cells of a parameter's table row that follow its name.
-fn render_row(param: &ParamSpec, specs: &[(String, ProtocolInfo)]) -> String {
-    let find = |spec: &ProtocolInfo| {
-        spec.params
+fn render_row(param: &ParamSpec, infos: &[(String, ProtocolInfo)]) -> String {
+    let find = |info: &ProtocolInfo| {
+        info.params
             .iter()
             .find(|variant_param| variant_param.id == param.id)
             .cloned()
     };
-    let default_spec = &specs[0].1;
-    let nodes = default_spec.params.iter().find(|param| param.id == "nodes");
+    let default_info = &infos[0].1;
+    let nodes = default_info.params.iter().find(|param| param.id == "nodes");
     let nodes = nodes.map_or(0, |nodes| number(&nodes.value));
-    let variant_param = specs.iter().find(|(label, _)| label == LARGER_CLUSTER);
+    let variant_param = infos.iter().find(|(label, _)| label == LARGER_CLUSTER);
     let variant_param = variant_param
-        .and_then(|(_, spec)| find(spec))
+        .and_then(|(_, info)| find(info))
         .filter(|_| param.id != "nodes");
     let size_note = |same: bool| {
         if same {
@@ -218,9 +218,9 @@ fn render_row(param: &ParamSpec, specs: &[(String, ProtocolInfo)]) -> String {
     };
     let mut description = describe(param.name, param.hint);
     if param.hidden {
-        let visible_in = specs
+        let visible_in = infos
             .iter()
-            .filter(|(_, spec)| find(spec).is_some_and(|param| !param.hidden));
+            .filter(|(_, info)| find(info).is_some_and(|param| !param.hidden));
         let visible_in: Vec<&str> = visible_in
             .map(|(label, _)| label.as_str())
             .filter(|label| *label != LARGER_CLUSTER)
@@ -233,9 +233,9 @@ fn render_row(param: &ParamSpec, specs: &[(String, ProtocolInfo)]) -> String {
 }
 
 /// Returns the rules that can be disabled in at least one variant.
-fn rules(specs: &[(String, ProtocolInfo)]) -> Vec<SafetyRule> {
+fn rules(infos: &[(String, ProtocolInfo)]) -> Vec<SafetyRule> {
     let mut rules: Vec<SafetyRule> = Vec::new();
-    for rule in specs.iter().flat_map(|(_, spec)| &spec.rules) {
+    for rule in infos.iter().flat_map(|(_, info)| &info.rules) {
         if !rules.iter().any(|known| known.id == rule.id) {
             rules.push(*rule);
         }

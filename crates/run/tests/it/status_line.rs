@@ -56,7 +56,7 @@ fn phase_chart_visits_every_phase_and_finishes() {
     for (id, _, scenario) in catalog::default_presets("vote") {
         let phases = open(&scenario)
             .expect("the scenario is valid")
-            .spec()
+            .protocol_info()
             .phases
             .len();
         let (_, chart) = first_three_seconds(&scenario);

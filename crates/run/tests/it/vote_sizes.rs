@@ -110,7 +110,7 @@ fn each_threshold_requires_its_vote_count() {
         ("two_t_plus_one", &[("t", number(2))], 5),
         ("number", &[("votes", number(6))], 6),
     ];
-    for (threshold, params, need) in table {
+    for (threshold, params, quorum_size) in table {
         for mode in MODES {
             let scenario = with_params(
                 with_params(
@@ -120,7 +120,7 @@ fn each_threshold_requires_its_vote_count() {
                 params,
             );
             let name = format!("{mode}, {threshold}");
-            let crashed = 7 - u32::from(need);
+            let crashed = 7 - u32::from(quorum_size);
             let run = run_with_crashes(&scenario, crashed);
             assert_eq!(
                 property_status(&run, PropertyId::Commits),
@@ -128,7 +128,7 @@ fn each_threshold_requires_its_vote_count() {
                 "{name}"
             );
             // One vote below the threshold commits nothing.
-            if need > 1 {
+            if quorum_size > 1 {
                 let run = run_with_crashes(&scenario, crashed + 1);
                 assert_eq!(
                     property_status(&run, PropertyId::Commits),
@@ -137,7 +137,7 @@ fn each_threshold_requires_its_vote_count() {
                 );
             }
             // Below a majority, a committed value can be lost with a minority of the nodes.
-            let safe = need >= majority(7);
+            let safe = quorum_size >= majority(7);
             let survival =
                 property_status(&run_with_crashes(&scenario, crashed), PropertyId::Survival);
             assert_eq!(

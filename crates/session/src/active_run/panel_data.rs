@@ -41,7 +41,7 @@ impl PanelData {
             position: run.position(),
             end: run.end(),
             last_event: run.last_event(),
-            protocol: Rc::new(run.spec()),
+            protocol: Rc::new(run.protocol_info()),
             cluster: Rc::new(cluster),
             properties: Rc::new(properties),
             diagnosis,

@@ -57,10 +57,10 @@ pub struct Outcome {
 impl<P: Inspect> Trial<P> {
     /// Creates a trial on one key whose clients read, write and swap, as far as supported.
     pub fn new(protocol: P, config: impl Debug, seed: u64) -> Self {
-        let spec = protocol.info();
+        let info = protocol.info();
         let mut chaos = Chaos::new(protocol, &chaos::scenario(seed));
-        chaos.reads = spec.supports_read;
-        chaos.swaps = spec.supports_swap;
+        chaos.reads = info.supports_read;
+        chaos.swaps = info.supports_swap;
         Trial {
             chaos,
             seed,
@@ -114,7 +114,7 @@ impl<P: Inspect> Trial<P> {
         for byzantine_node in (0..chaos.world.protocol.capabilities().max_byzantine).map(NodeId) {
             let mut rng = KeyedRng::new(
                 self.seed,
-                RngPurpose::Up,
+                RngPurpose::NodeAvailability,
                 byzantine_node.0.into(),
                 chaos.actions.len() as u64,
             );
@@ -134,15 +134,15 @@ impl<P: Inspect> Trial<P> {
 
     fn recover(self) -> Outcome {
         let mut chaos = self.chaos;
-        let spec = chaos.world.protocol.info();
+        let info = chaos.world.protocol.info();
         let guarantees = |id: PropertyId| {
-            let mut properties = spec.properties.iter();
+            let mut properties = info.properties.iter();
             properties.any(|property| property.id == id && property.guaranteed)
         };
         // The network stays lossy.
         chaos.heal();
-        let answered = chaos.run_until_answered(spec.response_deadline).is_some();
-        let converged = chaos.converges(&spec);
+        let answered = chaos.run_until_answered(info.response_deadline).is_some();
+        let converged = chaos.converges(&info);
 
         let (monitor, consistency) = (&chaos.monitor, &chaos.consistency);
         let violated: BTreeSet<_> = [

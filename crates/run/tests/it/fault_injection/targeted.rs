@@ -21,9 +21,9 @@ fn disk_loss_violates_properties_without_panicking() {
     seeds.extend(tier::seed_range(0, 60));
     par_map(PROTOCOLS, |&(id, ..)| {
         let default = scenario_with(id, &[]);
-        let spec = protocol_info(&default).expect("the scenario is valid");
+        let info = protocol_info(&default).expect("the scenario is valid");
         let mut scenarios = vec![default];
-        for param in &spec.params {
+        for param in &info.params {
             if let ParamKind::Choice(choices) = &param.kind {
                 let values = choices.iter().map(|(value, _)| *value);
                 scenarios.extend(values.map(|value| scenario_with(id, &[(param.id, value)])));
@@ -33,7 +33,7 @@ fn disk_loss_violates_properties_without_panicking() {
         for protocol in scenarios.iter().flat_map(build_protocol) {
             for &seed in &seeds {
                 let mut chaos = Chaos::new(protocol.clone(), &chaos::scenario(seed));
-                (chaos.reads, chaos.swaps) = (spec.supports_read, spec.supports_swap);
+                (chaos.reads, chaos.swaps) = (info.supports_read, info.supports_swap);
                 for round in 0..40 {
                     for _ in 0..8 {
                         chaos.inject_random_action();
@@ -67,7 +67,7 @@ fn lagging_pbft_primary_starts_its_view_once() {
     };
     let mut view_changes = 0;
     for seed in tier::seeds(300, 300) {
-        let mut rng = KeyedRng::new(seed, RngPurpose::Up, 0, 0);
+        let mut rng = KeyedRng::new(seed, RngPurpose::NodeAvailability, 0, 0);
         let mut chaos = Chaos::new(protocol.clone(), &chaos::scenario(seed));
         chaos.subject_of = message_subject;
         chaos.act(Action::Isolate(next_primary));
