@@ -28,6 +28,15 @@ pub struct Network {
     last_arrival: Vec<Micros>,
 }
 
+/// One direction of a link that is cut or degraded.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct LinkFault {
+    pub from: Endpoint,
+    pub to: Endpoint,
+    pub cut: bool,
+    pub degradation: LinkOverride,
+}
+
 /// The sampled outcome of sending one message.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Transmission {
@@ -194,9 +203,8 @@ impl Network {
         self.overrides.is_empty() && self.cut.iter().all(|&row| row == 0)
     }
 
-    /// Returns `(from, to, is_cut, override)` for every link that is cut or has an override, in
-    /// link order.
-    pub fn faults(&self) -> Vec<(Endpoint, Endpoint, bool, LinkOverride)> {
+    /// Returns every link that is cut or has an override, in link order.
+    pub fn faults(&self) -> Vec<LinkFault> {
         let mut faults = Vec::new();
         if self.is_healthy() {
             return faults;
@@ -204,9 +212,14 @@ impl Network {
         for from in 0..self.peers {
             for to in (0..self.peers).filter(|&to| to != from) {
                 let (from, to) = (self.peer(from), self.peer(to));
-                let (cut, link_override) = (self.is_cut(from, to), self.link_override(from, to));
-                if cut || link_override != LinkOverride::default() {
-                    faults.push((from, to, cut, link_override));
+                let (cut, degradation) = (self.is_cut(from, to), self.link_override(from, to));
+                if cut || degradation != LinkOverride::default() {
+                    faults.push(LinkFault {
+                        from,
+                        to,
+                        cut,
+                        degradation,
+                    });
                 }
             }
         }

@@ -142,14 +142,13 @@ impl<P: Protocol> Cluster<P, ScriptedClients> {
             );
         }
         let faults = world.network.faults().into_iter();
-        let cut_links = faults.filter(|(.., is_cut, _)| *is_cut);
-        let fault_state = cut_links.fold(
-            FaultState::default(),
-            |fault_state, (from, to, ..)| match (from, to) {
+        let cut_links = faults.filter(|link| link.cut);
+        let fault_state = cut_links.fold(FaultState::default(), |fault_state, link| {
+            match (link.from, link.to) {
                 (Endpoint::Node(from), Endpoint::Node(to)) => fault_state.with_cut(from, to),
                 _ => fault_state,
-            },
-        );
+            }
+        });
         let fingerprinter = &self.cache.fingerprinter;
         start.history = self.histories.intern(history, fingerprinter);
         start.faults = self.fault_states.intern(fault_state, fingerprinter);

@@ -45,8 +45,12 @@ impl Probe {
         let clients = self.world.clients.iter();
         let clients = clients.map(|slot| Endpoint::Client(slot.client.id));
         for peer in nodes().filter(helps).map(Endpoint::Node).chain(clients) {
-            let peer_faults = faults.iter().filter(|(a, b, ..)| *a == peer || *b == peer);
-            let actions: Vec<Action> = peer_faults.flat_map(|(a, b, ..)| heal(*a, *b)).collect();
+            let peer_faults = faults
+                .iter()
+                .filter(|link| link.from == peer || link.to == peer);
+            let actions: Vec<Action> = peer_faults
+                .flat_map(|link| heal(link.from, link.to))
+                .collect();
             if !actions.is_empty() {
                 repairs.push((Repair::Heal(peer), actions));
             }

@@ -17,8 +17,7 @@ use quorate_sim::observer::SimEvent;
 use quorate_sim::world::World;
 
 use super::{
-    ClientDetail, ClusterView, DeliveryStatus, InFlightMessage, LinkFault, MessageId, NodeDetail,
-    timeline,
+    ClientDetail, ClusterView, DeliveryStatus, InFlightMessage, MessageId, NodeDetail, timeline,
 };
 use crate::record::RecordedMessage;
 use crate::tree::Run;
@@ -73,17 +72,7 @@ impl Run {
                     last_read: self.last_read(slot.client.id),
                 })
                 .collect(),
-            faults: world
-                .network
-                .faults()
-                .into_iter()
-                .map(|(from, to, cut, degradation)| LinkFault {
-                    from,
-                    to,
-                    cut,
-                    degradation,
-                })
-                .collect(),
+            faults: world.network.faults(),
             components,
             summary: summary::summarize(&*self.protocol, &cluster),
             has_leader: info.has_leader,

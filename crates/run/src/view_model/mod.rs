@@ -19,7 +19,8 @@ use quorate_core::op::{AdminCommand, Command, Response};
 use quorate_protocols::view_model::{
     ClusterSummary, MessageViewModel, NodeStatus, NodeViewModel, PropertyInfo, SemanticColor,
 };
-use quorate_sim::action::{Action, LinkOverride, MessageKey};
+use quorate_sim::action::{Action, MessageKey};
+pub use quorate_sim::network::LinkFault;
 pub use quorate_sim::observer::{DeliveryStatus, LossReason};
 use quorate_sim::scenario::file::LayoutName;
 pub use quorate_sim::scenario::tree::RunPosition;
@@ -131,15 +132,6 @@ pub struct ClientDetail {
     pub last_seen: Vec<Option<u32>>,
     /// The key and value returned, as a write command, if the last request was a successful read.
     pub last_read: Option<Command>,
-}
-
-/// One direction of a link that is cut or degraded.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub struct LinkFault {
-    pub from: Endpoint,
-    pub to: Endpoint,
-    pub cut: bool,
-    pub degradation: LinkOverride,
 }
 
 /// The votes collected by one node toward a quorum.
