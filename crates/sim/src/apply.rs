@@ -125,7 +125,7 @@ impl<P: Protocol> World<P> {
         observer: &mut impl Observer<P>,
     ) -> Result<(), LocalizedMsg> {
         self.validate_action(&action)?;
-        self.begin_event(SimEvent::Action(action), self.steps, observer);
+        self.begin_event(SimEvent::Action(action), observer);
         match action {
             Action::Kill(node) => self.kill(node, observer),
             Action::Restart(node) => self.restart(node, observer),

@@ -35,7 +35,7 @@ impl<P: Protocol> World<P> {
         }
         let flight = table_slot.take().expect("the message is in flight");
         self.free_indices.push(index);
-        self.begin_event(SimEvent::Arrived(flight.id), flight.sent_by, observer);
+        self.begin_event(SimEvent::Arrived(flight.id), observer);
         match (flight.key.to, flight.key.from) {
             (Endpoint::Node(node), _) if self.nodes[node.index()].status == NodeStatus::Down => {
                 observer.on_delivery_status(
@@ -135,13 +135,13 @@ impl<P: Protocol> World<P> {
             skew => (wait.0 as i128 * (1_000 + i128::from(skew)) / 1_000) as u64,
         };
         let due = self.now.saturating_add(Micros(wait.max(1)));
-        let set_by = self.steps - 1;
+
         if let Some(running) = slot
             .timers
             .iter_mut()
             .find(|running| running.timer == timer)
         {
-            (running.due, running.set_by) = (due, set_by);
+            running.due = due;
             // Timers are reset far more often than they fire. When one is postponed, keep its queue
             // entry and let `drop_stale` requeue it, which is cheaper than adding an entry per
             // reset.
@@ -157,7 +157,6 @@ impl<P: Protocol> World<P> {
             due,
             queued_at: due,
             seq,
-            set_by,
         });
     }
 
@@ -231,7 +230,6 @@ impl<P: Protocol> World<P> {
             body,
             due,
             deferred: false,
-            sent_by: self.steps - 1,
         };
         let index = match self.free_indices.pop() {
             Some(index) => {

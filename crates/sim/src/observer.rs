@@ -68,8 +68,8 @@ pub struct SentMessage<'a, P: Protocol> {
 
 /// Receives each event of a run, followed by its effects. All methods default to doing nothing.
 pub trait Observer<P: Protocol> {
-    /// Begins an event. The last argument is the step number of the event that caused it.
-    fn on_event(&mut self, _at: Micros, _event: SimEvent<P>, _cause: u64) {}
+    /// Begins an event. The calls up to the next `on_event` report its effects.
+    fn on_event(&mut self, _at: Micros, _event: SimEvent<P>) {}
     fn on_send(&mut self, _message: SentMessage<'_, P>) {}
     fn on_delivery_status(&mut self, _message_id: u32, _status: DeliveryStatus) {}
     /// Reports that the arrival time of a message has changed.

@@ -62,8 +62,6 @@ pub struct ActiveTimer<T> {
     pub(crate) queued_at: Micros,
     /// The sequence number of that entry.
     pub(crate) seq: u64,
-    /// The step that last set the timer.
-    pub(crate) set_by: u64,
 }
 
 /// A message in flight.
@@ -76,8 +74,6 @@ pub struct InFlight<P: Protocol> {
     pub due: Micros,
     /// The message has reached a paused node and waits for it to resume.
     pub deferred: bool,
-    /// The step that sent the message.
-    pub(crate) sent_by: u64,
 }
 
 /// A client together with its simulator state.
@@ -152,7 +148,7 @@ impl<P: Protocol> World<P> {
             byzantine_protocol: Rc::new(protocol.byzantine_variant()),
             protocol,
         };
-        world.begin_event(SimEvent::Started, 0, observer);
+        world.begin_event(SimEvent::Started, observer);
         for node in (0..n).map(NodeId) {
             let mut durable = world.protocol.initial_durable();
             let mut out = Outbox::default();
@@ -240,11 +236,7 @@ impl<P: Protocol> World<P> {
                         .twin_mut(twin_index.into())
                         .timers
                         .retain(|running| running.seq != entry.seq);
-                    self.begin_event(
-                        SimEvent::TimerFired(node, running.timer),
-                        running.set_by,
-                        observer,
-                    );
+                    self.begin_event(SimEvent::TimerFired(node, running.timer), observer);
                     self.step_node(
                         node,
                         twin_index.into(),
@@ -264,13 +256,13 @@ impl<P: Protocol> World<P> {
                 } else {
                     client_state.give_up(self.protocol.size())
                 };
-                self.begin_event(SimEvent::ClientRequest(client), self.steps, observer);
+                self.begin_event(SimEvent::ClientRequest(client), observer);
                 self.apply_client_output(client, output, observer);
             }
             PendingEvent::NextRequest { client } => {
                 let command = self.next_command(client);
                 self.clients[client.index()].client.enqueue(command, None);
-                self.begin_event(SimEvent::ClientRequest(client), self.steps, observer);
+                self.begin_event(SimEvent::ClientRequest(client), observer);
                 self.start_next_request(client, observer);
             }
         }
@@ -353,12 +345,7 @@ impl<P: Protocol> World<P> {
     }
 
     /// Hashes an event, reports it to the observer and counts it as a step.
-    pub(crate) fn begin_event(
-        &mut self,
-        event: SimEvent<P>,
-        cause: u64,
-        observer: &mut impl Observer<P>,
-    ) {
+    pub(crate) fn begin_event(&mut self, event: SimEvent<P>, observer: &mut impl Observer<P>) {
         match &event {
             SimEvent::Started => self.digest.add(&0u8),
             SimEvent::Arrived(id) => self.digest.add(&(1u8, self.now, id)),
@@ -366,7 +353,7 @@ impl<P: Protocol> World<P> {
             SimEvent::ClientRequest(client) => self.digest.add(&(3u8, self.now, client)),
             SimEvent::Action(action) => self.digest.add(&(4u8, self.now, action)),
         }
-        observer.on_event(self.now, event, cause);
+        observer.on_event(self.now, event);
         self.steps += 1;
     }
 }

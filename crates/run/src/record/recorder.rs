@@ -25,7 +25,7 @@ pub(crate) struct Recorder<'a> {
 }
 
 impl Observer<AnyProtocol> for Recorder<'_> {
-    fn on_event(&mut self, at: Micros, event: SimEvent<AnyProtocol>, _cause: u64) {
+    fn on_event(&mut self, at: Micros, event: SimEvent<AnyProtocol>) {
         if let SimEvent::Action(action) = event
             && !matches!(action, Action::Request { .. })
         {

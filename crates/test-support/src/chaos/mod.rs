@@ -106,7 +106,7 @@ impl<P: Protocol> Observer<P> for Observations<P> {
         self.client_events
             .push((id, ClientEvent::Response(response)));
     }
-    fn on_event(&mut self, _: Micros, event: SimEvent<P>, _: u64) {
+    fn on_event(&mut self, _: Micros, event: SimEvent<P>) {
         if let SimEvent::Action(_) = event {
             self.monitor_events.push(MonitorEvent::ActionApplied);
         }
