@@ -372,7 +372,7 @@ impl App {
         let line = |panels: &PanelData, toast, controls: Html| {
             // A blocked or violated status would give away the answer to most questions.
             let kind = panels.cluster.summary.status.kind;
-            let reveals_answer = matches!(kind, StatusKind::Blocked | StatusKind::Broken);
+            let reveals_answer = matches!(kind, StatusKind::Blocked | StatusKind::Violated);
             let guessed = session.active_run().position.answer.is_some();
             let awaiting_answer = session.lesson().is_asking()
                 || session.lesson().is_answer_hidden() && !guessed && reveals_answer;

@@ -105,7 +105,7 @@ pub(crate) fn status_kind_id(kind: StatusKind) -> &'static str {
         StatusKind::Working => "working",
         StatusKind::Committed => "committed",
         StatusKind::Blocked => "blocked",
-        StatusKind::Broken => "broken",
+        StatusKind::Violated => "broken",
     }
 }
 

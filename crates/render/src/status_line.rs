@@ -10,6 +10,6 @@ pub(crate) fn status_symbol(kind: StatusKind) -> &'static str {
         StatusKind::Working => "◔",
         StatusKind::Committed => "✓",
         StatusKind::Blocked => "■",
-        StatusKind::Broken => "✕",
+        StatusKind::Violated => "✕",
     }
 }

@@ -30,8 +30,8 @@ pub fn check_expectations(run: &mut Run, expect: &Expectations) -> Vec<Localized
     for state in &properties {
         let (id, status) = (state.property.id.as_str(), state.status);
         match expect.properties.get(id) {
-            Some(expected) if expected != status.as_str() => {
-                failures.push(mismatch(id, expected, status.as_str()));
+            Some(expected) if *expected != status => {
+                failures.push(mismatch(id, expected.as_str(), status.as_str()));
             }
             None if status == PropertyStatus::Violated && state.property.is_invariant() => {
                 failures.push(msg!("file.unmet.violated", property = id));
@@ -113,8 +113,8 @@ pub fn check_assertions(run: &Run, facts: &Assertions) -> Vec<LocalizedMsg> {
             .iter()
             .find(|state| state.property.id.as_str() == id)
         {
-            Some(state) if state.status.as_str() == expected => {}
-            Some(state) => failures.push(mismatch(id, expected, state.status.as_str())),
+            Some(state) if state.status == *expected => {}
+            Some(state) => failures.push(mismatch(id, expected.as_str(), state.status.as_str())),
             None => failures.push(unknown_property(id, &properties)),
         }
     }

@@ -189,7 +189,7 @@ impl Report {
         writeln!(out)?;
         for property in &self.properties {
             let (id, status) = (&property.id, property.status);
-            writeln!(out, "{id:<12} {status:<8} {}", property.explanation)?;
+            writeln!(out, "{id:<12} {status:<14} {}", property.explanation)?;
         }
         writeln!(out)?;
         for operation in &self.history {

@@ -10,7 +10,7 @@ fn violation_is_reported_and_exits_with_1() {
     let run = quorate(&["run", &scenario("believe-leaders"), "--json"]).assert();
     let report = run.code(1).json();
     assert_eq!(report["properties"][0]["id"], "agreement");
-    assert_eq!(report["properties"][0]["status"], "broken");
+    assert_eq!(report["properties"][0]["status"], "violated");
     assert_eq!(report["hash"].as_str().map(str::len), Some(16));
 }
 
@@ -32,9 +32,9 @@ fn check_flag_compares_run_with_expectations() {
     };
     let text = read(scenario("believe-leaders"));
     check(text.clone()).success();
-    check(text.replace("\"broken\"", "\"holds\""))
+    check(text.replace("\"violated\"", "\"holds\""))
         .code(1)
-        .stdout(contains("agreement: expected holds, found broken"));
+        .stdout(contains("agreement: expected holds, found violated"));
 
     let mut without_expect = parse_json(&text);
     without_expect.as_object_mut().unwrap().remove("expect");

@@ -114,7 +114,8 @@ pub enum StatusKind {
     Working,
     Committed,
     Blocked,
-    Broken,
+    #[serde(alias = "broken")]
+    Violated,
 }
 
 /// A short explanation of what the cluster is doing and why.

@@ -347,10 +347,7 @@ fn observed_outcome(run: &Run) -> Option<Expectations> {
     }
     let properties = replay.properties().into_iter();
     let status_entry = |state: quorate_run::view_model::PropertyState| {
-        (
-            state.property.id.to_string(),
-            state.status.as_str().to_owned(),
-        )
+        (state.property.id.to_string(), state.status)
     };
     let history = replay.history(usize::MAX);
     let answered = history

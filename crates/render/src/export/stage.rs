@@ -117,7 +117,7 @@ pub fn picture(
     let text_origin = status_origin + point(176.0, 24.0);
     let max_width = WIDTH - text_origin.x - 110.0;
     let color = match status.kind {
-        StatusKind::Broken | StatusKind::Blocked => ColorToken::Danger,
+        StatusKind::Violated | StatusKind::Blocked => ColorToken::Danger,
         StatusKind::Committed => ColorToken::Success,
         StatusKind::Working => ColorToken::Pending,
         StatusKind::Idle => ColorToken::Foreground,
@@ -140,7 +140,7 @@ pub fn picture(
 fn hide_answer(summary: &mut ClusterSummary, is_asked: bool) {
     let status = &mut summary.status;
     status.detail = None;
-    if is_asked || matches!(status.kind, StatusKind::Blocked | StatusKind::Broken) {
+    if is_asked || matches!(status.kind, StatusKind::Blocked | StatusKind::Violated) {
         status.kind = StatusKind::Idle;
         status.headline = msg!("status.quiz");
         status.body = msg!("status.quiz.body");

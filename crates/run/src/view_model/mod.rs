@@ -22,6 +22,7 @@ use quorate_protocols::view_model::{
 use quorate_sim::action::{Action, MessageKey};
 pub use quorate_sim::network::LinkFault;
 pub use quorate_sim::observer::{DeliveryStatus, LossReason};
+pub use quorate_sim::scenario::assertions::PropertyStatus;
 use quorate_sim::scenario::file::LayoutName;
 pub use quorate_sim::scenario::tree::RunPosition;
 use serde::{Deserialize, Serialize};
@@ -271,37 +272,6 @@ pub struct PropertyState {
     /// Where the property was violated. The step is 0 if a deadline passed rather than an event
     /// causing it.
     pub violated_at: Option<RunPosition>,
-}
-
-/// Whether a safety, liveness or reachability property is satisfied.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
-pub enum PropertyStatus {
-    /// Safety: not violated so far. Liveness: nothing is outstanding.
-    Holds,
-    /// Liveness: outstanding but still possible. Reachability: not yet reached. Also used when a
-    /// check is inconclusive.
-    Pending,
-    /// Liveness: cannot be satisfied until a fault is repaired.
-    Blocked,
-    /// Reachability: observed.
-    Reached,
-    Violated,
-    /// The protocol does not guarantee the property with these settings.
-    NotGuaranteed,
-}
-
-impl PropertyStatus {
-    /// Returns the stable identifier used in files and HTML attributes.
-    pub fn as_str(self) -> &'static str {
-        match self {
-            PropertyStatus::Holds => "holds",
-            PropertyStatus::Pending => "pending",
-            PropertyStatus::Blocked => "waits",
-            PropertyStatus::Reached => "reached",
-            PropertyStatus::Violated => "broken",
-            PropertyStatus::NotGuaranteed => "not_made",
-        }
-    }
 }
 
 /// An operation in the client history.

@@ -26,7 +26,7 @@ fn with_violation(summary: &ClusterSummary, properties: &[PropertyState]) -> Clu
     if let Some(state) = violated {
         let previous = &summary.status;
         summary.status = StatusLine {
-            kind: StatusKind::Broken,
+            kind: StatusKind::Violated,
             headline: msg!("status.violated"),
             body: state.reason.clone(),
             detail: Some(msg!(

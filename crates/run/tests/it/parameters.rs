@@ -57,13 +57,13 @@ const PROPERTIES_INTRODUCTION: &str = "
 
 These are the names allowed in `properties`. The possible statuses depend on the kind of property:
 
-- **Safety:** `holds` or `broken`.
+- **Safety:** `holds` or `violated`.
 - **Reachability:** `pending`, then `reached`.
-- **Liveness:** `holds` while nothing is outstanding, `pending` while progress is possible, `waits` while a
-  fault prevents progress, or `broken`.
+- **Liveness:** `holds` while nothing is outstanding, `pending` while progress is possible, `blocked` while a
+  fault prevents progress, or `violated`.
 
 A protocol in parentheses provides the property only in some configurations. In the others, its status is
-`not_made`. A Python protocol provides `agreement` if it calls `decide`, and `one_leader` if it calls `lead`.
+`not_guaranteed`. A Python protocol provides `agreement` if it calls `decide`, and `one_leader` if it calls `lead`.
 
 | Property | Kind | Description | Protocols |
 |---|---|---|---|

@@ -55,7 +55,7 @@ impl PanelData {
     /// Advice for a blocked cluster stays.
     pub(super) fn hide_fault_tolerance(&mut self) {
         let status = &mut Rc::make_mut(&mut self.cluster).summary.status;
-        if !matches!(status.kind, StatusKind::Blocked | StatusKind::Broken) {
+        if !matches!(status.kind, StatusKind::Blocked | StatusKind::Violated) {
             status.detail = None;
         }
     }

@@ -148,7 +148,7 @@ impl Playback {
         let kind = panels.cluster.summary.status.kind;
         let is_notable = matches!(
             kind,
-            StatusKind::Committed | StatusKind::Blocked | StatusKind::Broken
+            StatusKind::Committed | StatusKind::Blocked | StatusKind::Violated
         );
         let status_changed = is_notable && kind != before.cluster.summary.status.kind;
         let mut quorums = panels.cluster.quorum_formations.iter();

@@ -10,14 +10,10 @@ use quorate_core::op::Key;
 use quorate_protocols::view_model::StatusKind;
 use serde::{Deserialize, Serialize};
 
-use super::parse::sanitize;
 #[cfg(feature = "schema")]
 use super::schema;
 use super::validate::{ensure_field, ensure_time_in_range};
 
-/// The names of the property statuses in files.
-pub(crate) const PROPERTY_STATUSES: [&str; 6] =
-    ["holds", "pending", "waits", "reached", "broken", "not_made"];
 /// The maximum number of assertion sets for one run.
 pub(super) const MAX_ASSERTIONS: usize = 100;
 
@@ -39,12 +35,8 @@ pub struct Assertions {
     pub answered: BTreeMap<ClientId, u32>,
     /// The status of each property.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    #[cfg_attr(
-        feature = "schema",
-        schemars(with = "BTreeMap<String, schema::PropertyStatus>")
-    )]
     #[serde(alias = "promises")]
-    pub properties: BTreeMap<String, String>,
+    pub properties: BTreeMap<String, PropertyStatus>,
     /// Events that have occurred by then.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub happened: Vec<ExpectedEvent>,
@@ -56,6 +48,43 @@ pub struct Assertions {
     pub stored: Vec<StoredValue>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sent: Option<MessageCount>,
+}
+
+/// Whether a safety, liveness or reachability property is satisfied.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(rename_all = "snake_case")]
+pub enum PropertyStatus {
+    /// Safety: not violated so far. Liveness: nothing is outstanding.
+    Holds,
+    /// Liveness: outstanding but still possible. Reachability: not yet reached. Also used when a
+    /// check is inconclusive.
+    Pending,
+    /// Liveness: cannot be satisfied until a fault is repaired.
+    #[serde(alias = "waits")]
+    Blocked,
+    /// Reachability: observed.
+    Reached,
+    /// Safety or liveness: the run contradicts the property.
+    #[serde(alias = "broken")]
+    Violated,
+    /// The protocol does not guarantee the property with these settings.
+    #[serde(alias = "not_made")]
+    NotGuaranteed,
+}
+
+impl PropertyStatus {
+    /// Returns the name used in files and JSON output.
+    pub fn as_str(self) -> &'static str {
+        match self {
+            PropertyStatus::Holds => "holds",
+            PropertyStatus::Pending => "pending",
+            PropertyStatus::Blocked => "blocked",
+            PropertyStatus::Reached => "reached",
+            PropertyStatus::Violated => "violated",
+            PropertyStatus::NotGuaranteed => "not_guaranteed",
+        }
+    }
 }
 
 /// The value of a key at a node. Without `value`, the key must be unset.
@@ -151,26 +180,10 @@ impl Assertions {
     /// Validates the assertions for a run that ends at `until`. Errors are reported under the JSON
     /// Pointer `path`.
     pub fn validate(&self, path: &str, until: Micros) -> Result<(), LocalizedMsg> {
-        if let Some(at) = self.at {
-            ensure_time_in_range(&format!("{path}/at"), at, Micros::ZERO, until)?;
-        }
-        validate_statuses(&format!("{path}/properties"), &self.properties)
+        self.at.map_or(Ok(()), |at| {
+            ensure_time_in_range(&format!("{path}/at"), at, Micros::ZERO, until)
+        })
     }
-}
-
-pub(super) fn validate_statuses(
-    path: &str,
-    properties: &BTreeMap<String, String>,
-) -> Result<(), LocalizedMsg> {
-    for (property, status) in properties {
-        let field_path = format!("{path}/{}", sanitize(property));
-        ensure_field(
-            &field_path,
-            PROPERTY_STATUSES.contains(&status.as_str()),
-            || msg!("file.one_of", known = PROPERTY_STATUSES.join(", ").as_str()),
-        )?;
-    }
-    Ok(())
 }
 
 /// Validates a list of assertion sets for a run that ends at `until`.

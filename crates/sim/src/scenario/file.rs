@@ -14,7 +14,7 @@ use quorate_protocols::aliases::{self, IdForm};
 use quorate_protocols::params::Params;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::assertions::{Assertions, validate_assertions, validate_statuses};
+use super::assertions::{Assertions, PropertyStatus, validate_assertions};
 use super::catalog::EMBEDDED_SCENARIOS;
 use super::quiz::Quiz;
 #[cfg(feature = "schema")]
@@ -171,12 +171,8 @@ pub struct Expectations {
     pub until: Micros,
     /// The expected status of each property. Safety properties that are left out must hold.
     #[serde(default)]
-    #[cfg_attr(
-        feature = "schema",
-        schemars(with = "BTreeMap<String, schema::PropertyStatus>")
-    )]
     #[serde(alias = "promises")]
-    pub properties: BTreeMap<String, String>,
+    pub properties: BTreeMap<String, PropertyStatus>,
     /// Assertions about specific times in the run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "schema", schemars(length(max = super::assertions::MAX_ASSERTIONS)))]
@@ -268,7 +264,7 @@ impl Expectations {
         ensure_field("/expect/properties", within_limit, || {
             msg!("error.too_many", max = MAX_NAMES as u32)
         })?;
-        validate_statuses("/expect/properties", &self.properties)?;
+
         validate_assertions("/expect/assertions", &self.assertions, self.until)?;
         let is_hash = |hash: &String| {
             hash.len() == 16 && hash.bytes().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f'))

@@ -9,7 +9,6 @@ use schemars::transform::{RestrictFormats, transform_subschemas};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde_json::{Value, json};
 
-use super::assertions::PROPERTY_STATUSES;
 use super::file::{MAX_TEXT_CHARS, MAX_TITLE_CHARS, ScenarioFile};
 use super::validate::MAX_TIME;
 
@@ -67,18 +66,5 @@ impl<const MAX_LENGTH: usize> JsonSchema for LocalizedText<MAX_LENGTH> {
             "minProperties": 1,
             "additionalProperties": false,
         })
-    }
-}
-
-/// The schema of the name of a property's status.
-pub(super) struct PropertyStatus;
-
-impl JsonSchema for PropertyStatus {
-    fn schema_name() -> Cow<'static, str> {
-        "PropertyStatus".into()
-    }
-
-    fn json_schema(_: &mut SchemaGenerator) -> Schema {
-        json_schema!({ "enum": PROPERTY_STATUSES })
     }
 }

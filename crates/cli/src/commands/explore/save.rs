@@ -74,7 +74,7 @@ fn confirm_violation(scenario: &Scenario, property: PropertyId) -> Option<Scenar
     is_violated.then(|| ScenarioFile {
         expect: Some(Expectations {
             until,
-            properties: BTreeMap::from([(property.to_string(), "broken".to_owned())]),
+            properties: BTreeMap::from([(property.to_string(), PropertyStatus::Violated)]),
             ..Expectations::default()
         }),
         ..ScenarioFile::from_scenario(scenario.clone())

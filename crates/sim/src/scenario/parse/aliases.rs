@@ -11,6 +11,7 @@ const ALIASES: &[(&str, &str)] = &[
     ("beats", "steps"),
     ("begin", "starter"),
     ("beside", "compare_with"),
+    ("broken", "violated"),
     ("broken_rules", "disabled_rules"),
     ("busy_every", "request_interval"),
     ("choose", "parameter_exercise"),
@@ -27,6 +28,7 @@ const ALIASES: &[(&str, &str)] = &[
     ("moments", "assertions"),
     ("moments", "slides"),
     ("near", "breadth_first"),
+    ("not_made", "not_guaranteed"),
     ("numbers", "experiment"),
     ("order", "admin"),
     ("order", "command"),
@@ -52,6 +54,7 @@ const ALIASES: &[(&str, &str)] = &[
     ("up", "availability"),
     ("verdict", "status"),
     ("voters", "set_voters"),
+    ("waits", "blocked"),
     ("way", "strategy"),
     ("why", "explanation"),
 ];
@@ -76,7 +79,8 @@ pub(super) fn join_names(known: &[&str]) -> String {
 mod tests {
     use super::*;
     use crate::scenario::ClientSettings;
-    use crate::scenario::parse::struct_fields;
+    use crate::scenario::assertions::PropertyStatus;
+    use crate::scenario::parse::{deserialize, struct_fields};
 
     #[test]
     fn alias_is_accepted_but_not_listed() {
@@ -87,6 +91,17 @@ mod tests {
             list.contains("timeout") && !list.contains("patience"),
             "{list}"
         );
+    }
+
+    #[test]
+    fn former_status_names_are_accepted() {
+        let json = br#"["broken", "waits", "not_made"]"#;
+        let statuses = vec![
+            PropertyStatus::Violated,
+            PropertyStatus::Blocked,
+            PropertyStatus::NotGuaranteed,
+        ];
+        assert_eq!(deserialize(json), Ok(statuses));
     }
 
     #[test]
