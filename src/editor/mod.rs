@@ -146,9 +146,9 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
         }
     };
     html! {
-        <aside class={classes!("program", "floating", "left", shows_program.then_some("open"))} aria-label={context.t(key!("own.param.program"))} data-testid="program-panel">
+        <aside class={classes!("program", "floating", "left", shows_program.then_some("open"))} aria-label={context.t(key!("scripted.param.program"))} data-testid="program-panel">
             <div class="views tabs" role="group">
-                { tab(true, key!("own.param.program"), "tab-program") }
+                { tab(true, key!("scripted.param.program"), "tab-program") }
                 { tab(false, key!("editor.stage"), "tab-stage") }
             </div>
             <div class="examples">
@@ -158,7 +158,7 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
                     intent={Intent::Search(intent)}>{ context.t(label) }</Button>
             </div>
             { props.exercise.as_ref().map(|exercise| task_card::card(exercise, &context)) }
-            <Editor text={props.text.clone()} label={context.t(key!("own.param.program"))}
+            <Editor text={props.text.clone()} label={context.t(key!("scripted.param.program"))}
                 error_line={props.error.as_ref().map(|(line, _)| *line)} active_lines={props.active_lines.clone()} {on_input} {on_word} />
             <div role="status">{ status }</div>
         </aside>

@@ -46,7 +46,7 @@ pub(crate) fn MessagePanel(props: &MessagePanelProps) -> Html {
                 <h2>{ render(&detail.view.label, lang) }</h2>
                 <span class={classes!("pill", "delivery-status", class)} data-testid="delivery-status">{ status }</span>
             </div>
-            <p class={classes!("route", color_class(detail.view.tone))}>
+            <p class={classes!("route", color_class(detail.view.color))}>
                 { peer_name(key.from, lang) }
                 { " → " }
                 { peer_name(key.to, lang) }

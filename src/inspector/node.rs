@@ -55,7 +55,7 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
         <>
             <div class="panel-head">
                 <h2>{ render_capitalized(&msg!("peer.node", node = id), lang) }</h2>
-                <span class={classes!("pill", color_class(detail.view.tone))} data-testid="role"
+                <span class={classes!("pill", color_class(detail.view.color))} data-testid="role"
                     hidden={detail.status == NodeStatus::Down}>
                     { render(&detail.view.role, lang) }
                 </span>

@@ -173,7 +173,7 @@ fn random_seed() -> u32 {
 
 /// Renders the protocol's description and the simplifications of its simulation.
 fn about(protocol: &ProtocolInfo, lang: Lang) -> Html {
-    let description = t(lang, protocol.essay);
+    let description = t(lang, protocol.description);
     html! {
         <>
             <details class="collapsible" data-testid="protocol-description">

@@ -90,10 +90,10 @@ pub(crate) fn color_class(color: SemanticColor) -> &'static str {
     match color {
         SemanticColor::Neutral => "neutral",
         SemanticColor::Accent => "accent",
-        SemanticColor::Yes => "success",
-        SemanticColor::No => "danger",
-        SemanticColor::Wait => "pending",
-        SemanticColor::Dead => "inactive",
+        SemanticColor::Success => "success",
+        SemanticColor::Danger => "danger",
+        SemanticColor::Pending => "pending",
+        SemanticColor::Inactive => "inactive",
         SemanticColor::Client => "client",
     }
 }

@@ -27,21 +27,28 @@ fn read_sources(dir: &Path, code: &mut String) {
 /// Returns the keys that the protocol macros build from identifiers with `concat!`.
 fn macro_keys(code: &str) -> Vec<String> {
     let mut keys = Vec::new();
-    for name in ["param", "rule", "phase", "words", "spec", "promise"] {
+    for name in [
+        "param",
+        "rule",
+        "phase",
+        "choices",
+        "protocol_info",
+        "property",
+    ] {
         for call in code.split(&format!("{name}!(")).skip(1) {
-            // Only the arguments of `words!` can contain parentheses.
-            let end = if name == "words" { ");" } else { ")" };
+            // Only the arguments of `choices!` can contain parentheses.
+            let end = if name == "choices" { ");" } else { ")" };
             let arguments = call.split(end).next().unwrap_or_default();
             let (head, choices) = arguments.split_once(':').unwrap_or((arguments, ""));
             let head: Vec<&str> = head.split(',').map(str::trim).collect();
             match (name, &*head) {
-                ("spec", [protocol, ..]) => {
-                    keys.extend(["name", "essay"].map(|part| format!("{protocol}.{part}")));
+                ("protocol_info", [protocol, ..]) => {
+                    keys.extend(["name", "description"].map(|part| format!("{protocol}.{part}")));
                 }
-                ("promise", [id, ..]) => {
+                ("property", [id, ..]) => {
                     keys.extend(["name", "hint"].map(|part| format!("property.{id}.{part}")));
                 }
-                ("words", [protocol, param]) => {
+                ("choices", [protocol, param]) => {
                     let choices = choices.split(',').filter_map(|item| item.split_once('='));
                     keys.extend(choices.map(|(id, _)| format!("{protocol}.{param}.{}", id.trim())));
                 }

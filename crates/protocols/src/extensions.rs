@@ -15,8 +15,8 @@ pub trait DecisionLabels {
         msg!("position.slot", slot = slot + 1)
     }
 
-    fn decision_label(&self, decree: LogCommand) -> LocalizedMsg {
-        msg!("anomaly.value", value = decree.command)
+    fn decision_label(&self, log_command: LogCommand) -> LocalizedMsg {
+        msg!("anomaly.value", value = log_command.command)
     }
 }
 

@@ -104,7 +104,7 @@ pub struct NodeReport<Q> {
     pub role: LocalizedMsg,
     /// [`SemanticColor::Accent`] marks the leader or, in a leaderless protocol, a node coordinating a
     /// request.
-    pub tone: SemanticColor,
+    pub color: SemanticColor,
     /// A short text below the node. Defaults to the node's stored value.
     pub caption: Option<LocalizedMsg>,
     /// The votes that the node is collecting, most important first.
@@ -120,7 +120,7 @@ impl<Q> NodeReport<Q> {
         NodeReport {
             counts: counts.map(|count| count.map(&convert)).collect(),
             role: self.role,
-            tone: self.tone,
+            color: self.color,
             caption: self.caption,
             fields: self.fields,
         }
@@ -180,7 +180,7 @@ impl<Q> VoteCount<Q> {
 /// A protocol's description of one message.
 pub struct MessageReport {
     pub text: LocalizedMsg,
-    pub tone: SemanticColor,
+    pub color: SemanticColor,
     /// Index into [`ProtocolInfo::phases`]. `None` marks background traffic such as heartbeats, which the
     /// UI may hide.
     pub phase: Option<usize>,
@@ -205,9 +205,9 @@ pub fn response_deadline(timeout: Micros) -> Micros {
     Micros::from_millis(30_000).max(Micros(timeout.0 * 120))
 }
 
-/// `promise!(agreement, Agreement)` defines a guaranteed property with the text keys
+/// `property!(agreement, Agreement)` defines a guaranteed property with the text keys
 /// `property.agreement.name` and `property.agreement.hint`.
-macro_rules! promise {
+macro_rules! property {
     ($id:ident, $variant:ident) => {
         PropertyInfo {
             id: PropertyId::$variant,
@@ -218,21 +218,21 @@ macro_rules! promise {
     };
 }
 
-/// `spec!(raft)` creates the default [`ProtocolInfo`] for the protocol `raft`. A second argument replaces
-/// the default essay key, `raft.essay`.
+/// `protocol_info!(raft)` creates the default [`ProtocolInfo`] for the protocol `raft`. A second argument replaces
+/// the default description key, `raft.description`.
 #[macro_export]
-macro_rules! spec {
+macro_rules! protocol_info {
     ($protocol:ident) => {
-        $crate::spec!(
+        $crate::protocol_info!(
             $protocol,
-            quorate_core::key!(concat!(stringify!($protocol), ".essay"))
+            quorate_core::key!(concat!(stringify!($protocol), ".description"))
         )
     };
-    ($protocol:ident, $essay:expr) => {
+    ($protocol:ident, $description:expr) => {
         $crate::view_model::ProtocolInfo {
             id: stringify!($protocol),
             name: quorate_core::key!(concat!(stringify!($protocol), ".name")),
-            essay: $essay,
+            description: $description,
             simplifications: &[],
             params: Vec::new(),
             rules: Vec::new(),
@@ -269,16 +269,16 @@ macro_rules! phase {
 }
 
 // The properties that protocols can list. `PropertyId` documents each of them.
-pub(crate) const ONE_LEADER: PropertyInfo = promise!(one_leader, OneLeader);
-pub(crate) const AGREEMENT: PropertyInfo = promise!(agreement, Agreement);
-pub(crate) const SURVIVAL: PropertyInfo = promise!(survival, Survival);
-pub(crate) const SPENT_ONCE: PropertyInfo = promise!(spent_once, SpentOnce);
-pub(crate) const FENCED: PropertyInfo = promise!(fenced, Fenced);
-pub(crate) const ONCE: PropertyInfo = promise!(once, Once);
-pub(crate) const ASSERTED: PropertyInfo = promise!(asserted, Asserted);
-pub(crate) const FINAL: PropertyInfo = promise!(final, Final);
-pub(crate) const LINEARIZABLE: PropertyInfo = promise!(linearizable, Linearizable);
-pub(crate) const SEQUENTIAL: PropertyInfo = promise!(sequential, Sequential);
-pub(crate) const CONVERGES: PropertyInfo = promise!(converges, Converges);
-pub(crate) const ANSWERED: PropertyInfo = promise!(answered, Answered);
-pub(crate) const COMMITS: PropertyInfo = promise!(commits, Commits);
+pub(crate) const ONE_LEADER: PropertyInfo = property!(one_leader, OneLeader);
+pub(crate) const AGREEMENT: PropertyInfo = property!(agreement, Agreement);
+pub(crate) const SURVIVAL: PropertyInfo = property!(survival, Survival);
+pub(crate) const SPENT_ONCE: PropertyInfo = property!(spent_once, SpentOnce);
+pub(crate) const FENCED: PropertyInfo = property!(fenced, Fenced);
+pub(crate) const ONCE: PropertyInfo = property!(once, Once);
+pub(crate) const ASSERTED: PropertyInfo = property!(asserted, Asserted);
+pub(crate) const FINAL: PropertyInfo = property!(final, Final);
+pub(crate) const LINEARIZABLE: PropertyInfo = property!(linearizable, Linearizable);
+pub(crate) const SEQUENTIAL: PropertyInfo = property!(sequential, Sequential);
+pub(crate) const CONVERGES: PropertyInfo = property!(converges, Converges);
+pub(crate) const ANSWERED: PropertyInfo = property!(answered, Answered);
+pub(crate) const COMMITS: PropertyInfo = property!(commits, Commits);

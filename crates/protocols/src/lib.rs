@@ -20,7 +20,7 @@
 //! use quorate_protocols::raft::{Config, Raft, Role, Timer};
 //! use quorate_protocols::{Input, Outbox, Protocol, State};
 //!
-//! let raft = Raft(Config::plain(1));
+//! let raft = Raft(Config::with_nodes(1));
 //! let mut out = Outbox::default();
 //! let mut durable = raft.initial_durable();
 //! let mut volatile = raft.start(NodeId(0), &mut durable, false, &mut out);
@@ -274,13 +274,13 @@ pub enum Output<P: Protocol> {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ProtocolEvent {
     /// The node's durable state now stores this vote for the slot.
-    Stored { slot: Slot, decree: LogCommand },
+    Stored { slot: Slot, log_command: LogCommand },
     /// The node has compacted all slots below `below`, which are decided.
     Compacted { below: Slot },
     /// The node's durable state no longer stores any slot at or after `from`.
     Truncated { from: Slot },
     /// The node discarded a client's entry because the current leader does not have it.
-    Discarded { decree: LogCommand },
+    Discarded { log_command: LogCommand },
     /// The voting members according to the decided slots below `below`. In a joint configuration, a
     /// decision needs a majority of both sets; otherwise `new_voters` is empty.
     VotersCommitted {
@@ -289,7 +289,7 @@ pub enum ProtocolEvent {
         new_voters: NodeSet,
     },
     /// The node considers the slot decided.
-    Decided { slot: Slot, decree: LogCommand },
+    Decided { slot: Slot, log_command: LogCommand },
     /// The node became the leader of a term.
     BecameLeader { term: u32 },
     /// Enough nodes store this write for its coordinator to acknowledge it. Used by protocols whose
@@ -299,7 +299,7 @@ pub enum ProtocolEvent {
     /// in another slot either.
     Reverted {
         slot: Slot,
-        decree: LogCommand,
+        log_command: LogCommand,
         lost: bool,
     },
     /// The node abandoned a proposal because it cannot reach a quorum, or not in time.

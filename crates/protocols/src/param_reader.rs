@@ -27,7 +27,7 @@ pub struct ParamKey {
 #[macro_export]
 macro_rules! param {
     ($protocol:ident, $id:ident) => {
-        $crate::named!($protocol, param, $id)
+        $crate::param_key!($protocol, param, $id)
     };
 }
 
@@ -35,13 +35,13 @@ macro_rules! param {
 #[macro_export]
 macro_rules! rule {
     ($protocol:ident, $id:ident) => {
-        $crate::named!($protocol, rule, $id)
+        $crate::param_key!($protocol, rule, $id)
     };
 }
 
 /// The shared implementation of [`param!`] and [`rule!`].
 #[macro_export]
-macro_rules! named {
+macro_rules! param_key {
     ($protocol:ident, $kind:ident, $id:ident) => {
         $crate::param_reader::ParamKey {
             id: stringify!($id),
@@ -64,10 +64,10 @@ macro_rules! named {
     };
 }
 
-/// `words!(raft, reads: log = Reads::Log, index = Reads::Index)` lists the options of a choice
+/// `choices!(raft, reads: log = Reads::Log, index = Reads::Index)` lists the options of a choice
 /// parameter, with the text keys `raft.reads.log` and so on. The first option is the default.
 #[macro_export]
-macro_rules! words {
+macro_rules! choices {
     ($protocol:ident, $param:ident: $($word:ident = $value:expr),* $(,)?) => {
         [$((
             stringify!($word),
@@ -311,7 +311,7 @@ mod tests {
         assert_eq!(reader.node_count(param!(raft, nodes), 1..=9, 5), Ok(7));
         let error = reader.finish().expect_err("`reads` has not been read");
         assert_eq!(error.id, "reads");
-        let words = words!(raft, reads: log = 1, index = 2);
+        let words = choices!(raft, reads: log = 1, index = 2);
         assert_eq!(reader.choice(param!(raft, reads), words), Ok(2));
         assert_eq!(
             reader.finish().map_err(|error| error.id),

@@ -20,19 +20,19 @@ pub const PROTOCOLS: &[(&str, TextKey, Constructor)] = &[
     ("register", key!("register.name"), register::build),
     ("paxos", key!("paxos.name"), paxos::build),
     ("raft", key!("raft.name"), raft::build),
-    ("kafka_isr", key!("insync.name"), kafka_isr::build),
+    ("kafka_isr", key!("kafka_isr.name"), kafka_isr::build),
     (
         "primary_backup",
-        key!("primary.name"),
+        key!("primary_backup.name"),
         primary_backup::build,
     ),
     ("zab", key!("zab.name"), zab::build),
     ("pbft", key!("pbft.name"), pbft::build),
     ("broadcast", key!("broadcast.name"), bracha::build),
-    ("blockchain", key!("chain.name"), nakamoto::build),
+    ("blockchain", key!("blockchain.name"), nakamoto::build),
     ("lock", key!("lock.name"), fenced_lock::build),
     ("queue", key!("queue.name"), queue::build),
-    ("python", key!("own.name"), scripted::build),
+    ("python", key!("python.name"), scripted::build),
 ];
 
 /// Constructs the protocol with the given id. Fails on an unknown id or invalid parameters.

@@ -270,7 +270,9 @@ fn has_occurred(run: &Run, history: &[ClientOp], event: &ExpectedEvent) -> bool 
         ExpectedEvent::Decided { key, value, node } => {
             let write = Command::Write { key, value };
             was_emitted(node, &|note| match note {
-                ProtocolEvent::Decided { decree: entry, .. } => entry.command == write,
+                ProtocolEvent::Decided {
+                    log_command: entry, ..
+                } => entry.command == write,
                 ProtocolEvent::WriteCommitted { command } => command == write,
                 _ => false,
             })
@@ -279,7 +281,7 @@ fn has_occurred(run: &Run, history: &[ClientOp], event: &ExpectedEvent) -> bool 
             let write = Command::Write { key, value };
             was_emitted(
                 node,
-                &|note| matches!(note, ProtocolEvent::Reverted { decree: entry, lost: true, .. } if entry.command == write),
+                &|note| matches!(note, ProtocolEvent::Reverted { log_command: entry, lost: true, .. } if entry.command == write),
             )
         }
         ExpectedEvent::Elected { node, term } => was_emitted(

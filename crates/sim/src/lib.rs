@@ -24,7 +24,7 @@
 //!
 //! // The scenario provides the seed and the network and client settings.
 //! let scenario = catalog::default_for_protocol("raft");
-//! let raft = Rc::new(Raft(Config::plain(3)));
+//! let raft = Rc::new(Raft(Config::with_nodes(3)));
 //! let mut world = World::new(raft, &scenario, &mut NoopObserver);
 //!
 //! world.apply_action(Action::Kill(NodeId(0)), &mut NoopObserver).expect("the node is up");

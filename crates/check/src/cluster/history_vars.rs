@@ -44,7 +44,7 @@ impl HistoryEvent {
         match event {
             ProtocolEvent::Decided {
                 slot,
-                decree: value,
+                log_command: value,
             } => Some(HistoryEvent::Decided { slot, value }),
             ProtocolEvent::WriteCommitted { .. } => Some(HistoryEvent::WriteCompleted),
             ProtocolEvent::BecameLeader { term } => {

@@ -40,11 +40,11 @@ pub fn model(
     let mut messages = Vec::new();
     for command in [write(1), write(2)] {
         let request = Some(RequestId { client, number: 1 });
-        let decree = LogCommand { request, command };
+        let log_command = LogCommand { request, command };
         messages.extend([first_kind, VoteKind::Ready].map(|kind| Message::Vote {
             kind,
             slot: SLOT,
-            decree,
+            log_command,
         }));
     }
     let properties = [

@@ -88,15 +88,22 @@ impl Monitor {
     pub fn observe<P: Inspect>(&mut self, world: &World<P>, events: &[MonitorEvent]) {
         for event in events {
             match *event {
-                MonitorEvent::Protocol(node, ProtocolEvent::Decided { slot, decree }) => {
-                    self.on_decided(world, node, slot, decree);
+                MonitorEvent::Protocol(node, ProtocolEvent::Decided { slot, log_command }) => {
+                    self.on_decided(world, node, slot, log_command);
                 }
-                MonitorEvent::Protocol(node, ProtocolEvent::Stored { slot, decree }) => {
-                    self.update_holder(world, node, slot, SlotContent::Value(decree));
+                MonitorEvent::Protocol(node, ProtocolEvent::Stored { slot, log_command }) => {
+                    self.update_holder(world, node, slot, SlotContent::Value(log_command));
                     self.check_invariants(world, node);
                 }
-                MonitorEvent::Protocol(node, ProtocolEvent::Reverted { slot, decree, lost }) => {
-                    self.on_revoked(world, node, (slot, decree), lost);
+                MonitorEvent::Protocol(
+                    node,
+                    ProtocolEvent::Reverted {
+                        slot,
+                        log_command,
+                        lost,
+                    },
+                ) => {
+                    self.on_revoked(world, node, (slot, log_command), lost);
                 }
                 MonitorEvent::Protocol(node, ProtocolEvent::Compacted { .. }) => {
                     self.rescan_durable_state(world, node);
@@ -176,13 +183,13 @@ impl Monitor {
         &mut self,
         world: &World<P>,
         node: NodeId,
-        (slot, decree): (Slot, LogCommand),
+        (slot, log_command): (Slot, LogCommand),
         lost: bool,
     ) {
         if self
             .decided
             .get(slot)
-            .is_some_and(|decision| decision.value == decree)
+            .is_some_and(|decision| decision.value == log_command)
         {
             self.decided.remove(slot);
         }
@@ -194,7 +201,7 @@ impl Monitor {
                 message: msg!(
                     "violation.final",
                     node = node,
-                    command = decree.command,
+                    command = log_command.command,
                     position = label
                 ),
             });
@@ -322,7 +329,7 @@ impl Monitor {
             decision.value.request?;
             Some(LastDecision {
                 slot: Some(slot),
-                decree: decision.value,
+                log_command: decision.value,
                 holders: decision.holders,
             })
         })

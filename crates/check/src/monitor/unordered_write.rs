@@ -27,7 +27,7 @@ pub(super) fn locate_write<P: Protocol>(world: &World<P>, key: Key, value: u32) 
     let command = Command::Write { key, value };
     LastDecision {
         slot: None,
-        decree: LogCommand {
+        log_command: LogCommand {
             request: None,
             command,
         },

@@ -15,7 +15,7 @@ use crate::inspect::{
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
 use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{PropertyId, Protocol, Slot, param, phase, rule, spec};
+use crate::{PropertyId, Protocol, Slot, param, phase, protocol_info, rule};
 
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
@@ -79,7 +79,7 @@ impl Inspect for Bracha {
                 ..QuorumIntersection::for_votes(self.quorum(), self.size())
             }],
             commit_quorum_size: self.quorum(),
-            ..spec!(broadcast)
+            ..protocol_info!(broadcast)
         }
     }
 
@@ -99,7 +99,7 @@ impl Inspect for Bracha {
                 .clone()
                 .filter(|(_, instance)| instance.delivered.is_none())
         };
-        let (role, tone) = if undelivered().any(|(slot, _)| self.sender(*slot) == me) {
+        let (role, color) = if undelivered().any(|(slot, _)| self.sender(*slot) == me) {
             (msg!("broadcast.role.sender"), SemanticColor::Accent)
         } else {
             (msg!("broadcast.role.node"), SemanticColor::Neutral)
@@ -108,7 +108,7 @@ impl Inspect for Bracha {
             undelivered().filter_map(|(slot, instance)| self.vote_count(me, *slot, instance));
         NodeReport {
             role,
-            tone,
+            color,
             caption: None,
             counts: counts.collect(),
             fields: Vec::new(),
@@ -116,10 +116,12 @@ impl Inspect for Bracha {
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let (text, tone, phase) = match message {
+        let (text, color, phase) = match message {
             Message::CatchUp(_) => (msg!("message.catch_up"), SemanticColor::Neutral, None),
-            Message::Vote { kind, decree, .. } => {
-                let command = decree.command;
+            Message::Vote {
+                kind, log_command, ..
+            } => {
+                let command = log_command.command;
                 let text = match kind {
                     VoteKind::Initial => msg!("broadcast.message.send", command = command),
                     VoteKind::Echo => msg!("broadcast.message.echo", command = command),
@@ -127,14 +129,14 @@ impl Inspect for Bracha {
                 };
                 match kind {
                     VoteKind::Initial => (text, SemanticColor::Accent, Some(SEND)),
-                    VoteKind::Echo => (text, SemanticColor::Wait, Some(ECHO)),
-                    VoteKind::Ready => (text, SemanticColor::Yes, Some(READY)),
+                    VoteKind::Echo => (text, SemanticColor::Pending, Some(ECHO)),
+                    VoteKind::Ready => (text, SemanticColor::Success, Some(READY)),
                 }
             }
         };
         MessageReport {
             text,
-            tone,
+            color,
             phase,
             fields: Vec::new(),
         }
@@ -143,9 +145,13 @@ impl Inspect for Bracha {
     fn vote_in(&self, message: &Message, question: &Self::VoteSubject) -> Option<bool> {
         let (counted_kind, counted_slot, counted_value) = question;
         match message {
-            Message::Vote { kind, slot, decree } if slot == counted_slot => {
+            Message::Vote {
+                kind,
+                slot,
+                log_command,
+            } if slot == counted_slot => {
                 let same_step = (*kind == VoteKind::Ready) == (*counted_kind == VoteKind::Ready);
-                same_step.then_some(decree == counted_value)
+                same_step.then_some(log_command == counted_value)
             }
             _ => None,
         }
@@ -184,20 +190,20 @@ impl Bracha {
             None => (VoteKind::Echo, ECHO, &instance.echoes),
             Some(_) => (VoteKind::Ready, READY, &instance.readies),
         };
-        let decree = *votes.get(&me).or(votes.values().next())?;
-        let command = decree.command;
+        let log_command = *votes.get(&me).or(votes.values().next())?;
+        let command = log_command.command;
         let voters: NodeSet = votes.keys().copied().collect();
-        let matching = votes.iter().filter(|(_, vote)| **vote == decree);
+        let matching = votes.iter().filter(|(_, vote)| **vote == log_command);
         let yes = matching.map(|(node, _)| *node).collect();
         Some(VoteCount {
-            subject: (kind, slot, decree),
+            subject: (kind, slot, log_command),
             title: match instance.ready {
                 None => msg!("broadcast.counts.echoes", command = command),
                 Some(_) => msg!("broadcast.counts.readies", command = command),
             },
             phase,
             term: 0,
-            request: decree.request,
+            request: log_command.request,
             yes,
             no: voters.difference(yes),
             members: NodeSet::all(self.size()),

@@ -71,7 +71,7 @@ pub enum Message {
     Vote {
         kind: VoteKind,
         slot: Slot,
-        decree: LogCommand,
+        log_command: LogCommand,
     },
     /// Lists the slots that the sending node has delivered, and requests retransmission of all
     /// others.
@@ -181,7 +181,11 @@ impl Protocol for Bracha {
         match input {
             Input::Request { id, command } => cx.on_request(id, command),
             Input::Message { from, message } => match message {
-                Message::Vote { kind, slot, decree } => cx.on_vote(from, kind, slot, decree),
+                Message::Vote {
+                    kind,
+                    slot,
+                    log_command,
+                } => cx.on_vote(from, kind, slot, log_command),
                 Message::CatchUp(delivered) => cx.on_catch_up(from, &delivered),
             },
             Input::Timeout(Timer::CatchUp) => cx.request_catch_up(),
@@ -241,13 +245,13 @@ impl StepContext<'_, Bracha> {
     /// Starts a broadcast for a client request, unless the request is a duplicate.
     fn on_request(&mut self, id: RequestId, command: Command) {
         let request = Some(id);
-        let decree = LogCommand { request, command };
+        let log_command = LogCommand { request, command };
         let mut instances = self.durable.instances.values();
-        let existing = instances.find(|tally| tally.echo == Some(decree));
+        let existing = instances.find(|tally| tally.echo == Some(log_command));
         match existing.map(|tally| tally.delivered) {
             None => {
                 let slot = self.config.next_slot(self.me, self.durable);
-                self.on_vote(self.me, VoteKind::Initial, slot, decree);
+                self.on_vote(self.me, VoteKind::Initial, slot, log_command);
             }
             Some(None) => {}
             Some(Some(_)) => self.out.respond(id, Response::Done { value: None }),
@@ -255,7 +259,7 @@ impl StepContext<'_, Bracha> {
     }
 
     /// Records a vote. Only the first Echo and the first Ready from each node count.
-    fn on_vote(&mut self, from: NodeId, kind: VoteKind, slot: Slot, decree: LogCommand) {
+    fn on_vote(&mut self, from: NodeId, kind: VoteKind, slot: Slot, log_command: LogCommand) {
         if kind != VoteKind::Ready && kind != self.config.first_vote_kind(from, slot) {
             // The initial message must come from the slot's sender, and echoes from other nodes.
             return;
@@ -271,24 +275,28 @@ impl StepContext<'_, Bracha> {
             VoteKind::Ready => (&mut tally.readies, tally.delivered),
         };
         if settled.is_none() {
-            votes.entry(from).or_insert(decree);
+            votes.entry(from).or_insert(log_command);
         }
         if tally.echo.is_none() && (kind == VoteKind::Initial || byzantine) {
-            tally.echo = Some(decree);
-            self.broadcast_vote(self.config.first_vote_kind(me, slot), slot, decree);
+            tally.echo = Some(log_command);
+            self.broadcast_vote(self.config.first_vote_kind(me, slot), slot, log_command);
         }
         self.try_advance(slot);
     }
 
     /// Persists the state, then sends a vote to all nodes, including this one.
-    fn broadcast_vote(&mut self, kind: VoteKind, slot: Slot, decree: LogCommand) {
+    fn broadcast_vote(&mut self, kind: VoteKind, slot: Slot, log_command: LogCommand) {
         self.out.persist();
-        if let SlotContent::Value(decree) = self.config.slot_content(self.durable, slot) {
-            self.out.emit(ProtocolEvent::Stored { slot, decree });
+        if let SlotContent::Value(log_command) = self.config.slot_content(self.durable, slot) {
+            self.out.emit(ProtocolEvent::Stored { slot, log_command });
         }
-        let message = Message::Vote { kind, slot, decree };
+        let message = Message::Vote {
+            kind,
+            slot,
+            log_command,
+        };
         self.out.broadcast(self.me, self.config.size(), &message);
-        self.on_vote(self.me, kind, slot, decree);
+        self.on_vote(self.me, kind, slot, log_command);
     }
 
     /// Sends Ready or delivers, if the threshold for either has been reached.
@@ -303,34 +311,34 @@ impl StepContext<'_, Bracha> {
         };
         let ready =
             value_with_votes(quorum, &tally.echoes).or(value_with_votes(f + 1, &tally.readies));
-        if let (Some(decree), None, false) = (ready, tally.ready, skip_ready) {
+        if let (Some(log_command), None, false) = (ready, tally.ready, skip_ready) {
             tally.ready = ready;
             tally.echoes.clear();
-            return self.broadcast_vote(VoteKind::Ready, slot, decree);
+            return self.broadcast_vote(VoteKind::Ready, slot, log_command);
         }
         let votes = if skip_ready {
             &tally.echoes
         } else {
             &tally.readies
         };
-        if let Some(decree) = value_with_votes(quorum, votes) {
-            tally.delivered = Some(decree);
+        if let Some(log_command) = value_with_votes(quorum, votes) {
+            tally.delivered = Some(log_command);
             tally.echoes.clear();
             tally.readies.clear();
-            self.deliver(slot, decree);
+            self.deliver(slot, log_command);
         }
     }
 
-    fn deliver(&mut self, slot: Slot, decree: LogCommand) {
-        if let Command::Write { key, value } = decree.command {
+    fn deliver(&mut self, slot: Slot, log_command: LogCommand) {
+        if let Command::Write { key, value } = log_command.command {
             let latest = self.durable.values.entry(key).or_default();
             *latest = (*latest).max((slot, value));
         }
         self.out.persist();
-        self.out.emit(ProtocolEvent::Stored { slot, decree });
-        self.out.emit(ProtocolEvent::Decided { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, log_command });
+        self.out.emit(ProtocolEvent::Decided { slot, log_command });
         let is_sender = self.config.sender(slot) == self.me && !self.config.byzantine;
-        if let Some(id) = decree.request.filter(|_| is_sender) {
+        if let Some(id) = log_command.request.filter(|_| is_sender) {
             self.out.respond(id, Response::Done { value: None });
         }
     }
@@ -373,8 +381,15 @@ impl StepContext<'_, Bracha> {
         for (&slot, tally) in instances.filter(|(slot, _)| !delivered.contains(slot)) {
             let first_kind = self.config.first_vote_kind(self.me, slot);
             for (kind, vote) in [(first_kind, tally.echo), (VoteKind::Ready, tally.ready)] {
-                if let Some(decree) = vote {
-                    self.out.send(from, Message::Vote { kind, slot, decree });
+                if let Some(log_command) = vote {
+                    self.out.send(
+                        from,
+                        Message::Vote {
+                            kind,
+                            slot,
+                            log_command,
+                        },
+                    );
                 }
             }
         }

@@ -20,7 +20,7 @@ pub(crate) const DEFAULT_COMPACTION_THRESHOLD: Slot = 128;
 pub struct Entry<X = ()> {
     /// The term of the leader that created the entry.
     pub term: u32,
-    pub decree: LogCommand,
+    pub log_command: LogCommand,
     /// Protocol-specific data, such as a Raft configuration.
     pub extra: X,
 }
@@ -108,7 +108,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
         LogView {
             first_slot: self.snapshot.end,
             entries: entries
-                .map(|entry| (entry.term, entry.decree.command))
+                .map(|entry| (entry.term, entry.log_command.command))
                 .collect(),
             term_label,
             commit_index,
@@ -122,14 +122,14 @@ impl<X: Clone + PartialEq + Default> Log<X> {
             return None;
         }
         let mut entries = self.entries.iter();
-        let offset = entries.position(|entry| entry.decree.request == Some(id))?;
+        let offset = entries.position(|entry| entry.log_command.request == Some(id))?;
         Some(self.snapshot.end + offset as Slot)
     }
 
     pub(crate) fn slot_content(&self, slot: Slot) -> SlotContent {
         match self.get(slot) {
             _ if slot < self.snapshot.end => SlotContent::Compacted,
-            Some(entry) => SlotContent::Value(entry.decree),
+            Some(entry) => SlotContent::Value(entry.log_command),
             None => SlotContent::Empty,
         }
     }
@@ -162,7 +162,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
                 .entries
                 .pop_front()
                 .expect("the range was checked above");
-            self.snapshot.state_machine.apply(entry.decree);
+            self.snapshot.state_machine.apply(entry.log_command);
             self.snapshot.end += 1;
             self.snapshot.last_term = entry.term;
             if entry.extra != X::default() {
@@ -195,8 +195,8 @@ impl<X: Clone + PartialEq + Default> Log<X> {
             below: snapshot_end,
         });
         for (slot, entry) in (snapshot_end..).zip(&new_log.entries) {
-            let decree = entry.decree;
-            out.emit(ProtocolEvent::Stored { slot, decree });
+            let log_command = entry.log_command;
+            out.emit(ProtocolEvent::Stored { slot, log_command });
         }
         out.emit(ProtocolEvent::Truncated {
             from: new_log.end(),
@@ -205,7 +205,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
             new_log
                 .entries
                 .iter()
-                .any(|new_entry| new_entry.decree == old_entry.decree)
+                .any(|new_entry| new_entry.log_command == old_entry.log_command)
         };
         report_discarded(
             self.entries_from(snapshot_end)
@@ -243,9 +243,9 @@ fn report_discarded<'a, P: Protocol, X: 'a>(
     out: &mut Outbox<P>,
 ) {
     let requests = entries
-        .map(|entry| entry.decree)
-        .filter(|decree| decree.request.is_some());
-    requests.for_each(|decree| out.emit(ProtocolEvent::Discarded { decree }));
+        .map(|entry| entry.log_command)
+        .filter(|log_command| log_command.request.is_some());
+    requests.for_each(|log_command| out.emit(ProtocolEvent::Discarded { log_command }));
 }
 
 /// Returns the label of a message that replicates `entries`, or `None` if there are none.

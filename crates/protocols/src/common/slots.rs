@@ -24,7 +24,7 @@ const MAX_SLOTS_AHEAD: Slot = 192;
 pub struct Entry<B> {
     /// The ballot or term in which the value was accepted.
     pub ballot: B,
-    pub decree: LogCommand,
+    pub log_command: LogCommand,
     pub decided: bool,
 }
 
@@ -88,7 +88,7 @@ impl<B: Copy + Ord> SlotLog<B> {
     pub(crate) fn slot_content(&self, slot: Slot) -> SlotContent {
         match self.get(slot) {
             _ if slot < self.first_slot() => SlotContent::Compacted,
-            Some(entry) => SlotContent::Value(entry.decree),
+            Some(entry) => SlotContent::Value(entry.log_command),
             None => SlotContent::Empty,
         }
     }
@@ -152,7 +152,7 @@ impl<B: Copy + Ord> SlotLog<B> {
         term_label: fn(u32) -> LocalizedMsg,
     ) -> LogView {
         let entries = self.entries.iter().map(|entry| match entry {
-            Some(entry) => (term_of(entry.ballot), entry.decree.command),
+            Some(entry) => (term_of(entry.ballot), entry.log_command.command),
             None => (0, Command::Noop),
         });
         LogView {
@@ -172,14 +172,14 @@ impl<B: Copy + Ord> SlotLog<B> {
     ) {
         let previous_end = self.applied_end();
         while let Some(&entry) = self.get(self.applied_end()).filter(|entry| entry.decided) {
-            let response = self.applied_state.state_machine.apply(entry.decree);
-            on_applied(entry.decree, response);
+            let response = self.applied_state.state_machine.apply(entry.log_command);
+            on_applied(entry.log_command, response);
             self.applied_state.end += 1;
         }
         while self.applied_end() - self.first_slot() > retain {
             let oldest = self.entries.pop_front().flatten();
             let oldest = oldest.expect("an applied slot has an entry");
-            self.snapshot.state_machine.apply(oldest.decree);
+            self.snapshot.state_machine.apply(oldest.log_command);
             self.snapshot.end += 1;
         }
         debug_assert!(
@@ -222,7 +222,7 @@ mod tests {
         let command = Command::Write { key: Key(0), value };
         Entry {
             ballot: 1,
-            decree: LogCommand { request, command },
+            log_command: LogCommand { request, command },
             decided: false,
         }
     }

@@ -37,15 +37,15 @@ impl KvStateMachine {
     ///
     /// A duplicate changes nothing and yields the cached response. Returns `None` if no client is
     /// waiting: for a no-op, or for a request superseded by a later one from the same client.
-    pub(crate) fn apply(&mut self, decree: LogCommand) -> Option<Response> {
-        let id = decree.request?;
+    pub(crate) fn apply(&mut self, log_command: LogCommand) -> Option<Response> {
+        let id = log_command.request?;
         if self.sessions_disabled {
-            return Some(self.execute(decree.command));
+            return Some(self.execute(log_command.command));
         }
         if self.cached_response(id).is_some() || self.is_superseded(id) {
             return self.cached_response(id);
         }
-        let response = self.execute(decree.command);
+        let response = self.execute(log_command.command);
         self.record_response(id, response);
         Some(response)
     }
@@ -135,17 +135,17 @@ mod tests {
         let append = |digit| Command::Append { key: X, digit };
         let done = Some(Response::Done { value: None });
         for number in 1..=9 {
-            assert_eq!(store.apply(decree(0, number, append(number))), done);
+            assert_eq!(store.apply(log_command(0, number, append(number))), done);
         }
         assert_eq!(store.value(X), Some(123_456_789));
         assert_eq!(
-            store.apply(decree(0, 10, append(1))),
+            store.apply(log_command(0, 10, append(1))),
             Some(Response::Failed)
         );
         let zero = Command::Write { key: X, value: 0 };
-        store.apply(decree(0, 11, zero));
+        store.apply(log_command(0, 11, zero));
         assert_eq!(
-            store.apply(decree(0, 12, append(1))),
+            store.apply(log_command(0, 12, append(1))),
             Some(Response::Failed)
         );
         assert_eq!(store.value(X), Some(0), "a failed append has no effect");
@@ -153,7 +153,7 @@ mod tests {
 
     const X: Key = Key(0);
 
-    fn decree(client: u8, number: u32, command: Command) -> LogCommand {
+    fn log_command(client: u8, number: u32, command: Command) -> LogCommand {
         let request = Some(RequestId {
             client: ClientId(client),
             number,
@@ -177,7 +177,7 @@ mod tests {
             (Command::Read { key: X }, done(Some(8)), Some(8)),
         ];
         for (number, (command, response, value)) in (1..).zip(table) {
-            let actual = store.apply(decree(0, number, command));
+            let actual = store.apply(log_command(0, number, command));
             assert_eq!((actual, store.value(X)), (response, value), "{command:?}");
         }
         assert_eq!(store.apply(LogCommand::NOOP), None);
@@ -186,7 +186,7 @@ mod tests {
     #[test]
     fn duplicate_request_is_applied_once() {
         let mut store = KvStateMachine::default();
-        let first = decree(
+        let first = log_command(
             3,
             1,
             Command::CompareAndSwap {
@@ -208,11 +208,11 @@ mod tests {
         assert_eq!(store.cached_response(id), worked);
 
         // Request numbers are per client, so this is not a duplicate.
-        store.apply(decree(1, 1, Command::Write { key: X, value: 6 }));
+        store.apply(log_command(1, 1, Command::Write { key: X, value: 6 }));
         assert_eq!(store.value(X), Some(6));
 
         // The old request is decided again after a later one from the same client.
-        store.apply(decree(3, 4, Command::Read { key: X }));
+        store.apply(log_command(3, 4, Command::Read { key: X }));
         assert_eq!(store.apply(first), None);
         assert!(store.is_superseded(id) && store.cached_response(id).is_none());
         assert_eq!(store.value(X), Some(6));

@@ -11,7 +11,7 @@ use crate::inspect::{COMMITS, FENCED, Inspect, MessageReport, NodeReport, number
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
 use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{PropertyId, param, phase, rule, spec};
+use crate::{PropertyId, param, phase, protocol_info, rule};
 
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
@@ -49,12 +49,12 @@ impl Inspect for FencedLock {
             properties: vec![FENCED, COMMITS],
             supports_read: false,
             has_leader: false,
-            ..spec!(lock)
+            ..protocol_info!(lock)
         }
     }
 
     fn describe_node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport<()> {
-        let (role, tone, caption, fields) = if me == self.service() {
+        let (role, color, caption, fields) = if me == self.service() {
             let caption = match durable.holder {
                 Some(holder) => msg!(
                     "lock.caption.held",
@@ -94,7 +94,7 @@ impl Inspect for FencedLock {
         };
         NodeReport {
             role,
-            tone,
+            color,
             caption,
             counts: Vec::new(),
             fields,
@@ -109,8 +109,8 @@ impl Inspect for FencedLock {
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let (text, tone, phase) = match message {
-            Message::Acquire => (msg!("lock.message.ask"), SemanticColor::Wait, LOCK),
+        let (text, color, phase) = match message {
+            Message::Acquire => (msg!("lock.message.ask"), SemanticColor::Pending, LOCK),
             Message::Granted(token) => {
                 let text = msg!("lock.message.granted", number = *token);
                 (text, SemanticColor::Accent, LOCK)
@@ -123,14 +123,18 @@ impl Inspect for FencedLock {
                 let text = msg!("lock.message.write", command = *command, number = *token);
                 (text, SemanticColor::Accent, WRITE)
             }
-            Message::WriteResult(_, Response::Failed) => {
-                (msg!("lock.message.stale_token"), SemanticColor::No, WRITE)
+            Message::WriteResult(_, Response::Failed) => (
+                msg!("lock.message.stale_token"),
+                SemanticColor::Danger,
+                WRITE,
+            ),
+            Message::WriteResult(..) => {
+                (msg!("lock.message.written"), SemanticColor::Success, WRITE)
             }
-            Message::WriteResult(..) => (msg!("lock.message.written"), SemanticColor::Yes, WRITE),
         };
         MessageReport {
             text,
-            tone,
+            color,
             phase: Some(phase),
             fields: Vec::new(),
         }

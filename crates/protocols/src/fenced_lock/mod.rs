@@ -147,7 +147,7 @@ impl Protocol for FencedLock {
 
     fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {
         match durable.last_write {
-            Some((last_slot, decree)) if last_slot == slot => SlotContent::Value(decree),
+            Some((last_slot, log_command)) if last_slot == slot => SlotContent::Value(log_command),
             Some((last_slot, _)) if last_slot > slot => SlotContent::Compacted,
             _ => SlotContent::Empty,
         }
@@ -300,16 +300,16 @@ impl StepContext<'_, FencedLock> {
         }
         self.durable.highest_token = self.durable.highest_token.max(token);
         let request = Some(id);
-        let decree = LogCommand { request, command };
+        let log_command = LogCommand { request, command };
         let slot = self
             .durable
             .last_write
             .map_or(0, |(last_slot, _)| last_slot + 1);
-        self.durable.last_write = Some((slot, decree));
-        let response = self.durable.store.apply(decree);
+        self.durable.last_write = Some((slot, log_command));
+        let response = self.durable.store.apply(log_command);
         self.out.persist();
-        self.out.emit(ProtocolEvent::Stored { slot, decree });
-        self.out.emit(ProtocolEvent::Decided { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, log_command });
+        self.out.emit(ProtocolEvent::Decided { slot, log_command });
         if let Some(response) = response {
             self.out.send(from, Message::WriteResult(id, response));
         }

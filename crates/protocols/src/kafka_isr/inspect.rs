@@ -14,30 +14,30 @@ use crate::inspect::{
 use crate::param_reader::{ParamReader, SESSIONS};
 use crate::params::ParamError;
 use crate::view_model::{InspectorField, Phase, ProtocolInfo, SemanticColor};
-use crate::{PropertyId, Slot, param, phase, rule, spec};
+use crate::{PropertyId, Slot, param, phase, protocol_info, rule};
 
 const SAFETY_PROPERTIES: &[PropertyId] = &[PropertyId::Agreement, PropertyId::Survival];
 
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
-    let nodes = reader.node_count(param!(insync, nodes), 1..=15, 3)?;
+    let nodes = reader.node_count(param!(kafka_isr, nodes), 1..=15, 3)?;
     let min_insync_replicas =
-        reader.node_count(param!(insync, min_insync_replicas), 1..=nodes, 1)?;
-    let max_lag = reader.duration(param!(insync, max_lag_ms), 500..=60_000, 2_000)?;
+        reader.node_count(param!(kafka_isr, min_insync_replicas), 1..=nodes, 1)?;
+    let max_lag = reader.duration(param!(kafka_isr, max_lag_ms), 500..=60_000, 2_000)?;
     let sessions = reader.switch(SESSIONS, true)?;
     let disabled = DisabledRules {
         unclean_election: reader.rule_disabled(
-            rule!(insync, unclean_election),
+            rule!(kafka_isr, unclean_election),
             SAFETY_PROPERTIES,
             true,
         ),
         truncate_to_high_watermark: reader.rule_disabled(
-            rule!(insync, truncate_to_high_watermark),
+            rule!(kafka_isr, truncate_to_high_watermark),
             SAFETY_PROPERTIES,
             true,
         ),
         rejoin_at_high_watermark: reader.rule_disabled(
-            rule!(insync, rejoin_at_high_watermark),
+            rule!(kafka_isr, rejoin_at_high_watermark),
             SAFETY_PROPERTIES,
             true,
         ),
@@ -53,9 +53,9 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
 }
 
 const PHASES: [Phase; 4] = [
-    phase!(insync, list),
+    phase!(kafka_isr, list),
     Phase::REQUEST,
-    phase!(insync, copy),
+    phase!(kafka_isr, copy),
     Phase::ANSWER,
 ];
 const ISR_PHASE: usize = 0;
@@ -68,18 +68,17 @@ impl Inspect for KafkaIsr {
     fn info(&self) -> ProtocolInfo {
         ProtocolInfo {
             simplifications: &[
-                key!("insync.simplified.controller"),
-                key!("insync.simplified.gone"),
-                key!("insync.simplified.eligible"),
-                key!("insync.simplified.reads"),
-                key!("insync.simplified.disk"),
+                key!("kafka_isr.simplified.controller"),
+                key!("kafka_isr.simplified.gone"),
+                key!("kafka_isr.simplified.eligible"),
+                key!("kafka_isr.simplified.reads"),
+                key!("kafka_isr.simplified.disk"),
                 key!("settings.crash_faults_only"),
             ],
             phases: PHASES.to_vec(),
             properties: vec![ONE_LEADER, AGREEMENT, SURVIVAL, COMMITS],
             supports_append: true,
-            id: "kafka_isr",
-            ..spec!(insync)
+            ..protocol_info!(kafka_isr)
         }
     }
 
@@ -91,17 +90,17 @@ impl Inspect for KafkaIsr {
     ) -> NodeReport<Slot> {
         let state = durable.leader_and_isr;
         let mut counts = Vec::new();
-        let (role, tone) = match &volatile.role {
-            Role::Controller { .. } => (msg!("insync.role.controller"), SemanticColor::Neutral),
+        let (role, color) = match &volatile.role {
+            Role::Controller { .. } => (msg!("kafka_isr.role.controller"), SemanticColor::Neutral),
             Role::Leader { followers, .. } => {
                 counts.extend(replication_count(me, durable, volatile, followers));
                 (msg!("raft.role.leader"), SemanticColor::Accent)
             }
             Role::Follower | Role::Restarted if state.isr.contains(me) => {
-                (msg!("insync.role.in_sync"), SemanticColor::Neutral)
+                (msg!("kafka_isr.role.in_sync"), SemanticColor::Neutral)
             }
             Role::Follower | Role::Restarted => {
-                (msg!("insync.role.out_of_sync"), SemanticColor::Wait)
+                (msg!("kafka_isr.role.out_of_sync"), SemanticColor::Pending)
             }
         };
         // Use bare node numbers, because the caption must fit next to the node.
@@ -111,19 +110,19 @@ impl Inspect for KafkaIsr {
             .map(|node| node.label().to_string())
             .collect();
         let caption = match volatile.role {
-            Role::Controller { .. } => Some(msg!("insync.caption.list", list = isr.join(", "))),
+            Role::Controller { .. } => Some(msg!("kafka_isr.caption.list", list = isr.join(", "))),
             _ => None,
         };
         let fields = vec![
-            number_field(msg!("insync.field.epoch"), state.leader_epoch),
+            number_field(msg!("kafka_isr.field.epoch"), state.leader_epoch),
             InspectorField {
-                name: msg!("insync.field.list"),
+                name: msg!("kafka_isr.field.list"),
                 value: msg!("plain.nodes", nodes = state.isr),
             },
         ];
         NodeReport {
             role,
-            tone,
+            color,
             caption,
             counts,
             fields,
@@ -144,41 +143,49 @@ impl Inspect for KafkaIsr {
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let (text, tone, phase) = match message {
+        let (text, color, phase) = match message {
             Message::Fetch { fetch_offset, .. } => (
-                msg!("insync.message.fetch", end = *fetch_offset),
-                SemanticColor::Yes,
+                msg!("kafka_isr.message.fetch", end = *fetch_offset),
+                SemanticColor::Success,
                 Some(REPLICATE_PHASE),
             ),
             Message::FetchResponse { entries, .. } => {
                 match append_label(entries, |entry| {
-                    msg!("plain.command", command = entry.decree.command)
+                    msg!("plain.command", command = entry.log_command.command)
                 }) {
                     Some(text) => (text, SemanticColor::Accent, Some(REPLICATE_PHASE)),
-                    None => (msg!("insync.message.nothing"), SemanticColor::Neutral, None),
+                    None => (
+                        msg!("kafka_isr.message.nothing"),
+                        SemanticColor::Neutral,
+                        None,
+                    ),
                 }
             }
             Message::Diverged { truncate_to, .. } => (
-                msg!("insync.message.differs", end = *truncate_to),
-                SemanticColor::No,
+                msg!("kafka_isr.message.differs", end = *truncate_to),
+                SemanticColor::Danger,
                 Some(REPLICATE_PHASE),
             ),
             Message::InstallSnapshot { snapshot, .. } => {
                 let text = msg!("log.message.install", end = snapshot.end);
                 (text, SemanticColor::Accent, Some(REPLICATE_PHASE))
             }
-            Message::Heartbeat { .. } => {
-                (msg!("insync.message.alive"), SemanticColor::Neutral, None)
-            }
+            Message::Heartbeat { .. } => (
+                msg!("kafka_isr.message.alive"),
+                SemanticColor::Neutral,
+                None,
+            ),
             Message::AlterIsr { isr, .. } => (
-                msg!("insync.message.change", list = *isr),
-                SemanticColor::Wait,
+                msg!("kafka_isr.message.change", list = *isr),
+                SemanticColor::Pending,
                 Some(ISR_PHASE),
             ),
             Message::LeaderAndIsr(state) => {
                 let text = match state.leader {
-                    Some(leader) => msg!("insync.message.follow", node = leader, list = state.isr),
-                    None => msg!("insync.message.nobody", list = state.isr),
+                    Some(leader) => {
+                        msg!("kafka_isr.message.follow", node = leader, list = state.isr)
+                    }
+                    None => msg!("kafka_isr.message.nobody", list = state.isr),
                 };
                 (text, SemanticColor::Accent, Some(ISR_PHASE))
             }
@@ -186,7 +193,7 @@ impl Inspect for KafkaIsr {
         let fields = Vec::new();
         MessageReport {
             text,
-            tone,
+            color,
             phase,
             fields,
         }
@@ -199,11 +206,11 @@ impl Inspect for KafkaIsr {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Heartbeat => msg!("insync.timer.alive"),
-            Timer::Fetch => msg!("insync.timer.fetch"),
-            Timer::LongPoll => msg!("insync.timer.poll"),
-            Timer::ReplicaLag(node) => msg!("insync.timer.replica_lag", node = node),
-            Timer::SessionExpiry(node) => msg!("insync.timer.session_timeout", node = node),
+            Timer::Heartbeat => msg!("kafka_isr.timer.alive"),
+            Timer::Fetch => msg!("kafka_isr.timer.fetch"),
+            Timer::LongPoll => msg!("kafka_isr.timer.poll"),
+            Timer::ReplicaLag(node) => msg!("kafka_isr.timer.replica_lag", node = node),
+            Timer::SessionExpiry(node) => msg!("kafka_isr.timer.session_timeout", node = node),
         }
     }
 }
@@ -216,7 +223,7 @@ fn replication_count(
     followers: &[FollowerState],
 ) -> Option<VoteCount<Slot>> {
     let slot = volatile.high_watermark;
-    let decree = durable.log.get(slot)?.decree;
+    let log_command = durable.log.get(slot)?.log_command;
     let end_offsets = followers
         .iter()
         .map(|follower| follower.log_end_offset.unwrap_or_default());
@@ -226,12 +233,12 @@ fn replication_count(
         subject: slot,
         title: msg!(
             "log.counts.copies",
-            command = decree.command,
+            command = log_command.command,
             slot = slot + 1
         ),
         phase: REPLICATE_PHASE,
         term: durable.leader_and_isr.leader_epoch.into(),
-        request: decree.request,
+        request: log_command.request,
         yes: yes.intersection(isr),
         no: NodeSet::EMPTY,
         members: isr,

@@ -381,7 +381,7 @@ impl StepContext<'_, KafkaIsr> {
         let request = Some(id);
         self.append_entry(Entry {
             term: leader_and_isr.leader_epoch,
-            decree: LogCommand { request, command },
+            log_command: LogCommand { request, command },
             extra: (),
         });
         self.out.persist();
@@ -391,8 +391,8 @@ impl StepContext<'_, KafkaIsr> {
 
     /// Appends an entry to the log. The caller must persist it.
     fn append_entry(&mut self, entry: Entry) {
-        let (slot, decree) = (self.durable.log.end(), entry.decree);
+        let (slot, log_command) = (self.durable.log.end(), entry.log_command);
         self.durable.log.push(entry);
-        self.out.emit(ProtocolEvent::Stored { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, log_command });
     }
 }

@@ -213,16 +213,16 @@ impl StepContext<'_, KafkaIsr> {
         let has_min_isr = self.durable.leader_and_isr.isr.len() >= self.config.min_insync_replicas;
         while self.volatile.high_watermark < target {
             let slot = self.volatile.high_watermark;
-            let decree = self
+            let log_command = self
                 .durable
                 .log
                 .get(slot)
                 .expect("committed slots are in the log")
-                .decree;
-            self.out.emit(ProtocolEvent::Decided { slot, decree });
-            let response = self.volatile.store.apply(decree);
+                .log_command;
+            self.out.emit(ProtocolEvent::Decided { slot, log_command });
+            let response = self.volatile.store.apply(log_command);
             self.volatile.high_watermark += 1;
-            if let (true, Some(id), Some(response)) = (is_leader, decree.request, response) {
+            if let (true, Some(id), Some(response)) = (is_leader, log_command.request, response) {
                 // The ISR may have shrunk below the minimum since the write was accepted.
                 let response = if has_min_isr {
                     response

@@ -21,30 +21,31 @@ use crate::params::ParamError;
 use crate::view_model::blocktree::{BlockId, BlockView, ChainTip};
 use crate::view_model::tally::block_seats;
 use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{PropertyId, Protocol as _, Slot, param, phase, rule, spec, words};
+use crate::{PropertyId, Protocol as _, Slot, choices, param, phase, protocol_info, rule};
 
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
-    let nodes = reader.node_count(param!(chain, nodes), 2..=21, 5)?;
-    let finality = reader.switch(param!(chain, finality), false)?;
-    let leak = reader.switch(param!(chain, inactivity_leak), false)?;
+    let nodes = reader.node_count(param!(blockchain, nodes), 2..=21, 5)?;
+    let finality = reader.switch(param!(blockchain, finality), false)?;
+    let leak = reader.switch(param!(blockchain, inactivity_leak), false)?;
     if !finality {
         reader.hide_last();
     }
-    let confirmations = reader.node_count(param!(chain, confirmations), 1..=12, 3)?;
+    let confirmations = reader.node_count(param!(blockchain, confirmations), 1..=12, 3)?;
     if finality {
         reader.hide_last();
     }
-    let block_interval = reader.duration(param!(chain, block_interval_ms), 100..=600_000, 1_000)?;
-    let attacks = words!(chain, attack: none = Attack::None, double_spend = Attack::DoubleSpend,
+    let block_interval =
+        reader.duration(param!(blockchain, block_interval_ms), 100..=600_000, 1_000)?;
+    let attacks = choices!(blockchain, attack: none = Attack::None, double_spend = Attack::DoubleSpend,
         selfish_mining = Attack::SelfishMining);
-    let attack = reader.choice(param!(chain, attack), attacks)?;
-    let attacker_share = reader.node_count(param!(chain, attacker_share), 1..=90, 30)?;
+    let attack = reader.choice(param!(blockchain, attack), attacks)?;
+    let attacker_share = reader.node_count(param!(blockchain, attacker_share), 1..=90, 30)?;
     if attack == Attack::None {
         reader.hide_last();
     }
     let skip_validation = reader.rule_disabled(
-        rule!(chain, skip_validation),
+        rule!(blockchain, skip_validation),
         &[PropertyId::SpentOnce],
         true,
     );
@@ -54,8 +55,11 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         PropertyId::Final,
     ];
     // With the inactivity leak, these properties are not guaranteed in the first place.
-    let half_stake_quorum =
-        reader.rule_disabled(rule!(chain, half_stake_quorum), affected, finality && !leak);
+    let half_stake_quorum = reader.rule_disabled(
+        rule!(blockchain, half_stake_quorum),
+        affected,
+        finality && !leak,
+    );
     let chain = Nakamoto {
         nodes,
         finality,
@@ -90,7 +94,7 @@ impl Inspect for Nakamoto {
             CONVERGES,
             COMMITS,
         ];
-        let confirm_phase = phase!(chain, bury);
+        let confirm_phase = phase!(blockchain, bury);
         if self.finality {
             properties.extend([
                 AGREEMENT.guaranteed_if(is_final),
@@ -101,15 +105,15 @@ impl Inspect for Nakamoto {
         let votes = || QuorumIntersection::for_votes(self.quorum(), self.nodes);
         ProtocolInfo {
             simplifications: &[
-                key!("chain.simplified.block"),
-                key!("chain.simplified.work"),
-                key!("chain.simplified.whole"),
-                key!("chain.simplified.coins"),
-                key!("chain.simplified.votes"),
+                key!("blockchain.simplified.block"),
+                key!("blockchain.simplified.work"),
+                key!("blockchain.simplified.whole"),
+                key!("blockchain.simplified.coins"),
+                key!("blockchain.simplified.votes"),
             ],
             phases: vec![
                 Phase::REQUEST,
-                phase!(chain, find),
+                phase!(blockchain, find),
                 confirm_phase,
                 Phase::ANSWER,
             ],
@@ -119,8 +123,7 @@ impl Inspect for Nakamoto {
             has_leader: false,
             intersections: self.finality.then(votes).into_iter().collect(),
             commit_quorum_size: self.quorum(),
-            id: "blockchain",
-            ..spec!(chain)
+            ..protocol_info!(blockchain)
         }
     }
 
@@ -145,7 +148,7 @@ impl Inspect for Nakamoto {
             .filter(|private_fork| !private_fork.published);
         let private_fork = private_fork.map(|private_fork| {
             let count = private_fork.tip.height - private_fork.tip.common_height(tip);
-            msg!("chain.caption.secret", count = count)
+            msg!("blockchain.caption.secret", count = count)
         });
         let penalized = tip.finality.penalized();
         let min_stake_percent = penalized
@@ -154,32 +157,37 @@ impl Inspect for Nakamoto {
             .min();
         let finality_caption = || match (volatile.slashed, min_stake_percent) {
             (NodeSet::EMPTY, None) => {
-                msg!("chain.caption.final", height = durable.confirmed_height)
+                msg!(
+                    "blockchain.caption.final",
+                    height = durable.confirmed_height
+                )
             }
             (NodeSet::EMPTY, Some(min_stake_percent)) => {
                 msg!(
-                    "chain.caption.leak",
+                    "blockchain.caption.leak",
                     nodes = penalized,
                     percent = min_stake_percent
                 )
             }
-            (slashed, _) => msg!("chain.caption.slashed", nodes = slashed),
+            (slashed, _) => msg!("blockchain.caption.slashed", nodes = slashed),
         };
-        let tone = counts
+        let color = counts
             .first()
             .map_or(SemanticColor::Neutral, |_| SemanticColor::Accent);
-        let (role, tone) = match self.attacker() {
-            Some(attacker) if attacker == me => (msg!("chain.role.attacker"), SemanticColor::No),
-            _ if self.finality => (msg!("chain.role.validator"), tone),
-            _ => (msg!("chain.role.miner"), tone),
+        let (role, color) = match self.attacker() {
+            Some(attacker) if attacker == me => {
+                (msg!("blockchain.role.attacker"), SemanticColor::Danger)
+            }
+            _ if self.finality => (msg!("blockchain.role.validator"), color),
+            _ => (msg!("blockchain.role.miner"), color),
         };
         NodeReport {
             role,
-            tone,
+            color,
             caption: private_fork.or_else(|| self.finality.then(finality_caption)),
             counts,
             fields: vec![number_field(
-                msg!("chain.field.share"),
+                msg!("blockchain.field.share"),
                 self.mining_share(me),
             )],
         }
@@ -199,33 +207,37 @@ impl Inspect for Nakamoto {
         Some(LogView {
             first_slot,
             entries,
-            term_label: |miner| msg!("chain.mined_by", node = NodeId(miner as u8 - 1)),
+            term_label: |miner| msg!("blockchain.mined_by", node = NodeId(miner as u8 - 1)),
             commit_index: durable.confirmed_height.min(durable.tip.common_height(tip)),
         })
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let (text, tone, phase) = match message {
+        let (text, color, phase) = match message {
             Message::Payment(payment) => {
-                let text = msg!("chain.message.payment", command = payment.command());
+                let text = msg!("blockchain.message.payment", command = payment.command());
                 (text, SemanticColor::Neutral, MINE_PHASE)
             }
             Message::Vote(target) => {
-                let text = msg!("chain.message.vote", height = target.height);
-                (text, SemanticColor::Yes, CONFIRM_PHASE)
+                let text = msg!("blockchain.message.vote", height = target.height);
+                (text, SemanticColor::Success, CONFIRM_PHASE)
             }
             Message::Chain(tip) => {
                 let (height, command) = (tip.height, tip.log_command().command);
                 let text = match command {
-                    Command::Noop => msg!("chain.message.empty", height = height),
-                    _ => msg!("chain.message.block", height = height, command = command),
+                    Command::Noop => msg!("blockchain.message.empty", height = height),
+                    _ => msg!(
+                        "blockchain.message.block",
+                        height = height,
+                        command = command
+                    ),
                 };
                 (text, SemanticColor::Accent, CONFIRM_PHASE)
             }
         };
         MessageReport {
             text,
-            tone,
+            color,
             phase: Some(phase),
             fields: Vec::new(),
         }
@@ -236,7 +248,7 @@ impl Inspect for Nakamoto {
     }
 
     fn timer_label(&self, _: Timer) -> LocalizedMsg {
-        msg!("chain.timer.block")
+        msg!("blockchain.timer.block")
     }
 }
 

@@ -314,10 +314,13 @@ impl StepContext<'_, Nakamoto> {
             .ancestors_above(fork_height)
             .filter(|block| block.height <= confirmed_height);
         for (block, payment) in reverted.filter_map(|block| Some((block, block.payment?))) {
-            let (slot, decree) = (block.height - 1, block.log_command());
+            let (slot, log_command) = (block.height - 1, block.log_command());
             let lost = tip.height_of(payment.id).is_none();
-            self.out
-                .emit(ProtocolEvent::Reverted { slot, decree, lost });
+            self.out.emit(ProtocolEvent::Reverted {
+                slot,
+                log_command,
+                lost,
+            });
         }
         let confirmed_height = confirmed_height.min(fork_height);
         let unconfirmed: Vec<&Block> = tip.ancestors_above(confirmed_height).collect();
@@ -326,8 +329,8 @@ impl StepContext<'_, Nakamoto> {
             .rev()
             .filter(|block| block.height > fork_height)
         {
-            let (slot, decree) = (block.height - 1, block.log_command());
-            self.out.emit(ProtocolEvent::Stored { slot, decree });
+            let (slot, log_command) = (block.height - 1, block.log_command());
+            self.out.emit(ProtocolEvent::Stored { slot, log_command });
         }
         // Confirm the blocks that are now deep enough (revocably) or finalized (permanently).
         let confirmed_height = confirmed_height.max(tip.finality.confirmed_height);
@@ -337,8 +340,8 @@ impl StepContext<'_, Nakamoto> {
             .rev()
             .filter(|block| block.height <= confirmed_height);
         for (block, payment) in confirmed.filter_map(|block| Some((block, block.payment?))) {
-            let (slot, decree) = (block.height - 1, block.log_command());
-            self.out.emit(ProtocolEvent::Decided { slot, decree });
+            let (slot, log_command) = (block.height - 1, block.log_command());
+            self.out.emit(ProtocolEvent::Decided { slot, log_command });
             if self.volatile.pending_requests.contains(&payment.id) {
                 self.volatile
                     .pending_requests

@@ -18,7 +18,7 @@ use crate::inspect::{
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
 use crate::view_model::ProtocolInfo;
-use crate::{PropertyId, Slot, param, rule, spec, words};
+use crate::{PropertyId, Slot, choices, param, protocol_info, rule};
 
 /// The properties at risk when a proposer can miss a chosen value.
 const SAFETY_PROPERTIES: &[PropertyId] = &[
@@ -38,11 +38,11 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         SAFETY_PROPERTIES,
         true,
     );
-    let modes = words!(paxos, mode: single = false, multi = true);
+    let modes = choices!(paxos, mode: single = false, multi = true);
     let is_multi = reader.choice(param!(paxos, mode), modes)?;
     let nodes = reader.node_count(param!(paxos, nodes), 1..=MAX_NODES, 5)?;
     // The zeros are placeholders for the parameters read below.
-    let systems = words!(paxos, quorums: majority = QuorumSystem::Majority,
+    let systems = choices!(paxos, quorums: majority = QuorumSystem::Majority,
         flexible = QuorumSystem::Sizes { q1: 0, q2: 0 }, grid = QuorumSystem::Grid,
         weighted = QuorumSystem::Weighted { weight: 0 });
     let system = reader.choice(param!(paxos, quorums), systems)?;
@@ -109,7 +109,7 @@ impl Ballot {
 
 impl Config {
     /// Returns the metadata common to both variants.
-    pub(super) fn info(&self, essay: TextKey) -> ProtocolInfo {
+    pub(super) fn info(&self, description: TextKey) -> ProtocolInfo {
         let mut properties = vec![AGREEMENT, SURVIVAL, LINEARIZABLE, COMMITS];
         // Without backoff, dueling proposers can livelock.
         if self.back_off {
@@ -120,7 +120,7 @@ impl Config {
             intersections: vec![self.quorums.intersection()],
             response_deadline: response_deadline(self.timeout),
             commit_quorum_size: self.quorums.phase2().min_size(),
-            ..spec!(paxos, essay)
+            ..protocol_info!(paxos, description)
         }
     }
 
@@ -139,19 +139,19 @@ impl Config {
         }
     }
 
-    /// Describes the promises or, if `decree` is given, the acceptances that a proposer has
+    /// Describes the promises or, if `log_command` is given, the acceptances that a proposer has
     /// received.
     pub(super) fn vote_count(
         &self,
         subject: PaxosVote,
-        decree: Option<LogCommand>,
+        log_command: Option<LogCommand>,
         request: Option<RequestId>,
         (yes, no): (NodeSet, NodeSet),
     ) -> VoteCount<PaxosVote> {
         let PaxosVote(phase, ballot, _) = subject;
-        let title = match decree {
-            Some(decree) => {
-                let title = decree.command;
+        let title = match log_command {
+            Some(log_command) => {
+                let title = log_command.command;
                 msg!(
                     "paxos.counts.accepted",
                     value = title,
@@ -181,7 +181,7 @@ impl Config {
 }
 
 /// Formats an accepted value, such as `3.2: x = 7`.
-pub(super) fn accepted_label((ballot, decree): AcceptedValue) -> LocalizedMsg {
-    let label = decree.command;
+pub(super) fn accepted_label((ballot, log_command): AcceptedValue) -> LocalizedMsg {
+    let label = log_command.command;
     msg!("paxos.in_ballot", ballot = ballot.label(), value = label)
 }

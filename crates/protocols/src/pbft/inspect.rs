@@ -15,7 +15,7 @@ use crate::inspect::{
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
 use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{PropertyId, Protocol, Slot, param, phase, rule, spec};
+use crate::{PropertyId, Protocol, Slot, param, phase, protocol_info, rule};
 
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
@@ -100,7 +100,7 @@ impl Inspect for Pbft {
             }],
             commit_quorum_size: self.quorum(),
             leader_name: key!("pbft.role.primary"),
-            ..spec!(pbft)
+            ..protocol_info!(pbft)
         }
     }
 
@@ -111,14 +111,17 @@ impl Inspect for Pbft {
         volatile: &Volatile,
     ) -> NodeReport<VoteSubject> {
         let view = durable.view;
-        let (role, tone) = match durable.in_view_change {
-            true => (msg!("pbft.role.changing", view = view), SemanticColor::Wait),
+        let (role, color) = match durable.in_view_change {
+            true => (
+                msg!("pbft.role.changing", view = view),
+                SemanticColor::Pending,
+            ),
             false if self.primary(view) == me => (msg!("pbft.role.primary"), SemanticColor::Accent),
             false => (msg!("role.backup"), SemanticColor::Neutral),
         };
         NodeReport {
             role,
-            tone,
+            color,
             caption: None,
             counts: self.vote_count(durable, volatile).into_iter().collect(),
             fields: vec![number_field(msg!("pbft.field.view"), view)],
@@ -131,27 +134,27 @@ impl Inspect for Pbft {
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let (text, tone, phase) = match message {
+        let (text, color, phase) = match message {
             Message::Request { command, .. } => (
                 msg!("message.request", command = *command),
                 SemanticColor::Client,
                 Some(1),
             ),
-            Message::PrePrepare { decree, .. } => {
-                let text = msg!("pbft.message.pre_prepare", command = decree.command);
+            Message::PrePrepare { log_command, .. } => {
+                let text = msg!("pbft.message.pre_prepare", command = log_command.command);
                 (text, SemanticColor::Accent, Some(PROPOSE))
             }
-            Message::Prepare { decree, .. } => {
-                let text = msg!("pbft.message.prepare", command = decree.command);
-                (text, SemanticColor::Wait, Some(PREPARE))
+            Message::Prepare { log_command, .. } => {
+                let text = msg!("pbft.message.prepare", command = log_command.command);
+                (text, SemanticColor::Pending, Some(PREPARE))
             }
-            Message::Commit { decree, .. } => {
-                let text = msg!("pbft.message.commit", command = decree.command);
-                (text, SemanticColor::Yes, Some(COMMIT))
+            Message::Commit { log_command, .. } => {
+                let text = msg!("pbft.message.commit", command = log_command.command);
+                (text, SemanticColor::Success, Some(COMMIT))
             }
             Message::ViewChange(view_change) => {
                 let text = msg!("pbft.message.view_change", view = view_change.view);
-                (text, SemanticColor::Wait, Some(VIEW))
+                (text, SemanticColor::Pending, Some(VIEW))
             }
             Message::NewView { view, .. } => {
                 let text = msg!("pbft.message.new_view", view = *view);
@@ -173,26 +176,38 @@ impl Inspect for Pbft {
         };
         MessageReport {
             text,
-            tone,
+            color,
             phase,
             fields,
         }
     }
 
     fn vote_in(&self, message: &Message, subject: &VoteSubject) -> Option<bool> {
-        let (phase, view, slot, decree) = match *message {
+        let (phase, view, slot, log_command) = match *message {
             Message::ViewChange(ref view_change) => {
                 let matches = subject.phase == VIEW && subject.view == view_change.view;
                 return matches.then_some(true);
             }
-            Message::PrePrepare { view, slot, decree }
-            | Message::Prepare { view, slot, decree } => (PREPARE, view, slot, decree),
-            Message::Commit { view, slot, decree } => (COMMIT, view, slot, decree),
+            Message::PrePrepare {
+                view,
+                slot,
+                log_command,
+            }
+            | Message::Prepare {
+                view,
+                slot,
+                log_command,
+            } => (PREPARE, view, slot, log_command),
+            Message::Commit {
+                view,
+                slot,
+                log_command,
+            } => (COMMIT, view, slot, log_command),
             _ => return None,
         };
         let (counted_slot, counted_value) = subject.proposal?;
         let matches = (subject.phase, subject.view, counted_slot) == (phase, view, slot);
-        matches.then_some(counted_value == decree)
+        matches.then_some(counted_value == log_command)
     }
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
@@ -226,7 +241,7 @@ impl Pbft {
             let (slot, entry) =
                 unapplied.find(|(_, entry)| entry.ballot == view && !entry.decided)?;
             let slot_votes = durable.slot_votes.get(&slot)?;
-            let (decree, command) = (entry.decree, entry.decree.command);
+            let (log_command, command) = (entry.log_command, entry.log_command.command);
             let prepared = slot_votes
                 .certificate
                 .is_some_and(|certificate| certificate.view == view);
@@ -245,13 +260,13 @@ impl Pbft {
             };
             let conflicting = votes
                 .iter()
-                .filter(|(_, vote)| vote.0 == view && vote.1 != decree);
+                .filter(|(_, vote)| vote.0 == view && vote.1 != log_command);
             let no = conflicting.map(|(node, _)| *node).collect();
             (
                 phase,
-                Some((slot, decree)),
+                Some((slot, log_command)),
                 label,
-                voters_for(votes, (view, decree)),
+                voters_for(votes, (view, log_command)),
                 no,
             )
         };
@@ -264,7 +279,7 @@ impl Pbft {
             title: label,
             phase,
             term: view.into(),
-            request: proposal.and_then(|(_, decree)| decree.request),
+            request: proposal.and_then(|(_, log_command)| log_command.request),
             yes,
             no,
             members: NodeSet::all(self.size()),

@@ -64,7 +64,7 @@ pub struct DisabledRules {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Certificate {
     pub view: u32,
-    pub decree: LogCommand,
+    pub log_command: LogCommand,
     pub signers: NodeSet,
 }
 
@@ -126,17 +126,17 @@ pub enum Message {
     PrePrepare {
         view: u32,
         slot: Slot,
-        decree: LogCommand,
+        log_command: LogCommand,
     },
     Prepare {
         view: u32,
         slot: Slot,
-        decree: LogCommand,
+        log_command: LogCommand,
     },
     Commit {
         view: u32,
         slot: Slot,
-        decree: LogCommand,
+        log_command: LogCommand,
     },
     ViewChange(ViewChange),
     NewView {
@@ -285,22 +285,34 @@ impl StepContext<'_, Pbft> {
     fn on_message(&mut self, from: NodeId, message: Message) {
         match message {
             Message::Request { id, command } => self.on_forwarded_request(id, command),
-            Message::PrePrepare { view, slot, decree } => {
+            Message::PrePrepare {
+                view,
+                slot,
+                log_command,
+            } => {
                 let in_window = slot < self.durable.log.applied_end() + WATERMARK_WINDOW;
                 if in_window && view == self.durable.view && from == self.config.primary(view) {
-                    self.accept_pre_prepare(slot, decree);
+                    self.accept_pre_prepare(slot, log_command);
                 }
             }
-            Message::Prepare { view, slot, decree } => {
+            Message::Prepare {
+                view,
+                slot,
+                log_command,
+            } => {
                 if let Some(tally) = self.slot_votes(slot) {
-                    record_vote(&mut tally.prepares, from, (view, decree));
+                    record_vote(&mut tally.prepares, from, (view, log_command));
                     self.check_prepared(slot);
                 }
             }
-            Message::Commit { view, slot, decree } => {
+            Message::Commit {
+                view,
+                slot,
+                log_command,
+            } => {
                 if let Some(tally) = self.slot_votes(slot) {
-                    record_vote(&mut tally.commits, from, (view, decree));
-                    self.check_committed(slot, (view, decree));
+                    record_vote(&mut tally.commits, from, (view, log_command));
+                    self.check_committed(slot, (view, log_command));
                 }
             }
             Message::ViewChange(view_change) => self.on_view_change(from, view_change),
@@ -387,21 +399,25 @@ impl StepContext<'_, Pbft> {
             let (mut slot, mut already_proposed) = (log.applied_end(), false);
             for (last, entry) in entries {
                 slot = last + 1;
-                already_proposed |= entry.decree.request == request;
+                already_proposed |= entry.log_command.request == request;
             }
             if already_proposed || slot >= log.applied_end() + WATERMARK_WINDOW {
                 continue;
             }
-            let decree = LogCommand { request, command };
-            let message = Message::PrePrepare { view, slot, decree };
+            let log_command = LogCommand { request, command };
+            let message = Message::PrePrepare {
+                view,
+                slot,
+                log_command,
+            };
             self.out.broadcast(self.me, self.config.size(), &message);
-            self.accept_pre_prepare(slot, decree);
+            self.accept_pre_prepare(slot, log_command);
         }
     }
 
     /// Accepts a pre-prepare from the current primary, unless one was already accepted for this
     /// slot and view.
-    pub(crate) fn accept_pre_prepare(&mut self, slot: Slot, decree: LogCommand) {
+    pub(crate) fn accept_pre_prepare(&mut self, slot: Slot, log_command: LogCommand) {
         let (view, log) = (self.durable.view, &mut self.durable.log);
         let already_accepted = log.get(slot).is_some_and(|entry| entry.ballot == view);
         if self.durable.in_view_change || already_accepted || !log.is_open(slot) {
@@ -411,23 +427,27 @@ impl StepContext<'_, Pbft> {
             slot,
             Entry {
                 ballot: view,
-                decree,
+                log_command,
                 decided: false,
             },
         );
         self.out.persist();
-        self.out.emit(ProtocolEvent::Stored { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, log_command });
         let (me, primary) = (self.me, self.config.primary(view));
         let tally = self.durable.slot_votes.entry(slot).or_default();
         // The pre-prepare counts as the primary's prepare.
-        record_vote(&mut tally.prepares, primary, (view, decree));
-        record_vote(&mut tally.prepares, me, (view, decree));
+        record_vote(&mut tally.prepares, primary, (view, log_command));
+        record_vote(&mut tally.prepares, me, (view, log_command));
         if me != primary {
-            let message = Message::Prepare { view, slot, decree };
+            let message = Message::Prepare {
+                view,
+                slot,
+                log_command,
+            };
             self.out.broadcast(me, self.config.size(), &message);
         }
-        match decree.request {
-            Some(id) => self.add_pending(id, decree.command),
+        match log_command.request {
+            Some(id) => self.add_pending(id, log_command.command),
             None => self.schedule_status(),
         }
         self.check_prepared(slot);
@@ -444,9 +464,9 @@ impl StepContext<'_, Pbft> {
         let Some(&entry) = self.durable.log.get(slot).filter(|entry| !entry.decided) else {
             return;
         };
-        let (view, decree) = (entry.ballot, entry.decree);
+        let (view, log_command) = (entry.ballot, entry.log_command);
         let tally = self.durable.slot_votes.entry(slot).or_default();
-        let signers = voters_for(&tally.prepares, (view, decree));
+        let signers = voters_for(&tally.prepares, (view, log_command));
         let already_prepared = tally
             .certificate
             .is_some_and(|certificate| certificate.view == view);
@@ -456,25 +476,29 @@ impl StepContext<'_, Pbft> {
         }
         let certificate = Certificate {
             view,
-            decree,
+            log_command,
             signers,
         };
         tally.certificate = Some(certificate);
-        record_vote(&mut tally.commits, self.me, (view, decree));
-        let message = Message::Commit { view, slot, decree };
+        record_vote(&mut tally.commits, self.me, (view, log_command));
+        let message = Message::Commit {
+            view,
+            slot,
+            log_command,
+        };
         self.out.broadcast(self.me, self.config.size(), &message);
         if self.config.disabled.skip_commit {
             return self.decide(slot, certificate);
         }
-        self.check_committed(slot, (view, decree));
+        self.check_committed(slot, (view, log_command));
     }
 
-    fn check_committed(&mut self, slot: Slot, (view, decree): (u32, LogCommand)) {
+    fn check_committed(&mut self, slot: Slot, (view, log_command): (u32, LogCommand)) {
         let tally = self.durable.slot_votes.entry(slot).or_default();
-        let signers = voters_for(&tally.commits, (view, decree));
+        let signers = voters_for(&tally.commits, (view, log_command));
         let certificate = Certificate {
             view,
-            decree,
+            log_command,
             signers,
         };
         if self.config.is_valid_certificate(&certificate) {
@@ -487,12 +511,12 @@ impl StepContext<'_, Pbft> {
         if !self.durable.log.is_open(slot) {
             return;
         }
-        let decree = certificate.decree;
+        let log_command = certificate.log_command;
         self.durable.log.insert(
             slot,
             Entry {
                 ballot: certificate.view,
-                decree,
+                log_command,
                 decided: true,
             },
         );
@@ -502,8 +526,8 @@ impl StepContext<'_, Pbft> {
         };
         self.durable.slot_votes.insert(slot, tally);
         self.out.persist();
-        self.out.emit(ProtocolEvent::Stored { slot, decree });
-        self.out.emit(ProtocolEvent::Decided { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, log_command });
+        self.out.emit(ProtocolEvent::Decided { slot, log_command });
         self.execute_committed();
     }
 
@@ -511,10 +535,12 @@ impl StepContext<'_, Pbft> {
     pub(crate) fn execute_committed(&mut self) {
         let (pending, out) = (&mut self.volatile.pending, &mut self.out);
         let before = self.durable.log.applied_end();
-        self.durable
-            .log
-            .apply_decided(self.config.retained_slots.into(), |decree, response| {
-                let Some(id) = decree.request else { return };
+        self.durable.log.apply_decided(
+            self.config.retained_slots.into(),
+            |log_command, response| {
+                let Some(id) = log_command.request else {
+                    return;
+                };
                 if pending
                     .get(&id.client)
                     .is_some_and(|request| request.0 <= id.number)
@@ -524,7 +550,8 @@ impl StepContext<'_, Pbft> {
                 if let Some(response) = response {
                     out.respond(id, response);
                 }
-            });
+            },
+        );
         if self.durable.log.applied_end() == before {
             return;
         }

@@ -58,12 +58,12 @@ impl StepContext<'_, Pbft> {
         let certificates = if self.config.disabled.skip_certificates {
             let pre_prepared = log.entries_from(log.first_slot()).map(|(slot, entry)| {
                 let signers = NodeSet::EMPTY.with(self.me);
-                let (view, decree) = (entry.ballot, entry.decree);
+                let (view, log_command) = (entry.ballot, entry.log_command);
                 (
                     slot,
                     Certificate {
                         view,
-                        decree,
+                        log_command,
                         signers,
                     },
                 )
@@ -189,8 +189,8 @@ impl StepContext<'_, Pbft> {
         if self.is_active_primary() {
             self.out.emit(ProtocolEvent::BecameLeader { term: view });
         }
-        for (slot, decree) in reproposals {
-            self.accept_pre_prepare(slot, decree);
+        for (slot, log_command) in reproposals {
+            self.accept_pre_prepare(slot, log_command);
         }
         if !self.volatile.pending.is_empty() {
             self.start_view_timer();
@@ -276,13 +276,21 @@ impl StepContext<'_, Pbft> {
         let undecided = log.entries_from(applied.max(log.applied_end()));
         let undecided = undecided.filter(|(_, entry)| entry.ballot == view && !entry.decided);
         for (slot, entry) in undecided.take(MAX_RETRANSMITTED_SLOTS) {
-            let decree = entry.decree;
+            let log_command = entry.log_command;
             self.out.send(
                 to,
                 if is_primary {
-                    Message::PrePrepare { view, slot, decree }
+                    Message::PrePrepare {
+                        view,
+                        slot,
+                        log_command,
+                    }
                 } else {
-                    Message::Prepare { view, slot, decree }
+                    Message::Prepare {
+                        view,
+                        slot,
+                        log_command,
+                    }
                 },
             );
             let certificate = self
@@ -291,7 +299,14 @@ impl StepContext<'_, Pbft> {
                 .get(&slot)
                 .and_then(|votes| votes.certificate);
             if certificate.is_some_and(|certificate| certificate.view == view) {
-                self.out.send(to, Message::Commit { view, slot, decree });
+                self.out.send(
+                    to,
+                    Message::Commit {
+                        view,
+                        slot,
+                        log_command,
+                    },
+                );
             }
         }
     }
@@ -353,7 +368,7 @@ fn compute_reproposals(view_changes: &[(NodeId, ViewChange)]) -> Vec<(Slot, LogC
         };
         (
             slot,
-            latest.map_or(noop, |(_, certificate)| certificate.decree),
+            latest.map_or(noop, |(_, certificate)| certificate.log_command),
         )
     };
     slots.map(reproposal).collect()

@@ -19,30 +19,30 @@ use crate::inspect::{
 use crate::param_reader::{ParamReader, SESSIONS};
 use crate::params::ParamError;
 use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{PropertyId, Slot, param, phase, rule, spec, words};
+use crate::{PropertyId, Slot, choices, param, phase, protocol_info, rule};
 
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
-    let nodes = reader.node_count(param!(primary, nodes), 2..=15, 3)?;
-    let choices = words!(primary, voters: nodes = Electorate::DataNodes, sentinels = Electorate::Sentinels, none = Electorate::NoFailover);
-    let voters = reader.choice(param!(primary, voters), choices)?;
-    let required_acks = reader.node_count(param!(primary, required_acks), 0..=nodes - 1, 0)?;
-    let ack_timeout = reader.duration(param!(primary, ack_timeout_ms), 0..=60_000, 0)?;
+    let nodes = reader.node_count(param!(primary_backup, nodes), 2..=15, 3)?;
+    let choices = choices!(primary_backup, voters: nodes = Electorate::DataNodes, sentinels = Electorate::Sentinels, none = Electorate::NoFailover);
+    let voters = reader.choice(param!(primary_backup, voters), choices)?;
+    let required_acks =
+        reader.node_count(param!(primary_backup, required_acks), 0..=nodes - 1, 0)?;
+    let ack_timeout = reader.duration(param!(primary_backup, ack_timeout_ms), 0..=60_000, 0)?;
     if required_acks == 0 {
         reader.hide_last();
     }
-    let min_replicas = reader.node_count(param!(primary, min_replicas), 0..=nodes - 1, 0)?;
-    let check_quorum = reader.switch(param!(primary, check_quorum), false)?;
+    let min_replicas = reader.node_count(param!(primary_backup, min_replicas), 0..=nodes - 1, 0)?;
+    let check_quorum = reader.switch(param!(primary_backup, check_quorum), false)?;
     if voters == Electorate::NoFailover {
         reader.hide_last();
     }
-    let choices =
-        words!(primary, reads: committed = ReadConcern::Committed, local = ReadConcern::Local);
-    let reads = reader.choice(param!(primary, reads), choices)?;
+    let choices = choices!(primary_backup, reads: committed = ReadConcern::Committed, local = ReadConcern::Local);
+    let reads = reader.choice(param!(primary_backup, reads), choices)?;
     if required_acks == 0 {
         reader.hide_last();
     }
-    let persistence = reader.switch(param!(primary, persistence), true)?;
+    let persistence = reader.switch(param!(primary_backup, persistence), true)?;
     let sessions = reader.switch(SESSIONS, true)?;
     let mut config = PrimaryBackup {
         nodes,
@@ -70,9 +70,13 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         &[PropertyId::OneLeader]
     };
     config.disabled = DisabledRules {
-        vote_twice: reader.rule_disabled(rule!(primary, vote_twice), affected, has_elections),
+        vote_twice: reader.rule_disabled(
+            rule!(primary_backup, vote_twice),
+            affected,
+            has_elections,
+        ),
         skip_log_check: reader.rule_disabled(
-            rule!(primary, vote_for_anyone),
+            rule!(primary_backup, vote_for_anyone),
             &[PropertyId::Agreement, PropertyId::Survival],
             voters == Electorate::DataNodes && preserves_writes,
         ),
@@ -104,16 +108,16 @@ impl Inspect for PrimaryBackup {
     type VoteSubject = VoteSubject;
 
     fn info(&self) -> ProtocolInfo {
-        let mut phases = vec![phase!(primary, elect), Phase::REQUEST, Phase::ANSWER];
-        phases.insert(self.replication_phase(), phase!(primary, copy));
+        let mut phases = vec![phase!(primary_backup, elect), Phase::REQUEST, Phase::ANSWER];
+        phases.insert(self.replication_phase(), phase!(primary_backup, copy));
         let (preserves_writes, write_quorum) =
             (self.preserves_acknowledged_writes(), self.required_acks + 1);
         ProtocolInfo {
             simplifications: &[
-                key!("primary.simplified.times"),
-                key!("primary.simplified.candidate"),
-                key!("primary.simplified.reads"),
-                key!("primary.simplified.disk"),
+                key!("primary_backup.simplified.times"),
+                key!("primary_backup.simplified.candidate"),
+                key!("primary_backup.simplified.reads"),
+                key!("primary_backup.simplified.disk"),
                 key!("settings.crash_faults_only"),
             ],
             phases,
@@ -134,9 +138,8 @@ impl Inspect for PrimaryBackup {
                 Electorate::Sentinels | Electorate::NoFailover => Vec::new(),
             },
             commit_quorum_size: write_quorum,
-            leader_name: key!("primary.role.primary"),
-            id: "primary_backup",
-            ..spec!(primary)
+            leader_name: key!("primary_backup.role.primary"),
+            ..protocol_info!(primary_backup)
         }
     }
 
@@ -146,15 +149,15 @@ impl Inspect for PrimaryBackup {
         durable: &Durable,
         volatile: &Volatile,
     ) -> NodeReport<VoteSubject> {
-        let (role, tone, caption, count) = match &volatile.role {
+        let (role, color, caption, count) = match &volatile.role {
             Role::Primary {
                 degraded, replicas, ..
             } => {
                 let log_ends = replicas.iter().map(|replica| replica.end);
-                let caption = degraded.then(|| msg!("primary.caption.alone"));
+                let caption = degraded.then(|| msg!("primary_backup.caption.alone"));
                 let count = self.replication_count(me, durable, volatile, log_ends);
                 (
-                    msg!("primary.role.primary"),
+                    msg!("primary_backup.role.primary"),
                     SemanticColor::Accent,
                     caption,
                     count,
@@ -167,12 +170,14 @@ impl Inspect for PrimaryBackup {
                     msg!("role.candidate")
                 };
                 let count = self.vote_count(me, durable.term, *pre_vote, *votes);
-                (role, SemanticColor::Wait, None, Some(count))
+                (role, SemanticColor::Pending, None, Some(count))
             }
             Role::Replica => {
-                let caption = durable.disk_lost.then(|| msg!("primary.caption.data_lost"));
+                let caption = durable
+                    .disk_lost
+                    .then(|| msg!("primary_backup.caption.data_lost"));
                 (
-                    msg!("primary.role.replica"),
+                    msg!("primary_backup.role.replica"),
                     SemanticColor::Neutral,
                     caption,
                     None,
@@ -181,12 +186,12 @@ impl Inspect for PrimaryBackup {
             Role::Sentinel => {
                 let caption = match (volatile.primary_suspected, durable.primary) {
                     (false, Some(primary)) => {
-                        msg!("primary.caption.current_primary", node = primary)
+                        msg!("primary_backup.caption.current_primary", node = primary)
                     }
-                    _ => msg!("primary.caption.silent"),
+                    _ => msg!("primary_backup.caption.silent"),
                 };
                 (
-                    msg!("primary.role.watcher"),
+                    msg!("primary_backup.role.watcher"),
                     SemanticColor::Neutral,
                     Some(caption),
                     None,
@@ -202,7 +207,7 @@ impl Inspect for PrimaryBackup {
         let counts = count.into_iter().collect();
         NodeReport {
             role,
-            tone,
+            color,
             caption,
             counts,
             fields,
@@ -223,7 +228,7 @@ impl Inspect for PrimaryBackup {
 
     fn describe_message(&self, Message { term, body }: &Message) -> MessageReport {
         let replication_phase = Some(self.replication_phase());
-        let (text, tone, phase) = match body {
+        let (text, color, phase) = match body {
             MessageBody::Heartbeat => (
                 msg!("message.leader_announcement", term = *term),
                 SemanticColor::Neutral,
@@ -231,17 +236,21 @@ impl Inspect for PrimaryBackup {
             ),
             MessageBody::HeartbeatAck => (msg!("message.heartbeat"), SemanticColor::Neutral, None),
             MessageBody::Fetch((_, end), _) => (
-                msg!("primary.message.have", end = *end),
-                SemanticColor::Yes,
+                msg!("primary_backup.message.have", end = *end),
+                SemanticColor::Success,
                 replication_phase,
             ),
             MessageBody::Entries(_, entries, _) => match append_label(entries, entry_label) {
                 Some(text) => (text, SemanticColor::Accent, replication_phase),
-                None => (msg!("insync.message.nothing"), SemanticColor::Neutral, None),
+                None => (
+                    msg!("kafka_isr.message.nothing"),
+                    SemanticColor::Neutral,
+                    None,
+                ),
             },
             MessageBody::FullResync(..) => (
-                msg!("primary.message.full_resync"),
-                SemanticColor::No,
+                msg!("primary_backup.message.full_resync"),
+                SemanticColor::Danger,
                 replication_phase,
             ),
             MessageBody::RequestVote { pre_vote, .. } => {
@@ -250,24 +259,26 @@ impl Inspect for PrimaryBackup {
                 } else {
                     (msg!("message.elect", term = *term), Some(ELECT))
                 };
-                (text, SemanticColor::Wait, phase)
+                (text, SemanticColor::Pending, phase)
             }
-            MessageBody::Vote { granted: false, .. } => {
-                (msg!("message.vote_denied"), SemanticColor::No, Some(ELECT))
-            }
+            MessageBody::Vote { granted: false, .. } => (
+                msg!("message.vote_denied"),
+                SemanticColor::Danger,
+                Some(ELECT),
+            ),
             MessageBody::Vote { pre_vote, .. } => {
                 let text = if *pre_vote {
                     msg!("raft.message.pre_vote_granted")
                 } else {
                     msg!("message.vote_granted")
                 };
-                (text, SemanticColor::Yes, Some(ELECT))
+                (text, SemanticColor::Success, Some(ELECT))
             }
         };
         let fields = Vec::new();
         MessageReport {
             text,
-            tone,
+            color,
             phase,
             fields,
         }
@@ -293,10 +304,10 @@ impl Inspect for PrimaryBackup {
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
         match timer {
-            Timer::Election => msg!("primary.timer.election"),
+            Timer::Election => msg!("primary_backup.timer.election"),
             Timer::Heartbeat => msg!("timer.heartbeat"),
-            Timer::AckTimeout => msg!("primary.timer.give_up"),
-            Timer::PeerTimeout(node) => msg!("primary.timer.lost", node = node),
+            Timer::AckTimeout => msg!("primary_backup.timer.give_up"),
+            Timer::PeerTimeout(node) => msg!("primary_backup.timer.lost", node = node),
         }
     }
 }
@@ -311,17 +322,17 @@ impl PrimaryBackup {
         log_ends: impl Iterator<Item = Slot>,
     ) -> Option<VoteCount<VoteSubject>> {
         let slot = volatile.commit;
-        let decree = durable.log.get(slot)?.decree;
+        let log_command = durable.log.get(slot)?.log_command;
         Some(VoteCount {
             subject: VoteSubject::Acks(slot),
             title: msg!(
                 "log.counts.copies",
-                command = decree.command,
+                command = log_command.command,
                 slot = slot + 1
             ),
             phase: self.replication_phase(),
             term: durable.term.into(),
-            request: decree.request,
+            request: log_command.request,
             yes: replicas_of(me, slot, log_ends),
             no: NodeSet::EMPTY,
             members: NodeSet::all(self.nodes),
@@ -354,5 +365,5 @@ impl PrimaryBackup {
 }
 
 fn entry_label(entry: &Entry) -> LocalizedMsg {
-    msg!("plain.command", command = entry.decree.command)
+    msg!("plain.command", command = entry.log_command.command)
 }

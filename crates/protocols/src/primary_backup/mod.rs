@@ -450,7 +450,7 @@ impl StepContext<'_, PrimaryBackup> {
             }
             ReadConcern::Committed => {}
             ReadConcern::Local => log.entries_from(commit).for_each(|entry| {
-                store.apply(entry.decree);
+                store.apply(entry.log_command);
             }),
         }
         let value = store.value(key);
@@ -458,11 +458,11 @@ impl StepContext<'_, PrimaryBackup> {
     }
 
     /// Appends an entry in the current term and sends it to the replicas with pending fetches.
-    fn append(&mut self, decree: LogCommand) {
+    fn append(&mut self, log_command: LogCommand) {
         let term = self.durable.term;
         self.append_entry(Entry {
             term,
-            decree,
+            log_command,
             extra: 0,
         });
         if self.volatile.commit + 1 == self.durable.log.end() {
@@ -474,9 +474,9 @@ impl StepContext<'_, PrimaryBackup> {
 
     /// Appends an entry to the log and persists it.
     fn append_entry(&mut self, entry: Entry) {
-        let (slot, decree) = (self.durable.log.end(), entry.decree);
+        let (slot, log_command) = (self.durable.log.end(), entry.log_command);
         self.durable.log.push(entry);
         self.out.persist();
-        self.out.emit(ProtocolEvent::Stored { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, log_command });
     }
 }

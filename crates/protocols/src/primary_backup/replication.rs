@@ -124,16 +124,16 @@ impl StepContext<'_, PrimaryBackup> {
         let is_primary = matches!(self.volatile.role, Role::Primary { .. });
         while self.volatile.commit < target {
             let slot = self.volatile.commit;
-            let decree = self
+            let log_command = self
                 .durable
                 .log
                 .get(slot)
                 .expect("committed slots are in the log")
-                .decree;
-            self.out.emit(ProtocolEvent::Decided { slot, decree });
-            let response = self.volatile.store.apply(decree);
+                .log_command;
+            self.out.emit(ProtocolEvent::Decided { slot, log_command });
+            let response = self.volatile.store.apply(log_command);
             self.volatile.commit += 1;
-            if let (true, Some(id), Some(response)) = (is_primary, decree.request, response) {
+            if let (true, Some(id), Some(response)) = (is_primary, log_command.request, response) {
                 self.out.respond(id, response);
             }
         }

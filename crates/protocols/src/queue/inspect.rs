@@ -10,7 +10,7 @@ use crate::inspect::{COMMITS, Inspect, MessageReport, NodeReport, ONCE, number_f
 use crate::param_reader::{ParamReader, SESSIONS};
 use crate::params::ParamError;
 use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{PropertyId, param, phase, rule, spec};
+use crate::{PropertyId, param, phase, protocol_info, rule};
 
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
@@ -51,12 +51,12 @@ impl Inspect for WorkQueue {
             properties: vec![ONCE, COMMITS],
             supports_read: false,
             has_leader: false,
-            ..spec!(queue)
+            ..protocol_info!(queue)
         }
     }
 
     fn describe_node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport<()> {
-        let (role, tone, caption, fields) = if me == self.broker() {
+        let (role, color, caption, fields) = if me == self.broker() {
             let count = durable.pending.len() as u32;
             let caption = match volatile.assigned_to {
                 Some(consumer) if count > 0 => {
@@ -86,15 +86,15 @@ impl Inspect for WorkQueue {
             let caption = volatile
                 .job
                 .map(|(_, command)| msg!("queue.caption.at", command = command));
-            let tone = match caption {
+            let color = match caption {
                 Some(_) => SemanticColor::Accent,
                 None => SemanticColor::Neutral,
             };
-            (msg!("queue.role.consumer"), tone, caption, Vec::new())
+            (msg!("queue.role.consumer"), color, caption, Vec::new())
         };
         NodeReport {
             role,
-            tone,
+            color,
             caption,
             counts: Vec::new(),
             fields,
@@ -102,7 +102,7 @@ impl Inspect for WorkQueue {
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let (text, tone, phase) = match message {
+        let (text, color, phase) = match message {
             Message::Deliver(_, command) => (
                 msg!("queue.message.work", command = *command),
                 SemanticColor::Accent,
@@ -113,12 +113,20 @@ impl Inspect for WorkQueue {
                 SemanticColor::Neutral,
                 WORK,
             ),
-            Message::Applied(_) => (msg!("queue.message.stored"), SemanticColor::Yes, CONFIRM),
-            Message::Ack(_) => (msg!("queue.message.confirm"), SemanticColor::Yes, CONFIRM),
+            Message::Applied(_) => (
+                msg!("queue.message.stored"),
+                SemanticColor::Success,
+                CONFIRM,
+            ),
+            Message::Ack(_) => (
+                msg!("queue.message.confirm"),
+                SemanticColor::Success,
+                CONFIRM,
+            ),
         };
         MessageReport {
             text,
-            tone,
+            color,
             phase: Some(phase),
             fields: Vec::new(),
         }

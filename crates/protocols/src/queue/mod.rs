@@ -157,8 +157,10 @@ impl Protocol for WorkQueue {
             return SlotContent::Compacted;
         }
         let index = slot.checked_sub(durable.first_slot);
-        let decree = index.and_then(|index| durable.pending.get(index as usize));
-        decree.map_or(SlotContent::Empty, |decree| SlotContent::Value(*decree))
+        let log_command = index.and_then(|index| durable.pending.get(index as usize));
+        log_command.map_or(SlotContent::Empty, |log_command| {
+            SlotContent::Value(*log_command)
+        })
     }
 
     fn local_value(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
@@ -199,13 +201,13 @@ impl StepContext<'_, WorkQueue> {
                 return self.out.respond(id, Response::Busy);
             }
             let request = Some(id);
-            let decree = LogCommand { request, command };
+            let log_command = LogCommand { request, command };
             let slot = durable.first_slot + durable.pending.len() as Slot;
             durable.last_request.insert(id.client, id.number);
-            durable.pending.push_back(decree);
+            durable.pending.push_back(log_command);
             self.out.persist();
-            self.out.emit(ProtocolEvent::Stored { slot, decree });
-            self.out.emit(ProtocolEvent::Decided { slot, decree });
+            self.out.emit(ProtocolEvent::Stored { slot, log_command });
+            self.out.emit(ProtocolEvent::Decided { slot, log_command });
             if self.volatile.assigned_to.is_none() {
                 self.deliver_next();
             }
@@ -215,11 +217,11 @@ impl StepContext<'_, WorkQueue> {
 
     /// Delivers the first job to the next consumer.
     fn deliver_next(&mut self) {
-        let Some(decree) = self.durable.pending.front() else {
+        let Some(log_command) = self.durable.pending.front() else {
             return;
         };
         let consumer = NodeId(self.durable.next_consumer);
-        let delivery = Message::Deliver(self.durable.first_slot, decree.command);
+        let delivery = Message::Deliver(self.durable.first_slot, log_command.command);
         self.durable.next_consumer = (self.durable.next_consumer + 1) % self.config.consumers;
         self.volatile.assigned_to = Some(consumer);
         self.out.persist();

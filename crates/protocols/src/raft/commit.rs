@@ -52,7 +52,7 @@ impl StepContext<'_, Raft> {
                 .log
                 .get(slot)
                 .expect("uncommitted entries are not compacted");
-            let decree = entry.decree;
+            let log_command = entry.log_command;
             if let Some(members) = entry.extra.as_deref() {
                 let (voters, new_voters) = (members.voters, members.new_voters);
                 self.out.emit(ProtocolEvent::VotersCommitted {
@@ -61,10 +61,10 @@ impl StepContext<'_, Raft> {
                     new_voters,
                 });
             }
-            self.out.emit(ProtocolEvent::Decided { slot, decree });
-            let response = self.volatile.state_machine.apply(decree);
+            self.out.emit(ProtocolEvent::Decided { slot, log_command });
+            let response = self.volatile.state_machine.apply(log_command);
             self.volatile.commit_index += 1;
-            if let (true, Some(id), Some(response)) = (is_leader, decree.request, response) {
+            if let (true, Some(id), Some(response)) = (is_leader, log_command.request, response) {
                 self.out.respond(id, response);
             }
         }

@@ -6,7 +6,7 @@ use super::Raft;
 use crate::any::AnyProtocol;
 use crate::param_reader::{ParamReader, SESSIONS};
 use crate::params::ParamError;
-use crate::{PropertyId, TimerDuration, param, rule, words};
+use crate::{PropertyId, TimerDuration, choices, param, rule};
 
 /// How election timeouts are chosen.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -98,15 +98,15 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let learners = reader.node_count(param!(raft, learners), 0..=nodes - 1, 0)?;
     let max_voters = nodes - learners;
     let voters = reader.node_count(param!(raft, voters), 1..=max_voters, max_voters)?;
-    let timers = words!(raft, timers: random = ElectionTimers::Random, staggered = ElectionTimers::Staggered,
+    let timers = choices!(raft, timers: random = ElectionTimers::Random, staggered = ElectionTimers::Staggered,
         aligned = ElectionTimers::Identical);
     let timers = reader.choice(param!(raft, timers), timers)?;
     let pre_vote = reader.switch(param!(raft, pre_vote), false)?;
     let check_quorum = reader.switch(param!(raft, check_quorum), false)?;
-    let reads = words!(raft, reads: log = ReadMode::Log, index = ReadMode::ReadIndex, lease = ReadMode::Lease,
+    let reads = choices!(raft, reads: log = ReadMode::Log, index = ReadMode::ReadIndex, lease = ReadMode::Lease,
         stale = ReadMode::Stale);
     let read_mode = reader.choice(param!(raft, reads), reads)?;
-    let change = words!(raft, membership_change: single = ReconfigMode::SingleServer, joint = ReconfigMode::Joint);
+    let change = choices!(raft, membership_change: single = ReconfigMode::SingleServer, joint = ReconfigMode::Joint);
     let reconfig_mode = reader.choice(param!(raft, membership_change), change)?;
     let compaction_threshold = reader.number(param!(raft, snapshot_threshold), 4..=1_000, 64)?;
     let timeout = reader.duration(param!(raft, timeout_ms), 20..=10_000, 250)?;
@@ -162,7 +162,7 @@ const LEASE_PERCENT: u64 = MIN_ELECTION_PERCENT / 4;
 
 impl Config {
     /// Returns the default configuration, in which all nodes vote and no extension is enabled.
-    pub fn plain(nodes: u8) -> Config {
+    pub fn with_nodes(nodes: u8) -> Config {
         Config {
             nodes,
             voters: nodes,

@@ -17,7 +17,7 @@ use crate::inspect::{
     NodeReport, ONE_LEADER, SURVIVAL, VoteCount, node_field, number_field, response_deadline,
 };
 use crate::view_model::{InspectorField, Phase, ProtocolInfo, SemanticColor};
-use crate::{Slot, phase, spec};
+use crate::{Slot, phase, protocol_info};
 
 const PHASES: [Phase; 4] = [
     phase!(raft, elect),
@@ -70,7 +70,7 @@ impl Inspect for Raft {
                 config.voters,
             )],
             response_deadline: response_deadline(config.timeout),
-            ..spec!(raft)
+            ..protocol_info!(raft)
         }
     }
 
@@ -93,7 +93,7 @@ impl Inspect for Raft {
                 members,
             )]
         };
-        let (role, tone, counts) = match &volatile.role {
+        let (role, color, counts) = match &volatile.role {
             Role::Leader(leader) => {
                 let count = replication_count(me, durable, volatile, leader);
                 (
@@ -104,12 +104,12 @@ impl Inspect for Raft {
             }
             Role::Candidate(tally) => (
                 msg!("role.candidate"),
-                SemanticColor::Wait,
+                SemanticColor::Pending,
                 votes(tally, false),
             ),
             Role::PreCandidate(tally) => (
                 msg!("raft.role.pre_candidate"),
-                SemanticColor::Wait,
+                SemanticColor::Pending,
                 votes(tally, true),
             ),
             Role::Follower if members.is_voter(me) => (
@@ -134,7 +134,7 @@ impl Inspect for Raft {
         };
         NodeReport {
             role,
-            tone,
+            color,
             caption,
             counts,
             fields: node_fields(durable, volatile),
@@ -164,9 +164,9 @@ impl Inspect for Raft {
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let label = |text, tone, phase, fields| MessageReport {
+        let label = |text, color, phase, fields| MessageReport {
             text,
-            tone,
+            color,
             phase,
             fields,
         };
@@ -192,7 +192,7 @@ impl Inspect for Raft {
                 let last_term_field = number_field(msg!("raft.field.last_term"), *last_log_term);
                 label(
                     text,
-                    SemanticColor::Wait,
+                    SemanticColor::Pending,
                     phase,
                     vec![
                         term_field(*term),
@@ -207,12 +207,15 @@ impl Inspect for Raft {
                 vote_granted,
                 ..
             } => {
-                let (text, tone) = match (vote_granted, pre_vote) {
-                    (true, false) => (msg!("message.vote_granted"), SemanticColor::Yes),
-                    (true, true) => (msg!("raft.message.pre_vote_granted"), SemanticColor::Yes),
-                    (false, _) => (msg!("message.vote_denied"), SemanticColor::No),
+                let (text, color) = match (vote_granted, pre_vote) {
+                    (true, false) => (msg!("message.vote_granted"), SemanticColor::Success),
+                    (true, true) => (
+                        msg!("raft.message.pre_vote_granted"),
+                        SemanticColor::Success,
+                    ),
+                    (false, _) => (msg!("message.vote_denied"), SemanticColor::Danger),
                 };
-                label(text, tone, Some(ELECT), vec![term_field(*term)])
+                label(text, color, Some(ELECT), vec![term_field(*term)])
             }
             Message::AppendEntries {
                 term,
@@ -222,7 +225,7 @@ impl Inspect for Raft {
                 leader_commit,
                 ..
             } => {
-                let (text, tone, phase) = match append_label(entries, entry_label) {
+                let (text, color, phase) = match append_label(entries, entry_label) {
                     Some(text) => (text, SemanticColor::Accent, Some(REPLICATE)),
                     None => (
                         msg!("message.leader_announcement", term = *term),
@@ -237,7 +240,7 @@ impl Inspect for Raft {
                     number_field(msg!("raft.field.commit"), *leader_commit),
                 ];
                 fields.extend((*prev_log_index..).zip(entries).take(4).map(entry_field));
-                label(text, tone, phase, fields)
+                label(text, color, phase, fields)
             }
             Message::AppendAccepted {
                 term, match_index, ..
@@ -245,7 +248,7 @@ impl Inspect for Raft {
                 let text = msg!("raft.message.appended", end = *match_index);
                 label(
                     text,
-                    SemanticColor::Yes,
+                    SemanticColor::Success,
                     Some(REPLICATE),
                     vec![term_field(*term), index_field(*match_index)],
                 )
@@ -263,7 +266,7 @@ impl Inspect for Raft {
                 };
                 label(
                     text,
-                    SemanticColor::No,
+                    SemanticColor::Danger,
                     Some(REPLICATE),
                     vec![term_field(*term), index_field(*conflict_index)],
                 )
@@ -279,7 +282,7 @@ impl Inspect for Raft {
             }
             Message::TimeoutNow { term } => label(
                 msg!("raft.message.timeout_now"),
-                SemanticColor::Wait,
+                SemanticColor::Pending,
                 Some(ELECT),
                 vec![term_field(*term)],
             ),
@@ -384,7 +387,7 @@ fn replication_count(
         votes,
         durable.log.members(),
     );
-    count.request = log_entry.decree.request;
+    count.request = log_entry.log_command.request;
     Some(count)
 }
 
@@ -421,7 +424,7 @@ fn vote_count(
 
 /// Returns the display text of an entry.
 fn entry_label(entry: &Entry) -> LocalizedMsg {
-    match (&entry.extra, entry.decree.command) {
+    match (&entry.extra, entry.log_command.command) {
         (Some(members), _) => membership_label(members),
         (None, Command::Noop) => msg!("raft.entry.noop", term = entry.term),
         (None, command) => msg!("plain.command", command = command),

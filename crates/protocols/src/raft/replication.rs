@@ -44,14 +44,14 @@ impl StepContext<'_, Raft> {
     /// Appends an entry of the current term to the leader's log and persists it.
     pub(super) fn append_as_leader(
         &mut self,
-        decree: LogCommand,
+        log_command: LogCommand,
         members: Option<Box<Membership>>,
     ) {
         debug_assert!(self.is_leader(), "only a leader creates entries");
         let term = self.durable.current_term;
         let entry = Entry {
             term,
-            decree,
+            log_command,
             extra: members,
         };
         self.push_entry(entry);
@@ -60,13 +60,13 @@ impl StepContext<'_, Raft> {
 
     /// Adds an entry to the log. The caller must persist it.
     fn push_entry(&mut self, entry: Entry) {
-        let (slot, decree) = (self.durable.log.end(), entry.decree);
+        let (slot, log_command) = (self.durable.log.end(), entry.log_command);
         debug_assert!(
             entry.term <= self.durable.current_term,
             "an entry's term never exceeds the current term"
         );
         self.durable.log.push(entry);
-        self.out.emit(ProtocolEvent::Stored { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, log_command });
     }
 
     /// Sends new entries to all followers that are not being probed.
@@ -236,7 +236,7 @@ impl StepContext<'_, Raft> {
             self.volatile.state_machine = self.durable.log.snapshot().state_machine.clone();
             let kept_len = from - self.durable.log.snapshot().end;
             for entry in self.durable.log.entries_from(0).take(kept_len as usize) {
-                self.volatile.state_machine.apply(entry.decree);
+                self.volatile.state_machine.apply(entry.log_command);
             }
         }
     }

@@ -8,7 +8,7 @@ use crate::any::AnyProtocol;
 use crate::common::quorum::{majority, must_intersect};
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
-use crate::{PropertyId, param, rule, words};
+use crate::{PropertyId, choices, param, rule};
 
 /// The configuration of a quorum register.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -93,7 +93,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let write_quorum =
         reader.node_count(param!(register, write), 1..=replicas, majority(replicas))?;
     let versioning =
-        words!(register, versions: counter = Versioning::Counter, clock = Versioning::Clock);
+        choices!(register, versions: counter = Versioning::Counter, clock = Versioning::Clock);
     let versioning = reader.choice(param!(register, versions), versioning)?;
     let query_before_write = reader.switch(param!(register, read_before_write), true)?;
     let read_ahead = reader.switch(param!(register, read_ahead), false)?;
@@ -107,7 +107,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     if replicas == nodes {
         reader.hide_last();
     }
-    let selection = words!(register, replica_selection: all = ReplicaSelection::All, random = ReplicaSelection::Random,
+    let selection = choices!(register, replica_selection: all = ReplicaSelection::All, random = ReplicaSelection::Random,
         least_loaded = ReplicaSelection::LeastLoaded, nearest = ReplicaSelection::Nearest);
     let selection = reader.choice(param!(register, replica_selection), selection)?;
     let extra_replicas =

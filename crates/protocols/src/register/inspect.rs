@@ -15,7 +15,7 @@ use crate::inspect::{
     VoteCount, response_deadline,
 };
 use crate::view_model::{InspectorField, Phase, ProtocolInfo, SemanticColor};
-use crate::{phase, spec};
+use crate::{phase, protocol_info};
 
 const PHASES: [Phase; 4] = [
     Phase::REQUEST,
@@ -61,7 +61,7 @@ impl Inspect for Register {
             response_deadline: response_deadline(self.timeout),
             has_leader: false,
             commit_quorum_size: self.write_quorum,
-            ..spec!(register)
+            ..protocol_info!(register)
         }
     }
 
@@ -108,14 +108,14 @@ impl Inspect for Register {
             }
         });
         let counts: Vec<_> = counts.collect();
-        let (role, tone) = match (counts.is_empty(), durable.hints.is_empty()) {
+        let (role, color) = match (counts.is_empty(), durable.hints.is_empty()) {
             (false, _) => (msg!("role.coordinator"), SemanticColor::Accent),
-            (_, false) => (msg!("register.role.substitute"), SemanticColor::Wait),
+            (_, false) => (msg!("register.role.substitute"), SemanticColor::Pending),
             _ => (msg!("register.role.replica"), SemanticColor::Neutral),
         };
         NodeReport {
             role,
-            tone,
+            color,
             caption: self.caption(durable),
             counts,
             fields: self.fields(durable),
@@ -123,7 +123,7 @@ impl Inspect for Register {
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let (text, tone, phase) = match message {
+        let (text, color, phase) = match message {
             Message::Query { key, .. } => {
                 let command = Command::Read { key: *key };
                 (
@@ -144,7 +144,7 @@ impl Inspect for Register {
                     }
                     None => msg!("register.message.no_value"),
                 };
-                (text, SemanticColor::Yes, Some(QUERY_PHASE))
+                (text, SemanticColor::Success, Some(QUERY_PHASE))
             }
             Message::Store {
                 key,
@@ -162,7 +162,7 @@ impl Inspect for Register {
             Message::StoreAck { version, .. } => {
                 let version = self.version_label(*version);
                 let text = msg!("register.message.stored", version = version);
-                (text, SemanticColor::Yes, Some(STORE_PHASE))
+                (text, SemanticColor::Success, Some(STORE_PHASE))
             }
             Message::Repair(items) => {
                 let text = match items.as_slice() {
@@ -181,7 +181,7 @@ impl Inspect for Register {
             }
             Message::HandoffAck { .. } => (
                 msg!("register.message.handoff_ack"),
-                SemanticColor::Yes,
+                SemanticColor::Success,
                 Some(STORE_PHASE),
             ),
             Message::AntiEntropy { .. } => (
@@ -193,7 +193,7 @@ impl Inspect for Register {
         let fields = Vec::new();
         MessageReport {
             text,
-            tone,
+            color,
             phase,
             fields,
         }

@@ -20,7 +20,7 @@ use crate::inspect::{
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
 use crate::view_model::{InspectorField, Phase, ProtocolInfo, SemanticColor};
-use crate::{Protocol, Slot, param, phase, spec};
+use crate::{Protocol, Slot, param, phase, protocol_info};
 
 /// The default program. Links that omit the program rely on it, so its behavior must not change.
 const DEFAULT_PROGRAM: &str = include_str!("default.py");
@@ -32,10 +32,10 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
 
 /// Like [`build`], but returns the concrete type.
 pub(crate) fn read_config(reader: &mut ParamReader<'_>) -> Result<ScriptedProtocol, ParamError> {
-    let nodes = reader.node_count(param!(own, nodes), 1..=MAX_NODES, 3)?;
-    let retry_writes = reader.switch(param!(own, retry_writes), false)?;
-    let write_once = reader.switch(param!(own, write_once), false)?;
-    let source = reader.program(param!(own, program), DEFAULT_PROGRAM)?;
+    let nodes = reader.node_count(param!(python, nodes), 1..=MAX_NODES, 3)?;
+    let retry_writes = reader.switch(param!(python, retry_writes), false)?;
+    let write_once = reader.switch(param!(python, write_once), false)?;
+    let source = reader.program(param!(python, program), DEFAULT_PROGRAM)?;
     let program = compile(&source).map_err(|error| {
         let (line, column) = line_column(&source, error.offset.0);
         let (line, column) = (line as u32, column as u32);
@@ -56,7 +56,7 @@ pub(crate) fn read_config(reader: &mut ParamReader<'_>) -> Result<ScriptedProtoc
     })
 }
 
-const PHASES: [Phase; 3] = [Phase::REQUEST, phase!(own, ask), Phase::ANSWER];
+const PHASES: [Phase; 3] = [Phase::REQUEST, phase!(python, ask), Phase::ANSWER];
 const ASK: usize = 1;
 
 /// Wraps untranslated text from the program in a message.
@@ -134,8 +134,7 @@ impl Inspect for ScriptedProtocol {
             supports_append: has_method("append"),
             has_leader: false,
             has_opaque_storage: true,
-            id: "python",
-            ..spec!(own)
+            ..protocol_info!(python)
         }
     }
 
@@ -186,7 +185,7 @@ impl Inspect for ScriptedProtocol {
         }
         NodeReport {
             role: role.map_or(msg!("editor.role"), verbatim),
-            tone: if role == Some("leader") || !counts.is_empty() {
+            color: if role == Some("leader") || !counts.is_empty() {
                 SemanticColor::Accent
             } else {
                 SemanticColor::Neutral
@@ -221,7 +220,7 @@ impl Inspect for ScriptedProtocol {
             };
             vals.iter().map(format_value).collect::<Vec<_>>().join(", ")
         };
-        let (text, tone) = match message {
+        let (text, color) = match message {
             Message::Call {
                 method, payload, ..
             } => {
@@ -230,17 +229,17 @@ impl Inspect for ScriptedProtocol {
                 (format!("{name}({payload})"), SemanticColor::Accent)
             }
             Message::Reply { payload, .. } => {
-                let tone = match payload.vals.first() {
-                    _ if is_truthy_packet(payload) => SemanticColor::Yes,
+                let color = match payload.vals.first() {
+                    _ if is_truthy_packet(payload) => SemanticColor::Success,
                     Some(Val::None) => SemanticColor::Neutral,
-                    _ => SemanticColor::No,
+                    _ => SemanticColor::Danger,
                 };
-                (format_values(&payload.vals, &payload.heap), tone)
+                (format_values(&payload.vals, &payload.heap), color)
             }
         };
         MessageReport {
             text: verbatim(&text),
-            tone,
+            color,
             phase: Some(ASK),
             fields: Vec::new(),
         }
@@ -275,8 +274,8 @@ impl DecisionLabels for ScriptedProtocol {
         }
     }
 
-    fn decision_label(&self, decree: LogCommand) -> LocalizedMsg {
-        match decree.command {
+    fn decision_label(&self, log_command: LogCommand) -> LocalizedMsg {
+        match log_command.command {
             Command::Write { value, .. } => {
                 msg!(
                     "editor.value",

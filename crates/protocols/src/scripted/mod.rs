@@ -373,12 +373,12 @@ impl StepContext<'_, ScriptedProtocol> {
             key: Key(0),
             value: program.intern(value),
         };
-        let decree = LogCommand {
+        let log_command = LogCommand {
             request: None,
             command,
         };
         let slot = program.intern(subject);
-        self.out.emit(ProtocolEvent::Decided { slot, decree });
+        self.out.emit(ProtocolEvent::Decided { slot, log_command });
     }
 }
 

@@ -26,7 +26,7 @@ pub struct ClusterSnapshot<'a, P: Protocol> {
 pub struct LastDecision {
     /// `None` if the protocol does not order its decisions.
     pub slot: Option<Slot>,
-    pub decree: LogCommand,
+    pub log_command: LogCommand,
     pub holders: NodeSet,
 }
 

@@ -25,11 +25,17 @@ pub use tally::Tally;
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
 pub enum SemanticColor {
     Neutral,
+    /// A leader or coordinator, and the values that it sends.
     Accent,
-    Yes,
-    No,
-    Wait,
-    Dead,
+    /// A granted vote or an acknowledgment.
+    Success,
+    /// A rejection.
+    Danger,
+    /// An election or other round that is still in progress.
+    Pending,
+    /// A crashed node.
+    Inactive,
+    /// A client request.
     Client,
 }
 
@@ -52,7 +58,7 @@ pub struct InspectorField {
 #[derive(Clone, PartialEq, Debug)]
 pub struct NodeViewModel {
     pub role: LocalizedMsg,
-    pub tone: SemanticColor,
+    pub color: SemanticColor,
     /// A short text below the node.
     pub caption: Option<LocalizedMsg>,
     /// The votes that the node is collecting, drawn as arcs around it.
@@ -99,7 +105,7 @@ impl LogViewModel {
 #[derive(Clone, PartialEq, Debug)]
 pub struct MessageViewModel {
     pub label: LocalizedMsg,
-    pub tone: SemanticColor,
+    pub color: SemanticColor,
     pub fields: Vec<InspectorField>,
     /// The message is periodic, like a heartbeat, and may be hidden or collapsed.
     pub is_background: bool,
@@ -206,7 +212,7 @@ pub struct ProtocolInfo {
     pub id: &'static str,
     pub name: TextKey,
     /// Text key of the long description.
-    pub essay: TextKey,
+    pub description: TextKey,
     /// Text keys of the simplifications that this implementation makes.
     pub simplifications: &'static [TextKey],
     pub params: Vec<ParamSpec>,

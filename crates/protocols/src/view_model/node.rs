@@ -42,7 +42,7 @@ pub fn node_view<P: Inspect>(
     if state.status == NodeStatus::Down {
         return NodeViewModel {
             role: msg!("role.down"),
-            tone: SemanticColor::Dead,
+            color: SemanticColor::Inactive,
             caption: stored_values().next(),
             tally: None,
             fields: Vec::new(),
@@ -79,9 +79,9 @@ pub fn node_view<P: Inspect>(
     }));
     NodeViewModel {
         role: report.role,
-        tone: match report.tone {
-            SemanticColor::Neutral if uncommitted.is_some() => SemanticColor::Yes,
-            tone => tone,
+        color: match report.color {
+            SemanticColor::Neutral if uncommitted.is_some() => SemanticColor::Success,
+            color => color,
         },
         caption: report
             .caption
@@ -114,10 +114,10 @@ pub fn message_view<P: Inspect>(
     body: &MessageBody<P>,
     request_command: Option<Command>,
 ) -> MessageViewModel {
-    let (label, tone, is_background, fields) = match body {
+    let (label, color, is_background, fields) = match body {
         MessageBody::Protocol(message) => {
             let label = protocol.describe_message(message);
-            (label.text, label.tone, label.phase.is_none(), label.fields)
+            (label.text, label.color, label.phase.is_none(), label.fields)
         }
         MessageBody::Request { id, command } => {
             let label = msg!("message.request", command = *command);
@@ -125,14 +125,14 @@ pub fn message_view<P: Inspect>(
             (label, SemanticColor::Client, false, vec![request_field])
         }
         MessageBody::Response { id, response } => {
-            let (label, tone) = response_label(*response, request_command);
+            let (label, color) = response_label(*response, request_command);
             let request_field = number_field(msg!("field.request"), id.number);
-            (label, tone, false, vec![request_field])
+            (label, color, false, vec![request_field])
         }
     };
     MessageViewModel {
         label,
-        tone,
+        color,
         fields,
         is_background,
     }
@@ -144,18 +144,23 @@ fn response_label(
 ) -> (LocalizedMsg, SemanticColor) {
     match response {
         Response::Done { value: None } if matches!(request_command, Some(Command::Read { .. })) => {
-            (msg!("history.no_value"), SemanticColor::Yes)
+            (msg!("history.no_value"), SemanticColor::Success)
         }
-        Response::Done { value: None } => (msg!("message.done"), SemanticColor::Yes),
+        Response::Done { value: None } => (msg!("message.done"), SemanticColor::Success),
         Response::Done { value: Some(value) } => {
-            (msg!("message.value", value = value), SemanticColor::Yes)
+            (msg!("message.value", value = value), SemanticColor::Success)
         }
-        Response::Redirect(node) => (msg!("message.redirect", node = node), SemanticColor::Wait),
-        Response::Busy => (msg!("message.busy"), SemanticColor::Wait),
-        Response::Swapped { succeeded: true } => (msg!("message.swapped"), SemanticColor::Yes),
-        Response::Swapped { succeeded: false } => (msg!("message.not_swapped"), SemanticColor::No),
-        Response::Failed => (msg!("message.failed"), SemanticColor::No),
-        Response::Indeterminate => (msg!("message.outcome_unknown"), SemanticColor::No),
+        Response::Redirect(node) => (
+            msg!("message.redirect", node = node),
+            SemanticColor::Pending,
+        ),
+        Response::Busy => (msg!("message.busy"), SemanticColor::Pending),
+        Response::Swapped { succeeded: true } => (msg!("message.swapped"), SemanticColor::Success),
+        Response::Swapped { succeeded: false } => {
+            (msg!("message.not_swapped"), SemanticColor::Danger)
+        }
+        Response::Failed => (msg!("message.failed"), SemanticColor::Danger),
+        Response::Indeterminate => (msg!("message.outcome_unknown"), SemanticColor::Danger),
     }
 }
 

@@ -69,7 +69,7 @@ impl PhaseChartState {
         let active = in_flight.filter_map(|flight| match flight.payload {
             Payload::Protocol(message) => {
                 let label = protocol.describe_message(message);
-                let is_vote = matches!(label.tone, SemanticColor::Yes | SemanticColor::No);
+                let is_vote = matches!(label.color, SemanticColor::Success | SemanticColor::Danger);
                 label.phase.filter(|_| !is_vote)
             }
             Payload::Request | Payload::Response(Response::Redirect(_) | Response::Busy) => None,

@@ -30,7 +30,7 @@ pub fn summarize<P: Inspect>(protocol: &P, cluster: &ClusterSnapshot<'_, P>) -> 
     // In a leaderless protocol, the accent color marks a coordinator rather than a leader.
     let leaders = reports
         .iter()
-        .filter(|(_, report)| info.has_leader && report.tone == SemanticColor::Accent);
+        .filter(|(_, report)| info.has_leader && report.color == SemanticColor::Accent);
     let leaders: NodeSet = leaders.map(|(node, _)| *node).collect();
     let leader = leaders
         .iter()
@@ -112,9 +112,9 @@ fn most_relevant_count<'a, P: Inspect>(
 ) -> Option<(NodeId, &'a VoteCount<P::VoteSubject>, Tally)> {
     let decided = cluster
         .last_decision
-        .and_then(|decision| decision.decree.request);
+        .and_then(|decision| decision.log_command.request);
     let counts = reports.iter().flat_map(|(node, report)| {
-        let is_coordinator = report.tone == SemanticColor::Accent;
+        let is_coordinator = report.color == SemanticColor::Accent;
         let counts = report.counts.iter();
         counts.map(move |count| {
             (
@@ -213,7 +213,7 @@ fn idle_summary<P: Inspect>(
             (PhaseChartState::NONE, verdict, None)
         }
         Some(decision) => {
-            let command = decision.decree.command;
+            let command = decision.log_command.command;
             let leader_state = leader.map(|leader| cluster.nodes[leader.index()].durable);
             let (members, required) = leader_state
                 .and_then(|durable| protocol.commit_quorum(durable))
@@ -311,7 +311,7 @@ fn chain_status<P: Inspect>(
     required: u8,
     cluster: &ClusterSnapshot<'_, P>,
 ) -> Option<(StatusLine, Tally)> {
-    let command = decision.decree.command;
+    let command = decision.log_command.command;
     let state = &cluster.nodes[decision.holders.iter().next()?.index()];
     let log = protocol.log_view(state.durable, state.volatile)?;
     let end = log.first_slot + log.entries.len() as Slot;
@@ -381,7 +381,7 @@ fn with_pending_requests<P: Inspect>(
     // A decided request is pending only until the node that received it learns the decision.
     let decided = cluster
         .last_decision
-        .and_then(|decision| decision.decree.request);
+        .and_then(|decision| decision.log_command.request);
     let pending = cluster.pending_requests.iter();
     let mut pending = pending.filter(|(id, _)| Some(*id) != decided);
     // A request may be in flight between nodes, because they can forward it.

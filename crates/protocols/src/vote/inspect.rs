@@ -17,14 +17,14 @@ use crate::inspect::{
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
 use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{PropertyId, param, phase, rule, spec, words};
+use crate::{PropertyId, choices, param, phase, protocol_info, rule};
 
 /// The properties at risk when quorums need not intersect or votes are lost.
 const SAFETY_PROPERTIES: &[PropertyId] = &[PropertyId::Agreement, PropertyId::Survival];
 
 /// Constructs the selected voting mode from the parameters of a scenario.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
-    let modes = words!(vote, mode: coordinator = Mode::Coordinator, peer = Mode::Peer,
+    let modes = choices!(vote, mode: coordinator = Mode::Coordinator, peer = Mode::Peer,
         leaderless = Mode::Leaderless);
     let mode = reader.choice(param!(vote, mode), modes)?;
     let nodes = reader.node_count(param!(vote, nodes), 1..=MAX_NODES, 5)?;
@@ -63,7 +63,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
 
 /// Reads the threshold rule and, where it has one, its numeric argument.
 fn read_threshold(reader: &mut ParamReader<'_>, nodes: u8) -> Result<Threshold, ParamError> {
-    let rules = words!(vote, threshold: majority = Threshold::Majority,
+    let rules = choices!(vote, threshold: majority = Threshold::Majority,
         ceil_half_plus_one = Threshold::CeilHalfPlusOne, all = Threshold::All, one = Threshold::One,
         t_plus_one = Threshold::TPlusOne(0), two_t_plus_one = Threshold::TwoTPlusOne(0),
         number = Threshold::Exactly(0));
@@ -114,14 +114,14 @@ pub(super) const CONFIRM: usize = 3;
 pub(super) const BUILD_QUORUM: usize = 4;
 pub(super) const EXECUTE: usize = 5;
 
-pub(super) fn protocol_info(config: &Config) -> ProtocolInfo {
+pub(super) fn shared_info(config: &Config) -> ProtocolInfo {
     let has_leader = config.mode == Mode::Coordinator;
     // If only replies are counted, the coordinator's own vote can suffice.
     let commit_quorum_size = config.quorum_size_after_timeout(1);
-    let essay = match config.mode {
-        Mode::Coordinator => key!("vote.essay.coordinator"),
-        Mode::Peer => key!("vote.essay.peer"),
-        Mode::Leaderless => key!("vote.essay.leaderless"),
+    let description = match config.mode {
+        Mode::Coordinator => key!("vote.description.coordinator"),
+        Mode::Peer => key!("vote.description.peer"),
+        Mode::Leaderless => key!("vote.description.leaderless"),
     };
     ProtocolInfo {
         simplifications: if has_leader {
@@ -155,7 +155,7 @@ pub(super) fn protocol_info(config: &Config) -> ProtocolInfo {
         response_deadline: response_deadline(config.timeout),
         commit_quorum_size,
         leader_name: key!("role.coordinator"),
-        ..spec!(vote, essay)
+        ..protocol_info!(vote, description)
     }
 }
 
@@ -163,36 +163,36 @@ pub(super) fn protocol_info(config: &Config) -> ProtocolInfo {
 pub(super) fn voter_report<Q>(role: LocalizedMsg, undecided: Option<LogCommand>) -> NodeReport<Q> {
     NodeReport {
         role,
-        tone: match undecided {
-            Some(_) => SemanticColor::Yes,
+        color: match undecided {
+            Some(_) => SemanticColor::Success,
             None => SemanticColor::Neutral,
         },
-        caption: undecided.map(|decree| msg!("caption.voted", command = decree.command)),
+        caption: undecided.map(|log_command| msg!("caption.voted", command = log_command.command)),
         counts: Vec::new(),
         fields: Vec::new(),
     }
 }
 
-/// Builds the vote count for `decree` among all nodes.
+/// Builds the vote count for `log_command` among all nodes.
 pub(super) fn vote_count<Q>(
     config: &Config,
     subject: Q,
-    decree: LogCommand,
+    log_command: LogCommand,
     phase: usize,
     (yes, no): (NodeSet, NodeSet),
 ) -> VoteCount<Q> {
     let replies = yes.union(no).len();
     let title = if config.disabled.count_replies_only {
-        msg!("tally.replies", command = decree.command)
+        msg!("tally.replies", command = log_command.command)
     } else {
-        msg!("tally.votes", command = decree.command)
+        msg!("tally.votes", command = log_command.command)
     };
     VoteCount {
         subject,
         title,
         phase,
         term: 0,
-        request: decree.request,
+        request: log_command.request,
         yes,
         no,
         members: NodeSet::all(config.nodes),

@@ -27,10 +27,10 @@ impl StepContext<'_, Zab> {
     }
 
     /// Appends a proposal in the leader's epoch and counts the leader's own acknowledgment.
-    pub(super) fn append_proposal(&mut self, decree: LogCommand) -> Entry {
+    pub(super) fn append_proposal(&mut self, log_command: LogCommand) -> Entry {
         let entry = Entry {
             term: self.durable.accepted_epoch,
-            decree,
+            log_command,
             extra: (),
         };
         self.append(entry.clone());
@@ -42,10 +42,10 @@ impl StepContext<'_, Zab> {
     }
 
     fn append(&mut self, entry: Entry) {
-        let (slot, decree) = (self.durable.log.end(), entry.decree);
+        let (slot, log_command) = (self.durable.log.end(), entry.log_command);
         self.durable.log.push(entry);
         self.out.persist();
-        self.out.emit(ProtocolEvent::Stored { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, log_command });
     }
 
     /// Appends a proposal if it directly follows the local history. A gap is repaired after the
@@ -98,17 +98,19 @@ impl StepContext<'_, Zab> {
     pub(super) fn commit_up_to(&mut self, up_to: Slot) {
         while self.volatile.commit < up_to {
             let slot = self.volatile.commit;
-            let decree = self
+            let log_command = self
                 .durable
                 .log
                 .get(slot)
                 .expect("committed slots are in the log")
-                .decree;
-            self.out.emit(ProtocolEvent::Decided { slot, decree });
-            let response = self.volatile.store.apply(decree);
+                .log_command;
+            self.out.emit(ProtocolEvent::Decided { slot, log_command });
+            let response = self.volatile.store.apply(log_command);
             self.volatile.commit += 1;
             let pending = &mut self.volatile.pending_requests;
-            let position = pending.iter().position(|id| decree.request == Some(*id));
+            let position = pending
+                .iter()
+                .position(|id| log_command.request == Some(*id));
             if let (Some(index), Some(response)) = (position, response) {
                 self.out.respond(pending.remove(index), response);
             }

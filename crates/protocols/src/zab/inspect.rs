@@ -19,14 +19,14 @@ use crate::inspect::{
 use crate::param_reader::{ParamReader, SESSIONS};
 use crate::params::ParamError;
 use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{PropertyId, Slot, param, phase, rule, spec, words};
+use crate::{PropertyId, Slot, choices, param, phase, protocol_info, rule};
 
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let nodes = reader.node_count(param!(zab, nodes), 2..=15, 3)?;
     let observers = reader.node_count(param!(zab, observers), 0..=nodes - 2, 0)?;
     let choices =
-        words!(zab, reads: local = ReadMode::Local, sync = ReadMode::Sync, log = ReadMode::Log);
+        choices!(zab, reads: local = ReadMode::Local, sync = ReadMode::Sync, log = ReadMode::Log);
     let read_mode = reader.choice(param!(zab, reads), choices)?;
     let sessions = reader.switch(SESSIONS, true)?;
     let affected: &[PropertyId] = match read_mode {
@@ -104,7 +104,7 @@ impl Inspect for Zab {
             supports_swap: true,
             supports_append: true,
             intersections: vec![QuorumIntersection::for_leader(quorum, quorum, voters)],
-            ..spec!(zab)
+            ..protocol_info!(zab)
         }
     }
 
@@ -127,24 +127,28 @@ impl Inspect for Zab {
             quorum_size: majority(voters.len()),
             weighted_voter: None,
         };
-        let (role, tone, counts) = match &volatile.role {
+        let (role, color, counts) = match &volatile.role {
             Role::Looking { best, joined, .. } => {
                 let label = msg!("zab.counts.followers", node = me);
                 let is_candidate = voters.contains(me) && best.1 == me;
                 let counts =
                     is_candidate.then(|| count(VoteSubject::Followers, label, ELECT, *joined));
-                (msg!("zab.role.looking"), SemanticColor::Wait, counts)
+                (msg!("zab.role.looking"), SemanticColor::Pending, counts)
             }
             Role::Prospective { accepted } => {
                 let label = msg!("zab.counts.epoch", epoch = durable.accepted_epoch);
                 let counts = count(VoteSubject::Epoch, label, DISCOVER, *accepted);
-                (msg!("zab.role.chosen"), SemanticColor::Wait, Some(counts))
+                (
+                    msg!("zab.role.chosen"),
+                    SemanticColor::Pending,
+                    Some(counts),
+                )
             }
             Role::Leader { acks, .. } => {
                 let slot = volatile.commit;
                 let counts = durable.log.get(slot).map(|entry| {
                     let yes = replicas_of(me, slot, acks.iter().copied());
-                    let command = entry.decree.command;
+                    let command = entry.log_command.command;
                     if entry.term < durable.accepted_epoch || command == Command::Noop {
                         let label = msg!("zab.counts.history", node = me);
                         return count(VoteSubject::Acks(slot), label, SYNC, yes);
@@ -152,7 +156,7 @@ impl Inspect for Zab {
                     let label = msg!("log.counts.copies", command = command, slot = slot + 1);
                     let ack_count = count(VoteSubject::Acks(slot), label, BROADCAST, yes);
                     VoteCount {
-                        request: entry.decree.request,
+                        request: entry.log_command.request,
                         ..ack_count
                     }
                 });
@@ -182,7 +186,7 @@ impl Inspect for Zab {
         }
         NodeReport {
             role,
-            tone,
+            color,
             caption,
             counts: counts.into_iter().collect(),
             fields,
@@ -215,7 +219,7 @@ impl Inspect for Zab {
             }
             MessageBody::NewLeader(log) => msg!("zab.message.history", end = log.end()),
             MessageBody::Propose(_, entry) => {
-                msg!("message.propose", command = entry.decree.command)
+                msg!("message.propose", command = entry.log_command.command)
             }
             MessageBody::AckLeader(end) | MessageBody::Ack(end) => {
                 msg!("zab.message.ack", end = *end)
@@ -226,17 +230,17 @@ impl Inspect for Zab {
             MessageBody::Sync(..) => msg!("zab.message.sync"),
             MessageBody::SyncReply(.., up_to) => msg!("zab.message.synced", end = *up_to),
         };
-        let (tone, phase) = match label {
-            MessageBody::Notification(_) => (SemanticColor::Wait, Some(ELECT)),
-            MessageBody::CurrentEpoch => (SemanticColor::Yes, Some(ELECT)),
-            MessageBody::NewEpoch => (SemanticColor::Wait, Some(DISCOVER)),
-            MessageBody::AckEpoch(_) => (SemanticColor::Yes, Some(DISCOVER)),
+        let (color, phase) = match label {
+            MessageBody::Notification(_) => (SemanticColor::Pending, Some(ELECT)),
+            MessageBody::CurrentEpoch => (SemanticColor::Success, Some(ELECT)),
+            MessageBody::NewEpoch => (SemanticColor::Pending, Some(DISCOVER)),
+            MessageBody::AckEpoch(_) => (SemanticColor::Success, Some(DISCOVER)),
             MessageBody::NewLeader(_) => (SemanticColor::Accent, Some(SYNC)),
-            MessageBody::AckLeader(_) => (SemanticColor::Yes, Some(SYNC)),
+            MessageBody::AckLeader(_) => (SemanticColor::Success, Some(SYNC)),
             MessageBody::Propose(..) | MessageBody::Commit(_) => {
                 (SemanticColor::Accent, Some(BROADCAST))
             }
-            MessageBody::Ack(_) => (SemanticColor::Yes, Some(BROADCAST)),
+            MessageBody::Ack(_) => (SemanticColor::Success, Some(BROADCAST)),
             MessageBody::Ping(..) => (SemanticColor::Neutral, None),
             MessageBody::Forward(..) | MessageBody::Sync(..) | MessageBody::SyncReply(..) => {
                 (SemanticColor::Client, Some(REQUEST))
@@ -245,7 +249,7 @@ impl Inspect for Zab {
         let fields = Vec::new();
         MessageReport {
             text,
-            tone,
+            color,
             phase,
             fields,
         }

@@ -150,11 +150,11 @@ fn stale_primary_is_rejected_and_steps_down() {
             from_slot: 0,
         },
     );
-    let decree = quorate_core::op::LogCommand::NOOP;
+    let log_command = quorate_core::op::LogCommand::NOOP;
     let proposal = Message::Propose {
         term: 1,
         slot: 0,
-        decree,
+        log_command,
     };
     assert!(
         voter
@@ -177,7 +177,7 @@ fn new_primary_proposes_value_with_latest_term() {
         .expect("the primary has voted");
     let mut newer = older;
     newer.ballot = 2;
-    newer.decree.command = Command::Write {
+    newer.log_command.command = Command::Write {
         key: Key(0),
         value: 99,
     };
@@ -204,6 +204,6 @@ fn new_primary_proposes_value_with_latest_term() {
     assert!(node.has_sent(&Message::Propose {
         term: 3,
         slot: 0,
-        decree: newer.decree
+        log_command: newer.log_command
     }));
 }

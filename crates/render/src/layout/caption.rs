@@ -83,7 +83,10 @@ pub(crate) fn captions(
 fn caption_texts(node: &NodeDetail, is_coordinator: bool, lang: Lang) -> Vec<(String, bool)> {
     let role = || render(&node.view.role, lang);
     // Protocols give leaders and candidates these colors.
-    let collects_votes = matches!(node.view.tone, SemanticColor::Accent | SemanticColor::Wait);
+    let collects_votes = matches!(
+        node.view.color,
+        SemanticColor::Accent | SemanticColor::Pending
+    );
     let role = match node.status {
         NodeStatus::Down => Some(t(lang, down_label(node)).to_owned()),
         NodeStatus::Paused => Some(t(lang, key!("stage.paused")).to_owned()),

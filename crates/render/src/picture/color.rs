@@ -128,10 +128,10 @@ impl ColorToken {
         match color {
             SemanticColor::Neutral => ColorToken::Muted,
             SemanticColor::Accent => ColorToken::Accent,
-            SemanticColor::Yes => ColorToken::Success,
-            SemanticColor::No => ColorToken::Danger,
-            SemanticColor::Wait => ColorToken::Pending,
-            SemanticColor::Dead => ColorToken::Inactive,
+            SemanticColor::Success => ColorToken::Success,
+            SemanticColor::Danger => ColorToken::Danger,
+            SemanticColor::Pending => ColorToken::Pending,
+            SemanticColor::Inactive => ColorToken::Inactive,
             SemanticColor::Client => ColorToken::Client,
         }
     }

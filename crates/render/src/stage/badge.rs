@@ -29,16 +29,16 @@ impl Badge {
     /// Returns the node's most important badge. `protocol_has_leader` is false for protocols in
     /// which the node that collects votes is only a coordinator.
     pub(crate) fn for_node(node: &NodeDetail, protocol_has_leader: bool) -> Option<Badge> {
-        match (node.status, node.view.tone) {
+        match (node.status, node.view.color) {
             (NodeStatus::Down, _) => Some(Badge::Down),
             (NodeStatus::Paused, _) => Some(Badge::Paused),
             _ if !node.twins.is_empty() => Some(Badge::Byzantine),
             // A candidate does not get the leader's badge.
             (_, SemanticColor::Accent) if protocol_has_leader => Some(Badge::Leader),
             _ if node.skew_permille != 0 => Some(Badge::ClockSkew),
-            (_, SemanticColor::Yes) => Some(Badge::Accepted),
-            (_, SemanticColor::No) => Some(Badge::Rejected),
-            (_, SemanticColor::Wait) => Some(Badge::Waiting),
+            (_, SemanticColor::Success) => Some(Badge::Accepted),
+            (_, SemanticColor::Danger) => Some(Badge::Rejected),
+            (_, SemanticColor::Pending) => Some(Badge::Waiting),
             _ => None,
         }
     }

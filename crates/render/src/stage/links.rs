@@ -75,7 +75,7 @@ impl NetworkView {
         }
         let nodes = cluster.nodes.iter();
         let leaders =
-            nodes.filter(|node| cluster.has_leader && node.view.tone == SemanticColor::Accent);
+            nodes.filter(|node| cluster.has_leader && node.view.color == SemanticColor::Accent);
         NetworkView {
             faulty_links: merge_faults(&cluster.faults),
             running: cluster.running_nodes(),

@@ -39,10 +39,10 @@ const MAX_SHAPED_MARKERS: usize = 1_500;
 const SEMANTIC_COLORS: [SemanticColor; 7] = [
     SemanticColor::Neutral,
     SemanticColor::Accent,
-    SemanticColor::Yes,
-    SemanticColor::No,
-    SemanticColor::Wait,
-    SemanticColor::Dead,
+    SemanticColor::Success,
+    SemanticColor::Danger,
+    SemanticColor::Pending,
+    SemanticColor::Inactive,
     SemanticColor::Client,
 ];
 
@@ -373,7 +373,7 @@ fn message_color(message: &InFlightMessage) -> ColorToken {
     match (message.lost, message.color, message.to) {
         (Some(_), ..) => ColorToken::Danger,
         // Votes are amber, since green is reserved for decisions.
-        (None, SemanticColor::Yes, Endpoint::Node(_)) => ColorToken::Pending,
+        (None, SemanticColor::Success, Endpoint::Node(_)) => ColorToken::Pending,
         _ => ColorToken::from_semantic(message.color),
     }
 }
@@ -381,11 +381,11 @@ fn message_color(message: &InFlightMessage) -> ColorToken {
 /// Returns the marker shape and size for a semantic color.
 fn marker_for(color: SemanticColor, r: f64) -> (MarkerShape, f64) {
     match color {
-        SemanticColor::No => (MarkerShape::Diamond, r * 1.25),
-        SemanticColor::Wait => (MarkerShape::Triangle, r * 1.25),
+        SemanticColor::Danger => (MarkerShape::Diamond, r * 1.25),
+        SemanticColor::Pending => (MarkerShape::Triangle, r * 1.25),
         SemanticColor::Client => (MarkerShape::Square, r * 0.85),
         SemanticColor::Neutral => (MarkerShape::Circle, r * 0.8),
-        SemanticColor::Accent | SemanticColor::Yes | SemanticColor::Dead => {
+        SemanticColor::Accent | SemanticColor::Success | SemanticColor::Inactive => {
             (MarkerShape::Circle, r)
         }
     }
@@ -394,12 +394,12 @@ fn marker_for(color: SemanticColor, r: f64) -> (MarkerShape, f64) {
 /// Returns the symbol drawn inside a marker, if any.
 fn marker_symbol(color: SemanticColor, center: Point, r: f64) -> Option<Outline> {
     let lines: &[[f64; 4]] = match color {
-        SemanticColor::Yes => &[[-0.45, 0.02, -0.1, 0.38], [-0.1, 0.38, 0.48, -0.34]],
-        SemanticColor::No => &[[-0.34, -0.34, 0.34, 0.34], [0.34, -0.34, -0.34, 0.34]],
-        SemanticColor::Dead => &[[-0.45, 0.0, 0.45, 0.0]],
+        SemanticColor::Success => &[[-0.45, 0.02, -0.1, 0.38], [-0.1, 0.38, 0.48, -0.34]],
+        SemanticColor::Danger => &[[-0.34, -0.34, 0.34, 0.34], [0.34, -0.34, -0.34, 0.34]],
+        SemanticColor::Inactive => &[[-0.45, 0.0, 0.45, 0.0]],
         SemanticColor::Neutral
         | SemanticColor::Accent
-        | SemanticColor::Wait
+        | SemanticColor::Pending
         | SemanticColor::Client => return None,
     };
     let end = |x: f64, y: f64| center + point(x * r, y * r);

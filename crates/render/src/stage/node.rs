@@ -59,9 +59,9 @@ fn draw_body(
     let Disc { center, r } = disc;
     let mut group = ShapeGroup::new(node.id, GroupKind::Body);
     let border_width = (r * 0.105).clamp(1.4, 3.5);
-    let color = branch_color.unwrap_or(match node.view.tone {
+    let color = branch_color.unwrap_or(match node.view.color {
         SemanticColor::Neutral => ColorToken::Inactive,
-        SemanticColor::Yes => ColorToken::Pending,
+        SemanticColor::Success => ColorToken::Pending,
         other => ColorToken::from_semantic(other),
     });
     let panel = Paint::fill(ColorToken::Panel);

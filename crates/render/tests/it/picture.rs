@@ -93,7 +93,7 @@ impl DrawnStage<'_> {
             let has = |kind| self.group(owner, kind).is_some();
             require(self.has_text(owner, &id.to_string()), format!("node {id}"));
             let is_running = node.status == NodeStatus::Up;
-            let is_leader = self.cluster.has_leader && node.view.tone == SemanticColor::Accent;
+            let is_leader = self.cluster.has_leader && node.view.color == SemanticColor::Accent;
             let badge = match node.status {
                 NodeStatus::Down => Some(Badge::Down),
                 NodeStatus::Paused => Some(Badge::Paused),

@@ -78,7 +78,7 @@ fn reported_and_actual_holders(run: &Run) -> Option<(NodeSet, NodeSet)> {
         let node: &quorate_sim::world::SimNode<_> = node;
         match state.world.protocol.slot_content(&node.durable, slot) {
             SlotContent::Empty => false,
-            SlotContent::Value(command) => command == last.decree,
+            SlotContent::Value(command) => command == last.log_command,
             SlotContent::Compacted => true,
         }
     };

@@ -144,22 +144,25 @@ impl Run {
             }
             // A new leader's no-op only commits earlier entries, and reads are reported when
             // answered.
-            MarkerEvent::Protocol(_, ProtocolEvent::Decided { decree: entry, .. }) => {
-                match entry.command {
-                    Command::Noop | Command::Read { .. } => None,
-                    _ => report_once(msg!(
-                        "narration.decided",
-                        value = self.protocol.labels().decision_label(entry)
-                    )),
-                }
-            }
+            MarkerEvent::Protocol(
+                _,
+                ProtocolEvent::Decided {
+                    log_command: entry, ..
+                },
+            ) => match entry.command {
+                Command::Noop | Command::Read { .. } => None,
+                _ => report_once(msg!(
+                    "narration.decided",
+                    value = self.protocol.labels().decision_label(entry)
+                )),
+            },
             MarkerEvent::Protocol(_, ProtocolEvent::WriteCommitted { command }) => {
                 report_once(msg!("narration.wrote", command = command))
             }
             MarkerEvent::Protocol(
                 who,
                 ProtocolEvent::Reverted {
-                    decree: entry,
+                    log_command: entry,
                     lost,
                     ..
                 },
@@ -167,12 +170,12 @@ impl Run {
                 let rollback = NodeEvent::RolledBack(entry.command);
                 Some(Highlight::Nodes(NodeSet::EMPTY.with(who), rollback))
             }
-            MarkerEvent::Protocol(_, ProtocolEvent::Discarded { decree: entry })
+            MarkerEvent::Protocol(_, ProtocolEvent::Discarded { log_command: entry })
                 if matches!(entry.command, Command::Read { .. }) =>
             {
                 None
             }
-            MarkerEvent::Protocol(who, ProtocolEvent::Discarded { decree: entry }) => {
+            MarkerEvent::Protocol(who, ProtocolEvent::Discarded { log_command: entry }) => {
                 let command = entry.command;
                 Some(match self.acknowledged_client(who, entry.request?) {
                     Some(client) => Highlight::Other(msg!(

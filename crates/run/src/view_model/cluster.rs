@@ -229,7 +229,7 @@ impl Run {
             return cached;
         }
         let MessageViewModel {
-            tone: color,
+            color,
             is_background,
             ..
         } = self.message_view(message);
@@ -239,7 +239,7 @@ impl Run {
             _ => None,
         };
         let is_plain_reply = matches!(message.body, MessageBody::Protocol(_))
-            && matches!(color, SemanticColor::Yes | SemanticColor::Neutral);
+            && matches!(color, SemanticColor::Success | SemanticColor::Neutral);
         // A new leader may repeat responses that were delivered long ago.
         let answered = match message.body {
             MessageBody::Response { id, .. } => self.operation(id).and_then(|op| op.answered),

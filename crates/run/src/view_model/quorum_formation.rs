@@ -74,7 +74,7 @@ impl Run {
         let decided = |vote: &Vote| match self.decision(vote) {
             Some(ProtocolEvent::Decided {
                 slot,
-                decree: entry,
+                log_command: entry,
             }) => Some((slot, entry)),
             _ => None,
         };
@@ -211,9 +211,9 @@ impl Run {
             MarkerEvent::Protocol(node, note) if node == vote.collector => match note {
                 ProtocolEvent::WriteCommitted { .. } => Some(note),
                 // A new leader's no-op only commits earlier entries.
-                ProtocolEvent::Decided { decree: entry, .. } if entry.command != Command::Noop => {
-                    Some(note)
-                }
+                ProtocolEvent::Decided {
+                    log_command: entry, ..
+                } if entry.command != Command::Noop => Some(note),
                 _ => None,
             },
             _ => None,

@@ -116,7 +116,7 @@ pub(crate) fn timeline_marker(
             n,
             ProtocolEvent::Decided {
                 slot,
-                decree: entry,
+                log_command: entry,
             },
         ) => {
             let description = msg!(
@@ -141,7 +141,7 @@ pub(crate) fn timeline_marker(
             n,
             ProtocolEvent::Reverted {
                 slot,
-                decree: entry,
+                log_command: entry,
                 lost,
             },
         ) if lost => (
@@ -154,7 +154,7 @@ pub(crate) fn timeline_marker(
                 position = protocol.labels().slot_label(slot)
             ),
         ),
-        MarkerEvent::Protocol(n, ProtocolEvent::Discarded { decree: entry }) => (
+        MarkerEvent::Protocol(n, ProtocolEvent::Discarded { log_command: entry }) => (
             node(n),
             MarkerKind::GaveUp,
             msg!("marker.discarded", node = n, command = entry.command),

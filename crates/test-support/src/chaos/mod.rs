@@ -189,9 +189,9 @@ impl<P: Inspect> Chaos<P> {
         self.monitor.observe(&self.world, &observed.monitor_events);
         for event in &observed.monitor_events {
             // An append that overflows the value is legitimately both decided and rejected.
-            if let MonitorEvent::Protocol(_, ProtocolEvent::Decided { decree, .. }) = event
-                && let Some(id) = decree.request
-                && !matches!(decree.command, Command::Append { .. })
+            if let MonitorEvent::Protocol(_, ProtocolEvent::Decided { log_command, .. }) = event
+                && let Some(id) = log_command.request
+                && !matches!(log_command.command, Command::Append { .. })
             {
                 self.decided.insert(id);
                 self.check_outcome(id);

@@ -17,7 +17,7 @@ impl Inspect for MultiPaxos {
     type VoteSubject = PaxosVote;
 
     fn info(&self) -> ProtocolInfo {
-        let common = self.0.info(key!("paxos.essay.multi"));
+        let common = self.0.info(key!("paxos.description.multi"));
         let mut properties = common.properties;
         properties.extend(self.0.back_off.then_some(CONVERGES));
         ProtocolInfo {
@@ -53,7 +53,7 @@ impl Inspect for MultiPaxos {
             value: durable.promised.label(),
         }];
         let mut counts = Vec::new();
-        let (role, tone, ballot) = match volatile {
+        let (role, color, ballot) = match volatile {
             Volatile::Follower { leader } => {
                 fields.extend(leader.map(|node| node_field(msg!("field.primary"), node)));
                 (msg!("paxos.role.acceptor"), SemanticColor::Neutral, None)
@@ -69,7 +69,11 @@ impl Inspect for MultiPaxos {
                     self.0
                         .vote_count(subject, None, None, (*promised_by, *rejected_by)),
                 );
-                (msg!("role.candidate"), SemanticColor::Wait, Some(*ballot))
+                (
+                    msg!("role.candidate"),
+                    SemanticColor::Pending,
+                    Some(*ballot),
+                )
             }
             Volatile::Leader {
                 ballot, proposals, ..
@@ -78,9 +82,9 @@ impl Inspect for MultiPaxos {
                 counts.extend(proposals.first_key_value().map(|(&slot, proposal)| {
                     let subject = PaxosVote(ACCEPT, *ballot, slot);
                     let votes = (proposal.accepted_by, NodeSet::EMPTY);
-                    let decree = proposal.decree;
+                    let log_command = proposal.log_command;
                     self.0
-                        .vote_count(subject, Some(decree), decree.request, votes)
+                        .vote_count(subject, Some(log_command), log_command.request, votes)
                 }));
                 (
                     msg!("raft.role.leader"),
@@ -91,7 +95,7 @@ impl Inspect for MultiPaxos {
         };
         NodeReport {
             role,
-            tone,
+            color,
             caption: ballot.map(|ballot| msg!("paxos.caption.ballot", ballot = ballot.label())),
             counts,
             fields,
@@ -107,10 +111,10 @@ impl Inspect for MultiPaxos {
 
     fn describe_message(&self, message: &Message) -> MessageReport {
         let slot_field = |slot: &Slot| vec![number_field(msg!("field.slot"), slot + 1)];
-        let (text, tone, phase, fields) = match message {
+        let (text, color, phase, fields) = match message {
             Message::Prepare { ballot, .. } => {
                 let text = msg!("paxos.message.prepare", ballot = ballot.label());
-                (text, SemanticColor::Wait, Some(ELECT), Vec::new())
+                (text, SemanticColor::Pending, Some(ELECT), Vec::new())
             }
             Message::Promise {
                 ballot, entries, ..
@@ -118,26 +122,26 @@ impl Inspect for MultiPaxos {
                 let text = msg!("paxos.message.promise", ballot = ballot.label());
                 let entries = entries.iter().take(3).map(|(slot, entry)| InspectorField {
                     name: msg!("paxos.field.slot", slot = slot + 1),
-                    value: accepted_label((entry.ballot, entry.decree)),
+                    value: accepted_label((entry.ballot, entry.log_command)),
                 });
-                (text, SemanticColor::Yes, Some(ELECT), entries.collect())
+                (text, SemanticColor::Success, Some(ELECT), entries.collect())
             }
             Message::Accept {
                 ballot,
                 slot,
-                decree,
+                log_command,
             } => {
-                let label = accepted_label((*ballot, *decree));
+                let label = accepted_label((*ballot, *log_command));
                 let text = msg!("paxos.message.accept", value = label);
                 (text, SemanticColor::Accent, Some(ACCEPT), slot_field(slot))
             }
             Message::Accepted { ballot, slot } => {
                 let text = msg!("paxos.message.accepted", ballot = ballot.label());
-                (text, SemanticColor::Yes, Some(ACCEPT), slot_field(slot))
+                (text, SemanticColor::Success, Some(ACCEPT), slot_field(slot))
             }
             Message::Rejected { promised, .. } => {
                 let text = msg!("paxos.message.rejected", promised = promised.label());
-                (text, SemanticColor::No, Some(ELECT), Vec::new())
+                (text, SemanticColor::Danger, Some(ELECT), Vec::new())
             }
             Message::Chosen { slot, .. } => {
                 let text = msg!("paxos.message.chosen_slot", slot = slot + 1);
@@ -164,7 +168,7 @@ impl Inspect for MultiPaxos {
         };
         MessageReport {
             text,
-            tone,
+            color,
             phase,
             fields,
         }

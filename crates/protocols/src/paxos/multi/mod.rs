@@ -70,7 +70,7 @@ pub enum Volatile {
 /// A value that the leader has proposed for a slot.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Proposal {
-    pub decree: LogCommand,
+    pub log_command: LogCommand,
     pub accepted_by: NodeSet,
 }
 
@@ -89,7 +89,7 @@ pub enum Message {
     Accept {
         ballot: Ballot,
         slot: Slot,
-        decree: LogCommand,
+        log_command: LogCommand,
     },
     /// Phase 2b.
     Accepted { ballot: Ballot, slot: Slot },
@@ -212,8 +212,8 @@ impl StepContext<'_, MultiPaxos> {
             Message::Accept {
                 ballot,
                 slot,
-                decree,
-            } => self.on_accept(from, ballot, slot, decree),
+                log_command,
+            } => self.on_accept(from, ballot, slot, log_command),
             Message::Accepted { ballot, slot } => self.on_accepted(from, ballot, slot),
             Message::Rejected { ballot, promised } => self.on_rejected(from, ballot, promised),
             Message::Chosen { ballot, slot } => self.on_chosen(from, ballot, slot),

@@ -27,7 +27,7 @@ impl StepContext<'_, MultiPaxos> {
         assert!(promised, "a new ballot exceeds every promised ballot");
         let from_slot = self.durable.log.applied_end();
         let entries = self.durable.log.entries_from(from_slot);
-        let told = entries.map(|(slot, entry)| (slot, (entry.ballot, entry.decree)));
+        let told = entries.map(|(slot, entry)| (slot, (entry.ballot, entry.log_command)));
         *self.volatile = Volatile::Candidate {
             ballot,
             promised_by: NodeSet::EMPTY.with(self.me),
@@ -87,7 +87,7 @@ impl StepContext<'_, MultiPaxos> {
         }
         for &(slot, entry) in entries {
             let current = told.get(&slot).copied();
-            let highest = highest_accepted(current, Some((entry.ballot, entry.decree)));
+            let highest = highest_accepted(current, Some((entry.ballot, entry.log_command)));
             told.extend(highest.map(|highest| (slot, highest)));
         }
         self.learn(snapshot, entries);
@@ -129,10 +129,10 @@ impl StepContext<'_, MultiPaxos> {
                 log.is_open(slot) || log.is_decided(slot),
                 "reported entries lie within the window once their senders' decisions are learned"
             );
-            let decree = told
+            let log_command = told
                 .get(&slot)
-                .map_or(LogCommand::NOOP, |&(_, decree)| decree);
-            self.propose(slot, decree);
+                .map_or(LogCommand::NOOP, |&(_, log_command)| log_command);
+            self.propose(slot, log_command);
         }
     }
 

@@ -27,7 +27,7 @@ impl StepContext<'_, MultiPaxos> {
                 // A retry of a pending request is answered when the original is applied.
                 if proposals
                     .values()
-                    .all(|proposal| proposal.decree.request != request)
+                    .all(|proposal| proposal.log_command.request != request)
                 {
                     let slot = *next_slot;
                     self.propose(slot, LogCommand { request, command });
@@ -40,8 +40,8 @@ impl StepContext<'_, MultiPaxos> {
         }
     }
 
-    /// Phase 2a. The caller must ensure that phase 1 permits `decree` in this slot.
-    pub(super) fn propose(&mut self, slot: Slot, decree: LogCommand) {
+    /// Phase 2a. The caller must ensure that phase 1 permits `log_command` in this slot.
+    pub(super) fn propose(&mut self, slot: Slot, log_command: LogCommand) {
         let Volatile::Leader {
             ballot,
             next_slot,
@@ -62,7 +62,7 @@ impl StepContext<'_, MultiPaxos> {
         let previous = proposals.insert(
             slot,
             Proposal {
-                decree,
+                log_command,
                 accepted_by,
             },
         );
@@ -71,11 +71,11 @@ impl StepContext<'_, MultiPaxos> {
         while log.is_decided(*next_slot) {
             *next_slot += 1;
         }
-        self.accept(ballot, slot, decree);
+        self.accept(ballot, slot, log_command);
         let message = Message::Accept {
             ballot,
             slot,
-            decree,
+            log_command,
         };
         self.out.broadcast(self.me, self.config.0.nodes(), &message);
         let timeout = TimerDuration::Exactly(self.config.0.timeout);
@@ -84,19 +84,19 @@ impl StepContext<'_, MultiPaxos> {
     }
 
     /// Persists an accepted value. This must precede any message that reports it.
-    fn accept(&mut self, ballot: Ballot, slot: Slot, decree: LogCommand) {
+    fn accept(&mut self, ballot: Ballot, slot: Slot, log_command: LogCommand) {
         assert_eq!(
             ballot, self.durable.promised,
             "the accepted ballot must be promised first"
         );
         let entry = Entry {
             ballot,
-            decree,
+            log_command,
             decided: false,
         };
         self.durable.log.insert(slot, entry);
         self.out.persist();
-        self.out.emit(ProtocolEvent::Stored { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, log_command });
     }
 
     /// Phase 2b: accepts the value, unless a higher ballot has been promised.
@@ -105,14 +105,14 @@ impl StepContext<'_, MultiPaxos> {
         from: NodeId,
         ballot: Ballot,
         slot: Slot,
-        decree: LogCommand,
+        log_command: LogCommand,
     ) {
         if !self.try_follow(from, ballot) {
             return;
         }
         let log = &self.durable.log;
         if log.is_open(slot) {
-            self.accept(ballot, slot, decree);
+            self.accept(ballot, slot, log_command);
         } else if !log.is_decided(slot) {
             // The slot is beyond this node's window, so it must catch up first.
             let from_slot = log.applied_end();
@@ -154,8 +154,8 @@ impl StepContext<'_, MultiPaxos> {
         self.durable.log.decide(slot);
         self.out.persist();
         let entry = self.durable.log.get(slot);
-        let decree = entry.expect("a decided slot has an entry").decree;
-        self.out.emit(ProtocolEvent::Decided { slot, decree });
+        let log_command = entry.expect("a decided slot has an entry").log_command;
+        self.out.emit(ProtocolEvent::Decided { slot, log_command });
         debug_assert!(self.durable.log.is_decided(slot));
     }
 
@@ -165,8 +165,9 @@ impl StepContext<'_, MultiPaxos> {
         let out = &mut *self.out;
         self.durable
             .log
-            .apply_decided(RETAINED_SLOTS, |decree, response| {
-                if let (true, Some(id), Some(response)) = (is_leader, decree.request, response) {
+            .apply_decided(RETAINED_SLOTS, |log_command, response| {
+                if let (true, Some(id), Some(response)) = (is_leader, log_command.request, response)
+                {
                     out.respond(id, response);
                 }
             });
@@ -188,7 +189,7 @@ impl StepContext<'_, MultiPaxos> {
             let message = Message::Accept {
                 ballot: *ballot,
                 slot,
-                decree: proposal.decree,
+                log_command: proposal.log_command,
             };
             let pending = NodeSet::all(self.config.0.nodes()).difference(proposal.accepted_by);
             for to in pending.without(self.me).iter() {
@@ -264,11 +265,11 @@ impl StepContext<'_, MultiPaxos> {
         }
         for &(slot, entry) in entries.iter().filter(|(_, entry)| entry.decided) {
             if self.durable.log.is_open(slot) {
-                let decree = entry.decree;
+                let log_command = entry.log_command;
                 self.durable.log.insert(slot, entry);
                 self.out.persist();
-                self.out.emit(ProtocolEvent::Stored { slot, decree });
-                self.out.emit(ProtocolEvent::Decided { slot, decree });
+                self.out.emit(ProtocolEvent::Stored { slot, log_command });
+                self.out.emit(ProtocolEvent::Decided { slot, log_command });
             }
         }
         self.apply();

@@ -33,7 +33,7 @@ impl Inspect for SinglePaxos {
                 Phase::ANSWER,
             ],
             has_leader: false,
-            ..self.0.info(key!("paxos.essay.single"))
+            ..self.0.info(key!("paxos.description.single"))
         }
     }
 
@@ -48,15 +48,15 @@ impl Inspect for SinglePaxos {
         volatile: &Volatile,
     ) -> NodeReport<PaxosVote> {
         let counts = volatile.proposals.iter().filter_map(|(key, proposal)| {
-            let (phase, decree) = match proposal.phase {
+            let (phase, log_command) = match proposal.phase {
                 ProposerPhase::Prepare { .. } => (PREPARE, None),
-                ProposerPhase::Accept { decree } => (ACCEPT, Some(decree)),
+                ProposerPhase::Accept { log_command } => (ACCEPT, Some(log_command)),
                 ProposerPhase::BackOff => return None,
             };
             let subject = PaxosVote(phase, proposal.ballot, key.0.into());
             let request = proposal.pending.first().map(|pending| pending.id);
             let votes = (proposal.acks, proposal.rejections);
-            Some(self.0.vote_count(subject, decree, request, votes))
+            Some(self.0.vote_count(subject, log_command, request, votes))
         });
         let counts: Vec<_> = counts.collect();
         // Decided keys need no caption, because the default caption shows the stored value.
@@ -72,12 +72,12 @@ impl Inspect for SinglePaxos {
             Some(accepted) => accepted_label(accepted),
             None => msg!("paxos.caption.promised", ballot = instance.promised.label()),
         });
-        let (role, tone) = match accepted {
+        let (role, color) = match accepted {
             _ if !counts.is_empty() => (msg!("role.proposer"), SemanticColor::Accent),
             _ if !volatile.proposals.is_empty() => {
-                (msg!("paxos.role.backing_off"), SemanticColor::Wait)
+                (msg!("paxos.role.backing_off"), SemanticColor::Pending)
             }
-            Some(_) => (msg!("paxos.role.acceptor"), SemanticColor::Yes),
+            Some(_) => (msg!("paxos.role.acceptor"), SemanticColor::Success),
             None => (msg!("paxos.role.acceptor"), SemanticColor::Neutral),
         };
         let mut fields = Vec::new();
@@ -94,7 +94,7 @@ impl Inspect for SinglePaxos {
         }
         NodeReport {
             role,
-            tone,
+            color,
             caption,
             counts,
             fields,
@@ -102,10 +102,10 @@ impl Inspect for SinglePaxos {
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let (text, tone, phase, key) = match *message {
+        let (text, color, phase, key) = match *message {
             Message::Prepare { key, ballot } => {
                 let text = msg!("paxos.message.prepare", ballot = ballot.label());
-                (text, SemanticColor::Wait, PREPARE, key)
+                (text, SemanticColor::Pending, PREPARE, key)
             }
             Message::Promise {
                 key,
@@ -120,27 +120,27 @@ impl Inspect for SinglePaxos {
                         accepted = accepted_label(accepted)
                     ),
                 };
-                (text, SemanticColor::Yes, PREPARE, key)
+                (text, SemanticColor::Success, PREPARE, key)
             }
             Message::Accept {
                 key,
                 ballot,
-                decree,
+                log_command,
             } => {
-                let label = accepted_label((ballot, decree));
+                let label = accepted_label((ballot, log_command));
                 let text = msg!("paxos.message.accept", value = label);
                 (text, SemanticColor::Accent, ACCEPT, key)
             }
             Message::Accepted { key, ballot } => {
                 let text = msg!("paxos.message.accepted", ballot = ballot.label());
-                (text, SemanticColor::Yes, ACCEPT, key)
+                (text, SemanticColor::Success, ACCEPT, key)
             }
             Message::Rejected { key, promised, .. } => {
                 let text = msg!("paxos.message.rejected", promised = promised.label());
-                (text, SemanticColor::No, PREPARE, key)
+                (text, SemanticColor::Danger, PREPARE, key)
             }
-            Message::Chosen { key, decree } => {
-                let text = msg!("paxos.message.chosen", command = decree.command);
+            Message::Chosen { key, log_command } => {
+                let text = msg!("paxos.message.chosen", command = log_command.command);
                 (text, SemanticColor::Neutral, CHOSEN, key)
             }
         };
@@ -148,7 +148,7 @@ impl Inspect for SinglePaxos {
         let value = msg!("paxos.field.key.value", key = key_name(key).as_str());
         MessageReport {
             text,
-            tone,
+            color,
             phase: Some(phase),
             fields: vec![InspectorField { name, value }],
         }

@@ -73,7 +73,7 @@ pub enum ProposerPhase {
         highest_accepted: Option<AcceptedValue>,
     },
     /// Phase 2.
-    Accept { decree: LogCommand },
+    Accept { log_command: LogCommand },
     /// The proposer was preempted and is waiting before it retries.
     BackOff,
 }
@@ -102,7 +102,7 @@ pub enum Message {
     Accept {
         key: Key,
         ballot: Ballot,
-        decree: LogCommand,
+        log_command: LogCommand,
     },
     /// Phase 2b.
     Accepted { key: Key, ballot: Ballot },
@@ -113,7 +113,7 @@ pub enum Message {
         promised: Ballot,
     },
     /// Announces the chosen value to learners.
-    Chosen { key: Key, decree: LogCommand },
+    Chosen { key: Key, log_command: LogCommand },
 }
 
 /// The retransmission or backoff timer of the proposal for a key.
@@ -178,8 +178,8 @@ impl Protocol for SinglePaxos {
         let instance = durable.instances.get(slot as usize);
         let accepted = instance.and_then(|instance| instance.accepted);
         let chosen = instance.and_then(|instance| instance.chosen);
-        match chosen.or(accepted.map(|(_, decree)| decree)) {
-            Some(decree) => SlotContent::Value(decree),
+        match chosen.or(accepted.map(|(_, log_command)| log_command)) {
+            Some(log_command) => SlotContent::Value(log_command),
             None => SlotContent::Empty,
         }
     }
@@ -213,15 +213,15 @@ impl StepContext<'_, SinglePaxos> {
             Message::Accept {
                 key,
                 ballot,
-                decree,
-            } => self.on_accept(from, key, ballot, decree),
+                log_command,
+            } => self.on_accept(from, key, ballot, log_command),
             Message::Accepted { key, ballot } => self.on_accepted(from, key, ballot),
             Message::Rejected {
                 key,
                 ballot,
                 promised,
             } => self.on_rejected(from, key, ballot, promised),
-            Message::Chosen { key, decree } => self.learn(key, decree),
+            Message::Chosen { key, log_command } => self.learn(key, log_command),
         }
     }
 
@@ -267,10 +267,10 @@ impl StepContext<'_, SinglePaxos> {
         let ballot = proposal.ballot;
         let message = match proposal.phase {
             ProposerPhase::Prepare { .. } => Message::Prepare { key, ballot },
-            ProposerPhase::Accept { decree } => Message::Accept {
+            ProposerPhase::Accept { log_command } => Message::Accept {
                 key,
                 ballot,
-                decree,
+                log_command,
             },
             ProposerPhase::BackOff => return,
         };

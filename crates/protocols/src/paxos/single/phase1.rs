@@ -103,20 +103,20 @@ impl StepContext<'_, SinglePaxos> {
         if !self.config.0.is_phase1_quorum(proposal.acks) {
             return;
         }
-        let reported = highest_accepted.map(|(_, decree)| decree);
+        let reported = highest_accepted.map(|(_, log_command)| log_command);
         let mut requests = proposal.pending.iter();
         let own_value = requests.find(|pending| matches!(pending.command, Command::Write { .. }));
         let own_value = own_value.map(|pending| LogCommand {
             request: Some(pending.id),
             command: pending.command,
         });
-        let decree = if self.config.0.disabled.ignore_accepted {
+        let log_command = if self.config.0.disabled.ignore_accepted {
             own_value.or(reported)
         } else {
             reported.or(own_value)
         };
-        match decree {
-            Some(decree) => self.propose(key, decree),
+        match log_command {
+            Some(log_command) => self.propose(key, log_command),
             None => self.respond_unset(key),
         }
     }

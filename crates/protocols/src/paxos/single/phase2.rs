@@ -10,15 +10,15 @@ use crate::{ProtocolEvent, TimerDuration};
 
 impl StepContext<'_, SinglePaxos> {
     /// Phase 2a.
-    pub(super) fn propose(&mut self, key: Key, decree: LogCommand) {
+    pub(super) fn propose(&mut self, key: Key, log_command: LogCommand) {
         let proposal = self.volatile.proposals.get_mut(&key);
         let proposal = proposal.expect("the key has an active proposal");
         let ballot = proposal.ballot;
-        proposal.phase = ProposerPhase::Accept { decree };
+        proposal.phase = ProposerPhase::Accept { log_command };
         (proposal.acks, proposal.rejections) = (NodeSet::EMPTY, NodeSet::EMPTY);
         self.send_phase_requests(key);
         // The proposer is also an acceptor, and may have promised a higher ballot since phase 1.
-        if self.try_accept(key, ballot, decree) {
+        if self.try_accept(key, ballot, log_command) {
             self.on_accepted(self.me, key, ballot);
         } else {
             let promised = self.instance(key).promised;
@@ -27,11 +27,17 @@ impl StepContext<'_, SinglePaxos> {
     }
 
     /// Phase 2b: accepts the value, unless a higher ballot has been promised.
-    pub(super) fn on_accept(&mut self, from: NodeId, key: Key, ballot: Ballot, decree: LogCommand) {
+    pub(super) fn on_accept(
+        &mut self,
+        from: NodeId,
+        key: Key,
+        ballot: Ballot,
+        log_command: LogCommand,
+    ) {
         if self.reply_if_chosen(from, key) {
             return;
         }
-        if !self.try_accept(key, ballot, decree) {
+        if !self.try_accept(key, ballot, log_command) {
             return self.reject(from, key, ballot);
         }
         self.out.send(from, Message::Accepted { key, ballot });
@@ -39,13 +45,13 @@ impl StepContext<'_, SinglePaxos> {
 
     /// Accepts a value durably, which also promises its ballot. Returns `false` if a higher ballot
     /// has been promised.
-    fn try_accept(&mut self, key: Key, ballot: Ballot, decree: LogCommand) -> bool {
+    fn try_accept(&mut self, key: Key, ballot: Ballot, log_command: LogCommand) -> bool {
         if !self.try_promise(key, ballot) {
             return false;
         }
-        self.instance(key).accepted = Some((ballot, decree));
+        self.instance(key).accepted = Some((ballot, log_command));
         let slot = key.0.into();
-        self.out.emit(ProtocolEvent::Stored { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, log_command });
         true
     }
 
@@ -53,32 +59,32 @@ impl StepContext<'_, SinglePaxos> {
         let Some(proposal) = self.proposal(key, ballot) else {
             return;
         };
-        let ProposerPhase::Accept { decree } = proposal.phase else {
+        let ProposerPhase::Accept { log_command } = proposal.phase else {
             return;
         };
         proposal.acks.insert(from);
         let acks = proposal.acks;
         if self.config.0.is_phase2_quorum(acks) {
-            let message = Message::Chosen { key, decree };
+            let message = Message::Chosen { key, log_command };
             self.out.broadcast(self.me, self.config.0.nodes(), &message);
-            self.learn(key, decree);
+            self.learn(key, log_command);
         }
     }
 
     /// Records the chosen value and answers all pending requests for the key.
-    pub(super) fn learn(&mut self, key: Key, decree: LogCommand) {
+    pub(super) fn learn(&mut self, key: Key, log_command: LogCommand) {
         if self.instance(key).chosen.is_some() {
             return;
         }
-        self.instance(key).chosen = Some(decree);
+        self.instance(key).chosen = Some(log_command);
         self.out.persist();
         let slot = key.0.into();
-        self.out.emit(ProtocolEvent::Stored { slot, decree });
-        self.out.emit(ProtocolEvent::Decided { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, log_command });
+        self.out.emit(ProtocolEvent::Decided { slot, log_command });
         if let Some(proposal) = self.volatile.proposals.remove(&key) {
             self.out.cancel_timer(Timer(key));
             for PendingRequest { id, command, .. } in proposal.pending {
-                self.respond_with_chosen(id, command, decree);
+                self.respond_with_chosen(id, command, log_command);
             }
         }
     }
@@ -102,10 +108,10 @@ impl StepContext<'_, SinglePaxos> {
 
     /// Sends the chosen value to `from` if the key is decided. Returns whether it is.
     pub(super) fn reply_if_chosen(&mut self, from: NodeId, key: Key) -> bool {
-        let Some(decree) = self.instance(key).chosen else {
+        let Some(log_command) = self.instance(key).chosen else {
             return false;
         };
-        self.out.send(from, Message::Chosen { key, decree });
+        self.out.send(from, Message::Chosen { key, log_command });
         true
     }
 

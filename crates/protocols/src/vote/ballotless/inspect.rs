@@ -11,7 +11,7 @@ use crate::inspect::{Inspect, MessageReport, NodeReport, number_field};
 use crate::view_model::input::LastDecision;
 use crate::view_model::{ProtocolInfo, SemanticColor};
 use crate::vote::inspect::{
-    BUILD_QUORUM, COLLECT, COMMIT, CONFIRM, EXECUTE, JOIN, SEND, protocol_info, vote_count,
+    BUILD_QUORUM, COLLECT, COMMIT, CONFIRM, EXECUTE, JOIN, SEND, shared_info, vote_count,
     voter_report,
 };
 
@@ -20,7 +20,7 @@ impl Inspect for BallotlessVote {
     type VoteSubject = (Slot, LogCommand);
 
     fn info(&self) -> ProtocolInfo {
-        protocol_info(&self.0)
+        shared_info(&self.0)
     }
 
     fn describe_node(
@@ -31,42 +31,53 @@ impl Inspect for BallotlessVote {
     ) -> NodeReport<(Slot, LogCommand)> {
         let last = ledger.entries_from(ledger.first_slot()).last();
         let undecided = last.filter(|(_, entry)| !entry.decided);
-        let mut report = voter_report(msg!("role.peer"), undecided.map(|(_, entry)| entry.decree));
+        let mut report = voter_report(
+            msg!("role.peer"),
+            undecided.map(|(_, entry)| entry.log_command),
+        );
         if !volatile.proposals.is_empty() {
-            report.tone = SemanticColor::Accent;
+            report.color = SemanticColor::Accent;
             report.role = if self.is_peer_mode() {
                 msg!("role.proposer")
             } else {
                 msg!("role.coordinator")
             };
         }
-        let mut add_count = |slot, decree, voters: (NodeSet, NodeSet)| {
+        let mut add_count = |slot, log_command, voters: (NodeSet, NodeSet)| {
             let phase = match self.is_peer_mode() {
                 true if voters.0 == NodeSet::EMPTY.with(me) => SEND,
                 true => BUILD_QUORUM,
                 false => COLLECT,
             };
-            report
-                .counts
-                .push(vote_count(&self.0, (slot, decree), decree, phase, voters));
+            report.counts.push(vote_count(
+                &self.0,
+                (slot, log_command),
+                log_command,
+                phase,
+                voters,
+            ));
         };
         for proposal in &volatile.proposals {
             add_count(
                 proposal.slot,
-                proposal.decree,
+                proposal.log_command,
                 (proposal.votes_for, proposal.votes_against),
             );
         }
         // In peer mode, a node also counts votes for other nodes' proposals.
-        let is_own = |decree| {
+        let is_own = |log_command| {
             volatile
                 .proposals
                 .iter()
-                .any(|proposal| proposal.decree == decree)
+                .any(|proposal| proposal.log_command == log_command)
         };
         for tally in volatile.tallies.iter().rev() {
-            if !is_own(tally.decree) {
-                add_count(tally.slot, tally.decree, (tally.voters, NodeSet::EMPTY));
+            if !is_own(tally.log_command) {
+                add_count(
+                    tally.slot,
+                    tally.log_command,
+                    (tally.voters, NodeSet::EMPTY),
+                );
             }
         }
         let entries = ledger.entries_from(ledger.first_slot());
@@ -84,29 +95,29 @@ impl Inspect for BallotlessVote {
         } else {
             [COLLECT, COLLECT, COMMIT]
         };
-        let (text, tone, phase, slot) = match message {
+        let (text, color, phase, slot) = match message {
             Message::Join => (
                 msg!("message.join"),
                 SemanticColor::Neutral,
                 Some(JOIN),
                 None,
             ),
-            Message::Propose { slot, decree } => {
-                let text = msg!("message.propose", command = decree.command);
+            Message::Propose { slot, log_command } => {
+                let text = msg!("message.propose", command = log_command.command);
                 (text, SemanticColor::Accent, Some(propose_phase), Some(slot))
             }
-            Message::Confirm { slot, decree } => {
-                let text = msg!("message.confirm", command = decree.command);
-                (text, SemanticColor::Yes, Some(vote_phase), Some(slot))
+            Message::Confirm { slot, log_command } => {
+                let text = msg!("message.confirm", command = log_command.command);
+                (text, SemanticColor::Success, Some(vote_phase), Some(slot))
             }
             Message::Closed { slot } => (
                 msg!("message.closed"),
-                SemanticColor::No,
+                SemanticColor::Danger,
                 Some(vote_phase),
                 Some(slot),
             ),
-            Message::Decided { slot, decree } => {
-                let text = msg!("message.is_decided", command = decree.command);
+            Message::Decided { slot, log_command } => {
+                let text = msg!("message.is_decided", command = log_command.command);
                 (text, SemanticColor::Neutral, Some(decide_phase), Some(slot))
             }
             Message::SyncRequest(_) => (
@@ -125,7 +136,7 @@ impl Inspect for BallotlessVote {
         let slot = slot.map(|slot| number_field(msg!("field.slot"), slot + 1));
         MessageReport {
             text,
-            tone,
+            color,
             phase,
             fields: slot.into_iter().collect(),
         }
@@ -134,15 +145,15 @@ impl Inspect for BallotlessVote {
     fn vote_in(&self, message: &Message, subject: &(Slot, LogCommand)) -> Option<bool> {
         match message {
             // A proposal implies the proposer's own vote.
-            Message::Propose { slot, decree } | Message::Confirm { slot, decree } => {
-                (*slot == subject.0).then_some(*decree == subject.1)
+            Message::Propose { slot, log_command } | Message::Confirm { slot, log_command } => {
+                (*slot == subject.0).then_some(*log_command == subject.1)
             }
             _ => None,
         }
     }
 
     fn decision_subject(&self, decision: &LastDecision) -> Option<(Slot, LogCommand)> {
-        Some((decision.slot?, decision.decree))
+        Some((decision.slot?, decision.log_command))
     }
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {

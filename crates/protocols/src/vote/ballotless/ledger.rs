@@ -22,7 +22,7 @@ const MAX_SLOTS_AHEAD: Slot = 192;
 /// A node's vote for a slot.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub(crate) struct Entry {
-    pub decree: LogCommand,
+    pub log_command: LogCommand,
     pub decided: bool,
 }
 
@@ -88,7 +88,7 @@ impl Ledger {
     pub(crate) fn slot_content(&self, slot: Slot) -> SlotContent {
         match self.get(slot) {
             _ if slot < self.first_slot => SlotContent::Compacted,
-            Some(entry) => SlotContent::Value(entry.decree),
+            Some(entry) => SlotContent::Value(entry.log_command),
             None => SlotContent::Empty,
         }
     }
@@ -99,14 +99,17 @@ impl Ledger {
     }
 
     /// Stores a vote.
-    pub(crate) fn insert(&mut self, slot: Slot, decree: LogCommand) {
+    pub(crate) fn insert(&mut self, slot: Slot, log_command: LogCommand) {
         assert!(slot >= self.first_slot, "cannot write to a compacted slot");
         let index = (slot - self.first_slot) as usize;
         while self.entries.len() <= index {
             self.entries.push_back(None);
         }
         let decided = false;
-        self.entries[index] = Some(Entry { decree, decided });
+        self.entries[index] = Some(Entry {
+            log_command,
+            decided,
+        });
     }
 
     /// Marks the value in `slot` as decided and applies it regardless of earlier gaps, then
@@ -116,14 +119,14 @@ impl Ledger {
         let entry = self.entries[index].as_mut();
         let entry = entry.expect("a decided slot has a value");
         entry.decided = true;
-        self.current.apply(slot, entry.decree);
+        self.current.apply(slot, entry.log_command);
         self.compact_below(self.end().saturating_sub(RETAINED_SLOTS));
     }
 
     fn compact_below(&mut self, slot: Slot) {
         while self.first_slot < slot {
             if let Some(oldest) = self.entries.pop_front().flatten().filter(|e| e.decided) {
-                self.compacted.apply(self.first_slot, oldest.decree);
+                self.compacted.apply(self.first_slot, oldest.log_command);
             }
             self.first_slot += 1;
         }
@@ -144,7 +147,9 @@ impl Ledger {
         DecisionSet {
             first_slot: self.first_slot,
             compacted: self.compacted.clone(),
-            decided: decided.map(|(slot, entry)| (slot, entry.decree)).collect(),
+            decided: decided
+                .map(|(slot, entry)| (slot, entry.log_command))
+                .collect(),
         }
     }
 
@@ -154,12 +159,12 @@ impl Ledger {
         let before = (self.first_slot, self.compacted.clone());
         self.compact_below(decisions.first_slot);
         self.compacted.merge(&decisions.compacted);
-        for &(slot, decree) in decisions
+        for &(slot, log_command) in decisions
             .decided
             .iter()
             .filter(|(slot, _)| *slot < self.first_slot)
         {
-            self.compacted.apply(slot, decree);
+            self.compacted.apply(slot, log_command);
         }
         self.current.merge(&self.compacted);
         before != (self.first_slot, self.compacted.clone())
@@ -181,13 +186,13 @@ impl Ledger {
 }
 
 impl MergedState {
-    fn apply(&mut self, slot: Slot, decree: LogCommand) {
-        let Some(RequestId { client, number }) = decree.request else {
+    fn apply(&mut self, slot: Slot, log_command: LogCommand) {
+        let Some(RequestId { client, number }) = log_command.request else {
             return;
         };
         let latest = self.last_request.entry(client).or_insert(number);
         *latest = number.max(*latest);
-        if let Command::Write { key, value } = decree.command {
+        if let Command::Write { key, value } = log_command.command {
             let slot = Reverse(slot);
             self.merge_write(
                 (key, client),
@@ -230,8 +235,8 @@ mod tests {
 
     fn ledger_with(decided: impl IntoIterator<Item = (Slot, LogCommand)>) -> Ledger {
         let mut ledger = Ledger::default();
-        for (slot, decree) in decided {
-            ledger.insert(slot, decree);
+        for (slot, log_command) in decided {
+            ledger.insert(slot, log_command);
             ledger.decide(slot);
         }
         ledger
@@ -282,8 +287,8 @@ mod tests {
             !lagging.merge_compacted(&decisions),
             "a second merge has no effect"
         );
-        for &(slot, decree) in &decisions.decided {
-            lagging.insert(slot, decree);
+        for &(slot, log_command) in &decisions.decided {
+            lagging.insert(slot, log_command);
             lagging.decide(slot);
         }
         assert_eq!(lagging, ledger);

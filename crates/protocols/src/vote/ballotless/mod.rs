@@ -54,7 +54,7 @@ pub struct Volatile {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Proposal {
     pub slot: Slot,
-    pub decree: LogCommand,
+    pub log_command: LogCommand,
     pub votes_for: NodeSet,
     /// The nodes that voted for another value or have compacted the slot.
     pub votes_against: NodeSet,
@@ -66,7 +66,7 @@ pub struct Proposal {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct SlotTally {
     pub slot: Slot,
-    pub decree: LogCommand,
+    pub log_command: LogCommand,
     pub voters: NodeSet,
 }
 
@@ -76,12 +76,12 @@ pub enum Message {
     Join,
     Propose {
         slot: Slot,
-        decree: LogCommand,
+        log_command: LogCommand,
     },
     /// The sender's vote for the slot. It is broadcast in peer mode.
     Confirm {
         slot: Slot,
-        decree: LogCommand,
+        log_command: LogCommand,
     },
     /// The sender has compacted the slot and can no longer vote on it.
     Closed {
@@ -90,7 +90,7 @@ pub enum Message {
     /// The proposer has reached a quorum. Used in leaderless mode only.
     Decided {
         slot: Slot,
-        decree: LogCommand,
+        log_command: LogCommand,
     },
     /// An anti-entropy request with the sender's decisions.
     SyncRequest(Box<DecisionSet>),
@@ -191,10 +191,10 @@ impl StepContext<'_, BallotlessVote> {
     fn on_message(&mut self, from: NodeId, message: Message) {
         match message {
             Message::Join => {} // membership is static
-            Message::Propose { slot, decree } => self.on_propose(from, slot, decree),
-            Message::Confirm { slot, decree } => self.on_confirm(from, slot, decree),
+            Message::Propose { slot, log_command } => self.on_propose(from, slot, log_command),
+            Message::Confirm { slot, log_command } => self.on_confirm(from, slot, log_command),
             Message::Closed { slot } => self.on_closed(from, slot),
-            Message::Decided { slot, decree } => self.decide(slot, decree),
+            Message::Decided { slot, log_command } => self.decide(slot, log_command),
             Message::SyncRequest(decisions) => self.on_sync_request(from, &decisions),
             Message::SyncResponse(decisions) => self.on_sync_response(from, &decisions),
         }

@@ -30,107 +30,107 @@ impl StepContext<'_, BallotlessVote> {
             .volatile
             .proposals
             .iter()
-            .any(|proposal| proposal.decree.request == request)
+            .any(|proposal| proposal.log_command.request == request)
         {
             return; // a retry of a pending request
         }
         self.propose(LogCommand { request, command });
     }
 
-    /// Votes for `decree` in the next free slot and broadcasts the proposal.
-    fn propose(&mut self, decree: LogCommand) {
+    /// Votes for `log_command` in the next free slot and broadcasts the proposal.
+    fn propose(&mut self, log_command: LogCommand) {
         let slot = self.durable.end();
         if !self.durable.is_open(slot) {
             return;
         }
-        self.vote(slot, decree);
+        self.vote(slot, log_command);
         self.volatile.proposals.push(Proposal {
             slot,
-            decree,
+            log_command,
             votes_for: NodeSet::EMPTY.with(self.me),
             votes_against: NodeSet::EMPTY,
             retries: 0,
         });
-        let propose = Message::Propose { slot, decree };
+        let propose = Message::Propose { slot, log_command };
         self.out.broadcast(self.me, self.config.0.nodes, &propose);
         self.out
             .set_timer(Timer::Retransmit, self.config.0.fixed_timeout(100));
-        self.count_peer_vote(self.me, slot, decree);
+        self.count_peer_vote(self.me, slot, log_command);
         self.maybe_decide_own(slot, self.config.0.quorum_size());
     }
 
     /// Persists a vote. This must precede any message that reports it.
-    fn vote(&mut self, slot: Slot, decree: LogCommand) {
+    fn vote(&mut self, slot: Slot, log_command: LogCommand) {
         debug_assert!(
             self.durable.get(slot).is_none(),
             "a node votes at most once per slot"
         );
-        self.store(slot, decree);
+        self.store(slot, log_command);
     }
 
-    fn store(&mut self, slot: Slot, decree: LogCommand) {
-        self.durable.insert(slot, decree);
+    fn store(&mut self, slot: Slot, log_command: LogCommand) {
+        self.durable.insert(slot, log_command);
         self.out.persist();
-        self.out.emit(ProtocolEvent::Stored { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, log_command });
     }
 
-    pub(super) fn on_propose(&mut self, from: NodeId, slot: Slot, decree: LogCommand) {
+    pub(super) fn on_propose(&mut self, from: NodeId, slot: Slot, log_command: LogCommand) {
         if slot < self.durable.first_slot() {
             return self.out.send(from, Message::Closed { slot });
         }
-        if let Some(&Entry { decree, .. }) = self.durable.get(slot) {
+        if let Some(&Entry { log_command, .. }) = self.durable.get(slot) {
             // Votes never change. Repeating this one covers a lost confirmation.
-            return self.out.send(from, Message::Confirm { slot, decree });
+            return self.out.send(from, Message::Confirm { slot, log_command });
         }
         if !self.durable.is_open(slot) {
             return self.sync_with(from); // the slot is beyond this node's window
         }
-        self.vote(slot, decree);
-        let confirm = Message::Confirm { slot, decree };
+        self.vote(slot, log_command);
+        let confirm = Message::Confirm { slot, log_command };
         if self.config.is_peer_mode() {
             self.out.broadcast(self.me, self.config.0.nodes, &confirm);
-            self.count_peer_vote(from, slot, decree);
-            self.count_peer_vote(self.me, slot, decree);
+            self.count_peer_vote(from, slot, log_command);
+            self.count_peer_vote(self.me, slot, log_command);
         } else {
             self.out.send(from, confirm);
         }
     }
 
-    pub(super) fn on_confirm(&mut self, from: NodeId, slot: Slot, decree: LogCommand) {
+    pub(super) fn on_confirm(&mut self, from: NodeId, slot: Slot, log_command: LogCommand) {
         match self
             .volatile
             .proposals
             .iter_mut()
             .find(|proposal| proposal.slot == slot)
         {
-            Some(proposal) if proposal.decree == decree => {
+            Some(proposal) if proposal.log_command == log_command => {
                 proposal.votes_for.insert(from);
             }
             Some(_) => self.count_opposing_vote(from, slot),
             None => {}
         }
-        self.count_peer_vote(from, slot, decree);
+        self.count_peer_vote(from, slot, log_command);
         self.maybe_decide_own(slot, self.config.0.quorum_size());
     }
 
     /// In peer mode, counts a vote and decides the slot once the value has a quorum.
-    fn count_peer_vote(&mut self, voter: NodeId, slot: Slot, decree: LogCommand) {
+    fn count_peer_vote(&mut self, voter: NodeId, slot: Slot, log_command: LogCommand) {
         if !self.config.is_peer_mode() || !self.durable.is_open(slot) {
             return;
         }
         let tallies = &mut self.volatile.tallies;
-        let is_match = |tally: &SlotTally| (tally.slot, tally.decree) == (slot, decree);
+        let is_match = |tally: &SlotTally| (tally.slot, tally.log_command) == (slot, log_command);
         let index = tallies.iter().position(is_match).unwrap_or_else(|| {
             tallies.push(SlotTally {
                 slot,
-                decree,
+                log_command,
                 voters: NodeSet::EMPTY,
             });
             tallies.len() - 1
         });
         tallies[index].voters.insert(voter);
         if tallies[index].voters.len() >= self.config.0.quorum_size() {
-            self.decide(slot, decree);
+            self.decide(slot, log_command);
         }
     }
 
@@ -139,39 +139,39 @@ impl StepContext<'_, BallotlessVote> {
         let mut proposals = self.volatile.proposals.iter();
         let has_quorum =
             |proposal: &&Proposal| proposal.slot == slot && proposal.votes_for.len() >= quorum_size;
-        let Some(&Proposal { decree, .. }) = proposals.find(has_quorum) else {
+        let Some(&Proposal { log_command, .. }) = proposals.find(has_quorum) else {
             return;
         };
-        self.decide(slot, decree);
+        self.decide(slot, log_command);
         if !self.config.is_peer_mode() {
-            let decided = Message::Decided { slot, decree };
+            let decided = Message::Decided { slot, log_command };
             self.out.broadcast(self.me, self.config.0.nodes, &decided);
         }
     }
 
     /// Records and applies a decision.
-    pub(super) fn decide(&mut self, slot: Slot, decree: LogCommand) {
+    pub(super) fn decide(&mut self, slot: Slot, log_command: LogCommand) {
         if self.durable.is_decided(slot) {
             return;
         }
         let voted = self.durable.get(slot);
-        if voted.is_none_or(|entry| entry.decree != decree) {
-            self.store(slot, decree);
+        if voted.is_none_or(|entry| entry.log_command != log_command) {
+            self.store(slot, log_command);
         }
         self.durable.decide(slot);
         self.out.persist();
-        self.out.emit(ProtocolEvent::Decided { slot, decree });
+        self.out.emit(ProtocolEvent::Decided { slot, log_command });
         let base = self.durable.first_slot();
         self.volatile
             .tallies
             .retain(|tally| tally.slot != slot && tally.slot >= base);
-        self.resolve_own_proposal(slot, decree);
+        self.resolve_own_proposal(slot, log_command);
         self.schedule_sync();
     }
 
     /// Resolves this node's proposal for a decided slot: responds to the client if it won, and
     /// otherwise schedules a new attempt.
-    fn resolve_own_proposal(&mut self, slot: Slot, decree: LogCommand) {
+    fn resolve_own_proposal(&mut self, slot: Slot, log_command: LogCommand) {
         let Some(index) = self
             .volatile
             .proposals
@@ -180,11 +180,11 @@ impl StepContext<'_, BallotlessVote> {
         else {
             return;
         };
-        if self.volatile.proposals[index].decree != decree {
+        if self.volatile.proposals[index].log_command != log_command {
             return self.abandon_slot(slot);
         }
         self.volatile.proposals.remove(index);
-        if let Some(id) = decree.request {
+        if let Some(id) = log_command.request {
             self.out.respond(id, Response::Done { value: None });
         }
         self.cancel_retransmit_if_idle();
@@ -229,7 +229,7 @@ impl StepContext<'_, BallotlessVote> {
         let (n, quorum_size) = (self.config.0.nodes, self.config.0.quorum_size());
         let has_lost = |mine: &Proposal| {
             let entry = self.durable.get(mine.slot);
-            let has_other_value = entry.is_none_or(|entry| entry.decree != mine.decree);
+            let has_other_value = entry.is_none_or(|entry| entry.log_command != mine.log_command);
             n - mine.votes_against.len() < quorum_size
                 || self.durable.is_decided(mine.slot) && has_other_value
                 || mine.is_contested()
@@ -238,11 +238,11 @@ impl StepContext<'_, BallotlessVote> {
         let (losing, kept) = proposals.into_iter().partition::<Vec<_>, _>(has_lost);
         self.volatile.proposals = kept;
         for proposal in losing {
-            match proposal.decree.request {
+            match proposal.log_command.request {
                 Some(id) if self.durable.has_served(id) => {
                     self.out.respond(id, Response::Done { value: None });
                 }
-                _ => self.propose(proposal.decree),
+                _ => self.propose(proposal.log_command),
             }
         }
         self.cancel_retransmit_if_idle();
@@ -253,13 +253,13 @@ impl StepContext<'_, BallotlessVote> {
         let nodes = NodeSet::all(self.config.0.nodes);
         for proposal in &mut self.volatile.proposals {
             proposal.retries = proposal.retries.saturating_add(1);
-            let (slot, decree) = (proposal.slot, proposal.decree);
+            let (slot, log_command) = (proposal.slot, proposal.log_command);
             for to in nodes
                 .difference(proposal.votes_for)
                 .difference(proposal.votes_against)
                 .iter()
             {
-                self.out.send(to, Message::Propose { slot, decree });
+                self.out.send(to, Message::Propose { slot, log_command });
             }
         }
         let pending = self.volatile.proposals.clone();
@@ -366,8 +366,8 @@ impl StepContext<'_, BallotlessVote> {
             }
             self.schedule_sync();
         }
-        for &(slot, decree) in &decisions.decided {
-            self.decide(slot, decree);
+        for &(slot, log_command) in &decisions.decided {
+            self.decide(slot, log_command);
         }
     }
 }

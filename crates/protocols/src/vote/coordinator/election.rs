@@ -168,7 +168,7 @@ impl StepContext<'_, CoordinatorVote> {
             let latest = votes.max_by_key(|(_, entry)| entry.ballot);
             self.propose(
                 slot,
-                latest.map_or(LogCommand::NOOP, |(_, entry)| entry.decree),
+                latest.map_or(LogCommand::NOOP, |(_, entry)| entry.log_command),
             );
         }
     }

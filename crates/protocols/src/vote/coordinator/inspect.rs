@@ -14,7 +14,7 @@ use crate::inspect::{
 use crate::view_model::input::LastDecision;
 use crate::view_model::{InspectorField, ProtocolInfo, SemanticColor};
 use crate::vote::MAX_ELECTION_PERCENT;
-use crate::vote::inspect::{COLLECT, COMMIT, protocol_info, vote_count, voter_report};
+use crate::vote::inspect::{COLLECT, COMMIT, shared_info, vote_count, voter_report};
 
 /// The subject of a vote.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -29,7 +29,7 @@ impl Inspect for CoordinatorVote {
     type VoteSubject = CoordinatorSubject;
 
     fn info(&self) -> ProtocolInfo {
-        protocol_info(&self.0)
+        shared_info(&self.0)
     }
 
     fn describe_node(
@@ -43,7 +43,7 @@ impl Inspect for CoordinatorVote {
         let undecided = last.filter(|(_, entry)| !entry.decided);
         let mut report = voter_report(
             msg!("role.backup"),
-            undecided.map(|(_, entry)| entry.decree),
+            undecided.map(|(_, entry)| entry.log_command),
         );
         report.fields.push(number_field(msg!("field.term"), term));
         match volatile {
@@ -52,15 +52,17 @@ impl Inspect for CoordinatorVote {
                 report.fields.extend(primary);
             }
             Volatile::Primary { proposals } => {
-                (report.role, report.tone) = (msg!("role.coordinator"), SemanticColor::Accent);
+                (report.role, report.color) = (msg!("role.coordinator"), SemanticColor::Accent);
                 for proposal in proposals {
                     let (slot, yes) = (proposal.slot, proposal.voters);
-                    let decree = log.get(slot).map_or(LogCommand::NOOP, |entry| entry.decree);
+                    let log_command = log
+                        .get(slot)
+                        .map_or(LogCommand::NOOP, |entry| entry.log_command);
                     let subject = CoordinatorSubject::Proposal(slot);
                     let voters = (yes, NodeSet::EMPTY);
                     report.counts.push(VoteCount {
                         term: term.into(),
-                        ..vote_count(&self.0, subject, decree, COLLECT, voters)
+                        ..vote_count(&self.0, subject, log_command, COLLECT, voters)
                     });
                 }
             }
@@ -69,7 +71,7 @@ impl Inspect for CoordinatorVote {
                 rejected_by,
                 ..
             } => {
-                (report.role, report.tone) = (msg!("role.candidate"), SemanticColor::Wait);
+                (report.role, report.color) = (msg!("role.candidate"), SemanticColor::Pending);
                 report.caption = Some(msg!("caption.candidate", term = term));
                 let subject = CoordinatorSubject::Election(term);
                 let voters = (*supporters, *rejected_by);
@@ -81,7 +83,7 @@ impl Inspect for CoordinatorVote {
                 });
             }
             Volatile::Polling { claims } => {
-                (report.role, report.tone) = (msg!("role.polling"), SemanticColor::Wait);
+                (report.role, report.color) = (msg!("role.polling"), SemanticColor::Pending);
                 report.fields.push(InspectorField {
                     name: msg!("field.claims"),
                     value: msg!("plain.nodes", nodes = *claims),
@@ -100,15 +102,15 @@ impl Inspect for CoordinatorVote {
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let (text, tone, phase) = match message {
-            Message::Propose { decree, .. } => {
-                let text = msg!("message.vote_request", command = decree.command);
+        let (text, color, phase) = match message {
+            Message::Propose { log_command, .. } => {
+                let text = msg!("message.vote_request", command = log_command.command);
                 (text, SemanticColor::Accent, Some(COLLECT))
             }
-            Message::Vote { .. } => (msg!("message.yes"), SemanticColor::Yes, Some(COLLECT)),
+            Message::Vote { .. } => (msg!("message.yes"), SemanticColor::Success, Some(COLLECT)),
             Message::Reject { .. } => (
                 msg!("message.vote_denied"),
-                SemanticColor::No,
+                SemanticColor::Danger,
                 Some(COLLECT),
             ),
             Message::Commit { .. } => {
@@ -123,21 +125,21 @@ impl Inspect for CoordinatorVote {
             ),
             Message::RequestSupport { term, .. } => {
                 let text = msg!("message.elect", term = *term);
-                (text, SemanticColor::Wait, Some(COLLECT))
+                (text, SemanticColor::Pending, Some(COLLECT))
             }
             Message::Support { .. } => (
                 msg!("message.vote_granted"),
-                SemanticColor::Yes,
+                SemanticColor::Success,
                 Some(COLLECT),
             ),
             Message::LeaderQuery => (
                 msg!("message.leader_query"),
-                SemanticColor::Wait,
+                SemanticColor::Pending,
                 Some(COLLECT),
             ),
             Message::LeaderClaim { term } => {
                 let text = msg!("message.leader_announcement", term = *term);
-                (text, SemanticColor::Wait, Some(COLLECT))
+                (text, SemanticColor::Pending, Some(COLLECT))
             }
         };
         let (term, slot) = match *message {
@@ -156,7 +158,7 @@ impl Inspect for CoordinatorVote {
         let slot = slot.map(|slot| number_field(msg!("field.slot"), slot + 1));
         MessageReport {
             text,
-            tone,
+            color,
             phase,
             fields: term.into_iter().chain(slot).collect(),
         }

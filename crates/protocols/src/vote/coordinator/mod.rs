@@ -79,7 +79,7 @@ pub enum Message {
     Propose {
         term: u32,
         slot: Slot,
-        decree: LogCommand,
+        log_command: LogCommand,
     },
     /// A vote for the value proposed in this term and slot.
     Vote {
@@ -213,7 +213,11 @@ impl Protocol for CoordinatorVote {
 impl StepContext<'_, CoordinatorVote> {
     fn on_message(&mut self, from: NodeId, message: Message) {
         match message {
-            Message::Propose { term, slot, decree } => self.on_propose(from, term, slot, decree),
+            Message::Propose {
+                term,
+                slot,
+                log_command,
+            } => self.on_propose(from, term, slot, log_command),
             Message::Vote { term, slot } => self.on_vote(from, term, slot),
             Message::Reject { term } => self.on_reject(from, term),
             Message::Commit { term, slot } => self.on_commit(from, term, slot),

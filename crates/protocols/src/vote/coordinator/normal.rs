@@ -17,7 +17,8 @@ impl StepContext<'_, CoordinatorVote> {
             Volatile::Primary { .. } => {
                 // A retry of a pending request is answered when the original is committed.
                 let request = Some(id);
-                let is_duplicate = |(_, entry): (Slot, Entry<u32>)| entry.decree.request == request;
+                let is_duplicate =
+                    |(_, entry): (Slot, Entry<u32>)| entry.log_command.request == request;
                 if !self.durable.log.entries_from(0).any(is_duplicate) {
                     self.propose(self.durable.log.end(), LogCommand { request, command });
                 }
@@ -30,7 +31,7 @@ impl StepContext<'_, CoordinatorVote> {
     }
 
     /// Casts the primary's own vote and broadcasts the proposal.
-    pub(super) fn propose(&mut self, slot: Slot, decree: LogCommand) {
+    pub(super) fn propose(&mut self, slot: Slot, log_command: LogCommand) {
         let Volatile::Primary { proposals } = self.volatile else {
             unreachable!("only a primary proposes")
         };
@@ -39,9 +40,13 @@ impl StepContext<'_, CoordinatorVote> {
         }
         let voters = NodeSet::EMPTY.with(self.me);
         proposals.push(Proposal { slot, voters });
-        self.vote(slot, decree);
+        self.vote(slot, log_command);
         let term = self.durable.current_term;
-        let message = Message::Propose { term, slot, decree };
+        let message = Message::Propose {
+            term,
+            slot,
+            log_command,
+        };
         self.out.broadcast(self.me, self.config.0.nodes, &message);
         self.out
             .set_timer(Timer::Retransmit, self.config.0.fixed_timeout(100));
@@ -49,23 +54,29 @@ impl StepContext<'_, CoordinatorVote> {
     }
 
     /// Persists a vote. This must precede any message that reports it.
-    fn vote(&mut self, slot: Slot, decree: LogCommand) {
+    fn vote(&mut self, slot: Slot, log_command: LogCommand) {
         let entry = Entry {
             ballot: self.durable.current_term,
-            decree,
+            log_command,
             decided: false,
         };
         self.durable.log.insert(slot, entry);
         self.out.persist();
-        self.out.emit(ProtocolEvent::Stored { slot, decree });
+        self.out.emit(ProtocolEvent::Stored { slot, log_command });
     }
 
-    pub(super) fn on_propose(&mut self, from: NodeId, term: u32, slot: Slot, decree: LogCommand) {
+    pub(super) fn on_propose(
+        &mut self,
+        from: NodeId,
+        term: u32,
+        slot: Slot,
+        log_command: LogCommand,
+    ) {
         if !self.try_follow(from, term) {
             return;
         }
         if self.durable.log.is_open(slot) {
-            self.vote(slot, decree);
+            self.vote(slot, log_command);
         } else if !self.durable.log.is_decided(slot) {
             return self.request_catch_up(from); // the slot is beyond this node's window
         }
@@ -111,19 +122,21 @@ impl StepContext<'_, CoordinatorVote> {
         self.durable.log.decide(slot);
         self.out.persist();
         let entry = self.durable.log.get(slot);
-        let decree = entry.expect("a decided slot has an entry").decree;
-        self.out.emit(ProtocolEvent::Decided { slot, decree });
+        let log_command = entry.expect("a decided slot has an entry").log_command;
+        self.out.emit(ProtocolEvent::Decided { slot, log_command });
     }
 
     /// Applies decided slots in order. Only the primary responds to clients.
     fn apply(&mut self) {
         let is_primary = matches!(self.volatile, Volatile::Primary { .. });
         let out = &mut *self.out;
-        self.durable.log.apply_decided(RETAINED_SLOTS, |decree, _| {
-            if let (true, Some(id)) = (is_primary, decree.request) {
-                out.respond(id, Response::Done { value: None });
-            }
-        });
+        self.durable
+            .log
+            .apply_decided(RETAINED_SLOTS, |log_command, _| {
+                if let (true, Some(id)) = (is_primary, log_command.request) {
+                    out.respond(id, Response::Done { value: None });
+                }
+            });
     }
 
     /// Resends proposals to the nodes that have not voted.
@@ -139,10 +152,19 @@ impl StepContext<'_, CoordinatorVote> {
         let (pending, term) = (proposals.clone(), self.durable.current_term);
         for &Proposal { slot, voters } in &pending {
             let entry = self.durable.log.get(slot);
-            let decree = entry.expect("the primary votes before it proposes").decree;
+            let log_command = entry
+                .expect("the primary votes before it proposes")
+                .log_command;
             let missing = NodeSet::all(self.config.0.nodes).difference(voters);
             for to in missing.iter() {
-                self.out.send(to, Message::Propose { term, slot, decree });
+                self.out.send(
+                    to,
+                    Message::Propose {
+                        term,
+                        slot,
+                        log_command,
+                    },
+                );
             }
         }
         self.out
@@ -216,11 +238,11 @@ impl StepContext<'_, CoordinatorVote> {
         }
         for &(slot, entry) in entries.iter().filter(|(_, entry)| entry.decided) {
             if self.durable.log.is_open(slot) {
-                let decree = entry.decree;
+                let log_command = entry.log_command;
                 self.durable.log.insert(slot, entry);
                 self.out.persist();
-                self.out.emit(ProtocolEvent::Stored { slot, decree });
-                self.out.emit(ProtocolEvent::Decided { slot, decree });
+                self.out.emit(ProtocolEvent::Stored { slot, log_command });
+                self.out.emit(ProtocolEvent::Decided { slot, log_command });
             }
         }
         self.apply();

@@ -2,10 +2,10 @@
 
 use super::*;
 
-fn entry(ballot: Ballot, decree: LogCommand) -> Entry<Ballot> {
+fn entry(ballot: Ballot, log_command: LogCommand) -> Entry<Ballot> {
     Entry {
         ballot,
-        decree,
+        log_command,
         decided: false,
     }
 }
@@ -63,10 +63,10 @@ fn new_leader_reproposes_accepted_values_and_fills_gaps() {
             ],
         ),
     );
-    let accept = |slot, decree| multi::Message::Accept {
+    let accept = |slot, log_command| multi::Message::Accept {
         ballot: own_ballot,
         slot,
-        decree,
+        log_command,
     };
     assert!(
         node.has_sent(&accept(0, other_write(20))),

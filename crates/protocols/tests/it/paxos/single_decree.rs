@@ -14,11 +14,11 @@ fn promise(ballot: Ballot, accepted: Option<(Ballot, LogCommand)>) -> single::Me
     }
 }
 
-fn accept(ballot: Ballot, decree: LogCommand) -> single::Message {
+fn accept(ballot: Ballot, log_command: LogCommand) -> single::Message {
     single::Message::Accept {
         key: X,
         ballot,
-        decree,
+        log_command,
     }
 }
 
@@ -175,11 +175,17 @@ fn value_is_chosen_when_quorum_accepts_in_one_ballot() {
     let chosen = Response::Done { value: Some(1) };
     assert_eq!(node.responses(), [(request_id(1, 2), chosen)]);
     node.receive(4, prepare(ballot(9, 5)));
-    let decree = LogCommand {
+    let log_command = LogCommand {
         request: Some(request_id(0, 1)),
         command: write(1),
     };
-    assert_eq!(*node.reply(), single::Message::Chosen { key: X, decree });
+    assert_eq!(
+        *node.reply(),
+        single::Message::Chosen {
+            key: X,
+            log_command
+        }
+    );
 }
 
 /// A proposer's value can change between ballots, so acceptances in one ballot do not count toward

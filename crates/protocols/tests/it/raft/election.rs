@@ -4,7 +4,7 @@ use super::*;
 
 #[test]
 fn election_takes_one_round() {
-    let mut cluster = TestCluster::new(Config::plain(5));
+    let mut cluster = TestCluster::new(Config::with_nodes(5));
     cluster.fire_timer(2, Timer::Election);
     cluster.deliver(&ALL_5);
     assert!(cluster.is_leader(2) && cluster.term(2) == 1);
@@ -44,7 +44,7 @@ fn vote_requires_up_to_date_log() {
         (&[1, 1, 2, 2], true),
     ];
     for (candidate_log, granted) in table {
-        let mut cluster = TestCluster::new(Config::plain(2));
+        let mut cluster = TestCluster::new(Config::with_nodes(2));
         cluster.seed_log(0, candidate_log);
         cluster.seed_log(1, voter_log);
         cluster.nodes[0].0.current_term = 5;
@@ -64,7 +64,7 @@ fn node_votes_once_per_term_across_restart() {
         };
         let mut cluster = TestCluster::new(Config {
             disabled,
-            ..Config::plain(3)
+            ..Config::with_nodes(3)
         });
         cluster.fire_timer(0, Timer::Election);
         cluster.deliver_filtered(&[0, 2], is_not_append);
@@ -85,7 +85,7 @@ fn node_votes_once_per_term_across_restart() {
 fn failed_pre_vote_does_not_increase_term() {
     let mut cluster = TestCluster::new(Config {
         pre_vote: true,
-        ..Config::plain(5)
+        ..Config::with_nodes(5)
     });
     cluster.elect(0, &ALL_5);
     cluster.fire_timer(0, Timer::Heartbeat);
@@ -119,7 +119,7 @@ fn failed_pre_vote_does_not_increase_term() {
 fn leader_without_active_quorum_steps_down() {
     let mut cluster = TestCluster::new(Config {
         check_quorum: true,
-        ..Config::plain(5)
+        ..Config::with_nodes(5)
     });
     cluster.elect(0, &ALL_5);
     cluster.fire_timer(0, Timer::CheckQuorum);
@@ -138,7 +138,7 @@ fn leader_without_active_quorum_steps_down() {
 fn leadership_transfer_takes_one_election() {
     let mut cluster = TestCluster::new(Config {
         check_quorum: true,
-        ..Config::plain(5)
+        ..Config::with_nodes(5)
     });
     cluster.elect(0, &ALL_5);
     cluster.submit(0, 1, write(7));
@@ -173,7 +173,7 @@ fn leader_stickiness_survives_restart() {
         let mut cluster = TestCluster::new(Config {
             read_mode,
             check_quorum,
-            ..Config::plain(3)
+            ..Config::with_nodes(3)
         });
         cluster.elect(0, &[0, 1, 2]);
         cluster.restart(1);
@@ -196,7 +196,7 @@ fn leader_stickiness_survives_restart() {
 /// Paper §5.2: each node has one vote, which is valid for one term.
 #[test]
 fn stale_and_duplicate_votes_are_ignored() {
-    let mut cluster = TestCluster::new(Config::plain(5));
+    let mut cluster = TestCluster::new(Config::with_nodes(5));
     cluster.fire_timer(0, Timer::Election);
     cluster.fire_timer(0, Timer::Election);
     cluster.in_flight.clear();

@@ -14,7 +14,7 @@ fn figure_7_follower_logs_converge_to_leader() {
         &[1, 1, 1, 4, 4, 4, 4],
         &[1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
     ];
-    let mut cluster = TestCluster::new(Config::plain(7));
+    let mut cluster = TestCluster::new(Config::with_nodes(7));
     for (node, log) in (0..).zip(logs) {
         cluster.seed_log(node, log);
     }
@@ -47,7 +47,7 @@ fn figure_7_follower_logs_converge_to_leader() {
 /// §5.3: the client gets a response once a majority stores the entry, and not before.
 #[test]
 fn request_is_answered_once_majority_stores_it() {
-    let mut cluster = TestCluster::new(Config::plain(5));
+    let mut cluster = TestCluster::new(Config::with_nodes(5));
     cluster.elect(0, &ALL_5);
     cluster.fire_timer(0, Timer::Heartbeat);
     cluster.deliver(&ALL_5);
@@ -85,7 +85,7 @@ fn figure_8_committing_old_term_by_count_is_unsafe() {
         };
         let mut cluster = TestCluster::new(Config {
             disabled,
-            ..Config::plain(3)
+            ..Config::with_nodes(3)
         });
         cluster.seed_log(0, &[1]);
         cluster.seed_log(1, &[2]);
@@ -118,7 +118,7 @@ fn figure_8_committing_old_term_by_count_is_unsafe() {
 /// §5.4.2: replicas of an entry from an earlier term do not commit it.
 #[test]
 fn only_current_term_entries_commit_by_count() {
-    let mut cluster = TestCluster::new(Config::plain(3));
+    let mut cluster = TestCluster::new(Config::with_nodes(3));
     cluster.seed_log(0, &[1]);
     cluster.seed_log(2, &[1]);
     cluster.nodes[0].0.current_term = 2;
@@ -164,7 +164,7 @@ fn only_current_term_entries_commit_by_count() {
 fn lagging_follower_installs_snapshot() {
     let mut cluster = TestCluster::new(Config {
         compaction_threshold: 4,
-        ..Config::plain(3)
+        ..Config::with_nodes(3)
     });
     cluster.elect(0, &[0, 1]);
     for number in 1..=9 {
@@ -197,7 +197,7 @@ fn lagging_follower_installs_snapshot() {
 /// proves to match.
 #[test]
 fn follower_commit_is_limited_to_matched_prefix() {
-    let mut cluster = TestCluster::new(Config::plain(3));
+    let mut cluster = TestCluster::new(Config::with_nodes(3));
     cluster.seed_log(1, &[1, 1, 1]);
     let message = Message::AppendEntries {
         term: 2,

@@ -28,7 +28,7 @@ fn members_change_through_a_joint_configuration() {
     let mut cluster = TestCluster::new(Config {
         voters: 3,
         reconfig_mode: ReconfigMode::Joint,
-        ..Config::plain(5)
+        ..Config::with_nodes(5)
     });
     cluster.elect(0, &ALL_5);
     let voters = node_set(&[2, 3, 4]);
@@ -74,7 +74,7 @@ fn membership_change_waits_for_commit_in_current_term() {
         };
         let mut cluster = TestCluster::new(Config {
             disabled,
-            ..Config::plain(4)
+            ..Config::with_nodes(4)
         });
         let nodes = [0, 1, 2, 3];
         cluster.fire_timer(0, Timer::Election);

@@ -134,13 +134,13 @@ impl TestCluster {
         let (durable, _) = &mut self.nodes[usize::from(node)];
         for (slot, &term) in (0..).zip(terms) {
             let command = write(term * 100 + slot);
-            let decree = LogCommand {
+            let log_command = LogCommand {
                 request: None,
                 command,
             };
             durable.log.push(Entry {
                 term,
-                decree,
+                log_command,
                 extra: None,
             });
             durable.current_term = durable.current_term.max(term);

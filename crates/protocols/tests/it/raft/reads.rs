@@ -16,7 +16,7 @@ fn each_read_mode_waits_for_its_confirmation() {
     for (read_mode, on_follower, during_lease, after_round_trip) in table {
         let mut cluster = TestCluster::new(Config {
             read_mode,
-            ..Config::plain(3)
+            ..Config::with_nodes(3)
         });
         cluster.submit(0, 1, READ);
         let is_answered = |cluster: &TestCluster| {
@@ -70,7 +70,7 @@ fn read_waits_for_commit_in_current_term() {
     for read_mode in [ReadMode::ReadIndex, ReadMode::Lease] {
         let mut cluster = TestCluster::new(Config {
             read_mode,
-            ..Config::plain(3)
+            ..Config::with_nodes(3)
         });
         cluster.seed_log(0, &[1, 1]);
         cluster.fire_timer(0, Timer::Election);
@@ -114,7 +114,7 @@ fn read_waits_for_commit_in_current_term() {
 fn leadership_transfer_revokes_lease() {
     let mut cluster = TestCluster::new(Config {
         read_mode: ReadMode::Lease,
-        ..Config::plain(3)
+        ..Config::with_nodes(3)
     });
     cluster.elect(0, &[0, 1, 2]);
     cluster.fire_timer(0, Timer::Heartbeat);

@@ -136,7 +136,7 @@ pub fn any_raft(seed: u64) -> raft::Config {
         reconfig_mode: [ReconfigMode::SingleServer, ReconfigMode::Joint]
             [rng.between(0, 1) as usize],
         compaction_threshold: [4, 8, 64][rng.between(0, 2) as usize],
-        ..raft::Config::plain(nodes)
+        ..raft::Config::with_nodes(nodes)
     }
 }
 

@@ -332,7 +332,7 @@ fn raft(
         let config = raft::Config {
             disabled: disabled_rules,
             read_mode,
-            ..raft::Config::plain(sizes[seed as usize % sizes.len()])
+            ..raft::Config::with_nodes(sizes[seed as usize % sizes.len()])
         };
         assert_violates_only(&allowed, raft_trial(config, seed).nudge(nudge).run(FAULTS))
     };
