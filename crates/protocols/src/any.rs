@@ -6,7 +6,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, Key, RequestId};
 
 use crate::bracha::Bracha;
-use crate::extensions::{ChainView, DecisionLabels, NodeRef, SourceView};
+use crate::extensions::DecisionLabels;
 use crate::fenced_lock::FencedLock;
 use crate::inspect::{Inspect, LogView, MessageReport, NodeReport};
 use crate::kafka_isr::KafkaIsr;
@@ -288,9 +288,9 @@ macro_rules! any_protocol {
                 }
             }
 
-            fn decision_subject(&self, last: &LastDecision) -> Option<AnyVoteSubject> {
+            fn decision_subject(&self, decision: &LastDecision) -> Option<AnyVoteSubject> {
                 match self {
-                    $(Self::$name(protocol) => protocol.decision_subject(last).map(AnyVoteSubject::$name)),*
+                    $(Self::$name(protocol) => protocol.decision_subject(decision).map(AnyVoteSubject::$name)),*
                 }
             }
 
@@ -335,14 +335,14 @@ macro_rules! any_protocol {
                 me: NodeId,
                 durable: &AnyDurable,
                 volatile: &AnyVolatile,
-                up: NodeSet,
+                running_nodes: NodeSet,
             ) -> Vec<AdminCommand> {
                 match (self, durable, volatile) {
                     $((
                         Self::$name(protocol),
                         AnyDurable::$name(durable),
                         AnyVolatile::$name(volatile),
-                    ) => protocol.admin_commands(me, durable, volatile, up),)*
+                    ) => protocol.admin_commands(me, durable, volatile, running_nodes),)*
                     _ => unreachable!("{SAME_PROTOCOL}"),
                 }
             }
@@ -366,52 +366,6 @@ any_protocol! {
     FencedLock(FencedLock),
     WorkQueue(WorkQueue),
     Scripted(ScriptedProtocol),
-}
-
-impl AnyProtocol {
-    /// Returns a node's view of the chain, if this protocol is a blockchain.
-    pub fn chain_view<'a>(
-        &'a self,
-        id: NodeId,
-        durable: &'a AnyDurable,
-        volatile: &'a AnyVolatile,
-    ) -> Option<impl ChainView + 'a> {
-        match (self, durable, volatile) {
-            (
-                Self::Nakamoto(protocol),
-                AnyDurable::Nakamoto(durable),
-                AnyVolatile::Nakamoto(volatile),
-            ) => Some(NodeRef {
-                protocol,
-                id,
-                durable,
-                volatile,
-            }),
-            _ => None,
-        }
-    }
-
-    /// Returns a node's position in the source code, if this protocol runs a user's program.
-    pub fn source_view<'a>(
-        &'a self,
-        id: NodeId,
-        durable: &'a AnyDurable,
-        volatile: &'a AnyVolatile,
-    ) -> Option<impl SourceView + 'a> {
-        match (self, durable, volatile) {
-            (
-                Self::Scripted(protocol),
-                AnyDurable::Scripted(durable),
-                AnyVolatile::Scripted(volatile),
-            ) => Some(NodeRef {
-                protocol,
-                id,
-                durable,
-                volatile,
-            }),
-            _ => None,
-        }
-    }
 }
 
 /// Moves the outputs of a concrete protocol into `out`, wrapping its messages and timers.

@@ -5,6 +5,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::LogCommand;
 
+use crate::any::{AnyDurable, AnyProtocol, AnyVolatile};
 use crate::view_model::blocktree::{BlockId, BlockView, ChainTip};
 use crate::{Protocol, Slot};
 
@@ -26,7 +27,7 @@ pub(crate) struct LogLabels;
 impl DecisionLabels for LogLabels {}
 
 /// One node's view of a blockchain.
-/// See [`AnyProtocol::chain_view`](crate::any::AnyProtocol::chain_view).
+/// See [`AnyProtocol::chain_view`].
 pub trait ChainView {
     /// Returns the block that the node is extending.
     fn tip(&self) -> ChainTip;
@@ -39,9 +40,9 @@ pub trait ChainView {
 }
 
 /// One node's position in a user's program.
-/// See [`AnyProtocol::source_view`](crate::any::AnyProtocol::source_view).
+/// See [`AnyProtocol::source_view`].
 pub trait SourceView {
-    /// Returns the current line of each running task, and whether the task is awaiting replies.
+    /// Returns the current line of each running coroutine, and whether it is awaiting replies.
     fn current_lines(&self) -> Vec<(u32, bool)>;
 
     /// Returns the line at which the node failed, or else the line at which it last answered a
@@ -55,4 +56,50 @@ pub(crate) struct NodeRef<'a, P: Protocol> {
     pub id: NodeId,
     pub durable: &'a P::Durable,
     pub volatile: &'a P::Volatile,
+}
+
+impl AnyProtocol {
+    /// Returns a node's view of the chain, if this protocol is a blockchain.
+    pub fn chain_view<'a>(
+        &'a self,
+        id: NodeId,
+        durable: &'a AnyDurable,
+        volatile: &'a AnyVolatile,
+    ) -> Option<impl ChainView + 'a> {
+        match (self, durable, volatile) {
+            (
+                Self::Nakamoto(protocol),
+                AnyDurable::Nakamoto(durable),
+                AnyVolatile::Nakamoto(volatile),
+            ) => Some(NodeRef {
+                protocol,
+                id,
+                durable,
+                volatile,
+            }),
+            _ => None,
+        }
+    }
+
+    /// Returns a node's position in the source code, if this protocol runs a user's program.
+    pub fn source_view<'a>(
+        &'a self,
+        id: NodeId,
+        durable: &'a AnyDurable,
+        volatile: &'a AnyVolatile,
+    ) -> Option<impl SourceView + 'a> {
+        match (self, durable, volatile) {
+            (
+                Self::Scripted(protocol),
+                AnyDurable::Scripted(durable),
+                AnyVolatile::Scripted(volatile),
+            ) => Some(NodeRef {
+                protocol,
+                id,
+                durable,
+                volatile,
+            }),
+            _ => None,
+        }
+    }
 }

@@ -3,6 +3,9 @@
 //! The simulator, the model checker and its liveness check each implement [`Host`].
 //! [`Outbox::apply`] maps outputs to host calls, so that all of them interpret outputs in the same
 //! way.
+//!
+//! A Byzantine node is modeled as *twins*: honest copies of the node that each talk to different
+//! peers.
 
 use quorate_core::ids::Endpoint;
 
@@ -49,7 +52,7 @@ impl<P: Protocol> Outbox<P> {
                 Output::SetTimer { timer, duration } => host.set_timer(timer, duration),
                 Output::CancelTimer(timer) => host.cancel_timer(timer),
                 Output::Event(event) if !host.is_byzantine() => host.on_event(event),
-                // Disk writes are modeled as instantaneous, so they do not delay later messages.
+                // Durable writes are modeled as instantaneous, so they do not delay later messages.
                 Output::Event(_) | Output::Persisted => {}
             }
         }

@@ -87,20 +87,20 @@ pub trait Inspect: Protocol {
         None
     }
 
-    /// Returns the admin commands to offer for this node, given the nodes that are up.
+    /// Returns the admin commands to offer for this node, given the nodes that are running.
     fn admin_commands(
         &self,
         _me: NodeId,
         _durable: &Self::Durable,
         _volatile: &Self::Volatile,
-        _up: NodeSet,
+        _running_nodes: NodeSet,
     ) -> Vec<AdminCommand> {
         Vec::new()
     }
 }
 
 /// A protocol's description of one node.
-pub struct NodeReport<Q> {
+pub struct NodeReport<Subject> {
     pub role: LocalizedMsg,
     /// [`SemanticColor::Accent`] marks the leader or, in a leaderless protocol, a node coordinating a
     /// request.
@@ -108,14 +108,14 @@ pub struct NodeReport<Q> {
     /// A short text below the node. Defaults to the node's stored value.
     pub caption: Option<LocalizedMsg>,
     /// The votes that the node is collecting, most important first.
-    pub counts: Vec<VoteCount<Q>>,
+    pub counts: Vec<VoteCount<Subject>>,
     /// Protocol-specific rows for the inspector.
     pub fields: Vec<InspectorField>,
 }
 
-impl<Q> NodeReport<Q> {
+impl<Subject> NodeReport<Subject> {
     /// Converts the subject of each vote count.
-    pub(crate) fn map<R>(self, convert: impl Fn(Q) -> R) -> NodeReport<R> {
+    pub(crate) fn map<Mapped>(self, convert: impl Fn(Subject) -> Mapped) -> NodeReport<Mapped> {
         let counts = self.counts.into_iter();
         NodeReport {
             counts: counts.map(|count| count.map(&convert)).collect(),
@@ -140,8 +140,8 @@ pub struct LogView {
 }
 
 /// The votes that a node has received on one subject.
-pub struct VoteCount<Q> {
-    pub subject: Q,
+pub struct VoteCount<Subject> {
+    pub subject: Subject,
     /// A title such as "votes for x = 7".
     pub title: LocalizedMsg,
     /// Index into [`ProtocolInfo::phases`].
@@ -160,8 +160,8 @@ pub struct VoteCount<Q> {
     pub weighted_voter: Option<(NodeId, u8)>,
 }
 
-impl<Q> VoteCount<Q> {
-    fn map<R>(self, convert: impl Fn(Q) -> R) -> VoteCount<R> {
+impl<Subject> VoteCount<Subject> {
+    fn map<Mapped>(self, convert: impl Fn(Subject) -> Mapped) -> VoteCount<Mapped> {
         VoteCount {
             subject: convert(self.subject),
             title: self.title,

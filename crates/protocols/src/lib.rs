@@ -11,6 +11,12 @@
 //!   `any::AnyProtocol`.
 //! - `inspect` and `view_model` describe protocol state for the UI.
 //!
+//! # Terms
+//!
+//! - A *step* is the handling of one input by one node.
+//! - A *slot* is a zero-based position in the sequence of decisions, such as a log index.
+//! - *Durable* state survives a restart, and *volatile* state does not.
+//!
 //! # Example
 //!
 //! A single-node Raft cluster elects itself when its election timer fires:
@@ -23,7 +29,8 @@
 //! let raft = Raft(Config::with_nodes(1));
 //! let mut out = Outbox::default();
 //! let mut durable = raft.initial_durable();
-//! let mut volatile = raft.start(NodeId(0), &mut durable, false, &mut out);
+//! let is_restart = false;
+//! let mut volatile = raft.start(NodeId(0), &mut durable, is_restart, &mut out);
 //!
 //! let state = State {
 //!     durable: &mut durable,
@@ -306,6 +313,7 @@ pub enum ProtocolEvent {
     Abandoned { slot: Slot },
 }
 
+/// The outputs of one step, in the order in which the node produced them.
 #[derive(Debug)]
 pub struct Outbox<P: Protocol> {
     pub outputs: Vec<Output<P>>,

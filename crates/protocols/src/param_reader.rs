@@ -68,11 +68,11 @@ macro_rules! param_key {
 /// parameter, with the text keys `raft.reads.log` and so on. The first option is the default.
 #[macro_export]
 macro_rules! choices {
-    ($protocol:ident, $param:ident: $($word:ident = $value:expr),* $(,)?) => {
+    ($protocol:ident, $param:ident: $($option:ident = $value:expr),* $(,)?) => {
         [$((
-            stringify!($word),
+            stringify!($option),
             quorate_core::key!(concat!(
-                stringify!($protocol), ".", stringify!($param), ".", stringify!($word)
+                stringify!($protocol), ".", stringify!($param), ".", stringify!($option)
             )),
             $value,
         )),*]
@@ -210,14 +210,14 @@ impl<'a> ParamReader<'a> {
         param_key: ParamKey,
         default: bool,
     ) -> Result<bool, ParamError> {
-        let on = match self.values.get(param_key.id) {
+        let enabled = match self.values.get(param_key.id) {
             None => default,
             Some(value) if *value == ParamValue::switch(true) => true,
             Some(value) if *value == ParamValue::switch(false) => false,
             Some(_) => return Err(ParamError::new(param_key.id, msg!("file.expected_bool"))),
         };
-        self.record(param_key, ParamKind::Switch, ParamValue::switch(on));
-        Ok(on)
+        self.record(param_key, ParamKind::Switch, ParamValue::switch(enabled));
+        Ok(enabled)
     }
 
     /// Reads the source code of a program.
@@ -247,12 +247,20 @@ impl<'a> ParamReader<'a> {
             .hidden = true;
     }
 
-    /// Registers a rule and returns whether the scenario disables it.
-    ///
-    /// `violates` lists the properties that disabling the rule can violate. If `applies` is false,
-    /// the rule has no effect with the current parameters and the UI does not offer it, but a
-    /// scenario may still name it.
+    /// Registers a rule and returns whether the scenario disables it. `violates` lists the
+    /// properties that disabling the rule can violate.
     pub(crate) fn rule_disabled(
+        &mut self,
+        param_key: ParamKey,
+        violates: &'static [PropertyId],
+    ) -> bool {
+        let applies = true;
+        self.conditional_rule_disabled(param_key, violates, applies)
+    }
+
+    /// Like [`Self::rule_disabled`], for a rule that has an effect only with some parameters. Unless
+    /// it `applies`, the UI does not offer it, but a scenario may still name it.
+    pub(crate) fn conditional_rule_disabled(
         &mut self,
         param_key: ParamKey,
         violates: &'static [PropertyId],
@@ -311,13 +319,13 @@ mod tests {
         assert_eq!(reader.node_count(param!(raft, nodes), 1..=9, 5), Ok(7));
         let error = reader.finish().expect_err("`reads` has not been read");
         assert_eq!(error.id, "reads");
-        let words = choices!(raft, reads: log = 1, index = 2);
-        assert_eq!(reader.choice(param!(raft, reads), words), Ok(2));
+        let options = choices!(raft, reads: log = 1, index = 2);
+        assert_eq!(reader.choice(param!(raft, reads), options), Ok(2));
         assert_eq!(
             reader.finish().map_err(|error| error.id),
             Err("disabled_rules".to_owned())
         );
-        assert!(reader.rule_disabled(rule!(raft, forget_vote), &[PropertyId::Agreement], true));
+        assert!(reader.rule_disabled(rule!(raft, forget_vote), &[PropertyId::Agreement]));
         assert_eq!(reader.finish(), Ok(()));
         assert_eq!(
             reader.params[1].kind,

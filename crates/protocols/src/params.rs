@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use quorate_core::expected::ExpectedValue;
-use quorate_core::i18n::TextKey;
+use quorate_core::i18n::{Lang, TextKey, render};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use serde::de::{Error, SeqAccess, Unexpected, Visitor};
@@ -34,7 +34,7 @@ pub const YES: &str = "yes";
 /// The value of a switch that is off.
 pub(crate) const NO: &str = "no";
 
-/// The description and current value of a parameter.
+/// The description and current value of a parameter, as the settings form shows it.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ParamSpec {
     /// The name used in scenario files.
@@ -106,8 +106,8 @@ impl<'de> Visitor<'de> for ParamValueVisitor {
         value.map_err(|_| E::invalid_value(Unexpected::Unsigned(number), &self))
     }
 
-    fn visit_bool<E: Error>(self, on: bool) -> Result<ParamValue, E> {
-        Ok(ParamValue::switch(on))
+    fn visit_bool<E: Error>(self, enabled: bool) -> Result<ParamValue, E> {
+        Ok(ParamValue::switch(enabled))
     }
 
     fn visit_str<E: Error>(self, text: &str) -> Result<ParamValue, E> {
@@ -135,8 +135,8 @@ impl ParamValue {
     }
 
     /// Returns the value that represents a boolean.
-    pub fn switch(on: bool) -> ParamValue {
-        ParamValue::Text(if on { YES } else { NO }.to_owned())
+    pub fn switch(enabled: bool) -> ParamValue {
+        ParamValue::Text(if enabled { YES } else { NO }.to_owned())
     }
 }
 
@@ -153,6 +153,14 @@ pub struct ParamError {
     /// Another parameter whose change made this one invalid.
     pub changed: Option<String>,
 }
+
+impl fmt::Display for ParamError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}: {}", self.id, render(&self.reason, Lang::En))
+    }
+}
+
+impl std::error::Error for ParamError {}
 
 impl ParamError {
     /// Returns the error message, including the JSON pointer to the field in the scenario file.

@@ -27,17 +27,10 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     ];
     let agreement_and_convergence = &[PropertyId::Agreement, PropertyId::Converges];
     let disabled = DisabledRules {
-        too_few_nodes: reader.rule_disabled(
-            rule!(broadcast, too_few_nodes),
-            agreement_and_convergence,
-            true,
-        ),
-        small_quorum: reader.rule_disabled(rule!(broadcast, small_quorum), all_properties, true),
-        skip_ready: reader.rule_disabled(
-            rule!(broadcast, skip_ready),
-            &[PropertyId::Converges],
-            true,
-        ),
+        too_few_nodes: reader
+            .rule_disabled(rule!(broadcast, too_few_nodes), agreement_and_convergence),
+        small_quorum: reader.rule_disabled(rule!(broadcast, small_quorum), all_properties),
+        skip_ready: reader.rule_disabled(rule!(broadcast, skip_ready), &[PropertyId::Converges]),
     };
     let byzantine = false;
     Ok(Bracha {
@@ -142,8 +135,8 @@ impl Inspect for Bracha {
         }
     }
 
-    fn vote_in(&self, message: &Message, question: &Self::VoteSubject) -> Option<bool> {
-        let (counted_kind, counted_slot, counted_value) = question;
+    fn vote_in(&self, message: &Message, subject: &Self::VoteSubject) -> Option<bool> {
+        let (counted_kind, counted_slot, counted_value) = subject;
         match message {
             Message::Vote {
                 kind,

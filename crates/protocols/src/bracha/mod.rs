@@ -100,7 +100,7 @@ pub struct Instance {
 pub struct Durable {
     pub instances: BTreeMap<Slot, Instance>,
     /// Broadcasts in lower slots have been discarded.
-    base: Slot,
+    first_slot: Slot,
     /// For each key, the highest delivered slot that wrote it and the value written.
     values: BTreeMap<Key, (Slot, u32)>,
 }
@@ -171,7 +171,13 @@ impl Protocol for Bracha {
         Durable::default()
     }
 
-    fn start(&self, me: NodeId, _: &mut Durable, _: bool, out: &mut Outbox<Self>) -> NodeId {
+    fn start(
+        &self,
+        me: NodeId,
+        _: &mut Durable,
+        _is_restart: bool,
+        out: &mut Outbox<Self>,
+    ) -> NodeId {
         out.set_timer(Timer::CatchUp, CATCH_UP_INTERVAL);
         me
     }
@@ -198,11 +204,12 @@ impl Protocol for Bracha {
     }
 
     fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {
-        if slot < durable.base {
+        if slot < durable.first_slot {
             return SlotContent::Compacted;
         }
-        let tally = durable.instances.get(&slot);
-        let latest = tally.and_then(|tally| tally.delivered.or(tally.ready).or(tally.echo));
+        let instance = durable.instances.get(&slot);
+        let latest =
+            instance.and_then(|instance| instance.delivered.or(instance.ready).or(instance.echo));
         latest.map_or(SlotContent::Empty, SlotContent::Value)
     }
 
@@ -247,8 +254,8 @@ impl StepContext<'_, Bracha> {
         let request = Some(id);
         let log_command = LogCommand { request, command };
         let mut instances = self.durable.instances.values();
-        let existing = instances.find(|tally| tally.echo == Some(log_command));
-        match existing.map(|tally| tally.delivered) {
+        let existing = instances.find(|instance| instance.echo == Some(log_command));
+        match existing.map(|instance| instance.delivered) {
             None => {
                 let slot = self.config.next_slot(self.me, self.durable);
                 self.on_vote(self.me, VoteKind::Initial, slot, log_command);
@@ -265,20 +272,20 @@ impl StepContext<'_, Bracha> {
             return;
         }
         let (me, byzantine) = (self.me, self.config.byzantine);
-        let Some(tally) = self.instance(slot) else {
+        let Some(instance) = self.instance(slot) else {
             return;
         };
         let (votes, settled) = match kind {
             VoteKind::Initial | VoteKind::Echo => {
-                (&mut tally.echoes, tally.ready.or(tally.delivered))
+                (&mut instance.echoes, instance.ready.or(instance.delivered))
             }
-            VoteKind::Ready => (&mut tally.readies, tally.delivered),
+            VoteKind::Ready => (&mut instance.readies, instance.delivered),
         };
         if settled.is_none() {
             votes.entry(from).or_insert(log_command);
         }
-        if tally.echo.is_none() && (kind == VoteKind::Initial || byzantine) {
-            tally.echo = Some(log_command);
+        if instance.echo.is_none() && (kind == VoteKind::Initial || byzantine) {
+            instance.echo = Some(log_command);
             self.broadcast_vote(self.config.first_vote_kind(me, slot), slot, log_command);
         }
         self.try_advance(slot);
@@ -303,28 +310,28 @@ impl StepContext<'_, Bracha> {
     fn try_advance(&mut self, slot: Slot) {
         let (quorum, f) = (self.config.quorum(), self.config.f);
         let skip_ready = self.config.disabled.skip_ready;
-        let Some(tally) = self
+        let Some(instance) = self
             .instance(slot)
-            .filter(|tally| tally.delivered.is_none())
+            .filter(|instance| instance.delivered.is_none())
         else {
             return;
         };
-        let ready =
-            value_with_votes(quorum, &tally.echoes).or(value_with_votes(f + 1, &tally.readies));
-        if let (Some(log_command), None, false) = (ready, tally.ready, skip_ready) {
-            tally.ready = ready;
-            tally.echoes.clear();
+        let ready = value_with_votes(quorum, &instance.echoes)
+            .or(value_with_votes(f + 1, &instance.readies));
+        if let (Some(log_command), None, false) = (ready, instance.ready, skip_ready) {
+            instance.ready = ready;
+            instance.echoes.clear();
             return self.broadcast_vote(VoteKind::Ready, slot, log_command);
         }
         let votes = if skip_ready {
-            &tally.echoes
+            &instance.echoes
         } else {
-            &tally.readies
+            &instance.readies
         };
         if let Some(log_command) = value_with_votes(quorum, votes) {
-            tally.delivered = Some(log_command);
-            tally.echoes.clear();
-            tally.readies.clear();
+            instance.delivered = Some(log_command);
+            instance.echoes.clear();
+            instance.readies.clear();
             self.deliver(slot, log_command);
         }
     }
@@ -347,15 +354,18 @@ impl StepContext<'_, Bracha> {
     /// evict the oldest.
     fn instance(&mut self, slot: Slot) -> Option<&mut Instance> {
         let Durable {
-            instances, base, ..
+            instances,
+            first_slot,
+            ..
         } = &mut *self.durable;
-        if slot < *base {
+        if slot < *first_slot {
             return None;
         }
         instances.entry(slot).or_default();
         if instances.len() > MAX_INSTANCES {
-            *base = instances.pop_first()?.0 + 1;
-            self.out.emit(ProtocolEvent::Compacted { below: *base });
+            *first_slot = instances.pop_first()?.0 + 1;
+            self.out
+                .emit(ProtocolEvent::Compacted { below: *first_slot });
         }
         instances.get_mut(&slot)
     }
@@ -369,7 +379,7 @@ impl StepContext<'_, Bracha> {
             next
         };
         let instances = self.durable.instances.iter();
-        let delivered = instances.filter(|(_, tally)| tally.delivered.is_some());
+        let delivered = instances.filter(|(_, instance)| instance.delivered.is_some());
         let delivered = delivered.map(|(slot, _)| *slot).collect();
         self.out.send(*self.volatile, Message::CatchUp(delivered));
         self.out.set_timer(Timer::CatchUp, CATCH_UP_INTERVAL);
@@ -378,9 +388,12 @@ impl StepContext<'_, Bracha> {
     /// Retransmits this node's votes for every slot that `from` has not delivered.
     fn on_catch_up(&mut self, from: NodeId, delivered: &[Slot]) {
         let instances = self.durable.instances.iter();
-        for (&slot, tally) in instances.filter(|(slot, _)| !delivered.contains(slot)) {
+        for (&slot, instance) in instances.filter(|(slot, _)| !delivered.contains(slot)) {
             let first_kind = self.config.first_vote_kind(self.me, slot);
-            for (kind, vote) in [(first_kind, tally.echo), (VoteKind::Ready, tally.ready)] {
+            for (kind, vote) in [
+                (first_kind, instance.echo),
+                (VoteKind::Ready, instance.ready),
+            ] {
                 if let Some(log_command) = vote {
                     self.out.send(
                         from,

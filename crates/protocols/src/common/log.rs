@@ -17,40 +17,40 @@ pub(crate) const DEFAULT_COMPACTION_THRESHOLD: Slot = 128;
 
 /// A log entry.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct Entry<X = ()> {
+pub struct Entry<Extra = ()> {
     /// The term of the leader that created the entry.
     pub term: u32,
     pub log_command: LogCommand,
     /// Protocol-specific data, such as a Raft configuration.
-    pub extra: X,
+    pub extra: Extra,
 }
 
 /// The state that results from a compacted prefix of the log.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Snapshot<X = ()> {
+pub struct Snapshot<Extra = ()> {
     /// The snapshot covers all slots below this one.
     pub end: Slot,
     /// The term of the last covered slot, or 0 if the snapshot is empty.
     pub last_term: u32,
     pub state_machine: KvStateMachine,
     /// The most recent non-default `extra` among the covered entries.
-    pub extra: X,
+    pub extra: Extra,
 }
 
 /// One node's log. Terms never decrease from one slot to the next.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Log<X = ()> {
-    snapshot: Snapshot<X>,
-    entries: VecDeque<Entry<X>>,
+pub struct Log<Extra = ()> {
+    snapshot: Snapshot<Extra>,
+    entries: VecDeque<Entry<Extra>>,
 }
 
-impl<X: Clone + PartialEq + Default> Log<X> {
-    pub fn snapshot(&self) -> &Snapshot<X> {
+impl<Extra: Clone + PartialEq + Default> Log<Extra> {
+    pub fn snapshot(&self) -> &Snapshot<Extra> {
         &self.snapshot
     }
 
     /// Creates an empty log. `sessions` enables request deduplication in its state machine.
-    pub(crate) fn new(sessions: bool, extra: X) -> Log<X> {
+    pub(crate) fn new(sessions: bool, extra: Extra) -> Log<Extra> {
         let mut log = Log::default();
         (log.snapshot.state_machine, log.snapshot.extra) =
             (KvStateMachine::with_sessions(sessions), extra);
@@ -68,7 +68,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
             .map_or(self.snapshot.last_term, |last| last.term)
     }
 
-    pub(crate) fn get(&self, slot: Slot) -> Option<&Entry<X>> {
+    pub(crate) fn get(&self, slot: Slot) -> Option<&Entry<Extra>> {
         self.entries
             .get(slot.checked_sub(self.snapshot.end)? as usize)
     }
@@ -93,7 +93,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
     }
 
     /// Returns the uncompacted entries at or after `slot`.
-    pub fn entries_from(&self, slot: Slot) -> impl Iterator<Item = &Entry<X>> {
+    pub fn entries_from(&self, slot: Slot) -> impl Iterator<Item = &Entry<Extra>> {
         let skip = slot.saturating_sub(self.snapshot.end) as usize;
         self.entries.iter().skip(skip)
     }
@@ -134,7 +134,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
         }
     }
 
-    pub(crate) fn push(&mut self, entry: Entry<X>) {
+    pub(crate) fn push(&mut self, entry: Entry<Extra>) {
         debug_assert!(entry.term >= self.last_term(), "log terms never decrease");
         self.entries.push_back(entry);
     }
@@ -165,7 +165,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
             self.snapshot.state_machine.apply(entry.log_command);
             self.snapshot.end += 1;
             self.snapshot.last_term = entry.term;
-            if entry.extra != X::default() {
+            if entry.extra != Extra::default() {
                 self.snapshot.extra = entry.extra;
             }
         }
@@ -189,7 +189,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
     }
 
     /// Replaces the whole log, and reports client requests missing from the new log as discarded.
-    pub(crate) fn replace<P: Protocol>(&mut self, new_log: Log<X>, out: &mut Outbox<P>) {
+    pub(crate) fn replace<P: Protocol>(&mut self, new_log: Log<Extra>, out: &mut Outbox<P>) {
         let snapshot_end = new_log.snapshot.end;
         out.emit(ProtocolEvent::Compacted {
             below: snapshot_end,
@@ -201,7 +201,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
         out.emit(ProtocolEvent::Truncated {
             from: new_log.end(),
         });
-        let is_kept = |old_entry: &&Entry<X>| {
+        let is_kept = |old_entry: &&Entry<Extra>| {
             new_log
                 .entries
                 .iter()
@@ -217,7 +217,7 @@ impl<X: Clone + PartialEq + Default> Log<X> {
     }
 
     /// Installs a newer snapshot. Later entries are kept only if the log matches its last entry.
-    pub(crate) fn install_snapshot(&mut self, snapshot: &Snapshot<X>) {
+    pub(crate) fn install_snapshot(&mut self, snapshot: &Snapshot<Extra>) {
         assert!(
             snapshot.end > self.snapshot.end,
             "the snapshot must be newer than the current one"
@@ -238,8 +238,8 @@ impl<X: Clone + PartialEq + Default> Log<X> {
 }
 
 /// Emits [`ProtocolEvent::Discarded`] for each entry that carries a client request.
-fn report_discarded<'a, P: Protocol, X: 'a>(
-    entries: impl Iterator<Item = &'a Entry<X>>,
+fn report_discarded<'a, P: Protocol, Extra: 'a>(
+    entries: impl Iterator<Item = &'a Entry<Extra>>,
     out: &mut Outbox<P>,
 ) {
     let requests = entries
@@ -249,9 +249,9 @@ fn report_discarded<'a, P: Protocol, X: 'a>(
 }
 
 /// Returns the label of a message that replicates `entries`, or `None` if there are none.
-pub(crate) fn append_label<X>(
-    entries: &[Entry<X>],
-    entry_label: impl Fn(&Entry<X>) -> LocalizedMsg,
+pub(crate) fn append_label<Extra>(
+    entries: &[Entry<Extra>],
+    entry_label: impl Fn(&Entry<Extra>) -> LocalizedMsg,
 ) -> Option<LocalizedMsg> {
     match entries {
         [] => None,

@@ -164,11 +164,12 @@ mod tests {
                 .collect();
             for a in 1..=n {
                 for b in 1..=n {
-                    let has_disjoint_pair = groups.iter().filter(|g| g.len() == a).any(|g| {
-                        groups
-                            .iter()
-                            .any(|h| h.len() == b && g.intersection(*h).is_empty())
-                    });
+                    let has_disjoint_pair =
+                        groups.iter().filter(|first| first.len() == a).any(|first| {
+                            groups.iter().any(|second| {
+                                second.len() == b && first.intersection(*second).is_empty()
+                            })
+                        });
                     assert_eq!(
                         must_intersect(n, a, b),
                         !has_disjoint_pair,

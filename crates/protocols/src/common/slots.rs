@@ -21,9 +21,9 @@ const MAX_SLOTS_AHEAD: Slot = 192;
 
 /// The value accepted in a slot.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct Entry<B> {
+pub struct Entry<Ballot> {
     /// The ballot or term in which the value was accepted.
-    pub ballot: B,
+    pub ballot: Ballot,
     pub log_command: LogCommand,
     pub decided: bool,
 }
@@ -35,17 +35,17 @@ pub struct Snapshot {
     state_machine: KvStateMachine,
 }
 
-/// One node's log. `B` is the protocol's ballot or term type.
+/// One node's log. `Ballot` is the protocol's ballot or term type.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
-pub struct SlotLog<B> {
+pub struct SlotLog<Ballot> {
     /// The compacted prefix. It ends at the slot of the first element of `entries`.
     snapshot: Snapshot,
-    entries: VecDeque<Option<Entry<B>>>,
+    entries: VecDeque<Option<Entry<Ballot>>>,
     /// The state after all decided slots up to the first gap.
     applied_state: Snapshot,
 }
 
-impl<B> Default for SlotLog<B> {
+impl<Ballot> Default for SlotLog<Ballot> {
     fn default() -> Self {
         SlotLog {
             snapshot: Snapshot::default(),
@@ -55,7 +55,7 @@ impl<B> Default for SlotLog<B> {
     }
 }
 
-impl<B: Copy + Ord> SlotLog<B> {
+impl<Ballot: Copy + Ord> SlotLog<Ballot> {
     /// Returns the first uncompacted slot.
     pub(crate) fn first_slot(&self) -> Slot {
         self.snapshot.end
@@ -76,7 +76,7 @@ impl<B: Copy + Ord> SlotLog<B> {
         &self.applied_state.state_machine
     }
 
-    pub fn get(&self, slot: Slot) -> Option<&Entry<B>> {
+    pub fn get(&self, slot: Slot) -> Option<&Entry<Ballot>> {
         let index = slot.checked_sub(self.first_slot())? as usize;
         self.entries.get(index)?.as_ref()
     }
@@ -102,7 +102,7 @@ impl<B: Copy + Ord> SlotLog<B> {
     }
 
     /// Stores an accepted value. Panics if the slot is not open.
-    pub(crate) fn insert(&mut self, slot: Slot, entry: Entry<B>) {
+    pub(crate) fn insert(&mut self, slot: Slot, entry: Entry<Ballot>) {
         assert!(
             self.is_open(slot),
             "the slot must be undecided and within the window"
@@ -138,17 +138,17 @@ impl<B: Copy + Ord> SlotLog<B> {
     }
 
     /// Returns the entries at or after `slot`, in order.
-    pub(crate) fn entries_from(&self, slot: Slot) -> impl Iterator<Item = (Slot, Entry<B>)> {
-        let base = self.first_slot();
-        let skip = slot.saturating_sub(base) as usize;
+    pub(crate) fn entries_from(&self, slot: Slot) -> impl Iterator<Item = (Slot, Entry<Ballot>)> {
+        let first_slot = self.first_slot();
+        let skip = slot.saturating_sub(first_slot) as usize;
         let numbered = self.entries.iter().enumerate().skip(skip);
-        numbered.filter_map(move |(i, entry)| entry.map(|entry| (base + i as Slot, entry)))
+        numbered.filter_map(move |(i, entry)| entry.map(|entry| (first_slot + i as Slot, entry)))
     }
 
     /// Returns the log for display. Gaps appear as no-ops with term 0.
     pub(crate) fn to_view(
         &self,
-        term_of: impl Fn(B) -> u32,
+        term_of: impl Fn(Ballot) -> u32,
         term_label: fn(u32) -> LocalizedMsg,
     ) -> LogView {
         let entries = self.entries.iter().map(|entry| match entry {

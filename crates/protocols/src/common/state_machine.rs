@@ -131,24 +131,31 @@ mod tests {
 
     #[test]
     fn append_fails_on_overflow_and_after_zero() {
-        let mut store = KvStateMachine::default();
+        let mut state_machine = KvStateMachine::default();
         let append = |digit| Command::Append { key: X, digit };
         let done = Some(Response::Done { value: None });
         for number in 1..=9 {
-            assert_eq!(store.apply(log_command(0, number, append(number))), done);
+            assert_eq!(
+                state_machine.apply(log_command(0, number, append(number))),
+                done
+            );
         }
-        assert_eq!(store.value(X), Some(123_456_789));
+        assert_eq!(state_machine.value(X), Some(123_456_789));
         assert_eq!(
-            store.apply(log_command(0, 10, append(1))),
+            state_machine.apply(log_command(0, 10, append(1))),
             Some(Response::Failed)
         );
         let zero = Command::Write { key: X, value: 0 };
-        store.apply(log_command(0, 11, zero));
+        state_machine.apply(log_command(0, 11, zero));
         assert_eq!(
-            store.apply(log_command(0, 12, append(1))),
+            state_machine.apply(log_command(0, 12, append(1))),
             Some(Response::Failed)
         );
-        assert_eq!(store.value(X), Some(0), "a failed append has no effect");
+        assert_eq!(
+            state_machine.value(X),
+            Some(0),
+            "a failed append has no effect"
+        );
     }
 
     const X: Key = Key(0);
@@ -163,7 +170,7 @@ mod tests {
 
     #[test]
     fn read_write_and_swap_semantics() {
-        let mut store = KvStateMachine::default();
+        let mut state_machine = KvStateMachine::default();
         let done = |value| Some(Response::Done { value });
         let swapped = |succeeded| Some(Response::Swapped { succeeded });
         let swap = |from, to| Command::CompareAndSwap { key: X, from, to };
@@ -177,15 +184,19 @@ mod tests {
             (Command::Read { key: X }, done(Some(8)), Some(8)),
         ];
         for (number, (command, response, value)) in (1..).zip(table) {
-            let actual = store.apply(log_command(0, number, command));
-            assert_eq!((actual, store.value(X)), (response, value), "{command:?}");
+            let actual = state_machine.apply(log_command(0, number, command));
+            assert_eq!(
+                (actual, state_machine.value(X)),
+                (response, value),
+                "{command:?}"
+            );
         }
-        assert_eq!(store.apply(LogCommand::NOOP), None);
+        assert_eq!(state_machine.apply(LogCommand::NOOP), None);
     }
 
     #[test]
     fn duplicate_request_is_applied_once() {
-        let mut store = KvStateMachine::default();
+        let mut state_machine = KvStateMachine::default();
         let first = log_command(
             3,
             1,
@@ -195,26 +206,26 @@ mod tests {
                 to: 5,
             },
         );
-        let worked = Some(Response::Swapped { succeeded: true });
-        assert_eq!(store.apply(first), worked);
-        let before = store.clone();
+        let swapped = Some(Response::Swapped { succeeded: true });
+        assert_eq!(state_machine.apply(first), swapped);
+        let before = state_machine.clone();
         assert_eq!(
-            store.apply(first),
-            worked,
+            state_machine.apply(first),
+            swapped,
             "a duplicate gets the cached response"
         );
-        assert_eq!(store, before);
+        assert_eq!(state_machine, before);
         let id = first.request.expect("the entry has a request id");
-        assert_eq!(store.cached_response(id), worked);
+        assert_eq!(state_machine.cached_response(id), swapped);
 
         // Request numbers are per client, so this is not a duplicate.
-        store.apply(log_command(1, 1, Command::Write { key: X, value: 6 }));
-        assert_eq!(store.value(X), Some(6));
+        state_machine.apply(log_command(1, 1, Command::Write { key: X, value: 6 }));
+        assert_eq!(state_machine.value(X), Some(6));
 
         // The old request is decided again after a later one from the same client.
-        store.apply(log_command(3, 4, Command::Read { key: X }));
-        assert_eq!(store.apply(first), None);
-        assert!(store.is_superseded(id) && store.cached_response(id).is_none());
-        assert_eq!(store.value(X), Some(6));
+        state_machine.apply(log_command(3, 4, Command::Read { key: X }));
+        assert_eq!(state_machine.apply(first), None);
+        assert!(state_machine.is_superseded(id) && state_machine.cached_response(id).is_none());
+        assert_eq!(state_machine.value(X), Some(6));
     }
 }

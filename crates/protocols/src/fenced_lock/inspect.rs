@@ -17,7 +17,7 @@ use crate::{PropertyId, param, phase, protocol_info, rule};
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let workers = reader.node_count(param!(lock, nodes), 1..=9, 3)?;
     let lease = reader.duration(param!(lock, lease_ms), 500..=60_000, 2_000)?;
-    let no_fencing = reader.rule_disabled(rule!(lock, no_fencing), &[PropertyId::Fenced], true);
+    let no_fencing = reader.rule_disabled(rule!(lock, no_fencing), &[PropertyId::Fenced]);
     let config = FencedLock {
         workers,
         lease,

@@ -26,12 +26,12 @@ impl StepContext<'_, KafkaIsr> {
             self.volatile.role == Role::Restarted,
             self.durable.disk_lost,
         );
-        let alive = Message::Heartbeat {
+        let heartbeat = Message::Heartbeat {
             version,
             restarted,
             disk_lost,
         };
-        self.out.send(self.config.controller(), alive);
+        self.out.send(self.config.controller(), heartbeat);
         self.out.set_timer(Timer::Heartbeat, HEARTBEAT_INTERVAL);
     }
 
@@ -149,7 +149,8 @@ impl StepContext<'_, KafkaIsr> {
         self.durable.disk_lost &= state.isr.contains(self.me);
         self.out.persist();
         if state.leader_epoch > previous.leader_epoch {
-            return self.assume_role(false);
+            let restarted = false;
+            return self.assume_role(restarted);
         }
         if let Role::Leader {
             followers,

@@ -26,20 +26,15 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let max_lag = reader.duration(param!(kafka_isr, max_lag_ms), 500..=60_000, 2_000)?;
     let sessions = reader.switch(SESSIONS, true)?;
     let disabled = DisabledRules {
-        unclean_election: reader.rule_disabled(
-            rule!(kafka_isr, unclean_election),
-            SAFETY_PROPERTIES,
-            true,
-        ),
+        unclean_election: reader
+            .rule_disabled(rule!(kafka_isr, unclean_election), SAFETY_PROPERTIES),
         truncate_to_high_watermark: reader.rule_disabled(
             rule!(kafka_isr, truncate_to_high_watermark),
             SAFETY_PROPERTIES,
-            true,
         ),
         rejoin_at_high_watermark: reader.rule_disabled(
             rule!(kafka_isr, rejoin_at_high_watermark),
             SAFETY_PROPERTIES,
-            true,
         ),
     };
     let config = KafkaIsr {

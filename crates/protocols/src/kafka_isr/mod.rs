@@ -4,7 +4,7 @@
 //! changes). Nodes may crash and lose their disks, but are not Byzantine.
 //!
 //! - *Replication*. Followers fetch from the leader. A fetch acknowledges that everything below its
-//!   offset is on the follower's disk. If the logs diverge, the leader replies with the offset to
+//!   offset is stored durably. If the logs diverge, the leader replies with the offset to
 //!   truncate to.
 //! - *Commit rule*. A record is committed once **every** member of the ISR has it, whatever the
 //!   size of the ISR. Majorities play no role. The high watermark is the end of the committed
@@ -13,7 +13,8 @@
 //!   that have caught up. Until a change is confirmed, it waits for the members of both the old and
 //!   the proposed ISR. A new leader's high watermark may be stale, so a rejoining replica must also
 //!   have everything from before the current epoch (KAFKA-7128).
-//! - *Leader election*. Every broker sends heartbeats to the controller. When the leader's stop,
+//! - *Leader election*. Every broker sends heartbeats to the controller. When the leader's heartbeats stop,
+//!  
 //!   the controller appoints a live ISR member in a new epoch. If there is none, the partition is
 //!   unavailable.
 //!
@@ -89,7 +90,7 @@ pub struct Volatile {
     /// All slots below this one are committed.
     pub high_watermark: Slot,
     /// The state machine, with all committed records applied.
-    pub store: KvStateMachine,
+    pub state_machine: KvStateMachine,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -251,7 +252,7 @@ impl Protocol for KafkaIsr {
         let mut volatile = Volatile {
             role: Role::Follower,
             high_watermark: durable.log.snapshot().end,
-            store: durable.log.snapshot().state_machine.clone(),
+            state_machine: durable.log.snapshot().state_machine.clone(),
         };
         let state = State {
             durable,
@@ -295,7 +296,7 @@ impl Protocol for KafkaIsr {
     }
 
     fn local_value(&self, _: &Durable, volatile: &Volatile, key: Key) -> Option<u32> {
-        volatile.store.value(key)
+        volatile.state_machine.value(key)
     }
 
     fn is_replica(&self, node: NodeId, _: Key) -> bool {
@@ -318,9 +319,9 @@ impl StepContext<'_, KafkaIsr> {
         match message {
             Message::Fetch {
                 leader_epoch,
-                fetch_offset: slot,
+                fetch_offset,
                 last_fetched_epoch,
-            } => self.on_fetch(from, leader_epoch, slot, last_fetched_epoch),
+            } => self.on_fetch(from, leader_epoch, fetch_offset, last_fetched_epoch),
             Message::FetchResponse {
                 leader_epoch,
                 base_offset,
@@ -362,13 +363,13 @@ impl StepContext<'_, KafkaIsr> {
                 .respond(id, leader.map_or(Response::Busy, Response::Redirect));
         }
         if let Command::Read { key } = command {
-            let value = self.volatile.store.value(key);
+            let value = self.volatile.state_machine.value(key);
             return self.out.respond(id, Response::Done { value });
         }
-        if let Some(response) = self.volatile.store.cached_response(id) {
+        if let Some(response) = self.volatile.state_machine.cached_response(id) {
             return self.out.respond(id, response);
         }
-        if self.volatile.store.is_superseded(id) || self.durable.log.slot_of(id).is_some() {
+        if self.volatile.state_machine.is_superseded(id) || self.durable.log.slot_of(id).is_some() {
             // The request is obsolete or already being replicated.
             return;
         }

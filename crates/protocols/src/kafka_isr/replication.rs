@@ -220,7 +220,7 @@ impl StepContext<'_, KafkaIsr> {
                 .expect("committed slots are in the log")
                 .log_command;
             self.out.emit(ProtocolEvent::Decided { slot, log_command });
-            let response = self.volatile.store.apply(log_command);
+            let response = self.volatile.state_machine.apply(log_command);
             self.volatile.high_watermark += 1;
             if let (true, Some(id), Some(response)) = (is_leader, log_command.request, response) {
                 // The ISR may have shrunk below the minimum since the write was accepted.
@@ -287,7 +287,7 @@ impl StepContext<'_, KafkaIsr> {
             // Committed records were truncated, which requires a disabled safety rule. Rebuild the
             // state machine.
             self.volatile.high_watermark = log.snapshot().end;
-            self.volatile.store = log.snapshot().state_machine.clone();
+            self.volatile.state_machine = log.snapshot().state_machine.clone();
         }
     }
 
@@ -307,7 +307,7 @@ impl StepContext<'_, KafkaIsr> {
         });
         if snapshot.end > self.volatile.high_watermark {
             self.volatile.high_watermark = snapshot.end;
-            self.volatile.store = snapshot.state_machine.clone();
+            self.volatile.state_machine = snapshot.state_machine.clone();
         }
         self.fetch();
     }

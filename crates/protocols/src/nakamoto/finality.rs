@@ -74,11 +74,11 @@ impl FinalityState {
 
     /// Returns the validators that have lost stake to the leak.
     pub(crate) fn penalized(&self) -> NodeSet {
-        let losers = self
+        let penalized = self
             .inactive
             .iter()
             .filter(|(_, inactivity)| inactivity.stake < INITIAL_STAKE);
-        losers.map(|(node, _)| *node).collect()
+        penalized.map(|(node, _)| *node).collect()
     }
 }
 
@@ -165,6 +165,7 @@ impl Nakamoto {
             previous.justified
         };
         let confirmed_height = match self.finality {
+            // The child has height `tip.height + 1`, and a block counts as its own first confirmation.
             false => (tip.height + 2).saturating_sub(self.confirmations.into()),
             true if justified == previous.justified + EPOCH_LENGTH => previous.justified,
             true => previous.confirmed_height,

@@ -19,7 +19,7 @@ use crate::inspect::{
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
 use crate::view_model::blocktree::{BlockId, BlockView, ChainTip};
-use crate::view_model::tally::block_seats;
+use crate::view_model::tally::confirmation_sets;
 use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{PropertyId, Protocol as _, Slot, choices, param, phase, protocol_info, rule};
 
@@ -44,18 +44,15 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     if attack == Attack::None {
         reader.hide_last();
     }
-    let skip_validation = reader.rule_disabled(
-        rule!(blockchain, skip_validation),
-        &[PropertyId::SpentOnce],
-        true,
-    );
+    let skip_validation =
+        reader.rule_disabled(rule!(blockchain, skip_validation), &[PropertyId::SpentOnce]);
     let affected = &[
         PropertyId::Agreement,
         PropertyId::Survival,
         PropertyId::Final,
     ];
     // With the inactivity leak, these properties are not guaranteed in the first place.
-    let half_stake_quorum = reader.rule_disabled(
+    let half_stake_quorum = reader.conditional_rule_disabled(
         rule!(blockchain, half_stake_quorum),
         affected,
         finality && !leak,
@@ -319,7 +316,7 @@ impl Nakamoto {
             (
                 label,
                 self.confirmations,
-                block_seats(confirmations, self.confirmations),
+                confirmation_sets(confirmations, self.confirmations),
             )
         };
         VoteCount {

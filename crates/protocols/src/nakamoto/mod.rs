@@ -102,6 +102,9 @@ pub enum Timer {
     Mine,
 }
 
+/// A generous bound on the number of blocks that the inactivity leak takes to restore finality.
+const MAX_LEAK_BLOCKS: u64 = 60;
+
 /// The mempool's capacity.
 const MAX_MEMPOOL: usize = 64;
 
@@ -143,7 +146,9 @@ impl Protocol for Nakamoto {
         Capabilities {
             max_byzantine: u8::from(self.finality) * ((self.nodes - 1) / 3),
             // Long enough for the inactivity leak to finish with a single miner left.
-            max_response_time: Micros(self.block_interval.0 * 60 * u64::from(self.nodes)),
+            max_response_time: Micros(
+                self.block_interval.0 * MAX_LEAK_BLOCKS * u64::from(self.nodes),
+            ),
             confirmation_depth: (!self.finality).then_some(self.confirmations),
             ..Capabilities::default()
         }

@@ -29,15 +29,10 @@ const SAFETY_PROPERTIES: &[PropertyId] = &[
 
 /// Constructs single-decree Paxos or Multi-Paxos from the parameters of a scenario.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
-    let forget_promise =
-        reader.rule_disabled(rule!(paxos, forget_promise), SAFETY_PROPERTIES, true);
-    let allow_disjoint =
-        reader.rule_disabled(rule!(paxos, disjoint_quorums), SAFETY_PROPERTIES, true);
-    let ignore_accepted = reader.rule_disabled(
-        rule!(paxos, ignore_accepted_values),
-        SAFETY_PROPERTIES,
-        true,
-    );
+    let forget_promise = reader.rule_disabled(rule!(paxos, forget_promise), SAFETY_PROPERTIES);
+    let allow_disjoint = reader.rule_disabled(rule!(paxos, disjoint_quorums), SAFETY_PROPERTIES);
+    let ignore_accepted =
+        reader.rule_disabled(rule!(paxos, ignore_accepted_values), SAFETY_PROPERTIES);
     let modes = choices!(paxos, mode: single = false, multi = true);
     let is_multi = reader.choice(param!(paxos, mode), modes)?;
     let nodes = reader.node_count(param!(paxos, nodes), 1..=MAX_NODES, 5)?;
@@ -95,10 +90,26 @@ pub(super) const PREPARE: usize = 1;
 pub(super) const ACCEPT: usize = 2;
 pub(super) const CHOSEN: usize = 3;
 
-/// The subject of a vote: the index of its phase, its ballot and its slot. Single-decree Paxos uses
-/// the key as the slot. Multi-Paxos uses slot 0 for phase 1, which covers the whole log.
+/// The subject of a vote.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct PaxosVote(pub usize, pub Ballot, pub Slot);
+pub struct PaxosVote {
+    /// Index into the phase chart.
+    pub phase: usize,
+    pub ballot: Ballot,
+    /// Single-decree Paxos uses the key as the slot. Multi-Paxos uses slot 0 for phase 1, which
+    /// covers the whole log.
+    pub slot: Slot,
+}
+
+impl PaxosVote {
+    pub(super) fn new(phase: usize, ballot: Ballot, slot: Slot) -> PaxosVote {
+        PaxosVote {
+            phase,
+            ballot,
+            slot,
+        }
+    }
+}
 
 impl Ballot {
     /// Formats the ballot as round and node, such as `3.2`.
@@ -125,7 +136,7 @@ impl Config {
     }
 
     fn quorum(&self, subject: &PaxosVote) -> Quorum {
-        match subject.0 {
+        match subject.phase {
             ACCEPT => self.quorums.phase2(),
             _ => self.quorums.phase1(),
         }
@@ -148,7 +159,7 @@ impl Config {
         request: Option<RequestId>,
         (yes, no): (NodeSet, NodeSet),
     ) -> VoteCount<PaxosVote> {
-        let PaxosVote(phase, ballot, _) = subject;
+        let PaxosVote { phase, ballot, .. } = subject;
         let title = match log_command {
             Some(log_command) => {
                 let title = log_command.command;
@@ -169,7 +180,8 @@ impl Config {
             subject,
             title,
             phase,
-            term: u64::from(ballot.round) << 8 | u64::from(ballot.node.0),
+            // Orders counts like ballots: by round, then by node.
+            term: u64::from(ballot.round) << u8::BITS | u64::from(ballot.node.0),
             request,
             yes,
             no,

@@ -84,8 +84,11 @@ pub struct Config {
     pub timeout: Micros,
 }
 
-/// The maximum election timeout, as a percentage of the base timeout.
+/// The minimum election timeout. This and the following constants are percentages of the base
+/// timeout.
+const MIN_ELECTION_PERCENT: u64 = 250;
 const MAX_ELECTION_PERCENT: u64 = 800;
+const HEARTBEAT_PERCENT: u64 = 60;
 
 impl Config {
     pub fn nodes(&self) -> u8 {

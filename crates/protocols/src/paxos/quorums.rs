@@ -90,7 +90,7 @@ impl Quorums {
 
 /// Returns the number of columns in a grid of `n` nodes, ⌈√n⌉.
 pub fn grid_width(n: u8) -> u8 {
-    (1..=n).find(|c| c * c >= n).unwrap_or(1)
+    (1..=n).find(|columns| columns * columns >= n).unwrap_or(1)
 }
 
 /// Returns the rows of the grid. An incomplete last row is included only if `include_partial` is set.
@@ -140,9 +140,9 @@ mod tests {
             let groups = subsets(n);
             for quorums in systems(n) {
                 let (first, second) = (quorums.phase1(), quorums.phase2());
-                let mut phase1_quorums = groups.iter().filter(|g| first.is_met(**g));
+                let mut phase1_quorums = groups.iter().filter(|group| first.is_met(**group));
                 let has_disjoint_pair = phase1_quorums.any(|q1| {
-                    let mut phase2_quorums = groups.iter().filter(|g| second.is_met(**g));
+                    let mut phase2_quorums = groups.iter().filter(|group| second.is_met(**group));
                     phase2_quorums.any(|q2| q1.intersection(*q2).is_empty())
                 });
                 assert_eq!(

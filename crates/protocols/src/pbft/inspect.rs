@@ -5,7 +5,8 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::LogCommand;
 use quorate_core::{key, msg};
 
-use super::{DisabledRules, Durable, Message, Pbft, Timer, Volatile, voters_for};
+use super::normal_case::voters_for;
+use super::{DisabledRules, Durable, Message, Pbft, Timer, Volatile};
 use crate::any::AnyProtocol;
 use crate::common::intersection::QuorumIntersection;
 use crate::inspect::{
@@ -25,7 +26,6 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         too_few_nodes: reader.rule_disabled(
             rule!(pbft, too_few_nodes),
             &[PropertyId::Agreement, PropertyId::Linearizable],
-            true,
         ),
         skip_commit: reader.rule_disabled(
             rule!(pbft, skip_commit),
@@ -34,18 +34,13 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
                 PropertyId::Survival,
                 PropertyId::Linearizable,
             ],
-            true,
         ),
         skip_certificates: reader.rule_disabled(
             rule!(pbft, no_view_change_proof),
             &[PropertyId::Agreement, PropertyId::Linearizable],
-            true,
         ),
-        trust_first_reply: reader.rule_disabled(
-            rule!(pbft, first_reply),
-            &[PropertyId::Linearizable],
-            true,
-        ),
+        trust_first_reply: reader
+            .rule_disabled(rule!(pbft, first_reply), &[PropertyId::Linearizable]),
     };
     let replies_early = false;
     let pbft = Pbft {
@@ -66,6 +61,7 @@ const PHASES: [Phase; 6] = [
     Phase::ANSWER,
 ];
 const VIEW: usize = 0;
+const REQUEST: usize = 1;
 const PROPOSE: usize = 2;
 const PREPARE: usize = 3;
 const COMMIT: usize = 4;
@@ -138,7 +134,7 @@ impl Inspect for Pbft {
             Message::Request { command, .. } => (
                 msg!("message.request", command = *command),
                 SemanticColor::Client,
-                Some(1),
+                Some(REQUEST),
             ),
             Message::PrePrepare { log_command, .. } => {
                 let text = msg!("pbft.message.pre_prepare", command = log_command.command);
@@ -260,7 +256,7 @@ impl Pbft {
             };
             let conflicting = votes
                 .iter()
-                .filter(|(_, vote)| vote.0 == view && vote.1 != log_command);
+                .filter(|(_, (vote_view, value))| *vote_view == view && *value != log_command);
             let no = conflicting.map(|(node, _)| *node).collect();
             (
                 phase,

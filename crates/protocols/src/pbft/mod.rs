@@ -21,14 +21,15 @@
 //! certificates, but checkpoints are accepted without one.
 
 mod inspect;
+mod normal_case;
 mod view_change;
 
 use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
+use quorate_core::op::{Command, Key, LogCommand, RequestId};
 
-use crate::common::slots::{Entry, SlotLog, Snapshot};
+use crate::common::slots::{SlotLog, Snapshot};
 use crate::{
     Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext,
     TimerDuration,
@@ -105,7 +106,7 @@ pub struct Durable {
 /// State that is lost on restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Volatile {
-    /// Each client's latest request that has not been executed, as `(sequence number, command)`.
+    /// Each client's latest request that has not been executed, as `(request number, command)`.
     pub pending: BTreeMap<ClientId, (u32, Command)>,
     /// The latest view-change message from each replica, for views that have not started.
     pub view_changes: BTreeMap<NodeId, ViewChange>,
@@ -164,7 +165,7 @@ pub enum Timer {
     Status,
 }
 
-/// The base view change timeout. It doubles with each unsuccessful view change, up to three times.
+/// The base view change timeout. It doubles with each unsuccessful view change, up to a limit.
 const VIEW_CHANGE_TIMEOUT: Micros = Micros::from_millis(600);
 const STATUS_INTERVAL: TimerDuration = TimerDuration::Exactly(Micros::from_millis(400));
 /// The distance from the last applied slot to the paper's high water mark.
@@ -223,7 +224,7 @@ impl Protocol for Pbft {
         &self,
         me: NodeId,
         durable: &mut Durable,
-        restarted: bool,
+        is_restart: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
         let mut volatile = Volatile::default();
@@ -233,7 +234,7 @@ impl Protocol for Pbft {
             clock: Micros::ZERO,
         };
         let mut cx = StepContext::new(self, me, state, out);
-        if restarted {
+        if is_restart {
             cx.recover();
         } else if cx.is_active_primary() {
             cx.out.emit(ProtocolEvent::BecameLeader { term: 1 });
@@ -279,307 +280,4 @@ impl Protocol for Pbft {
     fn can_serve(&self, group: NodeSet) -> bool {
         group.len() >= self.quorum()
     }
-}
-
-impl StepContext<'_, Pbft> {
-    fn on_message(&mut self, from: NodeId, message: Message) {
-        match message {
-            Message::Request { id, command } => self.on_forwarded_request(id, command),
-            Message::PrePrepare {
-                view,
-                slot,
-                log_command,
-            } => {
-                let in_window = slot < self.durable.log.applied_end() + WATERMARK_WINDOW;
-                if in_window && view == self.durable.view && from == self.config.primary(view) {
-                    self.accept_pre_prepare(slot, log_command);
-                }
-            }
-            Message::Prepare {
-                view,
-                slot,
-                log_command,
-            } => {
-                if let Some(tally) = self.slot_votes(slot) {
-                    record_vote(&mut tally.prepares, from, (view, log_command));
-                    self.check_prepared(slot);
-                }
-            }
-            Message::Commit {
-                view,
-                slot,
-                log_command,
-            } => {
-                if let Some(tally) = self.slot_votes(slot) {
-                    record_vote(&mut tally.commits, from, (view, log_command));
-                    self.check_committed(slot, (view, log_command));
-                }
-            }
-            Message::ViewChange(view_change) => self.on_view_change(from, view_change),
-            Message::NewView {
-                view,
-                view_change_quorum,
-            } => self.on_new_view(view, view_change_quorum),
-            Message::Status {
-                view,
-                in_view_change,
-                applied,
-            } => {
-                self.on_status(from, (view, in_view_change), applied);
-            }
-            Message::StateTransfer {
-                snapshot,
-                certificates,
-            } => self.on_state_transfer(snapshot.as_deref(), &certificates),
-        }
-    }
-
-    /// Handles a request from a client. A backup forwards it to all replicas, so that all of them
-    /// start their view change timers.
-    fn on_request(&mut self, id: RequestId, command: Command) {
-        if self.config.replies_early {
-            let value = match command {
-                Command::Read { key } => self.durable.log.state_machine().value(key),
-                _ => None,
-            };
-            self.out.respond(id, Response::Done { value });
-        }
-        if !self.is_active_primary() {
-            let request = Message::Request { id, command };
-            self.out.broadcast(self.me, self.config.size(), &request);
-        }
-        self.on_forwarded_request(id, command);
-    }
-
-    fn on_forwarded_request(&mut self, id: RequestId, command: Command) {
-        let store = self.durable.log.state_machine();
-        if let Some(response) = store.cached_response(id) {
-            return self.out.respond(id, response);
-        }
-        if !store.is_superseded(id) {
-            self.add_pending(id, command);
-            self.propose();
-        }
-    }
-
-    /// Records a request as pending and starts the timers.
-    fn add_pending(&mut self, id: RequestId, command: Command) {
-        let latest = self
-            .volatile
-            .pending
-            .entry(id.client)
-            .or_insert((0, command));
-        if latest.0 < id.number {
-            *latest = (id.number, command);
-        }
-        self.start_view_timer();
-        self.schedule_status();
-    }
-
-    fn is_active_primary(&self) -> bool {
-        !self.durable.in_view_change && self.config.primary(self.durable.view) == self.me
-    }
-
-    /// On the primary, assigns the next slot to each pending request that has none in this view.
-    pub(crate) fn propose(&mut self) {
-        if !self.is_active_primary() {
-            return;
-        }
-        for (client, (number, command)) in self.volatile.pending.clone() {
-            let (view, log) = (self.durable.view, &self.durable.log);
-            let id = RequestId { client, number };
-            if log.state_machine().cached_response(id).is_some()
-                || log.state_machine().is_superseded(id)
-            {
-                continue;
-            }
-            let request = Some(id);
-            let entries = log.entries_from(log.applied_end());
-            let entries = entries.filter(|(_, entry)| entry.ballot == view || entry.decided);
-            let (mut slot, mut already_proposed) = (log.applied_end(), false);
-            for (last, entry) in entries {
-                slot = last + 1;
-                already_proposed |= entry.log_command.request == request;
-            }
-            if already_proposed || slot >= log.applied_end() + WATERMARK_WINDOW {
-                continue;
-            }
-            let log_command = LogCommand { request, command };
-            let message = Message::PrePrepare {
-                view,
-                slot,
-                log_command,
-            };
-            self.out.broadcast(self.me, self.config.size(), &message);
-            self.accept_pre_prepare(slot, log_command);
-        }
-    }
-
-    /// Accepts a pre-prepare from the current primary, unless one was already accepted for this
-    /// slot and view.
-    pub(crate) fn accept_pre_prepare(&mut self, slot: Slot, log_command: LogCommand) {
-        let (view, log) = (self.durable.view, &mut self.durable.log);
-        let already_accepted = log.get(slot).is_some_and(|entry| entry.ballot == view);
-        if self.durable.in_view_change || already_accepted || !log.is_open(slot) {
-            return;
-        }
-        log.insert(
-            slot,
-            Entry {
-                ballot: view,
-                log_command,
-                decided: false,
-            },
-        );
-        self.out.persist();
-        self.out.emit(ProtocolEvent::Stored { slot, log_command });
-        let (me, primary) = (self.me, self.config.primary(view));
-        let tally = self.durable.slot_votes.entry(slot).or_default();
-        // The pre-prepare counts as the primary's prepare.
-        record_vote(&mut tally.prepares, primary, (view, log_command));
-        record_vote(&mut tally.prepares, me, (view, log_command));
-        if me != primary {
-            let message = Message::Prepare {
-                view,
-                slot,
-                log_command,
-            };
-            self.out.broadcast(me, self.config.size(), &message);
-        }
-        match log_command.request {
-            Some(id) => self.add_pending(id, log_command.command),
-            None => self.schedule_status(),
-        }
-        self.check_prepared(slot);
-    }
-
-    /// Returns the votes for an undecided slot, or `None` if the slot is decided or too far ahead.
-    fn slot_votes(&mut self, slot: Slot) -> Option<&mut SlotVotes> {
-        let log = &self.durable.log;
-        let in_window = slot < log.applied_end() + 2 * WATERMARK_WINDOW;
-        (in_window && log.is_open(slot)).then(|| self.durable.slot_votes.entry(slot).or_default())
-    }
-
-    fn check_prepared(&mut self, slot: Slot) {
-        let Some(&entry) = self.durable.log.get(slot).filter(|entry| !entry.decided) else {
-            return;
-        };
-        let (view, log_command) = (entry.ballot, entry.log_command);
-        let tally = self.durable.slot_votes.entry(slot).or_default();
-        let signers = voters_for(&tally.prepares, (view, log_command));
-        let already_prepared = tally
-            .certificate
-            .is_some_and(|certificate| certificate.view == view);
-        let is_current_view = view == self.durable.view && !self.durable.in_view_change;
-        if !is_current_view || already_prepared || signers.len() < self.config.quorum() {
-            return;
-        }
-        let certificate = Certificate {
-            view,
-            log_command,
-            signers,
-        };
-        tally.certificate = Some(certificate);
-        record_vote(&mut tally.commits, self.me, (view, log_command));
-        let message = Message::Commit {
-            view,
-            slot,
-            log_command,
-        };
-        self.out.broadcast(self.me, self.config.size(), &message);
-        if self.config.disabled.skip_commit {
-            return self.decide(slot, certificate);
-        }
-        self.check_committed(slot, (view, log_command));
-    }
-
-    fn check_committed(&mut self, slot: Slot, (view, log_command): (u32, LogCommand)) {
-        let tally = self.durable.slot_votes.entry(slot).or_default();
-        let signers = voters_for(&tally.commits, (view, log_command));
-        let certificate = Certificate {
-            view,
-            log_command,
-            signers,
-        };
-        if self.config.is_valid_certificate(&certificate) {
-            self.decide(slot, certificate);
-        }
-    }
-
-    /// Commits a slot with the given certificate.
-    pub(crate) fn decide(&mut self, slot: Slot, certificate: Certificate) {
-        if !self.durable.log.is_open(slot) {
-            return;
-        }
-        let log_command = certificate.log_command;
-        self.durable.log.insert(
-            slot,
-            Entry {
-                ballot: certificate.view,
-                log_command,
-                decided: true,
-            },
-        );
-        let tally = SlotVotes {
-            certificate: Some(certificate),
-            ..SlotVotes::default()
-        };
-        self.durable.slot_votes.insert(slot, tally);
-        self.out.persist();
-        self.out.emit(ProtocolEvent::Stored { slot, log_command });
-        self.out.emit(ProtocolEvent::Decided { slot, log_command });
-        self.execute_committed();
-    }
-
-    /// Executes committed slots in order. Every replica replies to the clients.
-    pub(crate) fn execute_committed(&mut self) {
-        let (pending, out) = (&mut self.volatile.pending, &mut self.out);
-        let before = self.durable.log.applied_end();
-        self.durable.log.apply_decided(
-            self.config.retained_slots.into(),
-            |log_command, response| {
-                let Some(id) = log_command.request else {
-                    return;
-                };
-                if pending
-                    .get(&id.client)
-                    .is_some_and(|request| request.0 <= id.number)
-                {
-                    pending.remove(&id.client);
-                }
-                if let Some(response) = response {
-                    out.respond(id, response);
-                }
-            },
-        );
-        if self.durable.log.applied_end() == before {
-            return;
-        }
-        let base = self.durable.log.first_slot();
-        self.durable.slot_votes = self.durable.slot_votes.split_off(&base);
-        if !self.durable.in_view_change {
-            self.volatile.view_change_attempts = 0;
-            self.volatile.view_timer_running = false;
-            self.out.cancel_timer(Timer::ViewChange);
-            if !self.volatile.pending.is_empty() {
-                self.start_view_timer();
-            }
-        }
-        self.propose();
-    }
-}
-
-/// Records a vote. A vote in a later view replaces an earlier one; within a view, the first vote
-/// counts.
-fn record_vote(votes: &mut Votes, from: NodeId, vote: (u32, LogCommand)) {
-    let recorded = votes.entry(from).or_insert(vote);
-    if recorded.0 < vote.0 {
-        *recorded = vote;
-    }
-}
-
-/// Returns the replicas that cast exactly this vote.
-pub(crate) fn voters_for(votes: &Votes, vote: (u32, LogCommand)) -> NodeSet {
-    let matching = votes.iter().filter(|(_, recorded)| **recorded == vote);
-    matching.map(|(node, _)| *node).collect()
 }

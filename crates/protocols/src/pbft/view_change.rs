@@ -10,6 +10,11 @@ use super::{
 use crate::common::slots::Snapshot;
 use crate::{Protocol as _, ProtocolEvent, Slot, TimerDuration};
 
+/// The maximum number of times that the view change timeout doubles.
+const MAX_BACKOFF_EXPONENT: u32 = 3;
+/// The maximum number of slots that a new view proposes again.
+const MAX_REPROPOSALS: Slot = 4 * WATERMARK_WINDOW;
+
 impl StepContext<'_, Pbft> {
     /// Starts the view change timer, unless it is running or a view change is in progress.
     pub(super) fn start_view_timer(&mut self) {
@@ -20,7 +25,9 @@ impl StepContext<'_, Pbft> {
     }
 
     fn set_view_timer(&mut self) {
-        let timeout = Micros(VIEW_CHANGE_TIMEOUT.0 << self.volatile.view_change_attempts.min(3));
+        let timeout = Micros(
+            VIEW_CHANGE_TIMEOUT.0 << self.volatile.view_change_attempts.min(MAX_BACKOFF_EXPONENT),
+        );
         self.out
             .set_timer(Timer::ViewChange, TimerDuration::Exactly(timeout));
     }
@@ -156,11 +163,11 @@ impl StepContext<'_, Pbft> {
 
     /// Returns whether this replica must catch up to another's checkpoint before entering the view.
     fn is_behind(&self, view_changes: &[(NodeId, ViewChange)]) -> bool {
-        let base = view_changes
+        let latest_checkpoint = view_changes
             .iter()
             .map(|(_, view_change)| view_change.checkpoint)
             .max();
-        base > Some(self.durable.log.applied_end())
+        latest_checkpoint > Some(self.durable.log.applied_end())
     }
 
     /// Enters a view. The view-change messages authenticate the NewView, so any replica may relay
@@ -173,7 +180,9 @@ impl StepContext<'_, Pbft> {
             view_change.view == view && self.is_valid_view_change(view_change)
         };
         let has_valid_quorum = signers.len() >= self.config.quorum()
-            && view_changes.iter().all(|received| is_valid(&received.1));
+            && view_changes
+                .iter()
+                .all(|(_, view_change)| is_valid(view_change));
         if is_stale || !has_valid_quorum || self.is_behind(&view_changes) {
             return;
         }
@@ -321,11 +330,11 @@ impl StepContext<'_, Pbft> {
             self.durable.slot_votes = self.durable.slot_votes.split_off(&below);
             self.out.persist();
             self.out.emit(ProtocolEvent::Compacted { below });
-            let store = self.durable.log.state_machine();
+            let state_machine = self.durable.log.state_machine();
             self.volatile.pending.retain(|client, (number, _)| {
                 let (client, number) = (*client, *number);
                 let id = RequestId { client, number };
-                store.cached_response(id).is_none() && !store.is_superseded(id)
+                state_machine.cached_response(id).is_none() && !state_machine.is_superseded(id)
             });
         }
         for (slot, certificate) in certificates {
@@ -358,7 +367,7 @@ fn compute_reproposals(view_changes: &[(NodeId, ViewChange)]) -> Vec<(Slot, LogC
         .map(|(slot, _)| slot + 1)
         .max()
         .unwrap_or_default();
-    let slots = start..end.min(start + 4 * WATERMARK_WINDOW);
+    let slots = start..end.min(start + MAX_REPROPOSALS);
     let reproposal = |slot: Slot| {
         let for_slot = certificates().filter(|(certified_slot, _)| *certified_slot == slot);
         let latest = for_slot.max_by_key(|(_, certificate)| certificate.view);

@@ -4,8 +4,8 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
 
 use super::{
-    ELECTION_TIMEOUT, HEARTBEAT_INTERVAL, LogPosition, MessageBody, PEER_TIMEOUT, PrimaryBackup,
-    ReplicaProgress, Role, StepContext, Timer,
+    ELECTION_TIMEOUT, FetchReplies, HEARTBEAT_INTERVAL, LogPosition, MessageBody, PEER_TIMEOUT,
+    PrimaryBackup, ReplicaProgress, Role, StepContext, Timer,
 };
 use crate::{Protocol, ProtocolEvent, TimerDuration};
 
@@ -15,11 +15,11 @@ impl StepContext<'_, PrimaryBackup> {
     pub(super) fn reset_election_timer(&mut self) {
         self.volatile.primary_suspected = false;
         let (min_timeout, max_timeout) = ELECTION_TIMEOUT;
-        let wait = match self.volatile.role {
+        let timeout = match self.volatile.role {
             Role::Sentinel => TimerDuration::Exactly(min_timeout),
             _ => TimerDuration::Uniform(min_timeout, max_timeout),
         };
-        self.out.set_timer(Timer::Election, wait);
+        self.out.set_timer(Timer::Election, timeout);
     }
 
     pub(super) fn on_election_timeout(&mut self) {
@@ -28,7 +28,8 @@ impl StepContext<'_, PrimaryBackup> {
         self.volatile.primary_suspected = true;
         let is_eligible = self.config.is_data_node(self.me) && !self.durable.disk_lost;
         if is_eligible && !self.config.voters().is_empty() {
-            self.campaign(true);
+            let pre_vote = true;
+            self.campaign(pre_vote);
         }
     }
 
@@ -113,10 +114,15 @@ impl StepContext<'_, PrimaryBackup> {
                 votes,
             } if *in_pre_vote == pre_vote => {
                 votes.insert(from);
-                match self.config.is_election_quorum(*votes) {
-                    true if pre_vote => self.campaign(false),
-                    true => self.become_primary(),
-                    false => {}
+                if !self.config.is_election_quorum(*votes) {
+                    return;
+                }
+                if pre_vote {
+                    // The pre-vote succeeded, so hold the real election.
+                    let pre_vote = false;
+                    self.campaign(pre_vote);
+                } else {
+                    self.become_primary();
                 }
             }
             _ => {}
@@ -181,7 +187,7 @@ impl StepContext<'_, PrimaryBackup> {
         let replicas = (0u8..).map(NodeId).zip(replicas);
         let waiting = replicas.filter(|(_, replica)| replica.fetch_pending);
         let waiting: NodeSet = waiting.map(|(node, _)| node).collect();
-        self.complete_fetches(true);
+        self.complete_fetches(FetchReplies::All);
         let others = NodeSet::all(self.config.size()).without(self.me);
         for node in others.difference(waiting).iter() {
             self.send(node, MessageBody::Heartbeat);

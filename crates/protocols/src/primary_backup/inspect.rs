@@ -70,12 +70,12 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         &[PropertyId::OneLeader]
     };
     config.disabled = DisabledRules {
-        vote_twice: reader.rule_disabled(
+        vote_twice: reader.conditional_rule_disabled(
             rule!(primary_backup, vote_twice),
             affected,
             has_elections,
         ),
-        skip_log_check: reader.rule_disabled(
+        skip_log_check: reader.conditional_rule_disabled(
             rule!(primary_backup, vote_for_anyone),
             &[PropertyId::Agreement, PropertyId::Survival],
             voters == Electorate::DataNodes && preserves_writes,
@@ -222,7 +222,7 @@ impl Inspect for PrimaryBackup {
         (volatile.role != Role::Sentinel).then(|| {
             durable
                 .log
-                .to_view(volatile.commit, |term| msg!("log.term", term = term))
+                .to_view(volatile.commit_index, |term| msg!("log.term", term = term))
         })
     }
 
@@ -235,12 +235,15 @@ impl Inspect for PrimaryBackup {
                 None,
             ),
             MessageBody::HeartbeatAck => (msg!("message.heartbeat"), SemanticColor::Neutral, None),
-            MessageBody::Fetch((_, end), _) => (
+            MessageBody::Fetch {
+                last_position: (_, end),
+                ..
+            } => (
                 msg!("primary_backup.message.have", end = *end),
                 SemanticColor::Success,
                 replication_phase,
             ),
-            MessageBody::Entries(_, entries, _) => match append_label(entries, entry_label) {
+            MessageBody::Entries { entries, .. } => match append_label(entries, entry_label) {
                 Some(text) => (text, SemanticColor::Accent, replication_phase),
                 None => (
                     msg!("kafka_isr.message.nothing"),
@@ -287,17 +290,18 @@ impl Inspect for PrimaryBackup {
     fn vote_in(&self, message: &Message, subject: &VoteSubject) -> Option<bool> {
         match (&message.body, *subject) {
             (
-                MessageBody::Vote {
-                    granted: votes,
-                    pre_vote,
-                },
+                MessageBody::Vote { granted, pre_vote },
                 VoteSubject::Votes {
                     pre_vote: counted_pre_vote,
                 },
-            ) => (*pre_vote == counted_pre_vote).then_some(*votes),
-            (MessageBody::Fetch((_, end), _), VoteSubject::Acks(slot)) => {
-                (*end > slot).then_some(true)
-            }
+            ) => (*pre_vote == counted_pre_vote).then_some(*granted),
+            (
+                MessageBody::Fetch {
+                    last_position: (_, end),
+                    ..
+                },
+                VoteSubject::Acks(slot),
+            ) => (*end > slot).then_some(true),
             _ => None,
         }
     }
@@ -321,7 +325,7 @@ impl PrimaryBackup {
         volatile: &Volatile,
         log_ends: impl Iterator<Item = Slot>,
     ) -> Option<VoteCount<VoteSubject>> {
-        let slot = volatile.commit;
+        let slot = volatile.commit_index;
         let log_command = durable.log.get(slot)?.log_command;
         Some(VoteCount {
             subject: VoteSubject::Acks(slot),

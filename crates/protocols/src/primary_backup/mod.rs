@@ -21,18 +21,18 @@
 //! acknowledged write depends on `required_acks`; see `preserves_acknowledged_writes`.
 
 mod failover;
+mod handlers;
 mod inspect;
 mod replication;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
+use quorate_core::op::Key;
 
 use crate::common::log;
 use crate::common::quorum::majority;
 use crate::common::state_machine::KvStateMachine;
 use crate::{
-    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext,
-    TimerDuration,
+    Capabilities, Input, Outbox, Protocol, Slot, SlotContent, State, StepContext, TimerDuration,
 };
 pub use inspect::build;
 
@@ -108,9 +108,9 @@ pub struct Volatile {
     /// The primary has been silent for longer than the election timeout.
     pub primary_suspected: bool,
     /// All slots below this one are committed.
-    pub commit: Slot,
+    pub commit_index: Slot,
     /// The state machine, with all committed entries applied.
-    pub store: KvStateMachine,
+    pub state_machine: KvStateMachine,
 }
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -143,6 +143,13 @@ pub struct ReplicaProgress {
     pub fetch_pending: bool,
 }
 
+/// Selects the pending fetches that the primary answers.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum FetchReplies {
+    All,
+    WithNewEntries,
+}
+
 /// The end of a log as `(last term, length)`. A greater value is more up to date.
 type LogPosition = (u32, Slot);
 /// A log whose snapshot carries a generation number, incremented whenever a restart loses the data.
@@ -165,10 +172,17 @@ pub enum MessageBody {
     Heartbeat,
     /// A sentinel's reply to a heartbeat.
     HeartbeatAck,
-    /// Requests more entries. Carries the end of the replica's log and its generation.
-    Fetch(LogPosition, u32),
-    /// The first slot, the entries starting there, and the primary's commit index.
-    Entries(Slot, Vec<Entry>, Slot),
+    /// Requests the entries after the end of the replica's log.
+    Fetch {
+        last_position: LogPosition,
+        generation: u32,
+    },
+    /// The reply to a fetch.
+    Entries {
+        first_slot: Slot,
+        entries: Vec<Entry>,
+        commit_index: Slot,
+    },
     /// The primary's entire log, for a replica whose log ends at the given position and has
     /// diverged.
     FullResync(LogPosition, Box<Log>),
@@ -299,8 +313,8 @@ impl Protocol for PrimaryBackup {
                 Role::Sentinel
             },
             primary_suspected: false,
-            commit: durable.log.snapshot().end,
-            store: durable.log.snapshot().state_machine.clone(),
+            commit_index: durable.log.snapshot().end,
+            state_machine: durable.log.snapshot().state_machine.clone(),
         };
         let state = State {
             durable,
@@ -342,7 +356,7 @@ impl Protocol for PrimaryBackup {
     }
 
     fn local_value(&self, _: &Durable, volatile: &Volatile, key: Key) -> Option<u32> {
-        volatile.store.value(key)
+        volatile.state_machine.value(key)
     }
 
     fn is_replica(&self, node: NodeId, _: Key) -> bool {
@@ -367,116 +381,5 @@ impl Protocol for PrimaryBackup {
             Electorate::DataNodes | Electorate::Sentinels => self.is_election_quorum(group),
         };
         can_elect && data_nodes.len() > required_acks.max(self.min_replicas)
-    }
-}
-
-impl StepContext<'_, PrimaryBackup> {
-    fn send(&mut self, to: NodeId, body: MessageBody) {
-        let term = self.durable.term;
-        self.out.send(to, Message { term, body });
-    }
-
-    fn on_message(&mut self, from: NodeId, Message { term, body }: Message) {
-        let pre_vote = matches!(body, MessageBody::RequestVote { pre_vote: true, .. });
-        if term > self.durable.term && !pre_vote {
-            self.enter_term(term);
-        }
-        let is_current_term = term == self.durable.term;
-        match body {
-            MessageBody::RequestVote {
-                last_position,
-                pre_vote,
-            } => self.on_request_vote(from, term, last_position, pre_vote),
-            MessageBody::Vote { granted, pre_vote } if granted && (is_current_term || pre_vote) => {
-                self.on_vote(from, pre_vote);
-            }
-            MessageBody::Fetch(last_position, generation) if is_current_term => {
-                self.on_fetch(from, last_position, generation);
-            }
-            MessageBody::Vote { .. } | MessageBody::Fetch(..) => {}
-            MessageBody::HeartbeatAck => {
-                if is_current_term {
-                    self.mark_reachable(from);
-                }
-            }
-            // The sender is a deposed primary.
-            _ if !is_current_term => self.reject_stale_primary(from),
-            _ if !self.try_follow(from) => {}
-            MessageBody::Heartbeat => self.fetch(),
-            MessageBody::Entries(slot, entries, commit) => self.on_entries(slot, entries, commit),
-            MessageBody::FullResync(position, log) => self.on_full_resync(position, *log),
-        }
-    }
-
-    fn on_request(&mut self, id: RequestId, command: Command) {
-        let Role::Primary { reachable, .. } = &self.volatile.role else {
-            let primary = self.durable.primary;
-            return self
-                .out
-                .respond(id, primary.map_or(Response::Busy, Response::Redirect));
-        };
-        if let Command::Read { key } = command {
-            let response = self.read(key);
-            return self.out.respond(id, response);
-        }
-        if let Some(response) = self.volatile.store.cached_response(id) {
-            return self.out.respond(id, response);
-        }
-        if self.volatile.store.is_superseded(id) || self.durable.log.slot_of(id).is_some() {
-            // The request is obsolete or already being replicated.
-            return;
-        }
-        let data_nodes = NodeSet::all(self.config.nodes).without(self.me);
-        if reachable.intersection(data_nodes).len() < self.config.min_replicas {
-            return self.out.respond(id, Response::Failed);
-        }
-        if self.durable.log.end() - self.volatile.commit >= MAX_UNCOMMITTED {
-            return self.out.respond(id, Response::Busy);
-        }
-        let request = Some(id);
-        self.append(LogCommand { request, command });
-    }
-
-    fn read(&self, key: Key) -> Response {
-        let (log, commit) = (&self.durable.log, self.volatile.commit);
-        let mut store = self.volatile.store.clone();
-        match self.config.reads {
-            // A new primary does not know the commit index until it has committed an entry of its
-            // own term.
-            ReadConcern::Committed
-                if commit < log.end() && log.term_before(commit) != Some(self.durable.term) =>
-            {
-                return Response::Busy;
-            }
-            ReadConcern::Committed => {}
-            ReadConcern::Local => log.entries_from(commit).for_each(|entry| {
-                store.apply(entry.log_command);
-            }),
-        }
-        let value = store.value(key);
-        Response::Done { value }
-    }
-
-    /// Appends an entry in the current term and sends it to the replicas with pending fetches.
-    fn append(&mut self, log_command: LogCommand) {
-        let term = self.durable.term;
-        self.append_entry(Entry {
-            term,
-            log_command,
-            extra: 0,
-        });
-        if self.volatile.commit + 1 == self.durable.log.end() {
-            self.reset_ack_timer();
-        }
-        self.advance_commit_index();
-        self.complete_fetches(false);
-    }
-
-    /// Appends an entry to the log and persists it.
-    fn append_entry(&mut self, entry: Entry) {
-        let (slot, log_command) = (self.durable.log.end(), entry.log_command);
-        self.durable.log.push(entry);
-        self.out.persist();
-        self.out.emit(ProtocolEvent::Stored { slot, log_command });
     }
 }

@@ -3,7 +3,8 @@
 use quorate_core::ids::NodeId;
 
 use super::{
-    Entry, Log, LogPosition, Message, MessageBody, PrimaryBackup, Role, StepContext, Timer,
+    Entry, FetchReplies, Log, LogPosition, Message, MessageBody, PrimaryBackup, Role, StepContext,
+    Timer,
 };
 use crate::common::log::DEFAULT_COMPACTION_THRESHOLD;
 use crate::{ProtocolEvent, Slot, TimerDuration};
@@ -24,7 +25,10 @@ impl StepContext<'_, PrimaryBackup> {
                 let generation = self.durable.log.snapshot().extra;
                 self.send(
                     primary,
-                    MessageBody::Fetch(self.last_position(), generation),
+                    MessageBody::Fetch {
+                        last_position: self.last_position(),
+                        generation,
+                    },
                 );
             }
             Some(primary) if self.config.check_quorum => {
@@ -48,7 +52,7 @@ impl StepContext<'_, PrimaryBackup> {
             replica.fetch_pending = true;
             *degraded &= end < log.end();
             self.advance_commit_index();
-            self.complete_fetches(false);
+            self.complete_fetches(FetchReplies::WithNewEntries);
         } else {
             let log = Box::new(log.clone());
             self.send(from, MessageBody::FullResync(position, log));
@@ -56,20 +60,23 @@ impl StepContext<'_, PrimaryBackup> {
         self.mark_reachable(from);
     }
 
-    /// Answers the pending fetches for which there are new entries or, if `even_if_empty` is set, all pending
-    /// fetches.
-    pub(super) fn complete_fetches(&mut self, even_if_empty: bool) {
-        let (term, commit) = (self.durable.term, self.volatile.commit);
+    /// Answers pending fetches.
+    pub(super) fn complete_fetches(&mut self, replies: FetchReplies) {
+        let (term, commit_index) = (self.durable.term, self.volatile.commit_index);
         let log = &self.durable.log;
         let Role::Primary { replicas, .. } = &mut self.volatile.role else {
             return;
         };
         for (node, replica) in (0u8..).map(NodeId).zip(replicas) {
             let from = replica.end;
-            if replica.fetch_pending && (even_if_empty || from < log.end()) {
+            if replica.fetch_pending && (replies == FetchReplies::All || from < log.end()) {
                 replica.fetch_pending = false;
                 let entries = log.entries_from(from).take(MAX_BATCH).cloned().collect();
-                let body = MessageBody::Entries(from, entries, commit);
+                let body = MessageBody::Entries {
+                    first_slot: from,
+                    entries,
+                    commit_index,
+                };
                 self.out.send(node, Message { term, body });
             }
         }
@@ -79,7 +86,7 @@ impl StepContext<'_, PrimaryBackup> {
     /// cancels it otherwise.
     pub(super) fn reset_ack_timer(&mut self) {
         match self.config.ack_timeout {
-            Some(timeout) if self.volatile.commit < self.durable.log.end() => {
+            Some(timeout) if self.volatile.commit_index < self.durable.log.end() => {
                 self.out
                     .set_timer(Timer::AckTimeout, TimerDuration::Exactly(timeout));
             }
@@ -114,7 +121,8 @@ impl StepContext<'_, PrimaryBackup> {
         };
         // Do not count acknowledgments of an earlier term's entries: a later primary could still
         // overwrite them (Raft, section 5.4.2).
-        if target > self.volatile.commit && log.term_before(target) == Some(self.durable.term) {
+        if target > self.volatile.commit_index && log.term_before(target) == Some(self.durable.term)
+        {
             self.commit_up_to(target);
             self.reset_ack_timer();
         }
@@ -122,8 +130,8 @@ impl StepContext<'_, PrimaryBackup> {
 
     fn commit_up_to(&mut self, target: Slot) {
         let is_primary = matches!(self.volatile.role, Role::Primary { .. });
-        while self.volatile.commit < target {
-            let slot = self.volatile.commit;
+        while self.volatile.commit_index < target {
+            let slot = self.volatile.commit_index;
             let log_command = self
                 .durable
                 .log
@@ -131,19 +139,19 @@ impl StepContext<'_, PrimaryBackup> {
                 .expect("committed slots are in the log")
                 .log_command;
             self.out.emit(ProtocolEvent::Decided { slot, log_command });
-            let response = self.volatile.store.apply(log_command);
-            self.volatile.commit += 1;
+            let response = self.volatile.state_machine.apply(log_command);
+            self.volatile.commit_index += 1;
             if let (true, Some(id), Some(response)) = (is_primary, log_command.request, response) {
                 self.out.respond(id, response);
             }
         }
-        let commit = self.volatile.commit;
+        let commit_index = self.volatile.commit_index;
         self.durable
             .log
-            .maybe_compact(commit, DEFAULT_COMPACTION_THRESHOLD, self.out);
+            .maybe_compact(commit_index, DEFAULT_COMPACTION_THRESHOLD, self.out);
     }
 
-    pub(super) fn on_entries(&mut self, from: Slot, entries: Vec<Entry>, commit: Slot) {
+    pub(super) fn on_entries(&mut self, from: Slot, entries: Vec<Entry>, commit_index: Slot) {
         if from != self.durable.log.end() {
             return; // Stale or duplicate message.
         }
@@ -154,7 +162,7 @@ impl StepContext<'_, PrimaryBackup> {
         entries
             .into_iter()
             .for_each(|entry| self.append_entry(entry));
-        self.commit_up_to(commit.min(self.durable.log.end()));
+        self.commit_up_to(commit_index.min(self.durable.log.end()));
         self.fetch();
     }
 
@@ -166,7 +174,8 @@ impl StepContext<'_, PrimaryBackup> {
         self.durable.disk_lost = false;
         self.durable.log.replace(primary_log, self.out);
         let base = self.durable.log.snapshot();
-        (self.volatile.commit, self.volatile.store) = (base.end, base.state_machine.clone());
+        (self.volatile.commit_index, self.volatile.state_machine) =
+            (base.end, base.state_machine.clone());
         self.fetch();
     }
 }

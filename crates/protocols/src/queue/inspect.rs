@@ -18,7 +18,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let ack_timeout = reader.duration(param!(queue, ack_timeout_ms), 500..=60_000, 1_500)?;
     let sessions = reader.switch(SESSIONS, true)?;
     let no_deduplication =
-        reader.rule_disabled(rule!(queue, no_deduplication), &[PropertyId::Once], true);
+        reader.rule_disabled(rule!(queue, no_deduplication), &[PropertyId::Once]);
     let config = WorkQueue {
         consumers,
         ack_timeout,

@@ -116,19 +116,15 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         read_mode == ReadMode::Lease,
     );
     let disabled = DisabledRules {
-        commit_old_terms: reader.rule_disabled(rule!(raft, commit_old_terms), LOG_SAFETY, true),
-        forget_vote: reader.rule_disabled(rule!(raft, forget_vote), LOG_AND_ELECTION_SAFETY, true),
-        no_log_check: reader.rule_disabled(
-            rule!(raft, no_log_check),
-            LOG_AND_ELECTION_SAFETY,
-            true,
-        ),
-        early_reconfig: reader.rule_disabled(
+        commit_old_terms: reader.rule_disabled(rule!(raft, commit_old_terms), LOG_SAFETY),
+        forget_vote: reader.rule_disabled(rule!(raft, forget_vote), LOG_AND_ELECTION_SAFETY),
+        no_log_check: reader.rule_disabled(rule!(raft, no_log_check), LOG_AND_ELECTION_SAFETY),
+        early_reconfig: reader.conditional_rule_disabled(
             rule!(raft, early_membership_change),
             LOG_AND_ELECTION_SAFETY,
             is_single_server,
         ),
-        ignore_clock_drift: reader.rule_disabled(
+        ignore_clock_drift: reader.conditional_rule_disabled(
             rule!(raft, ignore_clock_drift),
             &[PropertyId::Linearizable],
             uses_leases,
@@ -155,6 +151,9 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
 /// timeout.
 pub(super) const MIN_ELECTION_PERCENT: u64 = 400;
 const MAX_ELECTION_PERCENT: u64 = 800;
+/// The difference between the staggered election timeouts of consecutive nodes.
+const STAGGER_PERCENT: u64 = 40;
+const IDENTICAL_ELECTION_PERCENT: u64 = 500;
 pub(super) const HEARTBEAT_PERCENT: u64 = 40;
 /// The lease duration. Clocks run at between half and double speed, so a lease on the slowest clock
 /// must expire by the time the minimum election timeout does on the fastest.
@@ -195,9 +194,9 @@ impl Config {
                 self.scaled_timeout(MAX_ELECTION_PERCENT),
             ),
             ElectionTimers::Staggered => {
-                self.fixed_timeout(MIN_ELECTION_PERCENT + 40 * u64::from(me.0))
+                self.fixed_timeout(MIN_ELECTION_PERCENT + STAGGER_PERCENT * u64::from(me.0))
             }
-            ElectionTimers::Identical => self.fixed_timeout(MIN_ELECTION_PERCENT + 100),
+            ElectionTimers::Identical => self.fixed_timeout(IDENTICAL_ELECTION_PERCENT),
         }
     }
 

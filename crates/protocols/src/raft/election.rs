@@ -116,7 +116,7 @@ impl StepContext<'_, Raft> {
         reason: VoteReason,
     ) {
         let is_pre_vote = reason == VoteReason::PreVote;
-        // Leader stickiness: a node that cannot hear a live leader must not depose it.
+        // Leader stickiness: a node that is merely cut off from a live leader must not depose it.
         let has_live_leader = reason != VoteReason::LeadershipTransfer
             && (self.volatile.has_recent_leader || self.is_leader())
             && (is_pre_vote || self.config.0.has_leader_stickiness());
@@ -155,16 +155,22 @@ impl StepContext<'_, Raft> {
         &mut self,
         from: NodeId,
         term: u32,
-        of: u32,
-        trial: bool,
+        request_term: u32,
+        pre_vote: bool,
         granted: bool,
     ) {
         if term > self.durable.current_term {
             return self.advance_term(term);
         }
         let tally = match &mut self.volatile.role {
-            Role::PreCandidate(tally) if trial && of == self.durable.current_term + 1 => tally,
-            Role::Candidate(tally) if !trial && of == self.durable.current_term => tally,
+            Role::PreCandidate(tally)
+                if pre_vote && request_term == self.durable.current_term + 1 =>
+            {
+                tally
+            }
+            Role::Candidate(tally) if !pre_vote && request_term == self.durable.current_term => {
+                tally
+            }
             _ => return,
         };
         if granted {
@@ -281,9 +287,9 @@ impl StepContext<'_, Raft> {
             return;
         };
         let mut active = NodeSet::EMPTY.with(self.me);
-        for (i, progress) in leader.progress.iter_mut().enumerate() {
+        for (index, progress) in leader.progress.iter_mut().enumerate() {
             if std::mem::take(&mut progress.recently_active) {
-                active.insert(NodeId(i as u8));
+                active.insert(NodeId(index as u8));
             }
         }
         if self.durable.log.members().is_quorum(active) {

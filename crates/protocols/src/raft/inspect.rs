@@ -330,7 +330,7 @@ impl Inspect for Raft {
         me: NodeId,
         durable: &Durable,
         volatile: &Volatile,
-        up: NodeSet,
+        running_nodes: NodeSet,
     ) -> Vec<AdminCommand> {
         /// The maximum number of commands of each kind to offer.
         const MAX_COMMANDS: usize = 8;
@@ -351,8 +351,8 @@ impl Inspect for Raft {
             offer(voters, AdminCommand::Remove);
         }
         offer(members.learners, AdminCommand::Remove);
-        if !up.is_empty() && up != voters {
-            commands.push(AdminCommand::SetVoters(up));
+        if !running_nodes.is_empty() && running_nodes != voters {
+            commands.push(AdminCommand::SetVoters(running_nodes));
         }
         commands
     }
@@ -477,10 +477,15 @@ fn node_fields(durable: &Durable, volatile: &Volatile) -> Vec<InspectorField> {
                 .transferee
                 .map(|node| node_field(msg!("raft.field.transferee"), node)),
         );
-        fields.extend(leader.target_members.as_deref().map(|goal| InspectorField {
-            name: msg!("raft.field.target_members"),
-            value: membership_label(goal),
-        }));
+        fields.extend(
+            leader
+                .target_members
+                .as_deref()
+                .map(|target| InspectorField {
+                    name: msg!("raft.field.target_members"),
+                    value: membership_label(target),
+                }),
+        );
         if !leader.pending_reads.is_empty() {
             fields.push(number_field(
                 msg!("raft.field.reads"),

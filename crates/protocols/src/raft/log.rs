@@ -18,8 +18,10 @@ pub type Snapshot = log::Snapshot<ConfigChange>;
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Log {
     log: log::Log<ConfigChange>,
-    /// The latest configuration in the log, and the slot after its entry.
-    members: (Membership, Slot),
+    /// The latest configuration in the log.
+    members: Membership,
+    /// The slot after that configuration's entry.
+    members_end: Slot,
 }
 
 impl Deref for Log {
@@ -34,18 +36,19 @@ impl Log {
     pub(crate) fn new(sessions: bool, members: Membership) -> Log {
         Log {
             log: log::Log::new(sessions, Some(Box::new(members))),
-            members: (members, 0),
+            members,
+            members_end: 0,
         }
     }
 
     /// Returns the latest configuration, which takes effect even before it is committed.
     pub fn members(&self) -> &Membership {
-        &self.members.0
+        &self.members
     }
 
     /// Returns the commit index at which the latest configuration is committed.
     pub(crate) fn members_end(&self) -> Slot {
-        self.members.1
+        self.members_end
     }
 
     /// Returns whether `node` may start an election.
@@ -53,8 +56,8 @@ impl Log {
     /// This includes a voter whose removal is not known to be committed, because it may be the only
     /// node that can complete the change (dissertation §4.2.2).
     pub(crate) fn can_campaign(&self, node: NodeId, commit_index: Slot) -> bool {
-        if self.members.0.is_voter(node) || self.members.1 <= commit_index {
-            return self.members.0.is_voter(node);
+        if self.members.is_voter(node) || self.members_end <= commit_index {
+            return self.members.is_voter(node);
         }
         // Check the last committed configuration and all later ones.
         let committed_len = (commit_index - self.snapshot().end) as usize;
@@ -67,21 +70,21 @@ impl Log {
             .entries_from(commit_index)
             .filter_map(|entry| entry.extra.as_ref());
         committed.is_some_and(|members| members.is_voter(node))
-            || uncommitted.any(|m| m.is_voter(node))
+            || uncommitted.any(|members| members.is_voter(node))
     }
 
     pub fn push(&mut self, entry: Entry) {
         let change = entry.extra.as_deref().copied();
         self.log.push(entry);
         if let Some(members) = change {
-            self.members = (members, self.end());
+            (self.members, self.members_end) = (members, self.end());
         }
     }
 
     /// Removes the entries at or after `from`, reverting to an earlier configuration if necessary.
     pub(crate) fn truncate(&mut self, from: Slot, out: &mut Outbox<Raft>) {
         self.log.truncate(from, out);
-        if self.members.1 > from {
+        if self.members_end > from {
             self.recompute_members();
         }
     }
@@ -95,7 +98,7 @@ impl Log {
     ) {
         self.log.maybe_compact(commit_index, threshold, out);
         debug_assert!(
-            self.members.1 <= self.end(),
+            self.members_end <= self.end(),
             "the configuration entry is within the log"
         );
     }
@@ -112,7 +115,7 @@ impl Log {
         let entries = (snapshot.end + 1..).zip(self.entries_from(0));
         let changes = entries.filter_map(|(end, entry)| Some((Some(entry.extra.as_deref()?), end)));
         let (members, end) = changes.last().unwrap_or(first);
-        self.members = (
+        (self.members, self.members_end) = (
             *members.expect("the snapshot always has a configuration"),
             end,
         );

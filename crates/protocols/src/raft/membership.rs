@@ -6,6 +6,11 @@ use quorate_core::op::{AdminCommand, Command, LogCommand};
 use super::{Config, Raft, ReconfigMode, Role, StepContext};
 use crate::common::quorum::majority;
 
+const FNV_OFFSET_BASIS: u32 = 0x811c_9dc5;
+const FNV_PRIME: u32 = 0x0100_0193;
+/// Ends each node set in the input of a fingerprint. No node has this id.
+const SET_SEPARATOR: u8 = u8::MAX;
+
 /// A cluster configuration.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Membership {
@@ -60,9 +65,9 @@ impl Membership {
         }
         let sets = [self.voters, self.new_voters, self.learners];
         let sets = sets.into_iter();
-        let nodes = sets.flat_map(|set| set.iter().map(|node| node.0).chain([255]));
-        let hash = nodes.fold(0x811c_9dc5, |fingerprint: u32, byte| {
-            (fingerprint ^ u32::from(byte)).wrapping_mul(0x0100_0193)
+        let nodes = sets.flat_map(|set| set.iter().map(|node| node.0).chain([SET_SEPARATOR]));
+        let hash = nodes.fold(FNV_OFFSET_BASIS, |fingerprint: u32, byte| {
+            (fingerprint ^ u32::from(byte)).wrapping_mul(FNV_PRIME)
         });
         hash & !Command::VOTER_MASK_FLAG
     }

@@ -1,5 +1,7 @@
 //! The register's parameters and the placement of keys on replicas.
 
+use std::ops::Range;
+
 use quorate_core::ids::{MAX_NODES, Micros, NodeId, NodeSet};
 use quorate_core::op::Key;
 
@@ -8,7 +10,7 @@ use crate::any::AnyProtocol;
 use crate::common::quorum::{majority, must_intersect};
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
-use crate::{PropertyId, choices, param, rule};
+use crate::{PropertyId, TimerDuration, choices, param, rule};
 
 /// The configuration of a quorum register.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -137,28 +139,19 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         short_write: reader.rule_disabled(
             rule!(register, write_quorum_minus_one),
             affected_by_short_write,
-            true,
         ),
-        trust_first_reply: reader.rule_disabled(
-            rule!(register, first_reply),
-            affected_by_single_reply,
-            true,
-        ),
+        trust_first_reply: reader
+            .rule_disabled(rule!(register, first_reply), affected_by_single_reply),
         ignore_versions: reader.rule_disabled(
             rule!(register, no_version_comparison),
             affected_by_single_reply,
-            true,
         ),
         report_partial_as_failed: reader.rule_disabled(
             rule!(register, partial_write_fails),
             affected_if(write_quorum > 1),
-            true,
         ),
-        skip_version_check: reader.rule_disabled(
-            rule!(register, no_version_check),
-            affected_if(true),
-            true,
-        ),
+        skip_version_check: reader
+            .rule_disabled(rule!(register, no_version_check), affected_if(true)),
     };
     let config = Register {
         nodes,
@@ -243,6 +236,14 @@ impl Register {
         } else {
             self.read_quorum
         }
+    }
+
+    /// Returns a random timer duration within a range of percentages of the timeout.
+    pub(super) fn random_delay(&self, percent: Range<u64>) -> TimerDuration {
+        TimerDuration::Uniform(
+            self.timeout_percent(percent.start),
+            self.timeout_percent(percent.end),
+        )
     }
 
     /// Returns the given percentage of the timeout.

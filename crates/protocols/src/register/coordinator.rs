@@ -12,6 +12,10 @@ use crate::{ProtocolEvent, TimerDuration};
 
 /// The coordinator gives up on an operation after this many timeouts.
 const MAX_ATTEMPTS: u8 = 4;
+/// The delay before a speculative retry, as a percentage of the timeout.
+const SPECULATION_PERCENT: u64 = 40;
+/// How long late replies can still trigger read repair, as a percentage of the timeout.
+const LATE_REPLY_PERCENT: u64 = 200;
 
 impl StepContext<'_, Register> {
     pub(super) fn on_request(&mut self, id: RequestId, command: Command) {
@@ -61,7 +65,8 @@ impl StepContext<'_, Register> {
         let timeout = TimerDuration::Exactly(self.config.timeout);
         self.out.set_timer(Timer::Timeout(client), timeout);
         if self.config.speculate && self.config.selection != ReplicaSelection::All {
-            let speculation_delay = TimerDuration::Exactly(self.config.timeout_percent(40));
+            let speculation_delay =
+                TimerDuration::Exactly(self.config.timeout_percent(SPECULATION_PERCENT));
             self.out
                 .set_timer(Timer::Speculate(client), speculation_delay);
         }
@@ -76,15 +81,15 @@ impl StepContext<'_, Register> {
         match op.phase {
             OpPhase::Query if to == self.me => op.record_reply(to, self.newest(key)),
             OpPhase::Query => self.out.send(to, Message::Query { id, key }),
-            OpPhase::Store(item) if to == self.me => {
-                self.store_or_hint(key, item, intended_for);
+            OpPhase::Store(versioned) if to == self.me => {
+                self.store_or_hint(key, versioned, intended_for);
                 op.replied.insert(to);
             }
-            OpPhase::Store(item) => {
+            OpPhase::Store(versioned) => {
                 let message = Message::Store {
                     id,
                     key,
-                    item,
+                    versioned,
                     intended_for,
                 };
                 self.out.send(to, message);
@@ -97,7 +102,7 @@ impl StepContext<'_, Register> {
         &mut self,
         from: NodeId,
         id: RequestId,
-        item: Option<VersionedValue>,
+        versioned: Option<VersionedValue>,
     ) {
         let Some(mut op) =
             self.take_operation(from, id, |phase| !matches!(phase, OpPhase::Store(_)))
@@ -105,7 +110,7 @@ impl StepContext<'_, Register> {
             return;
         };
         let previous_newest = op.newest();
-        op.record_reply(from, item);
+        op.record_reply(from, versioned);
         if op.phase == OpPhase::Query {
             return self.advance(op);
         }
@@ -126,7 +131,7 @@ impl StepContext<'_, Register> {
 
     pub(super) fn on_store_ack(&mut self, from: NodeId, id: RequestId, version: Version) {
         let is_storing_version =
-            |phase| matches!(phase, OpPhase::Store(item) if item.version == version);
+            |phase| matches!(phase, OpPhase::Store(versioned) if versioned.version == version);
         if let Some(mut op) = self.take_operation(from, id, is_storing_version) {
             op.replied.insert(from);
             self.advance(op);
@@ -159,7 +164,7 @@ impl StepContext<'_, Register> {
             return;
         }
         match (op.phase, op.value) {
-            (OpPhase::Store(item), _) => self.finish(op, Some(item)),
+            (OpPhase::Store(versioned), _) => self.finish(op, Some(versioned)),
             (_, Some(value)) => self.start_write(op, value),
             (_, None) => self.resolve_read(op),
         }
@@ -169,8 +174,9 @@ impl StepContext<'_, Register> {
     /// the store phase.
     fn start_write(&mut self, op: Operation, value: u32) {
         let index = key_index(op.key);
-        let timestamp_of =
-            |item: Option<VersionedValue>| item.map_or(0, |item| item.version.timestamp);
+        let timestamp_of = |versioned: Option<VersionedValue>| {
+            versioned.map_or(0, |versioned| versioned.version.timestamp)
+        };
         let highest_known = match self.config.versioning {
             _ if self.config.query_before_write => timestamp_of(op.newest()),
             Versioning::Counter => {
@@ -196,34 +202,39 @@ impl StepContext<'_, Register> {
     /// Picks the newest of a read's replies, and writes it back first if too few replicas have it.
     fn resolve_read(&mut self, op: Operation) {
         let chosen = if self.config.disabled.ignore_versions {
-            op.replies.first().and_then(|(_, item)| *item)
+            op.replies.first().and_then(|(_, versioned)| *versioned)
         } else {
             op.newest()
         };
-        let Some(item) = chosen else {
+        let Some(versioned) = chosen else {
             return self.finish(op, None);
         };
         if self.config.read_ahead {
             let highest_read = &mut self.volatile.highest_read[key_index(op.key)];
-            *highest_read = item.version.timestamp.max(*highest_read);
+            *highest_read = versioned.version.timestamp.max(*highest_read);
         }
-        let holders = op.holders(item);
+        let holders = op.holders(versioned);
         if self.config.write_back && holders.len() < self.config.acks_needed() {
-            self.start_store_phase(op, item, holders);
+            self.start_store_phase(op, versioned, holders);
         } else {
-            self.finish(op, Some(item));
+            self.finish(op, Some(versioned));
         }
     }
 
     /// Starts the store phase. `holders` already have the value and count as acknowledgments.
-    fn start_store_phase(&mut self, mut op: Operation, item: VersionedValue, holders: NodeSet) {
-        op.phase = OpPhase::Store(item);
+    fn start_store_phase(
+        &mut self,
+        mut op: Operation,
+        versioned: VersionedValue,
+        holders: NodeSet,
+    ) {
+        op.phase = OpPhase::Store(versioned);
         (op.contacted, op.replied) = (holders, holders);
         self.start_phase(op);
     }
 
     /// Answers the client and, for a read, starts read repair.
-    fn finish(&mut self, mut op: Operation, item: Option<VersionedValue>) {
+    fn finish(&mut self, mut op: Operation, versioned: Option<VersionedValue>) {
         let client = op.id.client;
         self.stop_timers(client);
         if op.value.is_some() {
@@ -231,7 +242,7 @@ impl StepContext<'_, Register> {
             self.out.emit(ProtocolEvent::WriteCommitted { command });
             return self.out.respond(op.id, Response::Done { value: None });
         }
-        let value = item.map(|item| item.value);
+        let value = versioned.map(|versioned| versioned.value);
         self.out.respond(op.id, Response::Done { value });
         if !self.config.read_repair {
             return;
@@ -243,7 +254,7 @@ impl StepContext<'_, Register> {
         self.repair(&op, op.stale_nodes());
         if !op.unanswered().is_empty() {
             op.phase = OpPhase::Answered;
-            let timeout = TimerDuration::Exactly(self.config.timeout_percent(200));
+            let timeout = TimerDuration::Exactly(self.config.timeout_percent(LATE_REPLY_PERCENT));
             self.out.set_timer(Timer::Timeout(client), timeout);
             self.volatile.operations.insert(client, op);
         }
@@ -251,12 +262,13 @@ impl StepContext<'_, Register> {
 
     /// Sends the newest value that the operation has seen to `nodes`.
     fn repair(&mut self, op: &Operation, nodes: NodeSet) {
-        let Some(item) = op.newest() else { return };
+        let Some(versioned) = op.newest() else { return };
         for to in nodes.iter() {
             if to == self.me {
-                self.store_local(op.key, item);
+                self.store_local(op.key, versioned);
             } else {
-                self.out.send(to, Message::Repair(vec![(op.key, item)]));
+                self.out
+                    .send(to, Message::Repair(vec![(op.key, versioned)]));
             }
         }
     }
@@ -310,7 +322,8 @@ impl StepContext<'_, Register> {
         };
         if let Some(to) = self.next_target(&op) {
             self.send_request(&mut op, to, None);
-            let speculation_delay = TimerDuration::Exactly(self.config.timeout_percent(40));
+            let speculation_delay =
+                TimerDuration::Exactly(self.config.timeout_percent(SPECULATION_PERCENT));
             self.out
                 .set_timer(Timer::Speculate(client), speculation_delay);
         }

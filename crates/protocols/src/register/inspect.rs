@@ -75,23 +75,23 @@ impl Inspect for Register {
         let active = operations.filter(|op| op.phase != OpPhase::Answered);
         let counts = active.map(|op| {
             let label = match (op.phase, op.value) {
-                (OpPhase::Store(item), Some(_)) => {
+                (OpPhase::Store(versioned), Some(_)) => {
                     msg!(
                         "register.counts.copies",
-                        value = self.value_label(op.key, item)
+                        value = self.value_label(op.key, versioned)
                     )
                 }
-                (OpPhase::Store(item), None) => {
+                (OpPhase::Store(versioned), None) => {
                     msg!(
                         "register.counts.written_back",
-                        value = self.value_label(op.key, item)
+                        value = self.value_label(op.key, versioned)
                     )
                 }
                 (_, Some(_)) => msg!("register.counts.versions", command = op.command()),
                 (_, None) => msg!("register.counts.replies", command = op.command()),
             };
             let (version, phase) = match op.phase {
-                OpPhase::Store(item) => (Some(item.version), STORE_PHASE),
+                OpPhase::Store(versioned) => (Some(versioned.version), STORE_PHASE),
                 _ => (None, QUERY_PHASE),
             };
             VoteCount {
@@ -132,13 +132,13 @@ impl Inspect for Register {
                     Some(QUERY_PHASE),
                 )
             }
-            Message::QueryReply { item, .. } => {
-                let text = match item {
-                    Some(item) => {
-                        let version = self.version_label(item.version);
+            Message::QueryReply { versioned, .. } => {
+                let text = match versioned {
+                    Some(versioned) => {
+                        let version = self.version_label(versioned.version);
                         msg!(
                             "register.message.query_reply",
-                            value = item.value,
+                            value = versioned.value,
                             version = version
                         )
                     }
@@ -148,11 +148,11 @@ impl Inspect for Register {
             }
             Message::Store {
                 key,
-                item,
+                versioned,
                 intended_for,
                 ..
             } => {
-                let label = self.value_label(*key, *item);
+                let label = self.value_label(*key, *versioned);
                 let text = match intended_for {
                     Some(node) => msg!("register.hinted_value", value = label, node = *node),
                     None => label,
@@ -164,18 +164,18 @@ impl Inspect for Register {
                 let text = msg!("register.message.stored", version = version);
                 (text, SemanticColor::Success, Some(STORE_PHASE))
             }
-            Message::Repair(items) => {
-                let text = match items.as_slice() {
-                    [(key, item)] => msg!(
+            Message::Repair(values) => {
+                let text = match values.as_slice() {
+                    [(key, versioned)] => msg!(
                         "register.message.newer",
-                        value = self.value_label(*key, *item)
+                        value = self.value_label(*key, *versioned)
                     ),
                     many => msg!("register.message.newer_many", count = many.len() as u32),
                 };
                 (text, SemanticColor::Neutral, Some(STORE_PHASE))
             }
-            Message::Handoff { key, item } => {
-                let label = self.value_label(*key, *item);
+            Message::Handoff { key, versioned } => {
+                let label = self.value_label(*key, *versioned);
                 let text = msg!("register.message.handoff", value = label);
                 (text, SemanticColor::Neutral, Some(STORE_PHASE))
             }
@@ -199,13 +199,13 @@ impl Inspect for Register {
         }
     }
 
-    fn vote_in(&self, message: &Message, question: &Self::VoteSubject) -> Option<bool> {
+    fn vote_in(&self, message: &Message, subject: &Self::VoteSubject) -> Option<bool> {
         let answered = match message {
             Message::QueryReply { id, .. } => (*id, None),
             Message::StoreAck { id, version } => (*id, Some(*version)),
             _ => return None,
         };
-        (answered == *question).then_some(true)
+        (answered == *subject).then_some(true)
     }
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
@@ -231,7 +231,7 @@ impl Register {
         });
         stored.or_else(|| {
             let hint = durable.hints.first()?;
-            let label = self.value_label(hint.key, hint.item);
+            let label = self.value_label(hint.key, hint.versioned);
             Some(msg!(
                 "register.hinted_value",
                 value = label,
@@ -245,20 +245,20 @@ impl Register {
         let mut fields = Vec::new();
         for key in (0..Key::COUNT).map(Key) {
             let siblings = &durable.values[key_index(key)];
-            for item in siblings.newest().iter().chain(siblings.siblings()) {
-                let value = item.value;
+            for versioned in siblings.newest().iter().chain(siblings.siblings()) {
+                let value = versioned.value;
                 fields.push(InspectorField {
                     name: msg!(
                         "register.field.version",
                         command = Command::Write { key, value }
                     ),
-                    value: self.version_label(item.version),
+                    value: self.version_label(versioned.version),
                 });
             }
         }
         fields.extend(durable.hints.iter().map(|hint| InspectorField {
             name: msg!("register.field.hint", node = hint.intended_for),
-            value: self.value_label(hint.key, hint.item),
+            value: self.value_label(hint.key, hint.versioned),
         }));
         fields
     }
@@ -277,11 +277,11 @@ impl Register {
     }
 
     /// Formats a value as `x = 7 (v3.2)`.
-    fn value_label(&self, key: Key, item: VersionedValue) -> LocalizedMsg {
-        let value = item.value;
+    fn value_label(&self, key: Key, versioned: VersionedValue) -> LocalizedMsg {
+        let value = versioned.value;
         let (command, version) = (
             Command::Write { key, value },
-            self.version_label(item.version),
+            self.version_label(versioned.version),
         );
         msg!(
             "register.versioned_value",

@@ -16,7 +16,7 @@
 //! - **Partial writes** are not rolled back. A write that times out with fewer than W
 //!   acknowledgments has an unknown outcome, and may become visible later.
 //!
-//! Nodes may crash but are not Byzantine, and disks are reliable. Compare-and-swap is not
+//! Nodes may crash but are not Byzantine, and keep their durable state. Compare-and-swap is not
 //! supported: two writers could both see the old value and both succeed, and preventing that
 //! requires consensus, as in Paxos or Raft.
 //!
@@ -32,14 +32,21 @@ mod replica_selection;
 pub mod version;
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId};
 
-use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext, TimerDuration};
+use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
 pub use config::{DisabledRules, Register, ReplicaSelection, Versioning, build};
 pub use operation::{OpPhase, Operation};
 use version::{SiblingSet, Version, VersionedValue};
+
+// The delays of the background tasks, as percentages of the timeout.
+const FIRST_HANDOFF_PERCENT: Range<u64> = 100..200;
+const HANDOFF_PERCENT: Range<u64> = 200..300;
+const FIRST_ANTI_ENTROPY_PERCENT: Range<u64> = 300..600;
+const ANTI_ENTROPY_PERCENT: Range<u64> = 400..600;
 
 /// State that survives a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -60,7 +67,7 @@ pub struct Durable {
 pub struct Hint {
     pub intended_for: NodeId,
     pub key: Key,
-    pub item: VersionedValue,
+    pub versioned: VersionedValue,
 }
 
 /// State that is lost on restart.
@@ -87,13 +94,13 @@ pub enum Message {
     },
     QueryReply {
         id: RequestId,
-        item: Option<VersionedValue>,
+        versioned: Option<VersionedValue>,
     },
     /// Stores a value on the recipient or, if `intended_for` is set, as a hint for that replica.
     Store {
         id: RequestId,
         key: Key,
-        item: VersionedValue,
+        versioned: VersionedValue,
         intended_for: Option<NodeId>,
     },
     /// Acknowledges that the sender has persisted this version or a newer one.
@@ -106,7 +113,7 @@ pub enum Message {
     /// Delivers a hinted value to its intended replica.
     Handoff {
         key: Key,
-        item: VersionedValue,
+        versioned: VersionedValue,
     },
     HandoffAck {
         key: Key,
@@ -150,16 +157,16 @@ impl Protocol for Register {
         &self,
         me: NodeId,
         durable: &mut Durable,
-        _restarted: bool,
+        _is_restart: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
         if !durable.hints.is_empty() {
-            let wait = TimerDuration::Uniform(self.timeout_percent(100), self.timeout_percent(200));
-            out.set_timer(Timer::Handoff, wait);
+            let delay = self.random_delay(FIRST_HANDOFF_PERCENT);
+            out.set_timer(Timer::Handoff, delay);
         }
         if self.anti_entropy && self.nodes > 1 {
-            let wait = TimerDuration::Uniform(self.timeout_percent(300), self.timeout_percent(600));
-            out.set_timer(Timer::AntiEntropy, wait);
+            let delay = self.random_delay(FIRST_ANTI_ENTROPY_PERCENT);
+            out.set_timer(Timer::AntiEntropy, delay);
         }
         let others = (1..self.nodes).map(|i| NodeId((me.0 + i) % self.nodes));
         let proximity_order = others
@@ -203,7 +210,7 @@ impl Protocol for Register {
     fn local_value(&self, durable: &Durable, _: &Volatile, key: Key) -> Option<u32> {
         durable.values[key_index(key)]
             .newest()
-            .map(|item| item.value)
+            .map(|versioned| versioned.value)
     }
 
     fn is_replica(&self, node: NodeId, key: Key) -> bool {
@@ -222,16 +229,16 @@ impl StepContext<'_, Register> {
     fn on_message(&mut self, from: NodeId, message: Message) {
         match message {
             Message::Query { id, key } => self.on_query(from, id, key),
-            Message::QueryReply { id, item } => self.on_query_reply(from, id, item),
+            Message::QueryReply { id, versioned } => self.on_query_reply(from, id, versioned),
             Message::Store {
                 id,
                 key,
-                item,
+                versioned,
                 intended_for,
-            } => self.on_store(from, id, key, item, intended_for),
+            } => self.on_store(from, id, key, versioned, intended_for),
             Message::StoreAck { id, version } => self.on_store_ack(from, id, version),
-            Message::Repair(items) => self.on_repair(&items),
-            Message::Handoff { key, item } => self.on_handoff(from, key, item),
+            Message::Repair(values) => self.on_repair(&values),
+            Message::Handoff { key, versioned } => self.on_handoff(from, key, versioned),
             Message::HandoffAck { key, version } => self.on_handoff_ack(from, key, version),
             Message::AntiEntropy { versions, is_reply } => {
                 self.on_anti_entropy(from, &versions[..], is_reply);

@@ -71,32 +71,32 @@ impl Operation {
     }
 
     /// Records a reply in the query phase, ignoring duplicates.
-    pub(crate) fn record_reply(&mut self, from: NodeId, item: Option<VersionedValue>) {
+    pub(crate) fn record_reply(&mut self, from: NodeId, versioned: Option<VersionedValue>) {
         if self.replied.insert(from) {
             let index = self.replies.partition_point(|(node, _)| *node < from);
-            self.replies.insert(index, (from, item));
+            self.replies.insert(index, (from, versioned));
         }
     }
 
     pub(crate) fn newest(&self) -> Option<VersionedValue> {
-        self.replies.iter().filter_map(|(_, item)| *item).max()
+        self.replies.iter().filter_map(|(_, reply)| *reply).max()
     }
 
     /// Returns the nodes that reported exactly this version.
-    pub(crate) fn holders(&self, item: VersionedValue) -> NodeSet {
-        self.nodes_where(|version| version == Some(item.version))
+    pub(crate) fn holders(&self, versioned: VersionedValue) -> NodeSet {
+        self.nodes_where(|version| version == Some(versioned.version))
     }
 
     /// Returns the nodes that reported an older version than the newest one seen.
     pub(crate) fn stale_nodes(&self) -> NodeSet {
-        let newest = self.newest().map(|item| item.version);
+        let newest = self.newest().map(|versioned| versioned.version);
         self.nodes_where(|version| version < newest)
     }
 
     fn nodes_where(&self, predicate: impl Fn(Option<Version>) -> bool) -> NodeSet {
         let replies = self.replies.iter();
         replies
-            .filter(|(_, item)| predicate(item.map(|item| item.version)))
+            .filter(|(_, versioned)| predicate(versioned.map(|versioned| versioned.version)))
             .map(|(node, _)| *node)
             .collect()
     }

@@ -4,19 +4,20 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Key, RequestId};
 
 use super::version::{Version, VersionedValue};
-use super::{Hint, Message, Register, StepContext, Timer, key_index};
-use crate::TimerDuration;
+use super::{
+    ANTI_ENTROPY_PERCENT, HANDOFF_PERCENT, Hint, Message, Register, StepContext, Timer, key_index,
+};
 
 impl StepContext<'_, Register> {
     pub(super) fn on_query(&mut self, from: NodeId, id: RequestId, key: Key) {
-        let item = self.newest(key);
-        self.out.send(from, Message::QueryReply { id, item });
+        let versioned = self.newest(key);
+        self.out.send(from, Message::QueryReply { id, versioned });
     }
 
     /// Returns this node's newest value for a key, including hints held for other replicas.
     pub(super) fn newest(&self, key: Key) -> Option<VersionedValue> {
         let hints = self.durable.hints.iter().filter(|hint| hint.key == key);
-        let hinted = hints.map(|hint| hint.item).max();
+        let hinted = hints.map(|hint| hint.versioned).max();
         hinted.max(self.durable.values[key_index(key)].newest())
     }
 
@@ -25,26 +26,26 @@ impl StepContext<'_, Register> {
         from: NodeId,
         id: RequestId,
         key: Key,
-        item: VersionedValue,
+        versioned: VersionedValue,
         intended_for: Option<NodeId>,
     ) {
-        self.store_or_hint(key, item, intended_for);
+        self.store_or_hint(key, versioned, intended_for);
         debug_assert!(
-            self.newest(key).map(|stored| stored.version) >= Some(item.version)
+            self.newest(key).map(|stored| stored.version) >= Some(versioned.version)
                 || self.config.disabled.skip_version_check,
             "an acknowledged version must be stored"
         );
-        let version = item.version;
+        let version = versioned.version;
         self.out.send(from, Message::StoreAck { id, version });
     }
 
     /// Persists a value, unless a newer version is already stored.
-    pub(super) fn store_local(&mut self, key: Key, item: VersionedValue) {
+    pub(super) fn store_local(&mut self, key: Key, versioned: VersionedValue) {
         let siblings = &mut self.durable.values[key_index(key)];
         if self.config.disabled.skip_version_check {
-            siblings.overwrite(item);
+            siblings.overwrite(versioned);
         } else {
-            siblings.merge(item);
+            siblings.merge(versioned);
         }
         self.out.persist();
     }
@@ -53,19 +54,19 @@ impl StepContext<'_, Register> {
     pub(super) fn store_or_hint(
         &mut self,
         key: Key,
-        item: VersionedValue,
+        versioned: VersionedValue,
         intended_for: Option<NodeId>,
     ) {
         let Some(intended_for) = intended_for else {
-            return self.store_local(key, item);
+            return self.store_local(key, versioned);
         };
         let mut hints = self.durable.hints.iter_mut();
         match hints.find(|hint| (hint.intended_for, hint.key) == (intended_for, key)) {
-            Some(hint) => hint.item = hint.item.max(item),
+            Some(hint) => hint.versioned = hint.versioned.max(versioned),
             None => self.durable.hints.push(Hint {
                 intended_for,
                 key,
-                item,
+                versioned,
             }),
         }
         self.out.persist();
@@ -73,34 +74,31 @@ impl StepContext<'_, Register> {
     }
 
     fn schedule_handoff(&mut self) {
-        let wait = TimerDuration::Uniform(
-            self.config.timeout_percent(200),
-            self.config.timeout_percent(300),
-        );
-        self.out.set_timer(Timer::Handoff, wait);
+        let delay = self.config.random_delay(HANDOFF_PERCENT);
+        self.out.set_timer(Timer::Handoff, delay);
     }
 
     /// Sends every hint to its intended replica, and repeats until all are acknowledged.
     pub(super) fn send_hints(&mut self) {
         for hint in &self.durable.hints {
-            let (key, item) = (hint.key, hint.item);
+            let (key, versioned) = (hint.key, hint.versioned);
             self.out
-                .send(hint.intended_for, Message::Handoff { key, item });
+                .send(hint.intended_for, Message::Handoff { key, versioned });
         }
         if !self.durable.hints.is_empty() {
             self.schedule_handoff();
         }
     }
 
-    pub(super) fn on_handoff(&mut self, from: NodeId, key: Key, item: VersionedValue) {
-        self.store_local(key, item);
-        let version = item.version;
+    pub(super) fn on_handoff(&mut self, from: NodeId, key: Key, versioned: VersionedValue) {
+        self.store_local(key, versioned);
+        let version = versioned.version;
         self.out.send(from, Message::HandoffAck { key, version });
     }
 
     pub(super) fn on_handoff_ack(&mut self, from: NodeId, key: Key, version: Version) {
         let is_undelivered = |hint: &Hint| {
-            (hint.intended_for, hint.key) != (from, key) || hint.item.version > version
+            (hint.intended_for, hint.key) != (from, key) || hint.versioned.version > version
         };
         self.durable.hints.retain(is_undelivered);
         self.out.persist();
@@ -114,12 +112,10 @@ impl StepContext<'_, Register> {
             peer = next(peer);
         }
         self.volatile.last_sync_peer = peer;
-        self.send_versions(NodeId(peer), false);
-        let wait = TimerDuration::Uniform(
-            self.config.timeout_percent(400),
-            self.config.timeout_percent(600),
-        );
-        self.out.set_timer(Timer::AntiEntropy, wait);
+        let is_reply = false;
+        self.send_versions(NodeId(peer), is_reply);
+        let delay = self.config.random_delay(ANTI_ENTROPY_PERCENT);
+        self.out.set_timer(Timer::AntiEntropy, delay);
     }
 
     fn send_versions(&mut self, peer: NodeId, is_reply: bool) {
@@ -153,21 +149,26 @@ impl StepContext<'_, Register> {
                 self.durable.values[key_index(key)].newest(),
                 remote[key_index(key)],
             );
-            let version = local.map(|item| item.version);
+            let version = local.map(|versioned| versioned.version);
             is_behind |= version < remote;
-            newer.extend(local.filter(|_| version > remote).map(|item| (key, item)));
+            newer.extend(
+                local
+                    .filter(|_| version > remote)
+                    .map(|versioned| (key, versioned)),
+            );
         }
         if !newer.is_empty() {
             self.out.send(from, Message::Repair(newer));
         }
         if is_behind && !is_reply {
-            self.send_versions(from, true);
+            let is_reply = true;
+            self.send_versions(from, is_reply);
         }
     }
 
-    pub(super) fn on_repair(&mut self, items: &[(Key, VersionedValue)]) {
-        for &(key, item) in items {
-            self.store_local(key, item);
+    pub(super) fn on_repair(&mut self, values: &[(Key, VersionedValue)]) {
+        for &(key, versioned) in values {
+            self.store_local(key, versioned);
         }
     }
 }

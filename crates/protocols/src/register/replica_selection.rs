@@ -29,6 +29,8 @@ impl StepContext<'_, Register> {
     /// Sorts nodes by preference, breaking ties pseudo-randomly.
     fn ranked(&self, op: &Operation, candidates: NodeSet) -> Vec<NodeId> {
         let is_store_phase = u64::from(matches!(op.phase, OpPhase::Store(_)));
+        // Pack the request, phase and node into disjoint bits, so that each combination hashes
+        // differently.
         let request = u64::from(op.id.client.0) << 40 | u64::from(op.id.number) << 8;
         let tie_breaker = |node: NodeId| {
             mix(self.config.seed ^ (request << 1 | is_store_phase << 8 | u64::from(node.0)))
@@ -73,10 +75,10 @@ impl StepContext<'_, Register> {
     }
 }
 
-/// Mixes the bits of `z`, so that consecutive requests choose different replicas.
-pub(super) fn mix(mut z: u64) -> u64 {
-    z = z.wrapping_mul(0x9e37_79b9_7f4a_7c15);
-    z ^= z >> 29;
-    z = z.wrapping_mul(0xd6e8_feb8_6659_fd93);
-    z ^ z >> 32
+/// Mixes the bits of `bits`, so that consecutive requests choose different replicas.
+pub(super) fn mix(mut bits: u64) -> u64 {
+    bits = bits.wrapping_mul(0x9e37_79b9_7f4a_7c15);
+    bits ^= bits >> 29;
+    bits = bits.wrapping_mul(0xd6e8_feb8_6659_fd93);
+    bits ^ bits >> 32
 }

@@ -34,7 +34,7 @@ impl SiblingSet {
     }
 
     pub fn version(&self) -> Option<Version> {
-        self.newest().map(|item| item.version)
+        self.newest().map(|versioned| versioned.version)
     }
 
     /// Returns the concurrent values that lost to the newest only by coordinator id.
@@ -44,27 +44,27 @@ impl SiblingSet {
 
     /// Merges a value: ignores an older timestamp, replaces on a newer one, and adds a sibling on a
     /// tie.
-    pub(crate) fn merge(&mut self, item: VersionedValue) {
+    pub(crate) fn merge(&mut self, versioned: VersionedValue) {
         let stored = self.version().map(|version| version.timestamp);
-        match stored.cmp(&Some(item.version.timestamp)) {
+        match stored.cmp(&Some(versioned.version.timestamp)) {
             Ordering::Greater => {}
-            Ordering::Less => self.overwrite(item),
-            Ordering::Equal if self.0.contains(&item) => {}
+            Ordering::Less => self.overwrite(versioned),
+            Ordering::Equal if self.0.contains(&versioned) => {}
             Ordering::Equal => {
-                self.0.push(item);
+                self.0.push(versioned);
                 self.0.sort_by_key(|stored| Reverse(stored.version));
                 self.0.truncate(MAX_SIBLINGS);
             }
         }
         debug_assert!(
-            self.version() >= Some(item.version),
+            self.version() >= Some(versioned.version),
             "the stored version is at least the merged version"
         );
     }
 
     /// Replaces all stored values without comparing versions.
-    pub(crate) fn overwrite(&mut self, item: VersionedValue) {
-        self.0 = vec![item];
+    pub(crate) fn overwrite(&mut self, versioned: VersionedValue) {
+        self.0 = vec![versioned];
     }
 }
 
@@ -72,7 +72,7 @@ impl SiblingSet {
 mod tests {
     use super::*;
 
-    fn item(timestamp: u64, node: u8, value: u32) -> VersionedValue {
+    fn versioned(timestamp: u64, node: u8, value: u32) -> VersionedValue {
         VersionedValue {
             version: Version {
                 timestamp,
@@ -84,12 +84,12 @@ mod tests {
 
     /// Merges `(timestamp, node, value)` triples in order and returns the stored values, newest
     /// first.
-    fn merged_values(items: &[(u64, u8, u32)]) -> Vec<u32> {
+    fn merged_values(values: &[(u64, u8, u32)]) -> Vec<u32> {
         let mut siblings = SiblingSet::default();
-        for &(timestamp, node, value) in items {
-            siblings.merge(item(timestamp, node, value));
+        for &(timestamp, node, value) in values {
+            siblings.merge(versioned(timestamp, node, value));
         }
-        siblings.0.iter().map(|item| item.value).collect()
+        siblings.0.iter().map(|versioned| versioned.value).collect()
     }
 
     #[test]
@@ -123,8 +123,8 @@ mod tests {
     #[test]
     fn overwrite_ignores_versions() {
         let mut siblings = SiblingSet::default();
-        siblings.merge(item(2, 0, 8));
-        siblings.overwrite(item(1, 0, 7));
-        assert_eq!(siblings.newest(), Some(item(1, 0, 7)));
+        siblings.merge(versioned(2, 0, 8));
+        siblings.overwrite(versioned(1, 0, 7));
+        assert_eq!(siblings.newest(), Some(versioned(1, 0, 7)));
     }
 }

@@ -32,10 +32,10 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
 
 /// Like [`build`], but returns the concrete type.
 pub(crate) fn read_config(reader: &mut ParamReader<'_>) -> Result<ScriptedProtocol, ParamError> {
-    let nodes = reader.node_count(param!(python, nodes), 1..=MAX_NODES, 3)?;
-    let retry_writes = reader.switch(param!(python, retry_writes), false)?;
-    let write_once = reader.switch(param!(python, write_once), false)?;
-    let source = reader.program(param!(python, program), DEFAULT_PROGRAM)?;
+    let nodes = reader.node_count(param!(scripted, nodes), 1..=MAX_NODES, 3)?;
+    let retry_writes = reader.switch(param!(scripted, retry_writes), false)?;
+    let write_once = reader.switch(param!(scripted, write_once), false)?;
+    let source = reader.program(param!(scripted, program), DEFAULT_PROGRAM)?;
     let program = compile(&source).map_err(|error| {
         let (line, column) = line_column(&source, error.offset.0);
         let (line, column) = (line as u32, column as u32);
@@ -56,8 +56,8 @@ pub(crate) fn read_config(reader: &mut ParamReader<'_>) -> Result<ScriptedProtoc
     })
 }
 
-const PHASES: [Phase; 3] = [Phase::REQUEST, phase!(python, ask), Phase::ANSWER];
-const ASK: usize = 1;
+const PHASES: [Phase; 3] = [Phase::REQUEST, phase!(scripted, ask), Phase::ANSWER];
+const CALL_PHASE: usize = 1;
 
 /// Wraps untranslated text from the program in a message.
 fn verbatim(text: &str) -> LocalizedMsg {
@@ -92,7 +92,7 @@ fn reply_count(
     Some(VoteCount {
         subject: (replies.call_id, pending_call.filter),
         title: msg!("editor.answers", method = method),
-        phase: ASK,
+        phase: CALL_PHASE,
         term: replies.call_id.into(),
         request: None,
         yes,
@@ -134,7 +134,8 @@ impl Inspect for ScriptedProtocol {
             supports_append: has_method("append"),
             has_leader: false,
             has_opaque_storage: true,
-            ..protocol_info!(python)
+            id: "python",
+            ..protocol_info!(scripted)
         }
     }
 
@@ -173,13 +174,13 @@ impl Inspect for ScriptedProtocol {
         if let Some(printed) = &memory.last_printed {
             fields.push(field(verbatim("print"), printed));
         }
-        for task in memory.coroutine_views(program, durable) {
-            let locals = task.locals.iter();
+        for coroutine in memory.coroutine_views(program, durable) {
+            let locals = coroutine.locals.iter();
             let locals = locals.map(|(name, value)| format!("{name} = {value}"));
             let location = msg!(
                 "editor.task_position",
-                method = task.method,
-                line = task.line as u32
+                method = coroutine.method,
+                line = coroutine.line as u32
             );
             fields.push(field(location, &locals.collect::<Vec<_>>().join(", ")));
         }
@@ -240,7 +241,7 @@ impl Inspect for ScriptedProtocol {
         MessageReport {
             text: verbatim(&text),
             color,
-            phase: Some(ASK),
+            phase: Some(CALL_PHASE),
             fields: Vec::new(),
         }
     }
@@ -248,11 +249,11 @@ impl Inspect for ScriptedProtocol {
     fn vote_in(
         &self,
         message: &Message,
-        (counted_call, counts): &(u32, ReplyFilter),
+        (counted_call, filter): &(u32, ReplyFilter),
     ) -> Option<bool> {
         match message {
             Message::Reply { call_id, payload } if call_id == counted_call => {
-                Some(counts.accepts(payload.vals.first()?, is_truthy_packet(payload)))
+                Some(filter.accepts(payload.vals.first()?, is_truthy_packet(payload)))
             }
             _ => None,
         }
@@ -289,25 +290,25 @@ impl DecisionLabels for ScriptedProtocol {
 
 impl SourceView for NodeRef<'_, ScriptedProtocol> {
     fn current_lines(&self) -> Vec<(u32, bool)> {
-        let tasks = self
+        let coroutines = self
             .volatile
             .memory
             .coroutine_views(&self.protocol.program, self.durable);
-        tasks
+        coroutines
             .iter()
-            .map(|task| (task.line as u32, task.wait == WaitState::Replies))
+            .map(|coroutine| (coroutine.line as u32, coroutine.wait == WaitState::Replies))
             .collect()
     }
 
     fn last_source_line(&self) -> Option<u32> {
-        let fault = self.durable.error.as_ref().map(|fault| fault.offset);
-        let offset = fault.or(self.volatile.memory.last_output_offset)?;
+        let error = self.durable.error.as_ref().map(|error| error.offset);
+        let offset = error.or(self.volatile.memory.last_output_offset)?;
         let (line, _) = self.protocol.program.line_column(offset.0);
         Some(line as u32)
     }
 }
 
-fn is_truthy_packet(answer: &Packet) -> bool {
-    let first = answer.vals.first();
-    first.is_some_and(|value| is_truthy(&answer.heap, value))
+fn is_truthy_packet(reply: &Packet) -> bool {
+    let first = reply.vals.first();
+    first.is_some_and(|value| is_truthy(&reply.heap, value))
 }

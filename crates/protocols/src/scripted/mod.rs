@@ -135,7 +135,7 @@ impl Protocol for ScriptedProtocol {
         &self,
         me: NodeId,
         durable: &mut DurableState,
-        _: bool,
+        _is_restart: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
         let mut volatile = Volatile::default();
@@ -207,11 +207,11 @@ impl Protocol for ScriptedProtocol {
     }
 
     fn invariant_violation(&self, durable: &DurableState) -> Option<LocalizedMsg> {
-        let fault = durable.error.as_ref()?;
-        let (line, _) = self.program.line_column(fault.offset.0);
+        let error = durable.error.as_ref()?;
+        let (line, _) = self.program.line_column(error.offset.0);
         let line = line as u32;
-        let reason = fault.message.clone();
-        Some(if fault.is_assertion {
+        let reason = error.message.clone();
+        Some(if error.is_assertion {
             msg!("editor.assertion_failed", line = line, reason = reason)
         } else {
             msg!("editor.runtime_error", line = line, reason = reason)
@@ -225,10 +225,10 @@ impl Protocol for ScriptedProtocol {
 
 impl StepContext<'_, ScriptedProtocol> {
     fn start(&mut self) {
-        let was_fault_free = self.durable.error.is_none();
+        let was_error_free = self.durable.error.is_none();
         let program = &self.config.program;
         let vm = Vm::start(program, self.me.0, self.config.nodes, self.durable);
-        self.finish(vm, was_fault_free);
+        self.finish(vm, was_error_free);
     }
 
     fn on_request(&mut self, id: RequestId, command: Command) {
@@ -259,20 +259,21 @@ impl StepContext<'_, ScriptedProtocol> {
 
     /// Runs `work` on the resumed VM and applies the resulting effects.
     fn run(&mut self, work: impl FnOnce(&mut Vm<'_>)) {
-        let was_fault_free = self.durable.error.is_none();
+        let was_error_free = self.durable.error.is_none();
         let memory = std::mem::take(&mut self.volatile.memory);
         let program = &self.config.program;
         let (me, nodes) = (self.me.0, self.config.nodes);
         let mut vm = Vm::resume(program, me, nodes, self.durable, memory);
         work(&mut vm);
-        self.finish(vm, was_fault_free);
+        self.finish(vm, was_error_free);
     }
 
-    fn finish(&mut self, vm: Vm<'_>, was_fault_free: bool) {
+    fn finish(&mut self, vm: Vm<'_>, was_error_free: bool) {
         let (memory, effects) = vm.finish(self.durable);
         self.volatile.memory = memory;
-        if was_fault_free && self.durable.error.is_some() {
-            // This note makes the property monitor inspect the disk and find the fault.
+        if was_error_free && self.durable.error.is_some() {
+            // Any storage event makes the property monitor check the durable state, where it finds
+            // the error.
             self.out.emit(ProtocolEvent::Compacted { below: 0 });
         }
         for effect in effects {
@@ -313,7 +314,8 @@ impl StepContext<'_, ScriptedProtocol> {
                 self.respond(RequestId { client, number }, &val);
             }
             VmOutput::SetTimer(timer, min_millis, max_millis) => {
-                self.out.set_timer(timer, to_wait(min_millis, max_millis));
+                self.out
+                    .set_timer(timer, timer_duration(min_millis, max_millis));
             }
             VmOutput::CancelTimer(timer) => self.out.cancel_timer(timer),
             VmOutput::Persist => self.out.persist(),
@@ -326,7 +328,7 @@ impl StepContext<'_, ScriptedProtocol> {
     fn respond(&mut self, id: RequestId, returned: &Val) {
         let requests = &mut self.volatile.requests;
         // A duplicated request has two entries and is answered twice.
-        let Some(index) = requests.iter().position(|request| request.0 == id) else {
+        let Some(index) = requests.iter().position(|(pending, _)| *pending == id) else {
             return;
         };
         let (_, command) = requests.remove(index);
@@ -343,7 +345,7 @@ impl StepContext<'_, ScriptedProtocol> {
         self.out.respond(id, response);
     }
 
-    /// Records a fault for a read that returned an unsupported type, such as a list or a string.
+    /// Records a runtime error for a read that returned an unsupported type, such as a list or a string.
     /// The consistency checker could not detect that otherwise.
     fn report_invalid_read(&mut self, returned: &Val) {
         if self.durable.error.is_some() {
@@ -382,7 +384,7 @@ impl StepContext<'_, ScriptedProtocol> {
     }
 }
 
-fn to_wait(min_millis: i64, max_millis: i64) -> TimerDuration {
+fn timer_duration(min_millis: i64, max_millis: i64) -> TimerDuration {
     let millis = |n: i64| Micros::from_millis(n as u64);
     if min_millis == max_millis {
         TimerDuration::Exactly(millis(min_millis))

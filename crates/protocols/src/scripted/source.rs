@@ -22,6 +22,9 @@ struct ProgramData {
 /// Integers below this are their own ids. Hashed ids have this bit set.
 const HASHED_ID_FLAG: u32 = 1 << 24;
 
+const FNV_OFFSET_BASIS: u32 = 0x811c_9dc5;
+const FNV_PRIME: u32 = 0x0100_0193;
+
 impl SharedProgram {
     pub(crate) fn new(program: Program) -> SharedProgram {
         let interned = RefCell::default();
@@ -33,8 +36,8 @@ impl SharedProgram {
     pub(crate) fn intern(&self, text: &str) -> u32 {
         let small_integer = text.parse::<u32>().ok().filter(|id| *id < HASHED_ID_FLAG);
         small_integer.unwrap_or_else(|| {
-            let hash = text.bytes().fold(0x811c_9dc5_u32, |hash, byte| {
-                (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193)
+            let hash = text.bytes().fold(FNV_OFFSET_BASIS, |hash, byte| {
+                (hash ^ u32::from(byte)).wrapping_mul(FNV_PRIME)
             });
             let id = hash | HASHED_ID_FLAG;
             let mut interned = self.0.interned.borrow_mut();

@@ -92,7 +92,7 @@ impl<'a, P: Protocol> ClusterSnapshot<'a, P> {
     }
 
     /// Returns the nodes that are up.
-    pub(crate) fn up(&self) -> NodeSet {
+    pub(crate) fn running_nodes(&self) -> NodeSet {
         (0..self.nodes.len() as u8)
             .map(NodeId)
             .filter(|n| self.nodes[n.index()].status == NodeStatus::Up)
@@ -101,7 +101,7 @@ impl<'a, P: Protocol> ClusterSnapshot<'a, P> {
 
     /// Returns the nodes that are up and connected to `node` in both directions.
     pub(crate) fn connected_to(&self, node: NodeId) -> NodeSet {
-        self.up()
+        self.running_nodes()
             .iter()
             .filter(|&other| self.are_connected(node, other))
             .collect()
@@ -110,7 +110,7 @@ impl<'a, P: Protocol> ClusterSnapshot<'a, P> {
     /// Returns the nodes that are up and whose set of connected nodes satisfies `is_quorum`.
     pub(crate) fn quorum_connected_nodes(&self, is_quorum: impl Fn(NodeSet) -> bool) -> NodeSet {
         let has_quorum = |node: &NodeId| is_quorum(self.connected_to(*node));
-        self.up().iter().filter(has_quorum).collect()
+        self.running_nodes().iter().filter(has_quorum).collect()
     }
 
     /// Returns whether the link between `a` and `b` works in both directions.

@@ -2,6 +2,7 @@
 //! renders these types without any protocol-specific code.
 
 pub mod blocktree;
+mod idle_summary;
 pub mod input;
 pub mod node;
 pub mod phases;

@@ -102,7 +102,7 @@ pub fn admin_commands<P: Inspect>(
     let state = &cluster.nodes[node.index()];
     match state.status {
         NodeStatus::Up => {
-            protocol.admin_commands(node, state.durable, state.volatile, cluster.up())
+            protocol.admin_commands(node, state.durable, state.volatile, cluster.running_nodes())
         }
         NodeStatus::Paused | NodeStatus::Down => Vec::new(),
     }
@@ -116,8 +116,13 @@ pub fn message_view<P: Inspect>(
 ) -> MessageViewModel {
     let (label, color, is_background, fields) = match body {
         MessageBody::Protocol(message) => {
-            let label = protocol.describe_message(message);
-            (label.text, label.color, label.phase.is_none(), label.fields)
+            let report = protocol.describe_message(message);
+            (
+                report.text,
+                report.color,
+                report.phase.is_none(),
+                report.fields,
+            )
         }
         MessageBody::Request { id, command } => {
             let label = msg!("message.request", command = *command);
@@ -216,10 +221,10 @@ pub(crate) fn build_tally<P: Inspect>(
     cluster: &ClusterSnapshot<'_, P>,
 ) -> Tally {
     let incoming = cluster.in_flight_to(Endpoint::Node(node)).iter();
-    let incoming = incoming.filter_map(|flight| match flight.payload {
+    let incoming = incoming.filter_map(|envelope| match envelope.payload {
         Payload::Protocol(message) => {
             let is_yes = protocol.vote_in(message, &count.subject) == Some(true);
-            flight.from.node().filter(|_| is_yes)
+            envelope.from.node().filter(|_| is_yes)
         }
         _ => None,
     });

@@ -1,4 +1,5 @@
-//! The position of a run in its protocol's phase chart.
+//! The position of a run in its protocol's phase chart: the row of boxes, such as Request, Replicate
+//! and Response, that shows which part of the protocol is in progress.
 
 use quorate_core::op::Response;
 
@@ -66,11 +67,12 @@ impl PhaseChartState {
         cluster: &ClusterSnapshot<'_, P>,
     ) -> PhaseChartState {
         let in_flight = cluster.in_flight.iter();
-        let active = in_flight.filter_map(|flight| match flight.payload {
+        let active = in_flight.filter_map(|envelope| match envelope.payload {
             Payload::Protocol(message) => {
-                let label = protocol.describe_message(message);
-                let is_vote = matches!(label.color, SemanticColor::Success | SemanticColor::Danger);
-                label.phase.filter(|_| !is_vote)
+                let report = protocol.describe_message(message);
+                let is_vote =
+                    matches!(report.color, SemanticColor::Success | SemanticColor::Danger);
+                report.phase.filter(|_| !is_vote)
             }
             Payload::Request | Payload::Response(Response::Redirect(_) | Response::Busy) => None,
             Payload::Response(_) => {

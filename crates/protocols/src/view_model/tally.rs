@@ -1,4 +1,4 @@
-//! The display data of a vote, shown as a quorum gauge with one seat per vote.
+//! The display data of a vote in progress: who has voted, who still can, and how many votes are needed.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
@@ -17,17 +17,17 @@ pub struct Tally {
     pub quorum_size: u8,
     /// A node with several votes, and its weight.
     pub weighted_voter: Option<(NodeId, u8)>,
-    /// The seats represent confirming blocks instead of nodes, so their number can grow.
+    /// The members represent confirming blocks instead of nodes, so their number can grow.
     pub counts_blocks: bool,
 }
 
 /// The maximum number of confirming blocks that are drawn.
-const MAX_BLOCK_SEATS: u8 = 30;
+const MAX_SHOWN_CONFIRMATIONS: u8 = 30;
 
-/// Returns the filled seats and all seats for `confirmations`, including a free seat for the
-/// next block.
-pub(crate) fn block_seats(confirmations: u32, required: u8) -> (NodeSet, NodeSet) {
-    let confirmations = confirmations.min(MAX_BLOCK_SEATS.into()) as u8;
+/// Represents a number of confirmations as the `yes` and `members` sets of a [`Tally`]. The members
+/// include one more for the next block.
+pub(crate) fn confirmation_sets(confirmations: u32, required: u8) -> (NodeSet, NodeSet) {
+    let confirmations = confirmations.min(MAX_SHOWN_CONFIRMATIONS.into()) as u8;
     (
         NodeSet::all(confirmations),
         NodeSet::all(confirmations.max(required) + 1),

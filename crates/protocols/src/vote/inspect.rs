@@ -32,21 +32,14 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let timeout = reader.duration(param!(vote, timeout_ms), 20..=10_000, 250)?;
     let has_leader = mode == Mode::Coordinator;
     let disabled = DisabledRules {
-        count_replies_only: reader.rule_disabled(
-            rule!(vote, count_replies_only),
-            SAFETY_PROPERTIES,
-            true,
-        ),
-        trust_leader_claims: reader.rule_disabled(
+        count_replies_only: reader
+            .rule_disabled(rule!(vote, count_replies_only), SAFETY_PROPERTIES),
+        trust_leader_claims: reader.conditional_rule_disabled(
             rule!(vote, unelected_leader),
             &[PropertyId::Agreement],
             has_leader,
         ),
-        forget_on_restart: reader.rule_disabled(
-            rule!(vote, forget_on_restart),
-            SAFETY_PROPERTIES,
-            true,
-        ),
+        forget_on_restart: reader.rule_disabled(rule!(vote, forget_on_restart), SAFETY_PROPERTIES),
     };
     let config = Config {
         mode,
@@ -160,7 +153,10 @@ pub(super) fn shared_info(config: &Config) -> ProtocolInfo {
 }
 
 /// Describes a voter. `undecided` is its latest vote, if that slot is not known to be decided.
-pub(super) fn voter_report<Q>(role: LocalizedMsg, undecided: Option<LogCommand>) -> NodeReport<Q> {
+pub(super) fn voter_report<Subject>(
+    role: LocalizedMsg,
+    undecided: Option<LogCommand>,
+) -> NodeReport<Subject> {
     NodeReport {
         role,
         color: match undecided {
@@ -174,13 +170,13 @@ pub(super) fn voter_report<Q>(role: LocalizedMsg, undecided: Option<LogCommand>)
 }
 
 /// Builds the vote count for `log_command` among all nodes.
-pub(super) fn vote_count<Q>(
+pub(super) fn vote_count<Subject>(
     config: &Config,
-    subject: Q,
+    subject: Subject,
     log_command: LogCommand,
     phase: usize,
     (yes, no): (NodeSet, NodeSet),
-) -> VoteCount<Q> {
+) -> VoteCount<Subject> {
     let replies = yes.union(no).len();
     let title = if config.disabled.count_replies_only {
         msg!("tally.replies", command = log_command.command)

@@ -51,7 +51,7 @@ impl StepContext<'_, Zab> {
         }
     }
 
-    pub(super) fn on_notification(&mut self, from: NodeId, has: Zxid) {
+    pub(super) fn on_notification(&mut self, from: NodeId, sender_zxid: Zxid) {
         let own_zxid = self.last_zxid();
         let Role::Looking { best, .. } = &mut self.volatile.role else {
             return; // The sender will learn of the leader from its next ping.
@@ -59,10 +59,10 @@ impl StepContext<'_, Zab> {
         let better = if self.config.disabled.ignore_zxid {
             from > best.1
         } else {
-            (has, from) > *best
+            (sender_zxid, from) > *best
         };
         if better {
-            *best = (has, from);
+            *best = (sender_zxid, from);
             self.send(from, MessageBody::CurrentEpoch);
         } else if best.1 == self.me {
             self.send(from, MessageBody::Notification(own_zxid)); // The sender may have missed the first notification.
@@ -112,8 +112,8 @@ impl StepContext<'_, Zab> {
         }
     }
 
-    pub(super) fn on_ack_epoch(&mut self, from: NodeId, has: Zxid) {
-        let follower_is_ahead = has > self.last_zxid() && !self.config.disabled.ignore_zxid;
+    pub(super) fn on_ack_epoch(&mut self, from: NodeId, sender_zxid: Zxid) {
+        let follower_is_ahead = sender_zxid > self.last_zxid() && !self.config.disabled.ignore_zxid;
         match &mut self.volatile.role {
             Role::Prospective { .. } if follower_is_ahead => self.start_election(), // Yield to the more recent history.
             Role::Prospective { accepted } => {
@@ -160,17 +160,17 @@ impl StepContext<'_, Zab> {
     pub(super) fn on_new_leader(&mut self, from: NodeId, history: Log) {
         if (history.last_term(), history.end()) > self.last_zxid() {
             self.durable.log.replace(history, self.out);
-            let (log, commit) = (&self.durable.log, self.volatile.commit);
-            if commit < log.snapshot().end || commit > log.end() {
-                self.volatile.commit = log.snapshot().end;
-                self.volatile.store = log.snapshot().state_machine.clone();
+            let (log, commit_index) = (&self.durable.log, self.volatile.commit_index);
+            if commit_index < log.snapshot().end || commit_index > log.end() {
+                self.volatile.commit_index = log.snapshot().end;
+                self.volatile.state_machine = log.snapshot().state_machine.clone();
             }
         }
         self.acknowledge(from, MessageBody::AckLeader);
     }
 
     /// Follows the sender of a ping, and requests its history if the local one is behind.
-    pub(super) fn on_ping(&mut self, from: NodeId, epoch: u32, end: Slot, commit: Slot) {
+    pub(super) fn on_ping(&mut self, from: NodeId, epoch: u32, end: Slot, commit_index: Slot) {
         let is_leader = matches!(self.volatile.role, Role::Leader { .. });
         if epoch < self.durable.accepted_epoch || is_leader {
             return;
@@ -180,7 +180,7 @@ impl StepContext<'_, Zab> {
         }
         self.become_follower(from);
         if self.last_zxid() >= (epoch, end) {
-            self.on_commit(commit);
+            self.on_commit(commit_index);
             self.acknowledge(from, MessageBody::Ack);
         } else {
             self.send(from, MessageBody::AckEpoch(self.last_zxid()));

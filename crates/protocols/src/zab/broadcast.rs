@@ -11,13 +11,15 @@ use crate::{ProtocolEvent, Slot};
 impl StepContext<'_, Zab> {
     /// On an active leader, proposes a client request unless it is a duplicate.
     pub(super) fn propose(&mut self, id: RequestId, command: Command) {
-        let (log, store) = (&self.durable.log, &self.volatile.store);
+        let (log, state_machine) = (&self.durable.log, &self.volatile.state_machine);
         let is_active_leader =
             matches!(self.volatile.role, Role::Leader { .. }) && self.is_active();
-        let is_duplicate = store.cached_response(id).is_some()
-            || store.is_superseded(id)
+        let is_duplicate = state_machine.cached_response(id).is_some()
+            || state_machine.is_superseded(id)
             || log.slot_of(id).is_some();
-        if !is_active_leader || is_duplicate || log.end() - self.volatile.commit >= MAX_UNCOMMITTED
+        if !is_active_leader
+            || is_duplicate
+            || log.end() - self.volatile.commit_index >= MAX_UNCOMMITTED
         {
             return;
         }
@@ -81,7 +83,7 @@ impl StepContext<'_, Zab> {
         let mut acked = acks[..voters.into()].to_vec();
         acked.sort_by(|a, b| b.cmp(a));
         let up_to = acked[usize::from(majority(voters)) - 1];
-        if up_to > self.volatile.commit {
+        if up_to > self.volatile.commit_index {
             self.commit_up_to(up_to);
             self.broadcast(MessageBody::Commit(up_to));
         }
@@ -96,8 +98,8 @@ impl StepContext<'_, Zab> {
 
     /// Applies the slots below `up_to` in order and answers the clients waiting at this server.
     pub(super) fn commit_up_to(&mut self, up_to: Slot) {
-        while self.volatile.commit < up_to {
-            let slot = self.volatile.commit;
+        while self.volatile.commit_index < up_to {
+            let slot = self.volatile.commit_index;
             let log_command = self
                 .durable
                 .log
@@ -105,8 +107,8 @@ impl StepContext<'_, Zab> {
                 .expect("committed slots are in the log")
                 .log_command;
             self.out.emit(ProtocolEvent::Decided { slot, log_command });
-            let response = self.volatile.store.apply(log_command);
-            self.volatile.commit += 1;
+            let response = self.volatile.state_machine.apply(log_command);
+            self.volatile.commit_index += 1;
             let pending = &mut self.volatile.pending_requests;
             let position = pending
                 .iter()
@@ -115,18 +117,18 @@ impl StepContext<'_, Zab> {
                 self.out.respond(pending.remove(index), response);
             }
         }
-        let commit = self.volatile.commit;
+        let commit_index = self.volatile.commit_index;
         self.durable
             .log
-            .maybe_compact(commit, DEFAULT_COMPACTION_THRESHOLD, self.out);
+            .maybe_compact(commit_index, DEFAULT_COMPACTION_THRESHOLD, self.out);
         self.answer_reads();
     }
 
     pub(super) fn send_ping(&mut self) {
-        self.broadcast(MessageBody::Ping(
-            self.durable.log.end(),
-            self.volatile.commit,
-        ));
+        self.broadcast(MessageBody::Ping {
+            end: self.durable.log.end(),
+            commit_index: self.volatile.commit_index,
+        });
         self.out.set_timer(Timer::Ping, PING_INTERVAL);
     }
 
@@ -153,13 +155,14 @@ impl StepContext<'_, Zab> {
     }
 
     fn answer_reads(&mut self) {
-        let (commit, store) = (self.volatile.commit, &self.volatile.store);
+        let (commit_index, state_machine) =
+            (self.volatile.commit_index, &self.volatile.state_machine);
         self.volatile.pending_reads.retain(|&(id, key, up_to)| {
-            if up_to <= commit {
-                let value = store.value(key);
+            if up_to <= commit_index {
+                let value = state_machine.value(key);
                 self.out.respond(id, Response::Done { value });
             }
-            up_to > commit
+            up_to > commit_index
         });
     }
 }

@@ -38,8 +38,8 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         _ => &[PropertyId::Agreement, PropertyId::Survival],
     };
     let disabled = DisabledRules {
-        skip_sync: reader.rule_disabled(rule!(zab, skip_sync), affected, true),
-        ignore_zxid: reader.rule_disabled(rule!(zab, ignore_zxid), affected, true),
+        skip_sync: reader.rule_disabled(rule!(zab, skip_sync), affected),
+        ignore_zxid: reader.rule_disabled(rule!(zab, ignore_zxid), affected),
     };
     let config = Zab {
         nodes,
@@ -145,7 +145,7 @@ impl Inspect for Zab {
                 )
             }
             Role::Leader { acks, .. } => {
-                let slot = volatile.commit;
+                let slot = volatile.commit_index;
                 let counts = durable.log.get(slot).map(|entry| {
                     let yes = replicas_of(me, slot, acks.iter().copied());
                     let command = entry.log_command.command;
@@ -167,9 +167,9 @@ impl Inspect for Zab {
             }
             Role::Follower(_) => (msg!("zab.role.observer"), SemanticColor::Neutral, None),
         };
-        let store = &volatile.store;
+        let state_machine = &volatile.state_machine;
         let stored = (0..Key::COUNT).map(Key).find_map(|key| {
-            let value = store.value(key)?;
+            let value = state_machine.value(key)?;
             Some(Command::Write { key, value })
         });
         let caption = match stored {
@@ -204,11 +204,11 @@ impl Inspect for Zab {
 
     fn log_view(&self, durable: &Durable, volatile: &Volatile) -> Option<LogView> {
         let epoch = |epoch| msg!("log.epoch", epoch = epoch);
-        Some(durable.log.to_view(volatile.commit, epoch))
+        Some(durable.log.to_view(volatile.commit_index, epoch))
     }
 
-    fn describe_message(&self, Message { epoch, body: label }: &Message) -> MessageReport {
-        let text = match label {
+    fn describe_message(&self, Message { epoch, body }: &Message) -> MessageReport {
+        let text = match body {
             MessageBody::Notification(last_zxid) => {
                 msg!("zab.message.looking", zxid = zxid_label(*last_zxid))
             }
@@ -225,12 +225,12 @@ impl Inspect for Zab {
                 msg!("zab.message.ack", end = *end)
             }
             MessageBody::Commit(up_to) => msg!("zab.message.commit", end = *up_to),
-            MessageBody::Ping(..) => msg!("zab.message.ping", epoch = *epoch),
+            MessageBody::Ping { .. } => msg!("zab.message.ping", epoch = *epoch),
             MessageBody::Forward(_, command) => msg!("message.request", command = *command),
             MessageBody::Sync(..) => msg!("zab.message.sync"),
             MessageBody::SyncReply(.., up_to) => msg!("zab.message.synced", end = *up_to),
         };
-        let (color, phase) = match label {
+        let (color, phase) = match body {
             MessageBody::Notification(_) => (SemanticColor::Pending, Some(ELECT)),
             MessageBody::CurrentEpoch => (SemanticColor::Success, Some(ELECT)),
             MessageBody::NewEpoch => (SemanticColor::Pending, Some(DISCOVER)),
@@ -241,7 +241,7 @@ impl Inspect for Zab {
                 (SemanticColor::Accent, Some(BROADCAST))
             }
             MessageBody::Ack(_) => (SemanticColor::Success, Some(BROADCAST)),
-            MessageBody::Ping(..) => (SemanticColor::Neutral, None),
+            MessageBody::Ping { .. } => (SemanticColor::Neutral, None),
             MessageBody::Forward(..) | MessageBody::Sync(..) | MessageBody::SyncReply(..) => {
                 (SemanticColor::Client, Some(REQUEST))
             }

@@ -88,9 +88,9 @@ pub struct Durable {
 pub struct Volatile {
     pub role: Role,
     /// All slots below this one are committed.
-    pub commit: Slot,
+    pub commit_index: Slot,
     /// The state machine, with all committed proposals applied.
-    pub store: KvStateMachine,
+    pub state_machine: KvStateMachine,
     /// Client requests that this server answers once they commit.
     pending_requests: Vec<RequestId>,
     /// Reads that wait until every slot below the given one is committed.
@@ -148,7 +148,10 @@ pub enum MessageBody {
     /// Commits all proposals below this slot.
     Commit(Slot),
     /// The leader's heartbeat, with the length of its history and its commit index.
-    Ping(Slot, Slot),
+    Ping {
+        end: Slot,
+        commit_index: Slot,
+    },
     /// A client request forwarded to the leader.
     Forward(RequestId, Command),
     /// Asks the leader how far the sender must catch up before serving a read.
@@ -204,13 +207,13 @@ impl Protocol for Zab {
         &self,
         me: NodeId,
         durable: &mut Durable,
-        _: bool,
+        _is_restart: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
         let mut volatile = Volatile {
             role: Role::Follower(me),
-            commit: durable.log.snapshot().end,
-            store: durable.log.snapshot().state_machine.clone(),
+            commit_index: durable.log.snapshot().end,
+            state_machine: durable.log.snapshot().state_machine.clone(),
             pending_requests: Vec::new(),
             pending_reads: Vec::new(),
         };
@@ -244,7 +247,7 @@ impl Protocol for Zab {
     }
 
     fn local_value(&self, _: &Durable, volatile: &Volatile, key: Key) -> Option<u32> {
-        volatile.store.value(key)
+        volatile.state_machine.value(key)
     }
 
     fn quorum_disjoint_from(&self, holders: NodeSet) -> Option<NodeSet> {
@@ -282,23 +285,23 @@ impl StepContext<'_, Zab> {
             MessageBody::Notification(last_zxid) => self.on_notification(from, last_zxid),
             MessageBody::CurrentEpoch => self.on_current_epoch(from, epoch),
             MessageBody::NewEpoch => self.on_new_epoch(from, epoch),
-            MessageBody::Ping(end, commit) => self.on_ping(from, epoch, end, commit),
+            MessageBody::Ping { end, commit_index } => self.on_ping(from, epoch, end, commit_index),
             _ if epoch != self.durable.accepted_epoch => {}
             MessageBody::AckEpoch(last_zxid) => self.on_ack_epoch(from, last_zxid),
             MessageBody::NewLeader(log) => self.on_new_leader(from, *log),
             MessageBody::Propose(slot, entry) => self.on_propose(from, slot, entry),
             MessageBody::AckLeader(end) | MessageBody::Ack(end) => self.on_ack(from, end),
-            MessageBody::Commit(to) => self.on_commit(to),
+            MessageBody::Commit(up_to) => self.on_commit(up_to),
             MessageBody::Forward(id, command) => self.propose(id, command),
             MessageBody::Sync(id, key) => self.on_sync(from, id, key),
-            MessageBody::SyncReply(id, key, to) => self.queue_read(id, key, to),
+            MessageBody::SyncReply(id, key, up_to) => self.queue_read(id, key, up_to),
         }
     }
 
     /// Returns whether this server may serve clients: it has a leader and has committed a proposal
     /// of the current epoch.
     fn is_active(&self) -> bool {
-        let epoch = self.durable.log.term_before(self.volatile.commit);
+        let epoch = self.durable.log.term_before(self.volatile.commit_index);
         epoch == Some(self.durable.accepted_epoch)
             && !matches!(self.volatile.role, Role::Looking { .. })
     }
@@ -307,7 +310,7 @@ impl StepContext<'_, Zab> {
         if !self.is_active() {
             return self.out.respond(id, Response::Busy);
         }
-        if let Some(response) = self.volatile.store.cached_response(id) {
+        if let Some(response) = self.volatile.state_machine.cached_response(id) {
             return self.out.respond(id, response);
         }
         let leader = match self.volatile.role {

@@ -16,7 +16,8 @@ impl<P: Protocol> TestNode<P> {
     pub fn new(me: u8, protocol: P) -> TestNode<P> {
         let mut out = Outbox::default();
         let mut durable = protocol.initial_durable();
-        let volatile = protocol.start(NodeId(me), &mut durable, false, &mut out);
+        let is_restart = false;
+        let volatile = protocol.start(NodeId(me), &mut durable, is_restart, &mut out);
         TestNode {
             protocol,
             me: NodeId(me),

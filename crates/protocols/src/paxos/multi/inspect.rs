@@ -64,7 +64,7 @@ impl Inspect for MultiPaxos {
                 rejected_by,
                 ..
             } => {
-                let subject = PaxosVote(ELECT, *ballot, 0);
+                let subject = PaxosVote::new(ELECT, *ballot, 0);
                 counts.push(
                     self.0
                         .vote_count(subject, None, None, (*promised_by, *rejected_by)),
@@ -80,7 +80,7 @@ impl Inspect for MultiPaxos {
             } => {
                 // Show only the oldest proposal, since later slots cannot be applied before it.
                 counts.extend(proposals.first_key_value().map(|(&slot, proposal)| {
-                    let subject = PaxosVote(ACCEPT, *ballot, slot);
+                    let subject = PaxosVote::new(ACCEPT, *ballot, slot);
                     let votes = (proposal.accepted_by, NodeSet::EMPTY);
                     let log_command = proposal.log_command;
                     self.0
@@ -175,11 +175,11 @@ impl Inspect for MultiPaxos {
     }
 
     fn vote_in(&self, message: &Message, subject: &PaxosVote) -> Option<bool> {
-        let is_subject = |phase, ballot, slot| *subject == PaxosVote(phase, ballot, slot);
+        let is_subject = |phase, ballot, slot| *subject == PaxosVote::new(phase, ballot, slot);
         match *message {
             Message::Promise { ballot, .. } => is_subject(ELECT, ballot, 0).then_some(true),
             Message::Accepted { ballot, slot } => is_subject(ACCEPT, ballot, slot).then_some(true),
-            Message::Rejected { ballot, .. } => (subject.1 == ballot).then_some(false),
+            Message::Rejected { ballot, .. } => (subject.ballot == ballot).then_some(false),
             _ => None,
         }
     }

@@ -76,7 +76,7 @@ pub struct Proposal {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    /// Phase 1a, for all slots. The sender has applied all slots below `from`.
+    /// Phase 1a, for all slots. The sender has applied all slots below `from_slot`.
     Prepare { ballot: Ballot, from_slot: Slot },
     /// Phase 1b, with the sender's entries from the requested slot on, and a snapshot if some of
     /// them are compacted.
@@ -99,7 +99,7 @@ pub enum Message {
     Chosen { ballot: Ballot, slot: Slot },
     /// The leader is alive and has applied all slots below `applied_end`.
     Heartbeat { ballot: Ballot, applied_end: Slot },
-    /// Requests the decided slots starting at `from`.
+    /// Requests the decided slots starting at `from_slot`.
     CatchUp { from_slot: Slot },
     /// The reply to `CatchUp`.
     Decided {
@@ -200,10 +200,7 @@ impl Protocol for MultiPaxos {
 impl StepContext<'_, MultiPaxos> {
     fn on_message(&mut self, from: NodeId, message: Message) {
         match message {
-            Message::Prepare {
-                ballot,
-                from_slot: slot,
-            } => self.on_prepare(from, ballot, slot),
+            Message::Prepare { ballot, from_slot } => self.on_prepare(from, ballot, from_slot),
             Message::Promise {
                 ballot,
                 snapshot,
@@ -221,7 +218,7 @@ impl StepContext<'_, MultiPaxos> {
                 ballot,
                 applied_end,
             } => self.on_heartbeat(from, ballot, applied_end),
-            Message::CatchUp { from_slot: slot } => self.on_catch_up(from, slot),
+            Message::CatchUp { from_slot } => self.on_catch_up(from, from_slot),
             Message::Decided { snapshot, entries } => self.learn(snapshot.as_deref(), &entries),
         }
     }

@@ -7,7 +7,7 @@ use quorate_core::op::LogCommand;
 
 use super::{Message, MultiPaxos, StepContext, Timer, Volatile};
 use crate::common::slots::{Entry, Snapshot};
-use crate::paxos::{Ballot, MAX_ELECTION_PERCENT, highest_accepted};
+use crate::paxos::{Ballot, MAX_ELECTION_PERCENT, MIN_ELECTION_PERCENT, highest_accepted};
 use crate::{ProtocolEvent, Slot, TimerDuration};
 
 impl StepContext<'_, MultiPaxos> {
@@ -27,12 +27,12 @@ impl StepContext<'_, MultiPaxos> {
         assert!(promised, "a new ballot exceeds every promised ballot");
         let from_slot = self.durable.log.applied_end();
         let entries = self.durable.log.entries_from(from_slot);
-        let told = entries.map(|(slot, entry)| (slot, (entry.ballot, entry.log_command)));
+        let reported = entries.map(|(slot, entry)| (slot, (entry.ballot, entry.log_command)));
         *self.volatile = Volatile::Candidate {
             ballot,
             promised_by: NodeSet::EMPTY.with(self.me),
             rejected_by: NodeSet::EMPTY,
-            highest_accepted: told.collect(),
+            highest_accepted: reported.collect(),
         };
         self.out.cancel_timer(Timer::Heartbeat);
         self.out.cancel_timer(Timer::Retransmit);
@@ -76,7 +76,7 @@ impl StepContext<'_, MultiPaxos> {
         let Volatile::Candidate {
             ballot,
             promised_by,
-            highest_accepted: told,
+            highest_accepted: reported,
             ..
         } = &mut *self.volatile
         else {
@@ -86,9 +86,9 @@ impl StepContext<'_, MultiPaxos> {
             return;
         }
         for &(slot, entry) in entries {
-            let current = told.get(&slot).copied();
+            let current = reported.get(&slot).copied();
             let highest = highest_accepted(current, Some((entry.ballot, entry.log_command)));
-            told.extend(highest.map(|highest| (slot, highest)));
+            reported.extend(highest.map(|highest| (slot, highest)));
         }
         self.learn(snapshot, entries);
         self.maybe_become_leader();
@@ -107,9 +107,9 @@ impl StepContext<'_, MultiPaxos> {
         if !self.config.0.is_phase1_quorum(*promised_by) {
             return;
         }
-        let (ballot, mut told) = (*ballot, std::mem::take(highest_accepted));
+        let (ballot, mut reported) = (*ballot, std::mem::take(highest_accepted));
         if self.config.0.disabled.ignore_accepted {
-            told.clear();
+            reported.clear();
         }
         let applied = self.durable.log.applied_end();
         *self.volatile = Volatile::Leader {
@@ -122,14 +122,14 @@ impl StepContext<'_, MultiPaxos> {
         self.out.emit(ProtocolEvent::BecameLeader { term });
         self.send_heartbeat();
         // Propose again every value that may have been chosen, and fill gaps with no-ops.
-        let end = told.keys().next_back().map_or(applied, |last| last + 1);
+        let end = reported.keys().next_back().map_or(applied, |last| last + 1);
         for slot in applied..end {
             let log = &self.durable.log;
             assert!(
                 log.is_open(slot) || log.is_decided(slot),
                 "reported entries lie within the window once their senders' decisions are learned"
             );
-            let log_command = told
+            let log_command = reported
                 .get(&slot)
                 .map_or(LogCommand::NOOP, |&(_, log_command)| log_command);
             self.propose(slot, log_command);
@@ -213,7 +213,7 @@ impl StepContext<'_, MultiPaxos> {
     /// candidates.
     pub(super) fn reset_election_timer(&mut self) {
         let config = &self.config.0;
-        let shortest = config.scaled_timeout(250);
+        let shortest = config.scaled_timeout(MIN_ELECTION_PERCENT);
         let timeout = if config.back_off {
             TimerDuration::Uniform(shortest, config.scaled_timeout(MAX_ELECTION_PERCENT))
         } else {

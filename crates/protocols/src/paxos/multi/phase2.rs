@@ -5,16 +5,16 @@ use quorate_core::op::{Command, LogCommand, RequestId, Response};
 
 use super::{Message, MultiPaxos, Proposal, StepContext, Timer, Volatile};
 use crate::common::slots::{Entry, RETAINED_SLOTS, Snapshot};
-use crate::paxos::Ballot;
+use crate::paxos::{Ballot, HEARTBEAT_PERCENT};
 use crate::{ProtocolEvent, Slot, TimerDuration};
 
 impl StepContext<'_, MultiPaxos> {
     pub(super) fn on_request(&mut self, id: RequestId, command: Command) {
-        let store = self.durable.log.state_machine();
-        if let Some(response) = store.cached_response(id) {
+        let state_machine = self.durable.log.state_machine();
+        if let Some(response) = state_machine.cached_response(id) {
             return self.out.respond(id, response);
         }
-        if store.is_superseded(id) {
+        if state_machine.is_superseded(id) {
             return; // the client has moved on to a later request
         }
         match self.volatile {
@@ -239,7 +239,7 @@ impl StepContext<'_, MultiPaxos> {
             };
             self.out
                 .broadcast(self.me, self.config.0.nodes(), &heartbeat);
-            let interval = TimerDuration::Exactly(self.config.0.scaled_timeout(60));
+            let interval = TimerDuration::Exactly(self.config.0.scaled_timeout(HEARTBEAT_PERCENT));
             self.out.set_timer(Timer::Heartbeat, interval);
         }
     }

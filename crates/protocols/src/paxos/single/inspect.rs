@@ -53,7 +53,7 @@ impl Inspect for SinglePaxos {
                 ProposerPhase::Accept { log_command } => (ACCEPT, Some(log_command)),
                 ProposerPhase::BackOff => return None,
             };
-            let subject = PaxosVote(phase, proposal.ballot, key.0.into());
+            let subject = PaxosVote::new(phase, proposal.ballot, key.0.into());
             let request = proposal.pending.first().map(|pending| pending.id);
             let votes = (proposal.acks, proposal.rejections);
             Some(self.0.vote_count(subject, log_command, request, votes))
@@ -156,14 +156,14 @@ impl Inspect for SinglePaxos {
 
     fn vote_in(&self, message: &Message, subject: &PaxosVote) -> Option<bool> {
         let is_subject =
-            |phase, key: Key, ballot| *subject == PaxosVote(phase, ballot, key.0.into());
+            |phase, key: Key, ballot| *subject == PaxosVote::new(phase, ballot, key.0.into());
         match *message {
             Message::Promise { key, ballot, .. } => {
                 is_subject(PREPARE, key, ballot).then_some(true)
             }
             Message::Accepted { key, ballot } => is_subject(ACCEPT, key, ballot).then_some(true),
             Message::Rejected { key, ballot, .. } => {
-                is_subject(subject.0, key, ballot).then_some(false)
+                is_subject(subject.phase, key, ballot).then_some(false)
             }
             _ => None,
         }

@@ -8,6 +8,13 @@ use super::{Message, PendingRequest, ProposerPhase, SinglePaxos, StepContext, Ti
 use crate::paxos::Ballot;
 use crate::{ProtocolEvent, TimerDuration};
 
+/// The shortest backoff, as a percentage of the base timeout.
+const MIN_BACKOFF_PERCENT: u64 = 50;
+/// The longest backoff before any doubling, as a percentage of the base timeout.
+const BASE_BACKOFF_PERCENT: u64 = 100;
+/// The maximum number of times that the longest backoff doubles.
+const MAX_BACKOFF_EXPONENT: u8 = 5;
+
 impl StepContext<'_, SinglePaxos> {
     /// Phase 2a.
     pub(super) fn propose(&mut self, key: Key, log_command: LogCommand) {
@@ -159,8 +166,11 @@ impl StepContext<'_, SinglePaxos> {
         let max_backoff = self
             .config
             .0
-            .scaled_timeout(100 << proposal.attempts.min(5));
-        let backoff = TimerDuration::Uniform(self.config.0.scaled_timeout(50), max_backoff);
+            .scaled_timeout(BASE_BACKOFF_PERCENT << proposal.attempts.min(MAX_BACKOFF_EXPONENT));
+        let backoff = TimerDuration::Uniform(
+            self.config.0.scaled_timeout(MIN_BACKOFF_PERCENT),
+            max_backoff,
+        );
         self.out.set_timer(Timer(key), backoff);
     }
 }

@@ -125,7 +125,12 @@ impl Ledger {
 
     fn compact_below(&mut self, slot: Slot) {
         while self.first_slot < slot {
-            if let Some(oldest) = self.entries.pop_front().flatten().filter(|e| e.decided) {
+            if let Some(oldest) = self
+                .entries
+                .pop_front()
+                .flatten()
+                .filter(|entry| entry.decided)
+            {
                 self.compacted.apply(self.first_slot, oldest.log_command);
             }
             self.first_slot += 1;
@@ -298,9 +303,9 @@ mod tests {
     fn late_decision_for_compacted_slot_takes_effect() {
         let first = (0, write(1, 1, 90));
         let rest = || (1..=RETAINED_SLOTS).map(|slot| (slot, LogCommand::NOOP));
-        let (mut lagging, ahead) = (ledger_with(rest()), ledger_with([first]));
+        let (mut lagging, up_to_date) = (ledger_with(rest()), ledger_with([first]));
         assert_eq!(lagging.value(Key(0)), None);
-        assert!(lagging.merge_compacted(&ahead.decisions()));
+        assert!(lagging.merge_compacted(&up_to_date.decisions()));
         assert_eq!(lagging.value(Key(0)), Some(90));
     }
 }

@@ -30,6 +30,9 @@ use super::{Config, Mode};
 use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
 use ledger::{DecisionSet, Ledger};
 
+/// The delay of the first anti-entropy round after a restart, as a percentage of the base timeout.
+const RESTART_SYNC_PERCENT: u64 = 10;
+
 /// The peer and leaderless voting protocols.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct BallotlessVote(pub Config);
@@ -143,7 +146,7 @@ impl Protocol for BallotlessVote {
             out.broadcast(me, self.0.nodes, &Message::Join);
         }
         if is_restart && self.0.nodes > 1 {
-            out.set_timer(Timer::Sync, self.0.fixed_timeout(10));
+            out.set_timer(Timer::Sync, self.0.fixed_timeout(RESTART_SYNC_PERCENT));
         }
         Volatile {
             proposals: Vec::new(),

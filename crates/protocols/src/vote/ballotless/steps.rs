@@ -5,6 +5,7 @@ use quorate_core::op::{Command, LogCommand, RequestId, Response};
 
 use super::ledger::{DecisionSet, Entry};
 use super::{BallotlessVote, Message, Proposal, SlotTally, Timer};
+use crate::vote::RETRANSMIT_PERCENT;
 use crate::{ProtocolEvent, Slot, StepContext};
 
 /// The number of retransmissions after which a proposal with opposing votes moves to a later slot.
@@ -12,6 +13,13 @@ const MAX_CONTESTED_RETRIES: u8 = 3;
 
 /// The maximum number of times that the retransmission timeout doubles.
 const MAX_BACKOFF_EXPONENT: u8 = 3;
+
+// The bounds of the random delays before a new attempt and between rounds of anti-entropy, as
+// percentages of the base timeout.
+const MIN_REPROPOSE_PERCENT: u64 = 10;
+const MAX_REPROPOSE_PERCENT: u64 = 100;
+const MIN_SYNC_PERCENT: u64 = 300;
+const MAX_SYNC_PERCENT: u64 = 400;
 
 impl Proposal {
     /// Returns whether the proposal has opposing votes and has waited long enough for the rest.
@@ -53,8 +61,10 @@ impl StepContext<'_, BallotlessVote> {
         });
         let propose = Message::Propose { slot, log_command };
         self.out.broadcast(self.me, self.config.0.nodes, &propose);
-        self.out
-            .set_timer(Timer::Retransmit, self.config.0.fixed_timeout(100));
+        self.out.set_timer(
+            Timer::Retransmit,
+            self.config.0.fixed_timeout(RETRANSMIT_PERCENT),
+        );
         self.count_peer_vote(self.me, slot, log_command);
         self.maybe_decide_own(slot, self.config.0.quorum_size());
     }
@@ -161,10 +171,10 @@ impl StepContext<'_, BallotlessVote> {
         self.durable.decide(slot);
         self.out.persist();
         self.out.emit(ProtocolEvent::Decided { slot, log_command });
-        let base = self.durable.first_slot();
+        let first_slot = self.durable.first_slot();
         self.volatile
             .tallies
-            .retain(|tally| tally.slot != slot && tally.slot >= base);
+            .retain(|tally| tally.slot != slot && tally.slot >= first_slot);
         self.resolve_own_proposal(slot, log_command);
         self.schedule_sync();
     }
@@ -199,7 +209,7 @@ impl StepContext<'_, BallotlessVote> {
     /// Counts a vote against this node's proposal, and abandons the slot when a quorum first
     /// becomes impossible.
     fn count_opposing_vote(&mut self, from: NodeId, slot: Slot) {
-        let (n, quorum_size) = (self.config.0.nodes, self.config.0.quorum_size());
+        let (nodes, quorum_size) = (self.config.0.nodes, self.config.0.quorum_size());
         let proposal = self
             .volatile
             .proposals
@@ -207,7 +217,7 @@ impl StepContext<'_, BallotlessVote> {
             .find(|proposal| proposal.slot == slot);
         if proposal.is_some_and(|proposal| {
             proposal.votes_against.insert(from)
-                && n - proposal.votes_against.len() + 1 == quorum_size
+                && nodes - proposal.votes_against.len() + 1 == quorum_size
         }) {
             self.abandon_slot(slot);
         }
@@ -220,19 +230,23 @@ impl StepContext<'_, BallotlessVote> {
     }
 
     fn schedule_repropose(&mut self) {
-        let delay = self.config.0.random_timeout(10, 100);
+        let delay = self
+            .config
+            .0
+            .random_timeout(MIN_REPROPOSE_PERCENT, MAX_REPROPOSE_PERCENT);
         self.out.set_timer(Timer::Repropose, delay);
     }
 
     /// Proposes in new slots the values that lost their slot or were contested for too long.
     pub(super) fn on_repropose_timeout(&mut self) {
-        let (n, quorum_size) = (self.config.0.nodes, self.config.0.quorum_size());
-        let has_lost = |mine: &Proposal| {
-            let entry = self.durable.get(mine.slot);
-            let has_other_value = entry.is_none_or(|entry| entry.log_command != mine.log_command);
-            n - mine.votes_against.len() < quorum_size
-                || self.durable.is_decided(mine.slot) && has_other_value
-                || mine.is_contested()
+        let (nodes, quorum_size) = (self.config.0.nodes, self.config.0.quorum_size());
+        let has_lost = |proposal: &Proposal| {
+            let entry = self.durable.get(proposal.slot);
+            let has_other_value =
+                entry.is_none_or(|entry| entry.log_command != proposal.log_command);
+            nodes - proposal.votes_against.len() < quorum_size
+                || self.durable.is_decided(proposal.slot) && has_other_value
+                || proposal.is_contested()
         };
         let proposals = std::mem::take(&mut self.volatile.proposals);
         let (losing, kept) = proposals.into_iter().partition::<Vec<_>, _>(has_lost);
@@ -273,7 +287,7 @@ impl StepContext<'_, BallotlessVote> {
         if pending.iter().any(Proposal::is_contested) {
             self.schedule_repropose();
         }
-        if let Some(tries) = self
+        if let Some(retries) = self
             .volatile
             .proposals
             .iter()
@@ -283,7 +297,7 @@ impl StepContext<'_, BallotlessVote> {
             let delay = self
                 .config
                 .0
-                .fixed_timeout(100 << tries.min(MAX_BACKOFF_EXPONENT));
+                .fixed_timeout(RETRANSMIT_PERCENT << retries.min(MAX_BACKOFF_EXPONENT));
             self.out.set_timer(Timer::Retransmit, delay);
         }
     }
@@ -307,7 +321,10 @@ impl StepContext<'_, BallotlessVote> {
     }
 
     fn reset_sync_timer(&mut self) {
-        let delay = self.config.0.random_timeout(300, 400);
+        let delay = self
+            .config
+            .0
+            .random_timeout(MIN_SYNC_PERCENT, MAX_SYNC_PERCENT);
         self.out.set_timer(Timer::Sync, delay);
     }
 

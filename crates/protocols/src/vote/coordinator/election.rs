@@ -6,7 +6,7 @@ use quorate_core::op::LogCommand;
 use super::{CoordinatorVote, Message, Timer, Volatile};
 use crate::common::quorum::majority;
 use crate::common::slots::{Entry, Snapshot};
-use crate::vote::MAX_ELECTION_PERCENT;
+use crate::vote::{MAX_ELECTION_PERCENT, MIN_ELECTION_PERCENT, RETRANSMIT_PERCENT};
 use crate::{ProtocolEvent, Slot, StepContext};
 
 impl StepContext<'_, CoordinatorVote> {
@@ -35,7 +35,10 @@ impl StepContext<'_, CoordinatorVote> {
     }
 
     fn reset_election_timer(&mut self) {
-        let timeout = self.config.0.random_timeout(250, MAX_ELECTION_PERCENT);
+        let timeout = self
+            .config
+            .0
+            .random_timeout(MIN_ELECTION_PERCENT, MAX_ELECTION_PERCENT);
         self.out.set_timer(Timer::Election, timeout);
     }
 
@@ -180,7 +183,7 @@ impl StepContext<'_, CoordinatorVote> {
         let query = Message::LeaderQuery;
         self.out.broadcast(self.me, self.config.0.nodes, &query);
         self.out
-            .set_timer(Timer::Poll, self.config.0.fixed_timeout(100));
+            .set_timer(Timer::Poll, self.config.0.fixed_timeout(RETRANSMIT_PERCENT));
     }
 
     pub(super) fn on_leader_query(&mut self, from: NodeId) {

@@ -24,7 +24,7 @@ mod normal;
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Key, LogCommand};
 
-use super::{Config, MAX_ELECTION_PERCENT};
+use super::{Config, HEARTBEAT_PERCENT, MAX_ELECTION_PERCENT, MIN_ELECTION_PERCENT};
 use crate::common::quorum::majority;
 use crate::common::slots::{Entry, SlotLog, Snapshot};
 use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
@@ -99,7 +99,7 @@ pub enum Message {
         term: u32,
         applied_end: Slot,
     },
-    /// Requests the decided slots starting at `from`.
+    /// Requests the decided slots starting at `from_slot`.
     CatchUp {
         from_slot: Slot,
     },
@@ -108,7 +108,7 @@ pub enum Message {
         snapshot: Option<Box<Snapshot>>,
         entries: Vec<(Slot, Entry<u32>)>,
     },
-    /// A candidate requests support. It has applied all slots below `from`.
+    /// A candidate requests support. It has applied all slots below `from_slot`.
     RequestSupport {
         term: u32,
         from_slot: Slot,
@@ -167,13 +167,14 @@ impl Protocol for CoordinatorVote {
             *durable = self.initial_durable();
         }
         if me == NodeId(0) && !is_restart {
-            out.set_timer(Timer::Heartbeat, self.0.fixed_timeout(60));
+            out.set_timer(Timer::Heartbeat, self.0.fixed_timeout(HEARTBEAT_PERCENT));
             let proposals = Vec::new();
             return Volatile::Primary { proposals };
         }
         out.set_timer(
             Timer::Election,
-            self.0.random_timeout(250, MAX_ELECTION_PERCENT),
+            self.0
+                .random_timeout(MIN_ELECTION_PERCENT, MAX_ELECTION_PERCENT),
         );
         let primary = (!is_restart).then_some(NodeId(0));
         Volatile::Backup { primary }
@@ -222,12 +223,11 @@ impl StepContext<'_, CoordinatorVote> {
             Message::Reject { term } => self.on_reject(from, term),
             Message::Commit { term, slot } => self.on_commit(from, term, slot),
             Message::Heartbeat { term, applied_end } => self.on_heartbeat(from, term, applied_end),
-            Message::CatchUp { from_slot: slot } => self.on_catch_up(from, slot),
+            Message::CatchUp { from_slot } => self.on_catch_up(from, from_slot),
             Message::Decided { snapshot, entries } => self.learn(snapshot.as_deref(), &entries),
-            Message::RequestSupport {
-                term,
-                from_slot: slot,
-            } => self.on_request_support(from, term, slot),
+            Message::RequestSupport { term, from_slot } => {
+                self.on_request_support(from, term, from_slot)
+            }
             Message::Support {
                 term,
                 snapshot,

@@ -5,12 +5,13 @@ use quorate_core::op::{Command, LogCommand, RequestId, Response};
 
 use super::{CoordinatorVote, Message, Proposal, Timer, Volatile};
 use crate::common::slots::{Entry, RETAINED_SLOTS, Snapshot};
+use crate::vote::{HEARTBEAT_PERCENT, RETRANSMIT_PERCENT};
 use crate::{ProtocolEvent, Slot, StepContext};
 
 impl StepContext<'_, CoordinatorVote> {
     pub(super) fn on_request(&mut self, id: RequestId, command: Command) {
-        let store = self.durable.log.state_machine();
-        if store.cached_response(id).is_some() || store.is_superseded(id) {
+        let state_machine = self.durable.log.state_machine();
+        if state_machine.cached_response(id).is_some() || state_machine.is_superseded(id) {
             return self.out.respond(id, Response::Done { value: None });
         }
         match self.volatile {
@@ -48,8 +49,10 @@ impl StepContext<'_, CoordinatorVote> {
             log_command,
         };
         self.out.broadcast(self.me, self.config.0.nodes, &message);
-        self.out
-            .set_timer(Timer::Retransmit, self.config.0.fixed_timeout(100));
+        self.out.set_timer(
+            Timer::Retransmit,
+            self.config.0.fixed_timeout(RETRANSMIT_PERCENT),
+        );
         self.maybe_commit(slot, self.config.0.quorum_size());
     }
 
@@ -167,8 +170,10 @@ impl StepContext<'_, CoordinatorVote> {
                 );
             }
         }
-        self.out
-            .set_timer(Timer::Retransmit, self.config.0.fixed_timeout(100));
+        self.out.set_timer(
+            Timer::Retransmit,
+            self.config.0.fixed_timeout(RETRANSMIT_PERCENT),
+        );
         for Proposal { slot, voters } in pending {
             self.maybe_commit(slot, self.config.0.quorum_size_after_timeout(voters.len()));
         }
@@ -186,8 +191,10 @@ impl StepContext<'_, CoordinatorVote> {
             applied_end: self.durable.log.applied_end(),
         };
         self.out.broadcast(self.me, self.config.0.nodes, &heartbeat);
-        self.out
-            .set_timer(Timer::Heartbeat, self.config.0.fixed_timeout(60));
+        self.out.set_timer(
+            Timer::Heartbeat,
+            self.config.0.fixed_timeout(HEARTBEAT_PERCENT),
+        );
     }
 
     pub(super) fn on_heartbeat(&mut self, from: NodeId, term: u32, applied: Slot) {

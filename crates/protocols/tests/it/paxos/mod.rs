@@ -37,9 +37,10 @@ impl<P: Protocol> TestNode<P> {
 
     fn restart(&mut self) -> &mut TestNode<P> {
         let mut out = Outbox::default();
+        let is_restart = true;
         self.volatile = self
             .protocol
-            .start(self.me, &mut self.durable, true, &mut out);
+            .start(self.me, &mut self.durable, is_restart, &mut out);
         self.outputs = out.outputs;
         self
     }

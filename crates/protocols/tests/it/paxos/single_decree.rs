@@ -2,6 +2,8 @@
 
 use super::*;
 
+const NO_SLOTS: [u32; 0] = [];
+
 fn prepare(ballot: Ballot) -> single::Message {
     single::Message::Prepare { key: X, ballot }
 }
@@ -84,8 +86,9 @@ fn acceptor_rejects_ballots_below_its_promise() {
         };
         assert_eq!(*node.reply(), expected, "accept {requested:?}");
         let instance = node.durable.instances[0];
-        let expected_state =
-            expected_state.map_or((promised, reported), |b| (b, Some((b, other_write(7)))));
+        let expected_state = expected_state.map_or((promised, reported), |ballot| {
+            (ballot, Some((ballot, other_write(7))))
+        });
         assert_eq!(
             (instance.promised, instance.accepted),
             expected_state,
@@ -161,7 +164,7 @@ fn value_is_chosen_when_quorum_accepts_in_one_ballot() {
         .receive(3, accepted(own_ballot));
     assert_eq!(
         node.decided_slots(),
-        [0; 0],
+        NO_SLOTS,
         "two acceptances of five are not a quorum"
     );
     node.receive(1, accepted(own_ballot));
@@ -208,11 +211,11 @@ fn acceptances_of_an_earlier_ballot_do_not_count() {
     node.receive(1, accepted(first)).receive(2, accepted(first));
     assert_eq!(
         node.decided_slots(),
-        [0; 0],
+        NO_SLOTS,
         "these acceptances are for a different value"
     );
     node.receive(3, accepted(second));
-    assert_eq!(node.decided_slots(), [0; 0]);
+    assert_eq!(node.decided_slots(), NO_SLOTS);
     node.receive(4, accepted(second));
     assert_eq!(node.decided_slots(), [0]);
 }

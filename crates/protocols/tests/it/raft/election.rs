@@ -6,7 +6,7 @@ use super::*;
 fn election_takes_one_round() {
     let mut cluster = TestCluster::new(Config::with_nodes(5));
     cluster.fire_timer(2, Timer::Election);
-    cluster.deliver(&ALL_5);
+    cluster.deliver(&ALL_FIVE_NODES);
     assert!(cluster.is_leader(2) && cluster.term(2) == 1);
     let is_request = |message: &Message| matches!(message, Message::RequestVote { .. });
     let is_vote = |message: &Message| {
@@ -47,7 +47,7 @@ fn vote_requires_up_to_date_log() {
         let mut cluster = TestCluster::new(Config::with_nodes(2));
         cluster.seed_log(0, candidate_log);
         cluster.seed_log(1, voter_log);
-        cluster.nodes[0].0.current_term = 5;
+        cluster.nodes[0].durable.current_term = 5;
         cluster.fire_timer(0, Timer::Election);
         cluster.deliver(&[0, 1]);
         assert_eq!(cluster.is_leader(0), granted, "{candidate_log:?}");
@@ -87,9 +87,9 @@ fn failed_pre_vote_does_not_increase_term() {
         pre_vote: true,
         ..Config::with_nodes(5)
     });
-    cluster.elect(0, &ALL_5);
+    cluster.elect(0, &ALL_FIVE_NODES);
     cluster.fire_timer(0, Timer::Heartbeat);
-    cluster.deliver(&ALL_5);
+    cluster.deliver(&ALL_FIVE_NODES);
     for _ in 0..10 {
         cluster.fire_timer(4, Timer::Election);
         cluster.deliver(&[4]);
@@ -100,7 +100,7 @@ fn failed_pre_vote_does_not_increase_term() {
         "an isolated node does not increase its term"
     );
     cluster.fire_timer(4, Timer::Election);
-    cluster.deliver(&ALL_5);
+    cluster.deliver(&ALL_FIVE_NODES);
     assert!(
         cluster.is_leader(0) && cluster.term(0) == 1,
         "a rejoining node does not depose the leader"
@@ -121,7 +121,7 @@ fn leader_without_active_quorum_steps_down() {
         check_quorum: true,
         ..Config::with_nodes(5)
     });
-    cluster.elect(0, &ALL_5);
+    cluster.elect(0, &ALL_FIVE_NODES);
     cluster.fire_timer(0, Timer::CheckQuorum);
     assert!(cluster.is_leader(0), "all followers were active");
     cluster.fire_timer(0, Timer::Heartbeat);
@@ -140,15 +140,15 @@ fn leadership_transfer_takes_one_election() {
         check_quorum: true,
         ..Config::with_nodes(5)
     });
-    cluster.elect(0, &ALL_5);
+    cluster.elect(0, &ALL_FIVE_NODES);
     cluster.submit(0, 1, write(7));
     cluster.deliver(&[0, 1, 2]);
     cluster.step(0, Input::Admin(AdminCommand::TransferLeadership(NodeId(4))));
-    cluster.deliver(&ALL_5);
+    cluster.deliver(&ALL_FIVE_NODES);
     // Heartbeats retransmit the lost entry. The target then campaigns despite leader stickiness.
     for _ in 0..2 {
         cluster.fire_timer(0, Timer::Heartbeat);
-        cluster.deliver(&ALL_5);
+        cluster.deliver(&ALL_FIVE_NODES);
     }
     assert!(cluster.is_leader(4) && !cluster.is_leader(0));
     assert_eq!(cluster.term(4), 2);

@@ -18,7 +18,7 @@ fn figure_7_follower_logs_converge_to_leader() {
     for (node, log) in (0..).zip(logs) {
         cluster.seed_log(node, log);
     }
-    cluster.nodes[0].0.current_term = 7;
+    cluster.nodes[0].durable.current_term = 7;
     cluster.fire_timer(0, Timer::Election);
     cluster.deliver(&[0, 1, 2, 3, 4, 5, 6]);
     assert!(cluster.is_leader(0) && cluster.term(0) == 8);
@@ -38,8 +38,8 @@ fn figure_7_follower_logs_converge_to_leader() {
     cluster.deliver(&[0, 1, 2, 3, 4, 5, 6]);
     let leader = &cluster.nodes[0];
     assert_eq!(cluster.log_terms(0), [1, 1, 1, 4, 4, 5, 5, 6, 6, 6, 8]);
-    for (node, (durable, volatile)) in cluster.nodes.iter().enumerate() {
-        assert_eq!(durable.log, leader.0.log, "follower {node}");
+    for (node, NodeState { durable, volatile }) in cluster.nodes.iter().enumerate() {
+        assert_eq!(durable.log, leader.durable.log, "follower {node}");
         assert_eq!(volatile.commit_index, 11, "follower {node}");
     }
 }
@@ -48,9 +48,9 @@ fn figure_7_follower_logs_converge_to_leader() {
 #[test]
 fn request_is_answered_once_majority_stores_it() {
     let mut cluster = TestCluster::new(Config::with_nodes(5));
-    cluster.elect(0, &ALL_5);
+    cluster.elect(0, &ALL_FIVE_NODES);
     cluster.fire_timer(0, Timer::Heartbeat);
-    cluster.deliver(&ALL_5);
+    cluster.deliver(&ALL_FIVE_NODES);
     let id = cluster.submit(0, 1, write(7));
     cluster.deliver(&[0]);
     assert_eq!(cluster.responses, []);
@@ -72,7 +72,7 @@ fn request_is_answered_once_majority_stores_it() {
     // A retry gets the cached response and does not append another entry.
     cluster.submit(0, 1, write(7));
     assert_eq!(cluster.responses.len(), 2);
-    assert_eq!(cluster.nodes[0].0.log.end(), 2);
+    assert_eq!(cluster.nodes[0].durable.log.end(), 2);
 }
 
 /// Figure 8 with three nodes: a majority stores an entry of term 1 during term 3.
@@ -89,7 +89,7 @@ fn figure_8_committing_old_term_by_count_is_unsafe() {
         });
         cluster.seed_log(0, &[1]);
         cluster.seed_log(1, &[2]);
-        cluster.nodes[0].0.current_term = 2;
+        cluster.nodes[0].durable.current_term = 2;
         cluster.elect(0, &[0, 2]);
         let is_old_entry_replicated = cluster.log_terms(2).first() == Some(&1);
         // The leader's no-op of term 3 prevents node 1 from winning. With the rule disabled there
@@ -104,7 +104,7 @@ fn figure_8_committing_old_term_by_count_is_unsafe() {
             }
         );
         assert!(cluster.commit_index(0) > 0);
-        cluster.nodes[1].0.current_term = 3;
+        cluster.nodes[1].durable.current_term = 3;
         cluster.fire_timer(1, Timer::Election);
         cluster.deliver(&[1, 2]);
         assert_eq!(
@@ -121,7 +121,7 @@ fn only_current_term_entries_commit_by_count() {
     let mut cluster = TestCluster::new(Config::with_nodes(3));
     cluster.seed_log(0, &[1]);
     cluster.seed_log(2, &[1]);
-    cluster.nodes[0].0.current_term = 2;
+    cluster.nodes[0].durable.current_term = 2;
     cluster.fire_timer(0, Timer::Election);
     // Deliver the vote, but drop the no-op of term 3.
     cluster.deliver_filtered(&[0, 2], is_not_append);
@@ -171,8 +171,8 @@ fn lagging_follower_installs_snapshot() {
         cluster.submit(0, number, write(number));
         cluster.deliver(&[0, 1]);
     }
-    let snapshot_end = cluster.nodes[0].0.log.snapshot().end;
-    assert!(snapshot_end >= 4 && cluster.nodes[2].0.log.end() == 0);
+    let snapshot_end = cluster.nodes[0].durable.log.snapshot().end;
+    assert!(snapshot_end >= 4 && cluster.nodes[2].durable.log.end() == 0);
     cluster.fire_timer(0, Timer::Heartbeat);
     cluster.deliver(&[0, 1, 2]);
     let installed = cluster.delivered.iter();
@@ -182,14 +182,17 @@ fn lagging_follower_installs_snapshot() {
     cluster.fire_timer(0, Timer::Heartbeat);
     cluster.deliver(&[0, 1, 2]);
     assert_eq!(
-        cluster.nodes[2].1.state_machine,
-        cluster.nodes[0].1.state_machine
+        cluster.nodes[2].volatile.state_machine,
+        cluster.nodes[0].volatile.state_machine
     );
-    assert_eq!(cluster.nodes[2].0.log.end(), cluster.nodes[0].0.log.end());
+    assert_eq!(
+        cluster.nodes[2].durable.log.end(),
+        cluster.nodes[0].durable.log.end()
+    );
     cluster.restart(2);
     assert_eq!(
         cluster.commit_index(2),
-        cluster.nodes[2].0.log.snapshot().end
+        cluster.nodes[2].durable.log.snapshot().end
     );
 }
 

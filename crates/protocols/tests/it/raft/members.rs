@@ -30,13 +30,13 @@ fn members_change_through_a_joint_configuration() {
         reconfig_mode: ReconfigMode::Joint,
         ..Config::with_nodes(5)
     });
-    cluster.elect(0, &ALL_5);
+    cluster.elect(0, &ALL_FIVE_NODES);
     let voters = node_set(&[2, 3, 4]);
     cluster.step(0, Input::Admin(AdminCommand::SetVoters(voters)));
     // The new nodes join as learners, then the joint configuration applies, and finally the new one
     // does, which removes the leader.
     cluster.deliver(&[0, 1, 2]);
-    let members = |cluster: &TestCluster, node: usize| *cluster.nodes[node].0.log.members();
+    let members = |cluster: &TestCluster, node: usize| *cluster.nodes[node].durable.log.members();
     assert_eq!(members(&cluster, 0).learners, node_set(&[3, 4]));
     for _ in 0..3 {
         cluster.fire_timer(0, Timer::Heartbeat);
@@ -57,7 +57,7 @@ fn members_change_through_a_joint_configuration() {
     );
     for _ in 0..4 {
         cluster.fire_timer(0, Timer::Heartbeat);
-        cluster.deliver(&ALL_5);
+        cluster.deliver(&ALL_FIVE_NODES);
     }
     assert_eq!(members(&cluster, 2).voters, voters);
     assert!(!cluster.is_leader(0), "the removed leader steps down");
@@ -87,14 +87,14 @@ fn membership_change_waits_for_commit_in_current_term() {
         }
         cluster.in_flight.clear();
         cluster.step(0, Input::Admin(AdminCommand::Remove(NodeId(1))));
-        let voters = cluster.nodes[0].0.log.members().voters;
+        let voters = cluster.nodes[0].durable.log.members().voters;
         assert_eq!(voters.len(), if early_reconfig { 3 } else { 4 });
         for _ in 0..2 {
             cluster.fire_timer(0, Timer::Heartbeat);
             cluster.deliver(&nodes);
         }
         assert_eq!(
-            cluster.nodes[0].0.log.members().voters,
+            cluster.nodes[0].durable.log.members().voters,
             node_set(&[0, 2, 3])
         );
     }

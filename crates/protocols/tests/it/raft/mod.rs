@@ -18,10 +18,15 @@ use quorate_protocols::raft::{
 };
 use quorate_protocols::{Input, Outbox, Output, Protocol, State};
 
+struct NodeState {
+    durable: Durable,
+    volatile: Volatile,
+}
+
 /// A small cluster with a manually driven network.
 struct TestCluster {
     raft: Raft,
-    nodes: Vec<(Durable, Volatile)>,
+    nodes: Vec<NodeState>,
     /// Undelivered messages, as (sender, receiver, message).
     in_flight: VecDeque<(NodeId, NodeId, Message)>,
     responses: Vec<(RequestId, Response)>,
@@ -35,8 +40,9 @@ impl TestCluster {
         let raft = Raft(config);
         let start = |i| {
             let mut durable = raft.initial_durable();
-            let volatile = raft.start(NodeId(i), &mut durable, false, &mut Outbox::default());
-            (durable, volatile)
+            let is_restart = false;
+            let volatile = raft.start(NodeId(i), &mut durable, is_restart, &mut Outbox::default());
+            NodeState { durable, volatile }
         };
         TestCluster {
             nodes: (0..config.nodes).map(start).collect(),
@@ -49,7 +55,7 @@ impl TestCluster {
     }
 
     fn step(&mut self, node: u8, input: Input<Raft>) {
-        let (durable, volatile) = &mut self.nodes[usize::from(node)];
+        let NodeState { durable, volatile } = &mut self.nodes[usize::from(node)];
         let state = State {
             durable,
             volatile,
@@ -97,10 +103,11 @@ impl TestCluster {
     }
 
     fn restart(&mut self, node: u8) {
-        let (durable, volatile) = &mut self.nodes[usize::from(node)];
+        let NodeState { durable, volatile } = &mut self.nodes[usize::from(node)];
+        let is_restart = true;
         *volatile = self
             .raft
-            .start(NodeId(node), durable, true, &mut Outbox::default());
+            .start(NodeId(node), durable, is_restart, &mut Outbox::default());
     }
 
     /// Elects `node` with the votes of the nodes in `among`.
@@ -111,27 +118,27 @@ impl TestCluster {
     }
 
     fn is_leader(&self, node: u8) -> bool {
-        matches!(self.nodes[usize::from(node)].1.role, Role::Leader(_))
+        matches!(self.nodes[usize::from(node)].volatile.role, Role::Leader(_))
     }
 
     /// Returns the term of each entry in a node's log.
     fn log_terms(&self, node: u8) -> Vec<u32> {
-        let log = &self.nodes[usize::from(node)].0.log;
+        let log = &self.nodes[usize::from(node)].durable.log;
         log.entries_from(0).map(|entry| entry.term).collect()
     }
 
     fn commit_index(&self, node: u8) -> u32 {
-        self.nodes[usize::from(node)].1.commit_index
+        self.nodes[usize::from(node)].volatile.commit_index
     }
 
     fn term(&self, node: u8) -> u32 {
-        self.nodes[usize::from(node)].0.current_term
+        self.nodes[usize::from(node)].durable.current_term
     }
 
     /// Appends entries with the given terms to a node's log. Each writes a value that is unique to
     /// its term and slot.
     fn seed_log(&mut self, node: u8, terms: &[u32]) {
-        let (durable, _) = &mut self.nodes[usize::from(node)];
+        let NodeState { durable, .. } = &mut self.nodes[usize::from(node)];
         for (slot, &term) in (0..).zip(terms) {
             let command = write(term * 100 + slot);
             let log_command = LogCommand {
@@ -162,4 +169,4 @@ fn is_not_append(message: &Message) -> bool {
     !matches!(message, Message::AppendEntries { .. })
 }
 
-const ALL_5: [u8; 5] = [0, 1, 2, 3, 4];
+const ALL_FIVE_NODES: [u8; 5] = [0, 1, 2, 3, 4];

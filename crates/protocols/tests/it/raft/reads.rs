@@ -1,4 +1,4 @@
-//! When each read mode may answer. Section numbers refer to Ongaro's dissertation.
+//! Tests of the conditions under which each read mode responds. Section numbers refer to Ongaro's dissertation.
 
 use super::*;
 
@@ -77,7 +77,7 @@ fn read_waits_for_commit_in_current_term() {
         cluster.deliver_filtered(&[0, 1, 2], is_not_append);
         assert!(cluster.is_leader(0));
         cluster.submit(0, 1, READ);
-        let Role::Leader(leader) = &cluster.nodes[0].1.role else {
+        let Role::Leader(leader) = &cluster.nodes[0].volatile.role else {
             unreachable!("node 0 is the leader")
         };
         let (round, term) = (leader.round, cluster.term(0));

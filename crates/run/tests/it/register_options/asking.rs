@@ -198,7 +198,7 @@ fn stale_write_back_acks_are_ignored() {
         from: NodeId(from),
         message: Message::QueryReply {
             id,
-            item: stamp.map(|stamp| VersionedValue {
+            versioned: stamp.map(|stamp| VersionedValue {
                 version: version(stamp),
                 value: stamp as u32,
             }),

@@ -1,0 +1,268 @@
+//! Builds the cluster summary while no node is collecting votes.
+
+use quorate_core::ids::{Endpoint, NodeId, NodeSet};
+use quorate_core::msg;
+
+use super::input::{ClusterSnapshot, LastDecision, Payload};
+use super::phases::PhaseChartState;
+use super::tally::{Tally, confirmation_sets};
+use super::{ClusterSummary, Phase, ProtocolInfo, StatusKind, StatusLine};
+use crate::Slot;
+use crate::inspect::Inspect;
+
+/// Summarizes a cluster in which no relevant vote is in progress: it lacks a leader, shows its last
+/// decision, or is waiting for its first request.
+pub(super) fn idle_summary<P: Inspect>(
+    protocol: &P,
+    info: &ProtocolInfo,
+    leader: Option<NodeId>,
+    cluster: &ClusterSnapshot<'_, P>,
+) -> ClusterSummary {
+    let status_line = |kind, headline, body| StatusLine {
+        kind,
+        headline,
+        body,
+        detail: None,
+    };
+    let message_progress = PhaseChartState::from_messages(protocol, &info.phases, cluster);
+    let (progress, status, tally) = match &cluster.last_decision {
+        _ if info.has_leader && leader.is_none() => {
+            let (headline, body) = (msg!("status.no_leader"), msg!("status.no_leader.body"));
+            let status = status_line(StatusKind::Working, headline, body);
+            (PhaseChartState::NONE, status, None)
+        }
+        Some(decision) => {
+            let command = decision.log_command.command;
+            let leader_state = leader.map(|leader| cluster.nodes[leader.index()].durable);
+            let (members, required) = leader_state
+                .and_then(|durable| protocol.commit_quorum(durable))
+                .unwrap_or_else(|| {
+                    let is_replica = |node: &NodeId| {
+                        command
+                            .key()
+                            .is_none_or(|key| protocol.is_replica(*node, key))
+                    };
+                    let nodes = NodeSet::all(protocol.size());
+                    (
+                        nodes.iter().filter(is_replica).collect(),
+                        info.commit_quorum_size,
+                    )
+                });
+            let late = late_voters(protocol, decision, required, cluster);
+            let may_lose_commits = info.may_lose_commits();
+            let tally = Tally {
+                title: msg!("tally.durable_copies", command = command),
+                members,
+                yes: decision.holders.difference(late).intersection(members),
+                no: NodeSet::EMPTY,
+                possible: late.intersection(members),
+                quorum_size: required,
+                weighted_voter: None,
+                counts_blocks: false,
+            };
+            let body = match decision.holders {
+                NodeSet::EMPTY if info.has_opaque_storage => {
+                    msg!("status.acknowledged", command = command)
+                }
+                NodeSet::EMPTY => msg!("status.lost.body", command = command),
+                // The configuration allows committed values to be lost, so warn while this one is
+                // at risk.
+                holders if may_lose_commits && protocol.quorum_disjoint_from(holders).is_some() => {
+                    msg!("status.at_risk", command = command, holders = holders)
+                }
+                holders => {
+                    let holders = holders.difference(late);
+                    msg!(
+                        "status.committed.body",
+                        command = command,
+                        holders = holders
+                    )
+                }
+            };
+            // In a leader-based protocol, a decision that no node stores is lost.
+            let is_lost = info.has_leader && decision.holders.is_empty();
+            let status = if is_lost {
+                status_line(StatusKind::Blocked, msg!("status.lost"), body)
+            } else {
+                status_line(StatusKind::Committed, msg!("status.committed"), body)
+            };
+            let progress = if cluster.pending_requests.is_empty() {
+                message_progress.complete_inactive()
+            } else {
+                message_progress
+            };
+            (progress, status, Some(tally))
+        }
+        None => {
+            let body = match leader {
+                Some(leader) => msg!("status.idle.with_leader", node = leader),
+                None => msg!("status.idle.body"),
+            };
+            let status = status_line(StatusKind::Idle, msg!("status.idle"), body);
+            (message_progress, status, None)
+        }
+    };
+    let (status, tally) = match (
+        protocol.capabilities().confirmation_depth,
+        &cluster.last_decision,
+    ) {
+        (Some(required), Some(decision)) => {
+            match chain_status(protocol, decision, required, cluster) {
+                Some((status, tally)) => (status, Some(tally)),
+                None => (status, None),
+            }
+        }
+        _ => (status, tally),
+    };
+    ClusterSummary {
+        progress,
+        status,
+        tally,
+        coordinator: leader,
+    }
+}
+
+/// Returns the status and confirmation count of a blockchain decision. The decision is never final,
+/// but becomes less likely to be reverted with each block.
+fn chain_status<P: Inspect>(
+    protocol: &P,
+    decision: &LastDecision,
+    required: u8,
+    cluster: &ClusterSnapshot<'_, P>,
+) -> Option<(StatusLine, Tally)> {
+    let command = decision.log_command.command;
+    let state = &cluster.nodes[decision.holders.iter().next()?.index()];
+    let log = protocol.log_view(state.durable, state.volatile)?;
+    let end = log.first_slot + log.entries.len() as Slot;
+    let count = end.saturating_sub(decision.slot?);
+    let (yes, members) = confirmation_sets(count, required);
+    let tally = Tally {
+        title: msg!("tally.blocks", command = command),
+        members,
+        yes,
+        no: NodeSet::EMPTY,
+        possible: members.difference(yes),
+        quorum_size: required,
+        weighted_voter: None,
+        counts_blocks: true,
+    };
+    let status = StatusLine {
+        kind: StatusKind::Committed,
+        headline: msg!("status.provisional"),
+        body: msg!("status.provisional.body", command = command, have = count),
+        detail: None,
+    };
+    Some((status, tally))
+}
+
+/// Returns the nodes whose vote for the last decision is still in flight to the node that responded
+/// to the client. This lets the tally show votes as they arrive, even if all are already durable.
+fn late_voters<P: Inspect>(
+    protocol: &P,
+    decision: &LastDecision,
+    quorum_size: u8,
+    cluster: &ClusterSnapshot<'_, P>,
+) -> NodeSet {
+    let Some(subject) = protocol.decision_subject(decision) else {
+        return NodeSet::EMPTY;
+    };
+    let in_flight = || cluster.in_flight.iter();
+    let responses = in_flight().filter(|envelope| matches!(envelope.payload, Payload::Response(_)));
+    let responders: Vec<Endpoint> = responses.map(|envelope| envelope.from).collect();
+    let late = in_flight().filter(|envelope| match envelope.payload {
+        Payload::Protocol(message) if responders.contains(&envelope.to) => {
+            protocol.vote_in(message, &subject) == Some(true)
+        }
+        _ => false,
+    });
+    let late: NodeSet = late.filter_map(|envelope| envelope.from.node()).collect();
+    // Retransmission duplicates votes. If too few would remain, some of these must have been
+    // counted already, so treat none as late.
+    if decision.holders.difference(late).len() >= quorum_size {
+        late.intersection(decision.holders)
+    } else {
+        NodeSet::EMPTY
+    }
+}
+
+/// Adjusts an idle summary to show pending requests for which no vote has started. If there are
+/// none, marks the phase chart as completed after a commit.
+pub(super) fn with_pending_requests<P: Inspect>(
+    protocol: &P,
+    phases: &[Phase],
+    mut summary: ClusterSummary,
+    cluster: &ClusterSnapshot<'_, P>,
+) -> ClusterSummary {
+    let is_idle = matches!(
+        summary.status.kind,
+        StatusKind::Committed | StatusKind::Idle
+    );
+    // A decided request is pending only until the node that received it learns the decision.
+    let decided = cluster
+        .last_decision
+        .and_then(|decision| decision.log_command.request);
+    let pending = cluster.pending_requests.iter();
+    let mut pending = pending.filter(|(id, _)| Some(*id) != decided);
+    // A request may be in flight between nodes, because they can forward it.
+    let is_forwarded = cluster
+        .in_flight
+        .iter()
+        .any(|envelope| match envelope.payload {
+            Payload::Protocol(message) => {
+                let phase = protocol.describe_message(message).phase;
+                phase.is_some_and(|phase| phases[phase] == Phase::REQUEST)
+            }
+            Payload::Request | Payload::Response(_) => false,
+        });
+    match pending.clone().next() {
+        Some((id, oldest))
+            if is_idle && !cluster.has_response_in_flight() && !cluster.is_decision_fresh =>
+        {
+            let in_transit =
+                pending.find(|(id, _)| is_forwarded || cluster.has_request_in_flight(id.client));
+            let command = in_transit.map_or(oldest, |(_, command)| command);
+            let (headline, body) = match in_transit {
+                Some(_) => (
+                    msg!("status.request_sent"),
+                    msg!("status.request_sent.body", command = *command),
+                ),
+                None => {
+                    let is_processing = |node: &NodeId| {
+                        protocol.is_processing(cluster.nodes[node.index()].volatile, *id)
+                    };
+                    let body = match cluster.running_nodes().iter().find(is_processing) {
+                        Some(node) => {
+                            msg!("status.waiting.on_node", node = node, command = *command)
+                        }
+                        None => msg!("status.waiting.body", command = *command),
+                    };
+                    (msg!("status.waiting"), body)
+                }
+            };
+            // No node stores the new value yet, so show the previous tally without any votes.
+            summary.tally = summary.tally.map(|previous| Tally {
+                title: msg!("tally.durable_copies", command = *command),
+                yes: NodeSet::EMPTY,
+                possible: if previous.counts_blocks {
+                    previous.members
+                } else {
+                    cluster.running_nodes().intersection(previous.members)
+                },
+                ..previous
+            });
+            summary.status = StatusLine {
+                kind: StatusKind::Working,
+                headline,
+                body,
+                detail: summary.status.detail.take(),
+            };
+        }
+        None if summary.status.kind == StatusKind::Committed
+            && summary.progress == PhaseChartState::NONE =>
+        {
+            summary.progress = PhaseChartState::END;
+        }
+        _ => {}
+    }
+    summary
+}
