@@ -354,7 +354,7 @@ fn notes(step: &LessonStep, position: &CoursePosition, state: &PresentationState
     });
     if let Some([heading, ..]) = state.replacement_text.as_deref() {
         // The closing slide has no notes.
-        let is_intersection_slide = slide.is_some_and(|slide| slide.overlap);
+        let is_intersection_slide = slide.is_some_and(|slide| slide.shows_intersection);
         let notes = notes.filter(|_| is_intersection_slide);
         return html! {
             <>

@@ -31,7 +31,7 @@ fn embed(name: &str, transform: fn(String) -> Result<String>) -> Result<()> {
         let id = path.file_stem().unwrap_or_default().to_string_lossy();
         let text = transform(fs::read_to_string(&path)?)
             .map_err(|error| format!("{}: {error}", path.display()))?;
-        writeln!(entries, "Entry {{ id: {id:?}, text: {text:?} }},")?;
+        writeln!(entries, "EmbeddedFile {{ id: {id:?}, text: {text:?} }},")?;
     }
     let out = Path::new(&env::var("OUT_DIR")?).join(format!("{name}.rs"));
     Ok(fs::write(out, format!("&[{entries}]"))?)

@@ -243,7 +243,7 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
             { lesson.challenge.as_ref().map(|exercise| exercise_intro(&exercise.text, start_challenge)) }
             { lesson.parameter_exercise.as_ref().map(|exercise| exercise_intro(&exercise.text, start_exercise())) }
             { lesson.classify_exercise.as_ref().map(|exercise| exercise_intro(&exercise.text, start_exercise())) }
-            { lesson.seen_in.as_ref().map(|systems| html! {
+            { lesson.real_world_uses.as_ref().map(|systems| html! {
                 <><h3>{ context.t(key!("learn.used_in")) }</h3><p>{ inline_markup(systems.in_lang(lang)) }</p></>
             }) }
             if lesson.id == MAJORITY_LESSON_ID {

@@ -37,13 +37,13 @@ pub(crate) fn challenge_banner(
             true,
         ),
         ChallengeStatus::Solved { actions } => (
-            Some(success_message(actions, challenge.par)),
+            Some(success_message(actions, challenge.min_actions)),
             Some("done"),
             true,
         ),
     };
     let button = |id, class: &'static str, intent, label| html! { <Button {id} {class} intent={Intent::Learn(intent)}>{ context.t(label) }</Button> };
-    let has_next = class == Some("done") && challenge.then.is_some();
+    let has_next = class == Some("done") && challenge.next.is_some();
     html! {
         <p class={classes!("stage-caption", "challenge-banner", class)} data-testid="challenge" role="status">
             <b>{ challenge.text.in_lang(context.lang) }</b>
@@ -64,8 +64,8 @@ pub(crate) fn challenge_banner(
 
 fn forbidden_action_message(category: ActionCategory) -> LocalizedMsg {
     let key = match category {
-        ActionCategory::Kill => key!("exercise.forbidden.kill"),
-        ActionCategory::Disks => key!("exercise.forbidden.disks"),
+        ActionCategory::Crashes => key!("exercise.forbidden.kill"),
+        ActionCategory::DiskLoss => key!("exercise.forbidden.disks"),
         ActionCategory::Pause => key!("exercise.forbidden.pause"),
         ActionCategory::Links => key!("exercise.forbidden.links"),
         ActionCategory::Messages => key!("exercise.forbidden.messages"),

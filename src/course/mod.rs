@@ -33,7 +33,7 @@ pub(crate) fn step_title(step: &LessonStep, lang: Lang) -> String {
 
 pub(crate) fn slide_title(slide: &Slide, lang: Lang) -> String {
     match slide.content.step() {
-        _ if slide.overlap => t(lang, key!("intersection.title")).to_owned(),
+        _ if slide.shows_intersection => t(lang, key!("intersection.title")).to_owned(),
         Some(step) => step_title(step, lang),
         None => String::new(),
     }

@@ -11,7 +11,7 @@ use quorate_core::i18n::{TextKey, render};
 use quorate_core::ids::NodeId;
 use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
-use quorate_course::exercise::coding;
+use quorate_course::task;
 use quorate_session::Intent;
 use quorate_session::active_run::presets::{Preset, localized_text};
 use quorate_session::course::progress::CompletedSet;
@@ -200,7 +200,7 @@ fn task_picker(solved: &CompletedSet, context: &AppContext) -> Html {
     html! {
         <select data-testid="program-tasks" aria-label={context.t(key!("editor.tasks"))} data-selected-index="0" {onchange}>
             <option selected={true}>{ context.t(key!("editor.tasks")) }</option>
-            for (index, task) in coding::all().iter().enumerate() {
+            for (index, task) in task::all().iter().enumerate() {
                 <option key={index}>
                     { index + 1 }{ if solved.contains(&task.id) { " ✓ " } else { "  " } }{ task.title.in_lang(context.lang) }
                 </option>

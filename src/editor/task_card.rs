@@ -19,7 +19,7 @@ pub(crate) fn card(exercise: &TaskAttempt, context: &AppContext) -> Html {
                 label={context.t(key!("editor.task.leave"))}>{ outline_icon(Icon::Close) }</Button>
             <h2>{ task.title.in_lang(context.lang) }</h2>
             if exercise.solved {
-                <p>{ inline_markup(task.idea.in_lang(context.lang)) }</p>
+                <p>{ inline_markup(task.takeaway.in_lang(context.lang)) }</p>
                 if let Some(next) = exercise.next_index() {
                     <Button id="program-task-next" class="small" intent={Intent::Task(TaskIntent::Start(next))}>
                         { context.t(key!("editor.task.next")) }

@@ -50,13 +50,13 @@ pub(crate) fn system_cards(
 fn card(system: &'static RealSystem, context: &AppContext) -> Html {
     let lang = context.lang;
     let replicas = system
-        .copies
+        .write_quorum
         .map(|replicas| mini_gauge(replicas.required, replicas.replicas, "replica-gauge"));
     let content = html! {
         <>
             <b>{ system.name.in_lang(lang) }{ replicas }</b>
-            <span>{ system.rule.in_lang(lang) }</span>
-            <small>{ system.lost.in_lang(lang) }</small>
+            <span>{ system.commit_rule.in_lang(lang) }</span>
+            <small>{ system.failure_modes.in_lang(lang) }</small>
             { partition_test_summary(system, context) }
         </>
     };
@@ -64,7 +64,7 @@ fn card(system: &'static RealSystem, context: &AppContext) -> Html {
     let card = match system.demo() {
         Some(demo) => {
             let intent = match demo {
-                DemoRef::Run(scenario) => Intent::OpenRealSystem(&system.name, scenario),
+                DemoRef::Scenario(scenario) => Intent::OpenRealSystem(&system.name, scenario),
                 step => demo_intent(step),
             };
             html! { <Button {id} {intent} hint={context.t(key!("library.open_run"))}>{ content }</Button> }
@@ -77,7 +77,7 @@ fn card(system: &'static RealSystem, context: &AppContext) -> Html {
 /// Summarizes the experiments run against real servers, if there are any.
 fn partition_test_summary(system: &RealSystem, context: &AppContext) -> Option<Html> {
     let summary = |test: &PartitionTest| {
-        let (writes, confirmed, lost) = (test.writes, test.confirmed, test.lost);
+        let (writes, confirmed, lost) = (test.writes, test.acknowledged, test.lost);
         let summary = msg!(
             "library.measured.result",
             setup = test.setup.as_str(),
@@ -118,7 +118,7 @@ pub(crate) fn claim_items(query: &str, context: &AppContext) -> Vec<Html> {
             <li key={claim.id.clone()}>
                 <small>{ render(&article, lang) }</small>
                 <q>{ claim.statement.in_lang(lang) }</q>
-                <p>{ claim.truth.in_lang(lang) }{ " " }{ demo_link }{ " " }{ code_link }</p>
+                <p>{ claim.fact_check.in_lang(lang) }{ " " }{ demo_link }{ " " }{ code_link }</p>
             </li>
         }
     };
@@ -130,7 +130,7 @@ pub(crate) fn claim_items(query: &str, context: &AppContext) -> Vec<Html> {
 
 fn demo_intent(demo: DemoRef) -> Intent {
     match demo {
-        DemoRef::Run(scenario) => Intent::OpenScenario(scenario),
+        DemoRef::Scenario(scenario) => Intent::OpenScenario(scenario),
         DemoRef::LessonStep(step) => Intent::Learn(LearnIntent::GoTo(step)),
     }
 }

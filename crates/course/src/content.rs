@@ -1,4 +1,4 @@
-//! A shared handle to a lesson or a coding task.
+//! A shared handle to a lesson or a programming task.
 
 use std::ops::Deref;
 use std::rc::Rc;

@@ -1,18 +1,18 @@
-//! Detects whether a JSON file is a scenario, a lesson, a lecture or a coding task.
+//! Detects whether a JSON file is a scenario, a lesson, a lecture or a programming task.
 
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_sim::scenario::parse::{count_matching_fields, struct_fields, top_level_fields};
 
-use crate::exercise::coding::CodingTask;
 use crate::lecture::Lecture;
 use crate::lesson::Lesson;
+use crate::task::Task;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FileKind {
     Scenario,
     Lesson,
     Lecture,
-    /// A coding task.
+    /// A programming task.
     Task,
 }
 
@@ -22,7 +22,7 @@ pub enum FileKind {
 pub fn detect_kind(file: &[u8]) -> FileKind {
     // `max_by_key` returns the last maximum, so later kinds win ties.
     let kinds = [
-        (FileKind::Task, struct_fields::<CodingTask>()),
+        (FileKind::Task, struct_fields::<Task>()),
         (FileKind::Lecture, struct_fields::<Lecture>()),
         (FileKind::Lesson, struct_fields::<Lesson>()),
         (FileKind::Scenario, struct_fields::<ScenarioFile>()),

@@ -1,6 +1,8 @@
 //! Lectures: sequences of slides, each showing a step of a built-in lesson or a custom run.
 //!
-//! The built-in lecture and user-defined lectures share one file format.
+//! A *step* ([`LessonStep`]) is a scenario with a question about its outcome. The built-in lecture
+//! and user-defined lectures share one file format, whose serde aliases accept the field names of
+//! older files.
 
 use std::fmt;
 use std::sync::LazyLock;
@@ -52,7 +54,8 @@ pub struct Slide {
     pub layout: Option<LayoutName>,
     /// Shows the quorum intersection demo before the run.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub overlap: bool,
+    #[serde(rename = "overlap")]
+    pub shows_intersection: bool,
     /// The times at which a custom run pauses, and the text shown there.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub captions: Vec<Caption>,
@@ -96,7 +99,7 @@ impl Slide {
             content,
             start_event: None,
             layout: None,
-            overlap: false,
+            shows_intersection: false,
             captions: Vec::new(),
             shortest_version: None,
             minutes: None,
@@ -116,11 +119,11 @@ impl Slide {
         for caption in &mut captions {
             caption.at = caption.at.max(cursor.at);
         }
-        let last = captions.last().map_or(cursor.at, |last| last.at);
+        let last_caption_time = captions.last().map_or(cursor.at, |last| last.at);
         let step = LessonStep {
             run: run.scenario(),
             ask_at: cursor.at,
-            until: run.end().at.max(last),
+            until: run.end().at.max(last_caption_time),
             card: name,
             prompt: LocalizedString::default(),
             options: Vec::new(),
@@ -137,7 +140,7 @@ impl Slide {
         }
     }
 
-    /// Returns the narration to embed in a link to a custom slide.
+    /// Returns the title, captions and question to embed in a link to a custom slide.
     ///
     /// Returns `None` for a built-in step, which is linked by name, and for narration that would
     /// fail validation.
@@ -188,8 +191,11 @@ impl Lecture {
     /// Returns the abridged lecture for the given length, or the full lecture if no slide is marked
     /// for that length.
     pub fn abridged(mut self, minutes: u32) -> Lecture {
-        let is_included =
-            |slide: &Slide| slide.shortest_version.is_some_and(|short| short <= minutes);
+        let is_included = |slide: &Slide| {
+            slide
+                .shortest_version
+                .is_some_and(|shortest| shortest <= minutes)
+        };
         if self.slides.iter().any(is_included) {
             self.slides.retain(is_included);
         }
@@ -288,6 +294,9 @@ impl<'de> Visitor<'de> for SlideContentVisitor {
 mod tests {
     use super::*;
 
+    const FULL_LENGTH_MINUTES: u32 = 45;
+    const ABRIDGED_LENGTHS_MINUTES: [u32; 2] = [10, 25];
+
     #[test]
     fn built_in_lecture_has_notes_and_fits_its_time_slots() {
         let lecture = built_in();
@@ -296,10 +305,10 @@ mod tests {
             assert!(slide.notes().is_some(), "{number}");
         }
         let minutes = lecture.slides.iter().filter_map(|slide| slide.minutes);
-        assert!(minutes.sum::<u32>() <= 45);
-        for length in [10, 25] {
-            let short = lecture.clone().abridged(length);
-            let minutes = short.slides.iter().filter_map(|slide| slide.minutes);
+        assert!(minutes.sum::<u32>() <= FULL_LENGTH_MINUTES);
+        for length in ABRIDGED_LENGTHS_MINUTES {
+            let abridged = lecture.clone().abridged(length);
+            let minutes = abridged.slides.iter().filter_map(|slide| slide.minutes);
             assert!(minutes.sum::<u32>().abs_diff(length) <= 1, "{length}");
         }
     }

@@ -6,7 +6,8 @@
 //!
 //! - `lesson`: self-study steps that pause a run and ask for a prediction.
 //! - `lecture`: a sequence of slides for presenting.
-//! - `exercise`: challenges, parameter and classification exercises, and graded coding tasks.
+//! - `exercise`: the challenges, parameter choices and classifications that end a lesson.
+//! - `task`: programming tasks, in which the learner writes a protocol that is then graded.
 //! - `formulas` and `experiments`: closed-form results, and Monte Carlo runs to compare with
 //!   them.
 //! - `real_systems`: quorum rules of production systems, and fact checks of the source articles.
@@ -19,5 +20,6 @@ pub mod formulas;
 pub mod lecture;
 pub mod lesson;
 pub mod real_systems;
+pub mod task;
 
 pub use content::Content;

@@ -1,5 +1,5 @@
 //! Reference data: the quorum rules of real systems, measurements on real servers, and fact checks
-//! of the source articles.
+//! of the *source articles*: five articles on quorums, whose claims the library examines.
 //!
 //! Entries link to a scenario or lesson step that demonstrates them, where one exists.
 
@@ -23,11 +23,14 @@ pub struct RealSystem {
     pub name: LocalizedString,
     /// The typical write quorum.
     #[serde(default)]
-    pub copies: Option<WriteQuorum>,
+    #[serde(rename = "copies")]
+    pub write_quorum: Option<WriteQuorum>,
     /// When a write counts as committed.
-    pub rule: LocalizedString,
+    #[serde(rename = "rule")]
+    pub commit_rule: LocalizedString,
     /// The possible data loss and other failure modes.
-    pub lost: LocalizedString,
+    #[serde(rename = "lost")]
+    pub failure_modes: LocalizedString,
     /// The name of a scenario or lesson step that demonstrates the system.
     #[serde(default)]
     demo: Option<String>,
@@ -50,13 +53,17 @@ pub struct WriteQuorum {
 #[derive(Deserialize, Debug)]
 #[serde(deny_unknown_fields)]
 pub struct PartitionTest {
+    /// The id of the [`RealSystem`].
     system: String,
     /// The server version and relevant settings.
     pub setup: String,
     /// The date, such as `2026-12-23`.
     pub date: String,
+    /// The number of writes attempted.
     pub writes: u32,
-    pub confirmed: u32,
+    /// The number of writes that were acknowledged to their clients.
+    #[serde(rename = "confirmed")]
+    pub acknowledged: u32,
     /// The number of acknowledged writes that were lost.
     pub lost: u32,
 }
@@ -65,6 +72,7 @@ pub struct PartitionTest {
 #[derive(Deserialize, PartialEq, Debug)]
 #[serde(deny_unknown_fields)]
 pub struct RecordedHistory {
+    /// The id of the built-in scenario.
     scenario: String,
     /// The server version and relevant settings.
     pub setup: String,
@@ -115,7 +123,9 @@ pub struct Claim {
     /// The one-based number of the source article.
     pub article: u8,
     pub statement: LocalizedString,
-    pub truth: LocalizedString,
+    /// The assessment of the statement.
+    #[serde(rename = "truth")]
+    pub fact_check: LocalizedString,
     /// The name of a scenario or lesson step that tests the claim.
     #[serde(default)]
     demo: Option<String>,
@@ -129,7 +139,7 @@ pub struct Claim {
 /// A scenario or lesson step that demonstrates an entry.
 #[derive(Clone, PartialEq, Debug)]
 pub enum DemoRef {
-    Run(Rc<Scenario>),
+    Scenario(Rc<Scenario>),
     LessonStep(StepIndex),
 }
 
@@ -177,18 +187,10 @@ impl RealSystem {
 
     /// Returns the text to match search queries against.
     pub fn search_text(&self) -> String {
-        let (name, rule, lost) = (&self.name, &self.rule, &self.lost);
-        [
-            &name.en,
-            &name.zh,
-            &rule.en,
-            &rule.zh,
-            &lost.en,
-            &lost.zh,
+        search_text(
+            [&self.name, &self.commit_rule, &self.failure_modes],
             &self.keywords,
-        ]
-        .map(|s| s.as_str())
-        .join(" ")
+        )
     }
 }
 
@@ -203,17 +205,15 @@ impl Claim {
 
     /// Returns the text to match search queries against.
     pub fn search_text(&self) -> String {
-        let (statement, truth) = (&self.statement, &self.truth);
-        [
-            &statement.en,
-            &statement.zh,
-            &truth.en,
-            &truth.zh,
-            &self.keywords,
-        ]
-        .map(|s| s.as_str())
-        .join(" ")
+        search_text([&self.statement, &self.fact_check], &self.keywords)
     }
+}
+
+/// Joins both translations of each text and the keywords with spaces.
+fn search_text<const N: usize>(texts: [&LocalizedString; N], keywords: &str) -> String {
+    let translations = texts.iter().flat_map(|text| [&*text.en, &*text.zh]);
+    let parts: Vec<&str> = translations.chain([keywords]).collect();
+    parts.join(" ")
 }
 
 /// Resolves a scenario id, or a lesson step name such as `split/1`.
@@ -224,7 +224,7 @@ fn resolve_demo(name: &str) -> Option<DemoRef> {
     let entry = catalog::EMBEDDED_SCENARIOS
         .iter()
         .find(|entry| entry.id == name)?;
-    Some(DemoRef::Run(Rc::new(entry.scenario())))
+    Some(DemoRef::Scenario(Rc::new(entry.scenario())))
 }
 
 #[cfg(test)]
@@ -240,9 +240,9 @@ mod tests {
             .chain(&*USE_CASES)
             .map(|system| (&system.id, &system.demo));
         let claims = || CLAIMS.iter();
-        let runs = claims().map(|claim| (&claim.id, &claim.demo));
-        let code = claims().map(|claim| (&claim.id, &claim.code_demo));
-        for (id, demo) in systems.chain(runs).chain(code) {
+        let claim_demos = claims().map(|claim| (&claim.id, &claim.demo));
+        let code_demos = claims().map(|claim| (&claim.id, &claim.code_demo));
+        for (id, demo) in systems.chain(claim_demos).chain(code_demos) {
             let found = demo.as_deref().map(resolve_demo);
             assert_ne!(found, Some(None), "{id}: unknown demo {demo:?}");
         }
@@ -295,7 +295,7 @@ mod tests {
         for test in PARTITION_TESTS.iter() {
             let mut systems = SYSTEMS.iter();
             assert!(systems.any(|system| system.id == test.system), "{test:?}");
-            assert!(test.lost <= test.confirmed && test.confirmed <= test.writes);
+            assert!(test.lost <= test.acknowledged && test.acknowledged <= test.writes);
         }
     }
 }

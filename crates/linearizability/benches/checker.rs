@@ -95,7 +95,8 @@ fn overlapping_writes(writers: u32, reads: u32, values: u32) -> History {
     history
 }
 
-fn shape(model: Model) -> HistoryParams {
+/// Returns the parameters that the workloads vary.
+fn base_params(model: Model) -> HistoryParams {
     HistoryParams {
         model,
         clients: 10,
@@ -121,17 +122,18 @@ fn reject_overlapping_writes(bencher: Bencher, (writers, reads, values): (u32, u
     check_histories(bencher, |_| overlapping_writes(writers, reads, values));
 }
 
-/// Variations of 1,000 operations by 10 clients. `Corrupted` ones have one altered result.
+/// Variations of 1,000 operations by 10 clients. `Corrupted` ones have one altered result, and
+/// `Indeterminate` operations never return.
 #[derive(Clone, Copy, Debug)]
 enum Workload {
     Plain,
     Corrupted,
     UniqueValues,
     LongOperations,
-    SomeLost,
-    SomeLostCorrupted,
-    MostlyLost,
-    MostlyLostCorrupted,
+    SomeIndeterminate,
+    SomeIndeterminateCorrupted,
+    MostlyIndeterminate,
+    MostlyIndeterminateCorrupted,
     ManyClients,
     ManyClientsCorrupted,
 }
@@ -142,33 +144,33 @@ impl Workload {
         Self::Corrupted,
         Self::UniqueValues,
         Self::LongOperations,
-        Self::SomeLost,
-        Self::SomeLostCorrupted,
-        Self::MostlyLost,
-        Self::MostlyLostCorrupted,
+        Self::SomeIndeterminate,
+        Self::SomeIndeterminateCorrupted,
+        Self::MostlyIndeterminate,
+        Self::MostlyIndeterminateCorrupted,
         Self::ManyClients,
         Self::ManyClientsCorrupted,
     ];
 
     #[rustfmt::skip]
-    fn shape(self, model: Model) -> HistoryParams {
-        let base = shape(model);
+    fn params(self, model: Model) -> HistoryParams {
+        let base = base_params(model);
         match self {
             Self::Plain => base,
             Self::Corrupted => HistoryParams { mutations: 1, ..base },
             Self::UniqueValues => HistoryParams { values: 0, ..base },
             Self::LongOperations => HistoryParams { max_delay: 12, ..base },
-            Self::SomeLost => HistoryParams { indeterminate_percent: 10, ..base },
-            Self::SomeLostCorrupted => HistoryParams { indeterminate_percent: 10, mutations: 1, ..base },
-            Self::MostlyLost => HistoryParams { indeterminate_percent: 60, read_percent: 30, ..base },
-            Self::MostlyLostCorrupted => HistoryParams { indeterminate_percent: 60, read_percent: 30, mutations: 1, ..base },
+            Self::SomeIndeterminate => HistoryParams { indeterminate_percent: 10, ..base },
+            Self::SomeIndeterminateCorrupted => HistoryParams { indeterminate_percent: 10, mutations: 1, ..base },
+            Self::MostlyIndeterminate => HistoryParams { indeterminate_percent: 60, read_percent: 30, ..base },
+            Self::MostlyIndeterminateCorrupted => HistoryParams { indeterminate_percent: 60, read_percent: 30, mutations: 1, ..base },
             Self::ManyClients => HistoryParams { clients: 25, ..base },
             Self::ManyClientsCorrupted => HistoryParams { clients: 25, mutations: 1, ..base },
         }
     }
 
     fn bench(self, bencher: Bencher, model: Model) {
-        check_histories(bencher, |seed| simulated_history(self.shape(model), seed));
+        check_histories(bencher, |seed| simulated_history(self.params(model), seed));
     }
 }
 
@@ -190,11 +192,11 @@ fn key_value(bencher: Bencher, workload: Workload) {
 /// The argument is the number of distinct values; 0 makes every value unique.
 #[divan::bench(args = [0, 5], sample_count = 3, sample_size = 1)]
 fn register_100k_operations(bencher: Bencher, values: u32) {
-    let shape = HistoryParams {
+    let params = HistoryParams {
         operations: 100_000,
         keys: 4,
         values,
-        ..shape(Model::Register)
+        ..base_params(Model::Register)
     };
-    check_histories(bencher, |seed| simulated_history(shape, seed));
+    check_histories(bencher, |seed| simulated_history(params, seed));
 }

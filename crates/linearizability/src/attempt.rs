@@ -1,5 +1,7 @@
 //! A single linearizability query on one key. Uses the fast path in `zones` where it applies, and
 //! the general search otherwise.
+//!
+//! The crate documentation defines the terms used here, such as *rank*, *layer* and *optional*.
 
 use crate::history::{History, INITIAL_VALUE};
 use crate::problem::{Continuation, InitialState, NEVER, OpSpan, Rank, SearchProblem};
@@ -79,17 +81,24 @@ impl Attempt {
     }
 }
 
+/// One end of an operation. Calls sort before returns.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Endpoint {
+    Call,
+    Return,
+}
+
 /// Converts the operations of one key to spans, replacing timestamps with ranks. A call ranks
 /// before a return with the same timestamp, so the two operations count as concurrent.
 pub(crate) fn spans(history: &History, indices: &[usize]) -> Vec<OpSpan> {
-    let mut events: Vec<(i64, bool, usize)> = Vec::with_capacity(2 * indices.len());
+    let mut events: Vec<(i64, Endpoint, usize)> = Vec::with_capacity(2 * indices.len());
     for (position, &index) in indices.iter().enumerate() {
         let operation = &history.operations[index];
-        events.push((operation.call, false, position));
+        events.push((operation.call, Endpoint::Call, position));
         events.extend(
             operation
                 .returned
-                .map(|returned| (returned, true, position)),
+                .map(|returned| (returned, Endpoint::Return, position)),
         );
     }
     events.sort();
@@ -104,8 +113,8 @@ pub(crate) fn spans(history: &History, indices: &[usize]) -> Vec<OpSpan> {
         returned: None,
     };
     let mut spans: Vec<OpSpan> = indices.iter().map(span).collect();
-    for (rank, (_, is_return, position)) in events.into_iter().enumerate() {
-        if is_return {
+    for (rank, (_, endpoint, position)) in events.into_iter().enumerate() {
+        if endpoint == Endpoint::Return {
             spans[position].returned = Some(rank as Rank);
         } else {
             spans[position].call = rank as Rank;

@@ -1,5 +1,7 @@
 //! The resumable checker for a whole history. It checks one key at a time and, on failure, locates
 //! and explains the first violation.
+//!
+//! The crate documentation defines the terms used here, such as *rank*, *layer* and *optional*.
 
 use crate::attempt::{Attempt, AttemptResult, prefix, spans};
 use crate::conflict::{Conflict, find_conflict};
@@ -61,12 +63,12 @@ struct KeyCheck {
 
 enum CheckPhase {
     Deciding,
-    /// Bisecting for the first failing return. The prefix with `good` returns is linearizable, and
-    /// the prefix with `bad` returns is not.
+    /// Bisecting for the first failing return. The prefix with `valid_len` returns is
+    /// linearizable, and the prefix with `invalid_len` returns is not.
     Bisecting {
         returns: Vec<Rank>,
-        good: usize,
-        bad: usize,
+        valid_len: usize,
+        invalid_len: usize,
         midpoint: usize,
         partial_order: Vec<usize>,
         exact: bool,
@@ -74,10 +76,10 @@ enum CheckPhase {
     /// Extending the partial linearization with open operations, one at a time.
     Extending {
         /// The operations called before the failing return. Those with a return rank are required.
-        base: Vec<OpSpan>,
-        /// Indices into `base` of the open operations still to try.
+        extension_spans: Vec<OpSpan>,
+        /// Indices into `extension_spans` of the open operations still to try.
         candidates: Vec<usize>,
-        /// The index into `base` of the operation being tried, or `usize::MAX` before the first.
+        /// The index into `extension_spans` of the operation being tried, or `usize::MAX` before the first.
         current: usize,
         violation: Violation,
     },
@@ -85,6 +87,9 @@ enum CheckPhase {
 
 /// Maximum number of open operations tried when extending a partial linearization.
 const MAX_EXTENSION_CANDIDATES: usize = 32;
+
+/// The number of operations whose preprocessing costs as much as one search step.
+const SPANS_PER_STEP: u64 = 8;
 
 impl Checker {
     /// Creates a checker that gives up with [`CheckResult::Undecided`] after `steps` steps.
@@ -134,7 +139,8 @@ impl Checker {
             let initial_allowance = allowance;
             let result = key_check.attempt.run(&mut allowance);
             // Charge for building the problem even if the search took no steps.
-            let spent = (initial_allowance - allowance).max(key_check.spans.len() as u64 / 8 + 1);
+            let spent = (initial_allowance - allowance)
+                .max(key_check.spans.len() as u64 / SPANS_PER_STEP + 1);
             *budget = budget.saturating_sub(spent);
             steps = steps.saturating_sub(spent);
             let result = match result {
@@ -188,13 +194,16 @@ impl Checker {
             .filter_map(|span| span.returned)
             .collect();
         returns.sort();
-        let bad = returns.len();
-        assert!(bad > 0, "a history without returns is always linearizable");
+        let invalid_len = returns.len();
+        assert!(
+            invalid_len > 0,
+            "a history without returns is always linearizable"
+        );
         let phase = CheckPhase::Bisecting {
             returns,
-            good: 0,
-            bad,
-            midpoint: bad,
+            valid_len: 0,
+            invalid_len,
+            midpoint: invalid_len,
             partial_order: Vec::new(),
             exact: true,
         };
@@ -209,8 +218,8 @@ impl Checker {
     fn continue_bisecting(&mut self, mut key_check: KeyCheck, result: AttemptResult, key: u32) {
         let CheckPhase::Bisecting {
             returns,
-            good,
-            bad,
+            valid_len,
+            invalid_len,
             midpoint,
             partial_order,
             exact,
@@ -219,22 +228,22 @@ impl Checker {
             unreachable!("not in the bisection phase");
         };
         match result {
-            AttemptResult::Linearizable(order) => (*good, *partial_order) = (*midpoint, order),
-            AttemptResult::NotLinearizable => *bad = *midpoint,
+            AttemptResult::Linearizable(order) => (*valid_len, *partial_order) = (*midpoint, order),
+            AttemptResult::NotLinearizable => *invalid_len = *midpoint,
             AttemptResult::LimitExceeded => *exact = false,
         }
         assert!(
-            *good < *bad,
+            *valid_len < *invalid_len,
             "the linearizable prefix is shorter than the failing one"
         );
-        if *bad - *good > 1 && *exact {
-            *midpoint = usize::midpoint(*good, *bad);
+        if *invalid_len - *valid_len > 1 && *exact {
+            *midpoint = usize::midpoint(*valid_len, *invalid_len);
             let until = returns[*midpoint - 1];
             key_check.attempt = Attempt::new(&self.history, &prefix(&key_check.spans, until));
             self.key_check = Some(key_check);
             return;
         }
-        let until = returns[*bad - 1];
+        let until = returns[*invalid_len - 1];
         let is_failed_op = |span: &&OpSpan| span.returned == Some(until);
         let failed_op = key_check
             .spans
@@ -242,7 +251,7 @@ impl Checker {
             .find(is_failed_op)
             .expect("the rank belongs to a return")
             .index;
-        let last_valid_return = good.checked_sub(1).map(|last| returns[last]);
+        let last_valid_return = valid_len.checked_sub(1).map(|last| returns[last]);
         let order = std::mem::take(partial_order);
         let violation = Violation {
             key,
@@ -262,20 +271,24 @@ impl Checker {
         &mut self,
         key_check: KeyCheck,
         violation: Violation,
-        until: Option<Rank>,
-        end: Rank,
+        last_valid_return: Option<Rank>,
+        failing_return: Rank,
     ) {
-        let called = key_check.spans.iter().filter(|span| span.call < end);
+        let called = key_check
+            .spans
+            .iter()
+            .filter(|span| span.call < failing_return);
         let others = called.filter(|span| span.index != violation.failed_op);
-        let is_required = |span: &OpSpan| until.is_some_and(|until| span.returned <= Some(until));
-        let base: Vec<OpSpan> = others
+        let is_required =
+            |span: &OpSpan| last_valid_return.is_some_and(|until| span.returned <= Some(until));
+        let extension_spans: Vec<OpSpan> = others
             .map(|span| OpSpan {
                 returned: span.returned.filter(|_| is_required(span)),
                 ..*span
             })
             .collect();
         let mut candidates: Vec<usize> = Vec::new();
-        for (position, span) in base.iter().enumerate() {
+        for (position, span) in extension_spans.iter().enumerate() {
             let is_informative = !matches!(span.action, Action::Read(None));
             if span.returned.is_none()
                 && is_informative
@@ -286,7 +299,7 @@ impl Checker {
         }
         candidates.reverse();
         let phase = CheckPhase::Extending {
-            base,
+            extension_spans,
             candidates,
             current: usize::MAX,
             violation,
@@ -299,7 +312,7 @@ impl Checker {
 
     fn continue_extending(&mut self, mut key_check: KeyCheck, result: AttemptResult) {
         let CheckPhase::Extending {
-            base,
+            extension_spans,
             candidates,
             current,
             violation,
@@ -310,7 +323,7 @@ impl Checker {
         match result {
             AttemptResult::Linearizable(order) => violation.partial_order = order,
             AttemptResult::NotLinearizable | AttemptResult::LimitExceeded => {
-                if let Some(span) = base.get_mut(*current) {
+                if let Some(span) = extension_spans.get_mut(*current) {
                     span.returned = None;
                 }
             }
@@ -318,8 +331,8 @@ impl Checker {
         if let Some(next) = candidates.pop().filter(|_| self.explain_budget > 0) {
             *current = next;
             // Make it required but returning last, so it can be linearized anywhere after its call.
-            base[next].returned = Some(NEVER - 1 - next as Rank);
-            key_check.attempt = Attempt::new(&self.history, base);
+            extension_spans[next].returned = Some(NEVER - 1 - next as Rank);
+            key_check.attempt = Attempt::new(&self.history, extension_spans);
             self.key_check = Some(key_check);
             return;
         }

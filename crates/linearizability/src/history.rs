@@ -87,9 +87,10 @@ pub struct Operation {
     pub client: u32,
     pub key: u32,
     pub action: Action,
+    /// The time of the call, in any unit.
     pub call: i64,
-    /// `None` if the operation is indeterminate: it may take effect at any time after its call, or
-    /// never.
+    /// The time of the return. `None` if the operation is indeterminate: it may take effect at any
+    /// time after its call, or never.
     pub returned: Option<i64>,
 }
 
@@ -241,7 +242,7 @@ mod tests {
     #[test]
     fn order_must_respect_real_time_and_responses() {
         let mut history = History::new(Model::Register);
-        let [one, two] = ["1", "2"].map(|spelling| history.values.intern(spelling));
+        let [one, two] = ["1", "2"].map(|text| history.values.intern(text));
         let mut add = |action, call, returned| {
             history.operations.push(Operation {
                 client: 0,

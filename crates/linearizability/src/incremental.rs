@@ -134,11 +134,11 @@ impl IncrementalChecker {
     pub fn needed_operations(&self) -> impl Iterator<Item = OperationId> {
         let keys = self.keys.values();
         keys.flat_map(|tracked| {
-            let used = tracked
+            let applied = tracked
                 .initial_states
                 .iter()
                 .flat_map(|start| &start.applied);
-            tracked.operations.iter().chain(used).copied()
+            tracked.operations.iter().chain(applied).copied()
         })
     }
 
@@ -200,6 +200,7 @@ impl IncrementalChecker {
             .map_or(0, |tracked| tracked.operations.len())
     }
 
+    /// Accounts for an operation that returned (`completed`) or was abandoned (`None`).
     fn close(&mut self, key: u32, completed: Option<OperationId>) -> &KeyStatus {
         let tracked = self
             .keys
@@ -256,9 +257,9 @@ impl TrackedKey {
             string_valued,
             Continuation::Ongoing,
         );
-        let Some(mut search) = problem
-            .map(|p| LinearizationSearch::new(p, SearchGoal::AllFinalStates, MAX_SEARCH_BYTES))
-        else {
+        let Some(mut search) = problem.map(|problem| {
+            LinearizationSearch::new(problem, SearchGoal::AllFinalStates, MAX_SEARCH_BYTES)
+        }) else {
             self.status = KeyStatus::Undecided;
             return;
         };

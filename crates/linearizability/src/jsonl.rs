@@ -35,6 +35,12 @@ pub const MAX_FILE_BYTES: usize = 256 << 20;
 pub(crate) const MAX_LINE_BYTES: usize = 1 << 20;
 pub(crate) const MAX_OPERATIONS: usize = 1_000_000;
 
+/// Limits on the untrusted text that an error message repeats.
+const MAX_QUOTED_OP_CHARS: usize = 40;
+const MAX_JSON_ERROR_CHARS: usize = 200;
+
+const BYTE_ORDER_MARK: &[u8] = b"\xef\xbb\xbf";
+
 /// An invalid history file.
 #[derive(Clone, PartialEq, Eq, Debug, thiserror::Error)]
 #[error("line {line}: {kind}")]
@@ -149,7 +155,7 @@ pub fn parse(bytes: &[u8], model: Model) -> Result<HistoryFile, ParseError> {
             kind: ParseErrorKind::FileTooLarge,
         });
     }
-    let bytes = bytes.strip_prefix(b"\xef\xbb\xbf").unwrap_or(bytes);
+    let bytes = bytes.strip_prefix(BYTE_ORDER_MARK).unwrap_or(bytes);
     for (index, line) in bytes.split(|&byte| byte == b'\n').enumerate() {
         if !line.trim_ascii().is_empty() {
             parser
@@ -291,7 +297,7 @@ impl HistoryParser {
                     Model::Cas => "read, write and cas",
                     Model::Kv => "read, write, append and cas",
                 };
-                let op = other.chars().take(40).collect();
+                let op = other.chars().take(MAX_QUOTED_OP_CHARS).collect();
                 Err(ParseErrorKind::UnknownOperation { op, supported })
             }
         }
@@ -389,7 +395,7 @@ fn describe_json_error(error: &serde_json::Error) -> String {
     let column = location
         .split_once(" column ")
         .map_or("", |(_, column)| column);
-    let truncated: String = message.chars().take(200).collect();
+    let truncated: String = message.chars().take(MAX_JSON_ERROR_CHARS).collect();
     match column {
         "" | "0" => truncated,
         column => format!("{truncated} (column {column})"),

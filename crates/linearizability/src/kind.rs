@@ -1,4 +1,6 @@
 //! Operations in the form that the search uses: a precondition on the state and an effect on it.
+//!
+//! The crate documentation defines the terms used here, such as *rank*, *layer* and *optional*.
 
 use crate::history::{Action, ValueInterner};
 use crate::problem::{NEVER, OpSpan, Rank};
@@ -71,7 +73,7 @@ impl SearchOp {
 }
 
 /// Classifies an operation. Returns `None` for an optional no-op, which can be dropped.
-pub(crate) fn kind(
+pub(crate) fn classify(
     span: &OpSpan,
     states: &mut StateInterner,
     values: &ValueInterner,

@@ -29,6 +29,17 @@
 //! (1997) show that the problem is NP-complete in general, but easy if all written values are
 //! distinct.
 //!
+//! # Terms
+//!
+//! - A *rank* is the position of a call or return in the time order of all calls and returns.
+//! - An operation is *open* between its call and its return.
+//! - An operation that returned is *required*: it must appear in the linearization. One that never
+//!   returned is *optional*, since it may or may not have taken effect.
+//! - A *layer* is one level of the search. It handles the return of one required operation, its
+//!   *target*.
+//! - An *observer* of a value is an operation whose response requires the key to hold that value.
+//! - A *step* is the unit in which the work of a search is budgeted, about one search state.
+//!
 //! # Algorithm
 //!
 //! `zones` decides the distinct-values case in O(n log n). All other histories go to `search`,

@@ -1,5 +1,7 @@
 //! Lookahead pruning. A branch in which no remaining write can produce the value of a future read
 //! is abandoned immediately, instead of when that read returns.
+//!
+//! The crate documentation defines the terms used here, such as *rank*, *layer* and *optional*.
 
 use crate::problem::{Rank, SearchProblem};
 use crate::search_state::SearchState;

@@ -3,6 +3,8 @@
 //! The strings are sorted, so those with a common prefix are adjacent, and a prefix can be
 //! represented as an index range and a length. Appending to a prefix narrows the range without
 //! copying any string data.
+//!
+//! The crate documentation defines the terms used here, such as *rank*, *layer* and *optional*.
 
 use crate::problem::Rank;
 
@@ -107,7 +109,7 @@ mod tests {
             ("b", 2),
             ("ba", 4),
         ];
-        let index = PrefixIndex::new(texts.map(|(t, r)| (t.to_owned(), r)).to_vec());
+        let index = PrefixIndex::new(texts.map(|(text, rank)| (text.to_owned(), rank)).to_vec());
         let empty = index.empty_prefix().expect("the index is not empty");
         let check = |parts: [&str; 2], expected| {
             let prefix = index.append(empty, parts[0]);

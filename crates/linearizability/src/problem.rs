@@ -1,10 +1,12 @@
 //! Preprocessing of one key's operations for the search: classifies them, orders their returns, and
 //! indexes the operations that observe or produce each state.
+//!
+//! The crate documentation defines the terms used here, such as *rank*, *layer* and *optional*.
 
 use std::collections::BTreeMap;
 
 use crate::history::{Action, Value, ValueInterner};
-use crate::kind::{OpKind, SearchOp, kind};
+use crate::kind::{OpKind, SearchOp, classify};
 use crate::states::{ObservedValues, StateId, StateInterner};
 use crate::visited::NONE;
 
@@ -98,7 +100,7 @@ impl SearchProblem {
         let mut ops = Vec::new();
         let has_failable_cas = spans.iter().any(is_failable_cas);
         for span in &spans {
-            let Some(kind) = kind(span, &mut states, values) else {
+            let Some(kind) = classify(span, &mut states, values) else {
                 continue;
             };
             let is_unobservable = |produced: StateId| {

@@ -1,5 +1,5 @@
 //! The depth-first search for a linearization, one return (layer) at a time. The crate
-//! documentation describes the algorithm and its reductions.
+//! documentation describes the algorithm, and defines *layer*, *target*, *flexible* and *hidden*.
 
 use crate::kind::OpKind;
 use crate::lookahead;
@@ -7,6 +7,9 @@ use crate::problem::SearchProblem;
 use crate::search_state::{OpStatus, SearchState, layer_of};
 use crate::states::{StateId, UNOBSERVED};
 use crate::visited::{NONE, SearchNodeId, VisitedStates};
+
+/// The number of open operations that add one step to the cost of expanding a node.
+const OPEN_OPS_PER_STEP: u64 = 32;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum SearchOutcome {
@@ -83,7 +86,7 @@ impl LinearizationSearch {
             self.expand(node);
             let added = (self.visited.count() - before) as u64;
             // The cost of a node grows with the number of open operations.
-            let overhead = self.problem.max_concurrency() as u64 / 32;
+            let overhead = self.problem.max_concurrency() as u64 / OPEN_OPS_PER_STEP;
             *steps = steps.saturating_sub((1 + added) * (1 + overhead));
             if self.visited.memory_usage() + self.problem.states.memory_usage() > self.max_bytes {
                 return Some(SearchOutcome::OutOfMemory);
@@ -97,11 +100,11 @@ impl LinearizationSearch {
         let decode = |&node: &SearchNodeId| {
             SearchState::decode(self.visited.words(node), self.problem.width)
         };
-        let summarize = |decode: SearchState| {
+        let summarize = |search_state: SearchState| {
             let optional = self.problem.optional_ops.iter();
             let ops = optional.map(|&op| self.problem.op(op));
-            let applied = ops.filter(|op| decode.is_linearized(op));
-            (decode.state, applied.map(|op| op.index).collect())
+            let applied = ops.filter(|op| search_state.is_linearized(op));
+            (search_state.state, applied.map(|op| op.index).collect())
         };
         self.final_states
             .iter()

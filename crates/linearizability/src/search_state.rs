@@ -1,4 +1,6 @@
 //! A node of the linearization search, and its packed encoding as `u64` words.
+//!
+//! The crate documentation defines the terms used here, such as *rank*, *layer* and *optional*.
 
 use smallvec::SmallVec;
 

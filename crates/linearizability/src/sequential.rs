@@ -17,8 +17,14 @@ pub enum SequentialResult {
     Undecided,
 }
 
-/// The position of each client in its operations, and the value of each key that has been written.
-type Configuration = (Vec<usize>, BTreeMap<u32, String>);
+/// A state of the search.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+struct Configuration {
+    /// The number of operations of each client that have been ordered or skipped.
+    positions: Vec<usize>,
+    /// The value of each key that has been written.
+    values: BTreeMap<u32, String>,
+}
 
 /// Checks `history`, visiting at most `max_states` states. Program order is call order, even where
 /// a client's operations overlap.
@@ -50,7 +56,10 @@ struct SequentialSearch<'a> {
 
 impl SequentialSearch<'_> {
     fn run(&mut self) -> SequentialResult {
-        let initial = (vec![0; self.clients.len()], BTreeMap::new());
+        let initial = Configuration {
+            positions: vec![0; self.clients.len()],
+            values: BTreeMap::new(),
+        };
         let mut stack = vec![(initial, Vec::new())];
         while let Some((mut config, mut order)) = stack.pop() {
             self.apply_read_only(&mut config, &mut order);
@@ -71,14 +80,14 @@ impl SequentialSearch<'_> {
     }
 
     fn next_operation(&self, config: &Configuration, client: usize) -> Option<usize> {
-        self.clients[client].get(config.0[client]).copied()
+        self.clients[client].get(config.positions[client]).copied()
     }
 
     /// Returns whether all remaining operations are indeterminate and can therefore be omitted.
     fn is_complete(&self, config: &Configuration) -> bool {
         self.clients
             .iter()
-            .zip(&config.0)
+            .zip(&config.positions)
             .all(|(operations, &position)| {
                 let mut remaining = operations[position..].iter();
                 remaining.all(|&index| self.history.operations[index].returned.is_none())
@@ -105,7 +114,7 @@ impl SequentialSearch<'_> {
                     if !is_read_only || !is_valid {
                         break;
                     }
-                    config.0[client] += 1;
+                    config.positions[client] += 1;
                     order.push(index);
                     progressed = true;
                 }
@@ -127,12 +136,12 @@ impl SequentialSearch<'_> {
         };
         let operation = &self.history.operations[index];
         let mut next = config.clone();
-        next.0[client] += 1;
+        next.positions[client] += 1;
         if operation.returned.is_none() {
             branches.push((next.clone(), order.to_vec()));
         }
         if let Some(new_value) = self.state_after(index, &self.current_value(config, index)) {
-            next.1.insert(operation.key, new_value);
+            next.values.insert(operation.key, new_value);
             branches.push((next, [order, &[index]].concat()));
         }
         branches
@@ -140,7 +149,7 @@ impl SequentialSearch<'_> {
 
     /// Returns the current value of the key that operation `index` accesses.
     fn current_value(&self, config: &Configuration, index: usize) -> String {
-        let value = config.1.get(&self.history.operations[index].key);
+        let value = config.values.get(&self.history.operations[index].key);
         value.map_or_else(|| self.history.model.initial().to_owned(), String::clone)
     }
 
@@ -161,7 +170,7 @@ impl SequentialSearch<'_> {
                 succeeded,
             } => {
                 let matches = text(from) == state;
-                let is_valid = succeeded.is_none_or(|worked| worked == matches);
+                let is_valid = succeeded.is_none_or(|succeeded| succeeded == matches);
                 is_valid.then(|| if matches { text(to) } else { state }.to_owned())
             }
         }

@@ -3,6 +3,8 @@
 //! All values that will not be observed again are merged into one state, which collapses most
 //! orderings of unread writes. A string stays distinct while it is a prefix of a string that will
 //! be observed, because appends can still complete it.
+//!
+//! The crate documentation defines the terms used here, such as *rank*, *layer* and *optional*.
 
 use std::collections::BTreeMap;
 
@@ -123,6 +125,7 @@ impl StateInterner {
         }
         let state = StateId(self.reprs.len() as u32);
         if let StateRepr::Text(text) = &repr {
+            // The text is stored in both `reprs` and `ids`.
             self.text_bytes += 2 * text.len();
         }
         self.reprs.push(repr.clone());
@@ -200,6 +203,7 @@ impl StateInterner {
 
     /// Estimates the memory used by the tables that grow during a search.
     pub(crate) fn memory_usage(&self) -> usize {
-        (self.reprs.len() + self.append_cache.len()) * 96 + self.text_bytes
+        const BYTES_PER_ENTRY: usize = 96;
+        (self.reprs.len() + self.append_cache.len()) * BYTES_PER_ENTRY + self.text_bytes
     }
 }

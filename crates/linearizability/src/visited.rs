@@ -6,6 +6,8 @@ pub(crate) type SearchNodeId = u32;
 /// Sentinel for an absent node or operation.
 pub(crate) const NONE: u32 = u32::MAX;
 
+const INITIAL_TABLE_LEN: usize = 64;
+
 /// An arena of encoded search states with a hash table over it. The table is never iterated and
 /// lookups compare whole states, so results do not depend on the hash function.
 #[derive(Clone, Debug)]
@@ -27,7 +29,7 @@ impl VisitedStates {
             stride,
             words: Vec::new(),
             predecessor: Vec::new(),
-            table: vec![NONE; 64],
+            table: vec![NONE; INITIAL_TABLE_LEN],
         }
     }
 
@@ -37,7 +39,7 @@ impl VisitedStates {
 
     /// Estimates the memory used, in bytes.
     pub(crate) fn memory_usage(&self) -> usize {
-        8 * self.words.len() + 8 * self.predecessor.len() + 4 * self.table.len()
+        size_of_val(&*self.words) + size_of_val(&*self.predecessor) + size_of_val(&*self.table)
     }
 
     pub(crate) fn words(&self, node: SearchNodeId) -> &[u64] {
@@ -95,6 +97,7 @@ impl VisitedStates {
     }
 }
 
+/// A fast multiplicative hash. The constants are arbitrary odd numbers with well-mixed bits.
 fn hash(words: &[u64]) -> u64 {
     let mixed = words.iter().fold(0x9e37_79b9_7f4a_7c15, |hash: u64, word| {
         (hash.rotate_left(29) ^ word).wrapping_mul(0xd6e8_feb8_6659_fd93)

@@ -1,5 +1,7 @@
 //! Expands the path found by a search into a complete linearization, by inserting the operations
 //! that the search handled implicitly.
+//!
+//! The crate documentation defines the terms used here, such as *rank*, *layer* and *optional*.
 
 use crate::kind::{OpKind, SearchOp};
 use crate::problem::{Rank, SearchProblem};

@@ -1,5 +1,6 @@
 //! The O(n log n) check for registers in which every write has a distinct value (Gibbons and
-//! Korach, "Testing Shared Memories", 1997).
+//! Korach, "Testing Shared Memories", 1997). They call the interval between `ret` and `call`, which
+//! are defined below, a *zone*.
 //!
 //! With distinct values, each read identifies the write that it observed. A write and its reads
 //! form a *cluster*, which must be contiguous in any linearization. Let `ret(A)` be the earliest
@@ -47,6 +48,7 @@ fn clusters(problem: &SearchProblem, start: StateId) -> Option<Option<Vec<Cluste
     let initial = Cluster {
         write: None,
         reads: Vec::new(),
+        // The initial value precedes every rank.
         earliest_return: -1,
         latest_call: -1,
     };

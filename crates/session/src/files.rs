@@ -4,10 +4,10 @@ use std::rc::Rc;
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_course::Content;
-use quorate_course::exercise::coding::{self, CodingTask};
 use quorate_course::lecture::{self, Lecture};
 use quorate_course::lesson::verify::verify_steps;
 use quorate_course::lesson::{self, FileKind, Lesson};
+use quorate_course::task::{self, Task};
 use quorate_render::export::options::{ExportKind, scenario_text};
 use quorate_run::Run;
 use quorate_run::expect::check_expectations;
@@ -111,7 +111,7 @@ pub(crate) enum Document {
         lecture: Lecture,
         slide: usize,
     },
-    Task(Content<CodingTask>),
+    Task(Content<Task>),
 }
 
 /// A file that the URL asks for.
@@ -174,7 +174,7 @@ impl FileState {
         match lesson::detect_kind(bytes) {
             FileKind::Lesson => self.read_lesson(bytes),
             FileKind::Lecture => self.read_lecture(bytes),
-            FileKind::Task => coding::open(bytes).map(Document::Task),
+            FileKind::Task => task::open(bytes).map(Document::Task),
             FileKind::Scenario => {
                 let file = parse::scenario_file(bytes)?;
                 quorate_run::open(&file.scenario())?;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
 use quorate_core::i18n::{Lang, render};
-use quorate_course::exercise::coding::{self, CodingTask, Grade};
+use quorate_course::task::{self, Grade, Task};
 use serde_json::{Value, json};
 
 use crate::args::{JobsOption, LangOption, unknown_name};
@@ -71,17 +71,17 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     Ok(Status::from_passed(all_solved))
 }
 
-fn load_task(input: &Input, lang: Lang) -> Result<CodingTask> {
+fn load_task(input: &Input, lang: Lang) -> Result<Task> {
     if let Some(name) = input.bare_name() {
-        if let Some(task) = coding::find(name) {
+        if let Some(task) = task::find(name) {
             return Ok(task.clone());
         }
         if !Path::new(name).exists() {
-            let built_in = coding::all().iter().map(|task| task.id.as_str());
+            let built_in = task::all().iter().map(|task| task.id.as_str());
             return Err(unknown_name("task", name, built_in));
         }
     }
-    coding::parse(&input.read_document()?).map_err(|message| input.error(&message, lang))
+    task::parse(&input.read_document()?).map_err(|message| input.error(&message, lang))
 }
 
 /// Reads the `.py` files in a directory, sorted by name.

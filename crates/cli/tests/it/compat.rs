@@ -6,8 +6,8 @@ use std::path::PathBuf;
 
 use predicates::str::contains;
 use quorate_core::ids::Micros;
-use quorate_course::exercise::coding;
 use quorate_course::lesson::StepIndex;
+use quorate_course::task;
 use quorate_run::open;
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_sim::scenario::quiz::Narration;
@@ -89,7 +89,7 @@ fn documents_still_meet_their_expectations() {
 #[test]
 fn tasks_still_parse() {
     for path in files_in("tasks") {
-        if let Err(error) = coding::parse(support::read(&path).as_bytes()) {
+        if let Err(error) = task::parse(support::read(&path).as_bytes()) {
             panic!("{}: {error:?}", path.display());
         }
     }
@@ -161,10 +161,10 @@ fn ask_parameter_names_the_lesson_step_with_that_run() {
 fn task_parameter_names_or_contains_its_task() {
     for frozen in links_with("task") {
         let parameter = frozen.parameter("task").unwrap();
-        let id = match coding::find(parameter) {
+        let id = match task::find(parameter) {
             Some(built_in) => built_in.id.clone(),
             None => {
-                coding::parse(&permalink::decode_json(parameter).unwrap())
+                task::parse(&permalink::decode_json(parameter).unwrap())
                     .unwrap()
                     .id
             }

@@ -14,25 +14,31 @@ use serde::{Deserialize, Serialize};
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Challenge {
+    /// The instructions shown to the learner.
     pub text: LocalizedString,
+    /// The scenario in which the challenge starts.
     pub run: Scenario,
     /// The time at which the learner takes control.
     #[serde(default)]
-    pub from: Micros,
+    #[serde(rename = "from")]
+    pub start_time: Micros,
     /// The state to reach. If it specifies a time, the goal counts only from then on.
     pub goal: Assertions,
     /// The allowed kinds of action. Client requests are always allowed.
-    pub tools: Vec<ActionCategory>,
+    #[serde(rename = "tools")]
+    pub allowed_actions: Vec<ActionCategory>,
     /// The minimum number of actions needed, not counting client requests.
     #[serde(default)]
-    pub par: usize,
-    /// A solution with `par` actions, which proves that the goal is reachable. Empty if the goal is
+    #[serde(rename = "par")]
+    pub min_actions: usize,
+    /// A solution with `min_actions` actions, which proves that the goal is reachable. Empty if the goal is
     /// meant to be unreachable, which the learner can confirm with the model checker.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub solution: Vec<TimedAction>,
-    /// The next challenge.
+    /// The challenge that follows once this one is solved.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub then: Option<Box<Challenge>>,
+    #[serde(rename = "then")]
+    pub next: Option<Box<Challenge>>,
 }
 
 /// A category of actions that a challenge can allow.
@@ -40,9 +46,12 @@ pub struct Challenge {
 #[serde(rename_all = "snake_case")]
 pub enum ActionCategory {
     /// Crash and restart nodes.
-    Kill,
-    /// Wipe disks.
-    Disks,
+    #[serde(rename = "kill")]
+    Crashes,
+    /// Erase a node's durable state.
+    #[serde(rename = "disks")]
+    DiskLoss,
+    /// Pause and resume nodes.
     Pause,
     /// Cut, degrade and heal links, including partitions.
     Links,
@@ -65,7 +74,7 @@ pub enum ChallengeStatus {
     Unsolved,
     /// The learner used a kind of action that the challenge does not allow.
     ForbiddenAction(ActionCategory),
-    /// The goal was reached with this many actions, possibly more than par.
+    /// The goal was reached with this many actions, possibly more than the minimum.
     Solved { actions: usize },
 }
 
@@ -81,21 +90,27 @@ impl Challenge {
     /// every frame.
     pub fn evaluate(&self, run: &Run) -> ChallengeStatus {
         let now = run.position().at;
+        // The learner's actions are those in the run's schedule that the challenge did not script.
         let mut scripted = self.run.schedule.clone();
-        let mut used = Vec::new();
+        let mut used_categories = Vec::new();
         for scheduled in run.scenario().schedule {
             match scripted.iter().position(|scripted| *scripted == scheduled) {
                 Some(index) => drop(scripted.swap_remove(index)),
-                None if scheduled.at <= now => used.extend(category_of(scheduled.action)),
+                None if scheduled.at <= now => {
+                    used_categories.extend(category_of(scheduled.action))
+                }
                 None => {}
             }
         }
-        if let Some(forbidden) = used.iter().find(|category| !self.tools.contains(category)) {
+        if let Some(forbidden) = used_categories
+            .iter()
+            .find(|category| !self.allowed_actions.contains(category))
+        {
             return ChallengeStatus::ForbiddenAction(*forbidden);
         }
         let goal_is_active = self.goal.at.is_none_or(|start| now >= start);
         if goal_is_active && check_assertions(run, &self.goal).is_empty() {
-            let actions = used.len();
+            let actions = used_categories.len();
             return ChallengeStatus::Solved { actions };
         }
         ChallengeStatus::Unsolved
@@ -106,8 +121,8 @@ impl Challenge {
 fn category_of(action: Action) -> Option<ActionCategory> {
     Some(match action {
         Action::Request { .. } => return None,
-        Action::Kill(_) | Action::Restart(_) => ActionCategory::Kill,
-        Action::LoseDisk(_) => ActionCategory::Disks,
+        Action::Kill(_) | Action::Restart(_) => ActionCategory::Crashes,
+        Action::LoseDisk(_) => ActionCategory::DiskLoss,
         Action::Pause(_) | Action::Resume(_) => ActionCategory::Pause,
         Action::Cut { .. }
         | Action::Heal { .. }

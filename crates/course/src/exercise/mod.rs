@@ -1,6 +1,5 @@
-//! The kinds of exercise that a learner can be set.
+//! Exercises: the interactive parts that end a lesson.
 
 pub mod challenge;
 pub mod classify;
-pub mod coding;
 pub mod parameters;

@@ -19,7 +19,9 @@ use crate::formulas::quorums::probability_exactly_up;
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ParameterExercise {
+    /// The instructions shown to the learner.
     pub text: LocalizedString,
+    /// The parameters that the learner chooses.
     pub settings: Vec<ParamRange>,
     pub trials: Vec<Trial>,
     /// The lexicographically smallest values that pass every trial.
@@ -30,7 +32,9 @@ pub struct ParameterExercise {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct ParamRange {
+    /// The id of the parameter.
     pub param: String,
+    /// The label shown to the learner.
     pub name: LocalizedString,
     pub min: u32,
     pub max: u32,
@@ -43,6 +47,7 @@ pub struct Trial {
     /// The requirement, as shown to the learner.
     pub text: LocalizedString,
     pub run: Scenario,
+    /// The time at which the goal is checked.
     pub until: Micros,
     pub goal: Assertions,
     /// If set, nodes fail at random, and the goal must hold with the given probability.
@@ -56,9 +61,11 @@ pub struct Trial {
 #[serde(deny_unknown_fields)]
 pub struct AvailabilityTarget {
     /// The probability that a node is up, independently of the others.
-    pub node: u32,
+    #[serde(rename = "node")]
+    pub node_per_thousand: u32,
     /// The required probability that the goal holds.
-    pub cluster: u32,
+    #[serde(rename = "cluster")]
+    pub cluster_per_thousand: u32,
 }
 
 #[derive(Clone, PartialEq, Debug)]
@@ -74,10 +81,13 @@ pub struct TrialResult {
 /// nodes.
 pub(crate) const MAX_TRIAL_NODES: u32 = 9;
 
+/// Converts a probability to hundredths of a percent.
+const BASIS_POINTS_PER_UNIT: f64 = 10_000.0;
+
 impl ParameterExercise {
     /// Runs every trial with `values`, which has one entry per setting.
     pub fn run_trials(&self, values: &[u32]) -> Vec<TrialResult> {
-        let trial = |trial: &Trial| {
+        let run_trial = |trial: &Trial| {
             let mut scenario = trial.run.clone();
             for (setting, value) in self.settings.iter().zip(values) {
                 let value = ParamValue::Number(*value);
@@ -85,7 +95,7 @@ impl ParameterExercise {
             }
             trial.evaluate(scenario)
         };
-        self.trials.iter().map(trial).collect()
+        self.trials.iter().map(run_trial).collect()
     }
 }
 
@@ -119,27 +129,30 @@ impl Trial {
             Some(ParamValue::Number(nodes)) => (*nodes).min(MAX_TRIAL_NODES),
             _ => 1,
         };
-        let probability = |permille: u32| f64::from(permille) / 1_000.0;
+        let probability = |per_thousand: u32| f64::from(per_thousand) / 1_000.0;
         let mut availability = 0.0;
         let mut first_failing = None;
-        for down in 0..=nodes {
+        for crashed in 0..=nodes {
             let mut scenario = scenario.clone();
-            let kills = (nodes - down..nodes).map(|node| TimedAction {
+            let crashes = (nodes - crashed..nodes).map(|node| TimedAction {
                 at: Micros::ZERO,
                 action: Action::Kill(NodeId(node as u8)),
             });
-            scenario.schedule.splice(0..0, kills);
+            scenario.schedule.splice(0..0, crashes);
             if self.reaches_goal(&scenario) {
-                availability +=
-                    probability_exactly_up(nodes, nodes - down, probability(target.node));
+                availability += probability_exactly_up(
+                    nodes,
+                    nodes - crashed,
+                    probability(target.node_per_thousand),
+                );
             } else {
                 first_failing.get_or_insert(scenario);
             }
         }
         TrialResult {
-            passed: availability >= probability(target.cluster),
+            passed: availability >= probability(target.cluster_per_thousand),
             scenario: Rc::new(first_failing.unwrap_or_else(|| scenario.clone())),
-            availability: Some((availability * 10_000.0) as u32),
+            availability: Some((availability * BASIS_POINTS_PER_UNIT) as u32),
         }
     }
 }

@@ -35,16 +35,20 @@ pub struct FormulaParam {
 }
 
 /// An invalid argument to a formula.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, thiserror::Error)]
 pub enum FormulaError {
     /// The formula has no parameter with this id.
+    #[error("unknown parameter `{0}`")]
     UnknownParam(String),
     /// The parameter is out of range, or is not an integer where one is required.
+    #[error("`{0}` is out of range")]
     OutOfRange(&'static str),
     /// The parameter exceeds the number of nodes.
+    #[error("`{0}` exceeds the number of nodes")]
     ExceedsNodeCount(&'static str),
 }
 
+/// Defines an integer parameter in `min..=max`.
 const fn integer(id: &'static str, min: u32, max: u32, default: u32) -> FormulaParam {
     FormulaParam {
         id,
@@ -64,6 +68,7 @@ const fn choice(id: &'static str, choices: &'static [&'static str]) -> FormulaPa
     }
 }
 
+/// Defines a parameter between 0 and 1.
 const fn fraction(id: &'static str, default: f64) -> FormulaParam {
     FormulaParam {
         id,
@@ -88,7 +93,8 @@ pub const FORMULAS: [Formula; 9] = [
         source: "Barbara and Garcia-Molina, The reliability of voting mechanisms, 1987",
         params: &[NODES, QUORUM, fraction("up", 0.9)],
         compute: |args| {
-            quorums::availability(as_u32(args[0]), quorum_size(args[0], args[1]), args[2])
+            let [nodes, quorum, uptime] = unpack(args);
+            quorums::availability(as_u32(nodes), quorum_size(nodes, quorum), uptime)
         },
     },
     Formula {
@@ -97,7 +103,10 @@ pub const FORMULAS: [Formula; 9] = [
         assumptions: key!("formula.weighted.assumes"),
         source: "Gifford, Weighted voting for replicated data, 1979",
         params: &[NODES, integer("heavy", 1, 100, 2), fraction("up", 0.9)],
-        compute: |args| quorums::weighted_availability(as_u32(args[0]), as_u32(args[1]), args[2]),
+        compute: |args| {
+            let [nodes, heavy_weight, uptime] = unpack(args);
+            quorums::weighted_availability(as_u32(nodes), as_u32(heavy_weight), uptime)
+        },
     },
     Formula {
         id: "grid",
@@ -109,7 +118,10 @@ pub const FORMULAS: [Formula; 9] = [
             integer("columns", 1, 30, 3),
             fraction("up", 0.9),
         ],
-        compute: |args| quorums::grid_availability(as_u32(args[0]), as_u32(args[1]), args[2]),
+        compute: |args| {
+            let [rows, columns, uptime] = unpack(args);
+            quorums::grid_availability(as_u32(rows), as_u32(columns), uptime)
+        },
     },
     Formula {
         id: "wait",
@@ -117,7 +129,10 @@ pub const FORMULAS: [Formula; 9] = [
         assumptions: key!("formula.wait.assumes"),
         source: "Rényi, On the theory of order statistics, 1953",
         params: &[NODES, QUORUM],
-        compute: |args| quorums::expected_wait(as_u32(args[0]), quorum_size(args[0], args[1])),
+        compute: |args| {
+            let [nodes, quorum] = unpack(args);
+            quorums::expected_wait(as_u32(nodes), quorum_size(nodes, quorum))
+        },
     },
     Formula {
         id: "staleness",
@@ -131,11 +146,12 @@ pub const FORMULAS: [Formula; 9] = [
             integer("versions", 1, 1_000, 1),
         ],
         compute: |args| {
+            let [nodes, read, write, versions] = unpack(args);
             quorums::probability_within_versions(
-                as_u32(args[0]),
-                as_u32(args[1]),
-                as_u32(args[2]),
-                as_u32(args[3]),
+                as_u32(nodes),
+                as_u32(read),
+                as_u32(write),
+                as_u32(versions),
             )
         },
     },
@@ -151,10 +167,11 @@ pub const FORMULAS: [Formula; 9] = [
             choice("poisson", &["false", "true"]),
         ],
         compute: |args| {
-            if args[3] > 0.0 {
-                chains::double_spend_poisson(args[0], as_u32(args[1]))
+            let [share, depth, lead, use_poisson] = unpack(args);
+            if use_poisson > 0.0 {
+                chains::double_spend_poisson(share, as_u32(depth))
             } else {
-                chains::double_spend(args[0], as_u32(args[1]), as_u32(args[2]))
+                chains::double_spend(share, as_u32(depth), as_u32(lead))
             }
         },
     },
@@ -164,7 +181,10 @@ pub const FORMULAS: [Formula; 9] = [
         assumptions: key!("formula.selfish_mining.assumes"),
         source: "Eyal and Sirer, Majority is not enough, 2014",
         params: &[fraction("share", 0.3), fraction("connected", 0.0)],
-        compute: |args| chains::selfish_mining(args[0], args[1]),
+        compute: |args| {
+            let [share, gamma] = unpack(args);
+            chains::selfish_mining(share, gamma)
+        },
     },
     Formula {
         id: "split-vote",
@@ -180,7 +200,10 @@ pub const FORMULAS: [Formula; 9] = [
                 ..fraction("spread", 15.0)
             },
         ],
-        compute: |args| quorums::split_vote(as_u32(args[0]), as_u32(args[1]), args[2]),
+        compute: |args| {
+            let [nodes, crashed, spread] = unpack(args);
+            quorums::split_vote(as_u32(nodes), as_u32(crashed), spread)
+        },
     },
     Formula {
         id: "messages",
@@ -189,21 +212,29 @@ pub const FORMULAS: [Formula; 9] = [
         source: "counted",
         params: &[choice("protocol", &["leader", "peers"]), NODES],
         compute: |args| {
-            if args[0] > 0.0 {
-                quorums::messages_among_peers(as_u32(args[1]))
+            let [is_leaderless, nodes] = unpack(args);
+            if is_leaderless > 0.0 {
+                quorums::messages_among_peers(as_u32(nodes))
             } else {
-                quorums::messages_with_leader(as_u32(args[1]))
+                quorums::messages_with_leader(as_u32(nodes))
             }
             .into()
         },
     },
 ];
 
+/// Returns the arguments as an array, so that a formula can bind them to names.
+fn unpack<const N: usize>(args: &[f64]) -> [f64; N] {
+    args.try_into()
+        .expect("there is one argument per parameter")
+}
+
 /// Converts an argument that has been validated as an integer.
 fn as_u32(value: f64) -> u32 {
     value as u32
 }
 
+/// Returns the quorum size, replacing 0 with a majority of `nodes`.
 fn quorum_size(nodes: f64, quorum: f64) -> u32 {
     match as_u32(quorum) {
         0 => as_u32(nodes) / 2 + 1,
@@ -244,142 +275,4 @@ impl Formula {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    /// Asserts that the result equals `expected` when rounded to the same number of decimals.
-    fn assert_value(id: &str, overrides: &[(&str, f64)], expected: &str) {
-        let formula = Formula::find(id).expect("the formula exists");
-        let overrides: Vec<_> = overrides
-            .iter()
-            .map(|(id, value)| (id.to_string(), *value))
-            .collect();
-        let value = formula
-            .evaluate(&overrides)
-            .expect("the arguments are valid");
-        let digits = expected
-            .split_once('.')
-            .map_or(0, |(_, digits)| digits.len());
-        assert_eq!(format!("{value:.digits$}"), expected, "{id} {overrides:?}");
-    }
-
-    #[test]
-    fn formulas_match_known_values() {
-        assert_value("availability", &[("nodes", 5.0), ("up", 0.9)], "0.99144");
-        assert_value("availability", &[("nodes", 4.0), ("up", 0.9)], "0.9477");
-        assert_value(
-            "availability",
-            &[("nodes", 5.0), ("need", 5.0), ("up", 0.9)],
-            "0.59049",
-        );
-        assert_value("wait", &[("nodes", 3.0), ("need", 2.0)], "0.8333");
-        assert_value("staleness", &[], "0.3333");
-        assert_value("staleness", &[("read", 2.0), ("write", 2.0)], "1.0000");
-        assert_value("staleness", &[("versions", 10.0)], "0.9827");
-        assert_value("messages", &[("nodes", 5.0)], "14");
-        assert_value("messages", &[("nodes", 9.0), ("protocol", 1.0)], "74");
-        // The timeouts of two nodes are less than one message delay apart with probability 1 - (1 -
-        // 1/4)².
-        let two_nodes = [("nodes", 2.0), ("down", 0.0), ("spread", 4.0)];
-        assert_value("split-vote", &two_nodes, "0.4375");
-        assert_value("split-vote", &[("nodes", 1.0), ("down", 0.0)], "0");
-        assert_value("split-vote", &[("down", 3.0)], "1");
-        assert_value("selfish-mining", &[("share", 0.4)], "0.48372");
-        // Selfish mining breaks even at a share of 1/3 for γ = 0, and at 1/4 for γ = 1/2.
-        assert_value("selfish-mining", &[("share", 1.0 / 3.0)], "0.333333333");
-        assert_value(
-            "selfish-mining",
-            &[("share", 0.25), ("connected", 0.5)],
-            "0.250000000",
-        );
-    }
-
-    /// Values from the tables in Rosenfeld (2014) and Nakamoto (2008), and the depths at which the
-    /// risk falls below 0.1 %.
-    #[test]
-    fn double_spend_matches_published_tables() {
-        let exact = |share, depth, value| {
-            assert_value("double-spend", &[("share", share), ("depth", depth)], value);
-        };
-        exact(0.1, 6.0, "0.0005914");
-        exact(0.1, 1.0, "0.20");
-        exact(0.3, 6.0, "0.15645");
-        exact(0.5, 6.0, "1.0");
-        let poisson = |share, depth, value| {
-            assert_value(
-                "double-spend",
-                &[("share", share), ("depth", depth), ("poisson", 1.0)],
-                value,
-            );
-        };
-        poisson(0.1, 6.0, "0.0002428");
-        poisson(0.3, 5.0, "0.1773523");
-        let min_safe_depth = |risk: &dyn Fn(u32) -> f64| (1..).find(|depth| risk(*depth) < 0.001);
-        assert_eq!(
-            min_safe_depth(&|depth| chains::double_spend(0.1, depth, 1)),
-            Some(6)
-        );
-        assert_eq!(
-            min_safe_depth(&|depth| chains::double_spend(0.3, depth, 1)),
-            Some(32)
-        );
-        assert_eq!(
-            min_safe_depth(&|depth| chains::double_spend_poisson(0.1, depth)),
-            Some(5)
-        );
-        assert_eq!(
-            min_safe_depth(&|depth| chains::double_spend_poisson(0.3, depth)),
-            Some(24)
-        );
-    }
-
-    /// Computes availability by brute force, summing over every bit mask of live nodes.
-    fn brute_force_availability(nodes: u32, up: f64, has_quorum: impl Fn(u32) -> bool) -> f64 {
-        let probability = |live: u32| {
-            let live_count = live.count_ones();
-            libm::pow(up, live_count.into()) * libm::pow(1.0 - up, (nodes - live_count).into())
-        };
-        (0..1 << nodes)
-            .filter(|live| has_quorum(*live))
-            .map(probability)
-            .sum()
-    }
-
-    #[test]
-    fn weighted_and_grid_availability_match_brute_force() {
-        for heavy in 1..=4 {
-            let has_quorum = |live: u32| {
-                let votes = live.count_ones() + (live & 1) * (heavy - 1);
-                2 * votes > 4 + heavy
-            };
-            let expected = brute_force_availability(5, 0.8, has_quorum);
-            assert!((quorums::weighted_availability(5, heavy, 0.8) - expected).abs() < 1e-12);
-        }
-        let column = |index: u32| 0b_001_001_001 << index;
-        let has_full_column = |live: u32| (0..3).any(|index| live & column(index) == column(index));
-        let covers_all_columns = |live: u32| (0..3).all(|index| live & column(index) != 0);
-        let expected = brute_force_availability(9, 0.8, |live| {
-            has_full_column(live) && covers_all_columns(live)
-        });
-        assert!((quorums::grid_availability(3, 3, 0.8) - expected).abs() < 1e-12);
-    }
-
-    #[test]
-    fn invalid_arguments_are_rejected() {
-        let wait = Formula::find("wait").expect("the formula exists");
-        let value = |id: &str, value| wait.evaluate(&[(id.to_owned(), value)]);
-        assert_eq!(
-            value("need", 6.0),
-            Err(FormulaError::ExceedsNodeCount("need"))
-        );
-        assert_eq!(value("nodes", 2.5), Err(FormulaError::OutOfRange("nodes")));
-        assert_eq!(
-            value("nodes", f64::NAN),
-            Err(FormulaError::OutOfRange("nodes"))
-        );
-        assert_eq!(
-            value("up", 1.0),
-            Err(FormulaError::UnknownParam("up".to_owned()))
-        );
-    }
-}
+mod tests;

@@ -1,6 +1,6 @@
 //! Availability, latency, staleness and message cost of quorum systems.
 //!
-//! Throughout, each node is up with probability `up`, independently of the others.
+//! Throughout, each node is up with probability `uptime`, independently of the others.
 
 /// Returns the binomial coefficient: the number of ways to choose `k` items out of `n`.
 pub(crate) fn binomial(n: u32, k: u32) -> f64 {
@@ -13,25 +13,26 @@ pub(crate) fn binomial(n: u32, k: u32) -> f64 {
 }
 
 /// Returns the probability that exactly `count` nodes are up.
-pub(crate) fn probability_exactly_up(nodes: u32, count: u32, up: f64) -> f64 {
+pub(crate) fn probability_exactly_up(nodes: u32, count: u32, uptime: f64) -> f64 {
     let down = f64::from(nodes - count);
-    binomial(nodes, count) * libm::pow(up, count.into()) * libm::pow(1.0 - up, down)
+    binomial(nodes, count) * libm::pow(uptime, count.into()) * libm::pow(1.0 - uptime, down)
 }
 
 /// Returns the probability that at least `quorum` nodes are up.
-pub(crate) fn availability(nodes: u32, quorum: u32, up: f64) -> f64 {
+pub(crate) fn availability(nodes: u32, quorum: u32, uptime: f64) -> f64 {
     (quorum..=nodes)
-        .map(|count| probability_exactly_up(nodes, count, up))
+        .map(|count| probability_exactly_up(nodes, count, uptime))
         .sum()
 }
 
 /// Returns the availability under weighted voting, where one node has `heavy_weight` votes, every other
 /// node has one, and a quorum is a majority of the votes.
-pub(crate) fn weighted_availability(nodes: u32, heavy_weight: u32, up: f64) -> f64 {
+pub(crate) fn weighted_availability(nodes: u32, heavy_weight: u32, uptime: f64) -> f64 {
     let others = nodes - 1;
     let quorum = (others + heavy_weight) / 2 + 1;
-    let others_reach = |quorum: u32| availability(others, quorum, up);
-    up * others_reach(quorum.saturating_sub(heavy_weight)) + (1.0 - up) * others_reach(quorum)
+    let others_reach = |quorum: u32| availability(others, quorum, uptime);
+    uptime * others_reach(quorum.saturating_sub(heavy_weight))
+        + (1.0 - uptime) * others_reach(quorum)
 }
 
 /// Returns the availability of a grid quorum: one full column plus one node from every other
@@ -40,9 +41,9 @@ pub(crate) fn weighted_availability(nodes: u32, heavy_weight: u32, up: f64) -> f
 ///
 /// The result is the probability that every column has a live node, minus the cases in which no
 /// column is fully up.
-pub(crate) fn grid_availability(rows: u32, columns: u32, up: f64) -> f64 {
-    let any_up = 1.0 - libm::pow(1.0 - up, rows.into());
-    let all_up = libm::pow(up, rows.into());
+pub(crate) fn grid_availability(rows: u32, columns: u32, uptime: f64) -> f64 {
+    let any_up = 1.0 - libm::pow(1.0 - uptime, rows.into());
+    let all_up = libm::pow(uptime, rows.into());
     libm::pow(any_up, columns.into()) - libm::pow(any_up - all_up, columns.into())
 }
 
@@ -53,6 +54,7 @@ pub(crate) fn grid_availability(rows: u32, columns: u32, up: f64) -> f64 {
 /// integral of the probability that too few have completed, computed with the midpoint rule.
 pub(crate) fn expected_round_trip_wait(round_trips: u32, quorum: u32) -> f64 {
     const STEP: f64 = 0.005;
+    const STEP_COUNT: u32 = 10_000;
     if quorum == 0 {
         return 0.0;
     }
@@ -60,7 +62,7 @@ pub(crate) fn expected_round_trip_wait(round_trips: u32, quorum: u32) -> f64 {
         let completed = 1.0 - (1.0 + t) * libm::exp(-t);
         1.0 - availability(round_trips, quorum, completed)
     };
-    let steps = (0..10_000).map(|step| too_few((f64::from(step) + 0.5) * STEP));
+    let steps = (0..STEP_COUNT).map(|step| too_few((f64::from(step) + 0.5) * STEP));
     steps.sum::<f64>() * STEP
 }
 
@@ -89,12 +91,12 @@ pub(crate) fn probability_within_versions(nodes: u32, read: u32, write: u32, ver
 /// probability is a binomial tail with one trial per live node and success probability `1 /
 /// spread`.
 pub(crate) fn split_vote(nodes: u32, down: u32, spread: f64) -> f64 {
-    let (up, majority) = (nodes - down, nodes / 2 + 1);
-    match up.checked_sub(majority) {
+    let (live, majority) = (nodes - down, nodes / 2 + 1);
+    match live.checked_sub(majority) {
         None => 1.0,
         // A single node always elects itself.
         Some(_) if nodes == 1 => 0.0,
-        Some(spare) => availability(up, spare + 1, 1.0 / spread.max(1.0)),
+        Some(spare) => availability(live, spare + 1, 1.0 / spread.max(1.0)),
     }
 }
 

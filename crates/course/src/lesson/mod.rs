@@ -3,7 +3,7 @@
 //!
 //! Each step carries assertions that back its text. `verify` checks them by simulation, so a
 //! lesson cannot silently diverge from the protocol it teaches. The file format is described in
-//! `docs/lesson-format.md`.
+//! `docs/lesson-format.md`; the serde aliases accept the field names of older files.
 
 mod lint_no_ops;
 pub mod validate;
@@ -41,7 +41,8 @@ pub struct Lesson {
     pub title: LocalizedString,
     /// The learning objective.
     #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
-    pub aim: LocalizedString,
+    #[serde(rename = "aim")]
+    pub objective: LocalizedString,
     /// Empty for a lesson that is planned but not yet written.
     #[serde(default)]
     #[serde(alias = "beats")]
@@ -58,7 +59,8 @@ pub struct Lesson {
     pub classify_exercise: Option<ClassifyExercise>,
     /// Real systems that use the technique.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub seen_in: Option<LocalizedString>,
+    #[serde(rename = "seen_in")]
+    pub real_world_uses: Option<LocalizedString>,
     /// The next lesson: a path relative to this lesson's file, or the id of a built-in lesson.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next: Option<String>,
@@ -73,6 +75,7 @@ pub struct Lesson {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct StepIndex {
     pub lesson: usize,
+    // Saved progress stores this field under its former name.
     #[serde(rename = "beat")]
     pub step: usize,
 }
@@ -102,7 +105,7 @@ impl Lesson {
     /// Iterates over the lesson's chain of challenges.
     pub fn challenges(&self) -> impl Iterator<Item = &Challenge> {
         successors(self.challenge.as_ref(), |challenge| {
-            challenge.then.as_deref()
+            challenge.next.as_deref()
         })
     }
 
@@ -122,16 +125,16 @@ impl Lesson {
             .parameter_exercise
             .iter_mut()
             .flat_map(|exercise| &mut exercise.trials);
-        let mut runs: Vec<&mut Scenario> =
+        let mut scenarios: Vec<&mut Scenario> =
             steps.chain(trials.map(|trial| &mut trial.run)).collect();
         let mut next = self.challenge.as_mut();
         while let Some(challenge) = next {
-            runs.push(&mut challenge.run);
-            next = challenge.then.as_deref_mut();
+            scenarios.push(&mut challenge.run);
+            next = challenge.next.as_deref_mut();
         }
-        for run in runs {
-            if run.version == 0 {
-                run.version = self.version;
+        for scenario in scenarios {
+            if scenario.version == 0 {
+                scenario.version = self.version;
             }
         }
         self
@@ -143,9 +146,9 @@ impl Lesson {
             .steps
             .iter()
             .flat_map(|step| [&step.card, &step.prompt, &step.explanation]);
-        let texts = [&self.title, &self.aim]
+        let texts = [&self.title, &self.objective]
             .into_iter()
-            .chain(&self.seen_in)
+            .chain(&self.real_world_uses)
             .chain(step_texts);
         texts
             .map(|text| format!("{} {} ", text.en, text.zh))
@@ -159,12 +162,13 @@ impl Lesson {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct LessonStep {
+    /// The scenario to simulate.
     pub run: Scenario,
     /// The time at which the run pauses for the question.
     pub ask_at: Micros,
     /// The time up to which the run plays after the learner answers.
     pub until: Micros,
-    /// Describes the situation when the question is asked.
+    /// The text of the lesson card (the panel beside the cluster), which sets up the question.
     #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
     pub card: LocalizedString,
     /// The question.
@@ -227,11 +231,11 @@ impl LessonStep {
 }
 
 /// The files of `static/lessons`, sorted by name.
-const FILES: &[Entry] = include!(concat!(env!("OUT_DIR"), "/lessons.rs"));
+const FILES: &[EmbeddedFile] = include!(concat!(env!("OUT_DIR"), "/lessons.rs"));
 
 /// A JSON file embedded by the build script, which generates code that names this type and its
 /// fields.
-pub(crate) struct Entry {
+pub(crate) struct EmbeddedFile {
     pub id: &'static str,
     pub text: &'static str,
 }
@@ -256,23 +260,23 @@ pub fn open(lesson: Lesson) -> Result<Content<Lesson>, LocalizedMsg> {
 
 /// Wraps a scenario's quiz in a one-step lesson that is not part of the course.
 pub fn from_quiz(file: &ScenarioFile) -> Option<Lesson> {
-    let question = file.question.clone()?;
+    let quiz = file.question.clone()?;
     let title = file.title.clone().unwrap_or_default();
     Some(Lesson {
         version: VERSION,
         id: "question".to_owned(),
         number: 0,
-        aim: title.clone(),
+        objective: title.clone(),
         title,
         steps: vec![LessonStep {
             run: file.scenario(),
-            ask_at: question.ask_at,
-            until: question.until,
+            ask_at: quiz.ask_at,
+            until: quiz.until,
             card: file.description.clone().unwrap_or_default(),
-            prompt: question.prompt,
-            options: question.options,
-            outcome: question.outcome,
-            explanation: question.explanation,
+            prompt: quiz.prompt,
+            options: quiz.options,
+            outcome: quiz.outcome,
+            explanation: quiz.explanation,
             notes: None,
             experiment: None,
             assertions: Vec::new(),
@@ -280,14 +284,14 @@ pub fn from_quiz(file: &ScenarioFile) -> Option<Lesson> {
         challenge: None,
         parameter_exercise: None,
         classify_exercise: None,
-        seen_in: None,
+        real_world_uses: None,
         next: None,
         planned: None,
     })
 }
 
-/// Converts a step to narration that can be embedded in a link, for recipients who do not have the
-/// lesson.
+/// Converts a step to a [`Narration`]: the title, description and question that a link carries
+/// along with its scenario, for recipients who do not have the lesson.
 pub fn narration_for(lesson: &Lesson, step_index: usize) -> Option<Narration> {
     let step = lesson.steps.get(step_index)?;
     Some(Narration {
@@ -300,7 +304,7 @@ pub fn narration_for(lesson: &Lesson, step_index: usize) -> Option<Narration> {
 
 /// Returns the built-in lessons in course order.
 pub fn all() -> &'static [Lesson] {
-    &BUILT_IN.0
+    &BUILT_IN.available
 }
 
 pub fn is_built_in(id: &str) -> bool {
@@ -309,16 +313,21 @@ pub fn is_built_in(id: &str) -> bool {
 
 /// Returns the planned lessons, which have a title and an objective but no steps.
 pub fn planned() -> &'static [Lesson] {
-    &BUILT_IN.1
+    &BUILT_IN.planned
 }
 
-/// The built-in lessons, partitioned into available and planned ones.
-static BUILT_IN: LazyLock<(Vec<Lesson>, Vec<Lesson>)> = LazyLock::new(|| {
-    let lessons = FILES.iter().map(|entry| {
-        let lesson: Lesson = parse::parse_bundled(entry.id, entry.text);
+struct BuiltInLessons {
+    available: Vec<Lesson>,
+    planned: Vec<Lesson>,
+}
+
+static BUILT_IN: LazyLock<BuiltInLessons> = LazyLock::new(|| {
+    let lessons = FILES.iter().map(|file| {
+        let lesson: Lesson = parse::parse_bundled(file.id, file.text);
         lesson.with_inherited_versions()
     });
-    lessons.partition(|lesson: &Lesson| !lesson.steps.is_empty())
+    let (available, planned) = lessons.partition(|lesson: &Lesson| !lesson.steps.is_empty());
+    BuiltInLessons { available, planned }
 });
 
 /// Parses and validates an untrusted lesson file. Errors include the JSON path of the invalid

@@ -17,22 +17,27 @@ use crate::exercise::parameters::{MAX_TRIAL_NODES, ParameterExercise};
 use crate::experiments::EXPERIMENTS;
 use crate::lecture::{Lecture, MAX_SLIDES, MAX_TAKEAWAYS, Slide, SlideContent};
 
-/// The maximum length of the text on a card.
+/// The maximum length of a paragraph on a lesson or task card, the panel beside the cluster.
 pub const MAX_CARD_LEN: usize = 400;
 /// The maximum length of a title, question or answer.
 pub const MAX_LINE_LEN: usize = 120;
 /// The maximum length of a slide's speaker notes.
 pub const MAX_NOTES_LEN: usize = 2_000;
+/// The maximum length of a lesson or task id.
+const MAX_ID_LEN: usize = 40;
 
 impl Lesson {
     pub(crate) fn validate(&self) -> Result<(), LocalizedMsg> {
         validate_version(self.version)?;
         check_id(&self.id)?;
         check_plain_line("/title", &self.title)?;
-        if !self.aim.is_empty() {
-            check_markup("/aim", &self.aim, MAX_CARD_LEN)?;
+        if !self.objective.is_empty() {
+            check_markup("/aim", &self.objective, MAX_CARD_LEN)?;
         }
-        for (path, text) in [("/seen_in", &self.seen_in), ("/planned", &self.planned)] {
+        for (path, text) in [
+            ("/seen_in", &self.real_world_uses),
+            ("/planned", &self.planned),
+        ] {
             text.as_ref()
                 .map_or(Ok(()), |text| check_markup(path, text, MAX_CARD_LEN))?;
         }
@@ -176,18 +181,18 @@ impl Challenge {
     fn validate(&self) -> Result<(), LocalizedMsg> {
         check_scenario(&self.run)?;
         check_markup("/text", &self.text, MAX_CARD_LEN)?;
-        ensure_time_in_range("/from", self.from, Micros::ZERO, MAX_TIME)?;
+        ensure_time_in_range("/from", self.start_time, Micros::ZERO, MAX_TIME)?;
         self.goal.validate("/goal", MAX_TIME)?;
         let in_order = self.solution.is_sorted_by_key(|action| action.at);
         ensure_field("/solution", in_order, || msg!("error.not_sorted"))?;
         let starts_after_takeover = self
             .solution
             .first()
-            .is_none_or(|first| first.at >= self.from);
+            .is_none_or(|first| first.at >= self.start_time);
         ensure_field("/solution", starts_after_takeover, || {
             msg!("lesson.solved_early")
         })?;
-        let next = self.then.as_ref().map_or(Ok(()), |next| next.validate());
+        let next = self.next.as_ref().map_or(Ok(()), |next| next.validate());
         next.map_err(|error| prefix_path(error, "/then"))
     }
 }
@@ -216,8 +221,10 @@ impl ParameterExercise {
                 MAX_TIME,
             )?;
             trial.goal.validate(&format!("{path}/goal"), trial.until)?;
-            let up = trial.availability.is_none_or(|up| up.node <= 1_000);
-            ensure_field(&format!("{path}/availability"), up, || {
+            let is_probability = trial
+                .availability
+                .is_none_or(|target| target.node_per_thousand <= 1_000);
+            ensure_field(&format!("{path}/availability"), is_probability, || {
                 msg!("field.range", min = 0_u32, max = 1_000_u32)
             })?;
         }
@@ -233,9 +240,9 @@ impl ClassifyExercise {
         }
         for (index, item) in self.items.iter().enumerate() {
             check_plain_line(&format!("/items/{index}/name"), &item.name)?;
-            let known = (1..=self.kinds.len()).contains(&item.kind);
+            let is_in_range = (1..=self.kinds.len()).contains(&item.kind);
             let max = self.kinds.len() as u32;
-            ensure_field(&format!("/items/{index}/kind"), known, || {
+            ensure_field(&format!("/items/{index}/kind"), is_in_range, || {
                 msg!("field.range", min = 1_u32, max = max)
             })?;
         }
@@ -246,7 +253,7 @@ impl ClassifyExercise {
 /// Checks that an id is safe to use in a URL.
 pub(crate) fn check_id(id: &str) -> Result<(), LocalizedMsg> {
     let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
-    let is_valid = (1..=40).contains(&id.len()) && id.chars().all(is_allowed);
+    let is_valid = (1..=MAX_ID_LEN).contains(&id.len()) && id.chars().all(is_allowed);
     ensure_field("/id", is_valid, || msg!("lesson.invalid_id"))
 }
 
@@ -275,18 +282,18 @@ pub(crate) fn check_plain_line(path: &str, text: &LocalizedString) -> Result<(),
 /// Validates text with inline markup: `**` and backticks must be balanced.
 pub(crate) fn check_markup(
     path: &str,
-    words: &LocalizedString,
+    text: &LocalizedString,
     max: usize,
 ) -> Result<(), LocalizedMsg> {
-    validate_text(path, &words.en, &words.zh, max)?;
+    validate_text(path, &text.en, &text.zh, max)?;
     // Skip code spans, where `**` may be the power operator.
-    let is_balanced = |text: &str| {
+    let is_balanced = |translation: &str| {
         let bold_is_balanced =
             |part: &str| part.matches("**").count().is_multiple_of(2) && !part.contains("****");
-        text.matches('`').count().is_multiple_of(2)
-            && text.split('`').step_by(2).all(bold_is_balanced)
+        translation.matches('`').count().is_multiple_of(2)
+            && translation.split('`').step_by(2).all(bold_is_balanced)
     };
-    let is_valid = is_balanced(&words.en) && is_balanced(&words.zh);
+    let is_valid = is_balanced(&text.en) && is_balanced(&text.zh);
     ensure_field(path, is_valid, || msg!("lesson.invalid_markup"))
 }
 

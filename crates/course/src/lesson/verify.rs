@@ -14,6 +14,7 @@ use crate::exercise::challenge::ChallengeStatus;
 
 /// A solution must reach the goal within this time after its last action.
 const SOLUTION_TIMEOUT: Micros = Micros::from_millis(10_000);
+/// The simulated time between two checks of the goal.
 const POLL_INTERVAL: Micros = Micros::from_millis(100);
 
 /// Advances a run to the given time, and returns `false` if it gave up because that took too long.
@@ -48,8 +49,7 @@ pub fn verify_lesson(lesson: &Lesson) -> Vec<LocalizedMsg> {
 /// Verifies the steps but not the exercises. Each message includes the step number.
 pub fn verify_steps(lesson: &Lesson, advance: AdvanceFn) -> Vec<LocalizedMsg> {
     let mut errors = Vec::new();
-    for (number, step) in lesson.steps.iter().enumerate() {
-        let number = number as u32 + 1;
+    for (number, step) in (1u32..).zip(&lesson.steps) {
         let step_errors = verify_step(step, advance).into_iter();
         errors
             .extend(step_errors.map(|error| msg!("lesson.step", number = number, reason = error)));
@@ -71,8 +71,8 @@ fn best_is_minimal(exercise: &ParameterExercise) -> bool {
         .any(|result| !result.passed)
     {
         // Advance to the next combination, with the last setting varying fastest.
-        let mut digits = exercise.settings.iter().zip(&values);
-        let Some(index) = digits.rposition(|(setting, value)| *value < setting.max) else {
+        let mut current = exercise.settings.iter().zip(&values);
+        let Some(index) = current.rposition(|(setting, value)| *value < setting.max) else {
             return false;
         };
         values[index] += 1;
@@ -83,11 +83,11 @@ fn best_is_minimal(exercise: &ParameterExercise) -> bool {
     values == exercise.best
 }
 
-/// Checks that a challenge starts unsolved, that its solution reaches the goal at par, and that no
-/// action of the solution is redundant.
+/// Checks that a challenge starts unsolved, that its solution reaches the goal in exactly
+/// `min_actions` actions, and that none of them is redundant.
 fn verify_challenge(challenge: &Challenge) -> Result<(), LocalizedMsg> {
     let mut run = open(&challenge.run)?;
-    run.advance_to(challenge.from);
+    run.advance_to(challenge.start_time);
     if challenge.evaluate(&run) != ChallengeStatus::Unsolved {
         return Err(msg!("lesson.already_solved"));
     }
@@ -95,7 +95,7 @@ fn verify_challenge(challenge: &Challenge) -> Result<(), LocalizedMsg> {
         return Ok(());
     }
     match status_after(challenge, &challenge.solution)? {
-        ChallengeStatus::Solved { actions } if actions == challenge.par => {}
+        ChallengeStatus::Solved { actions } if actions == challenge.min_actions => {}
         ChallengeStatus::Solved { actions } => {
             return Err(msg!("lesson.par_mismatch", count = actions as u32));
         }
@@ -104,9 +104,9 @@ fn verify_challenge(challenge: &Challenge) -> Result<(), LocalizedMsg> {
         }
     }
     for omitted in 0..challenge.solution.len() {
-        let mut fewer = challenge.solution.clone();
-        fewer.remove(omitted);
-        if matches!(status_after(challenge, &fewer)?, ChallengeStatus::Solved { actions } if actions < challenge.par)
+        let mut shortened = challenge.solution.clone();
+        shortened.remove(omitted);
+        if matches!(status_after(challenge, &shortened)?, ChallengeStatus::Solved { actions } if actions < challenge.min_actions)
         {
             return Err(msg!("lesson.redundant_action", number = omitted as u32 + 1));
         }
@@ -127,10 +127,12 @@ fn status_after(
         schedule,
         ..scenario
     })?;
-    let last = actions.last().map_or(challenge.from, |last| last.at);
+    let last_action_time = actions.last().map_or(challenge.start_time, |last| last.at);
     let mut status = ChallengeStatus::Unsolved;
-    let mut now = last;
-    while status == ChallengeStatus::Unsolved && now <= last.saturating_add(SOLUTION_TIMEOUT) {
+    let mut now = last_action_time;
+    while status == ChallengeStatus::Unsolved
+        && now <= last_action_time.saturating_add(SOLUTION_TIMEOUT)
+    {
         run.advance_to(now);
         status = challenge.evaluate(&run);
         now = now.saturating_add(POLL_INTERVAL);
@@ -152,14 +154,13 @@ pub(crate) fn verify_step(step: &LessonStep, advance: AdvanceFn) -> Vec<Localize
         errors.extend(check_assertions_at(&mut run, assertions, step.until));
     }
     // Among the options that have assertions, exactly those marked as correct must hold.
-    for (number, option) in step.options.iter().enumerate() {
+    for (number, option) in (1u32..).zip(&step.options) {
         let Some(assertions) = &option.asserts else {
             continue;
         };
         let failure = check_assertions_at(&mut run, assertions, step.until)
             .into_iter()
             .next();
-        let number = number as u32 + 1;
         match failure {
             Some(error) if option.correct => {
                 errors.push(msg!(

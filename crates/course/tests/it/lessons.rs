@@ -1,10 +1,9 @@
-//! Tests that the lessons are valid and that their runs behave as their texts claim.
+//! Tests that the lessons are valid and that their runs behave as their texts state.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::Response;
 use quorate_course::exercise::challenge::{ActionCategory, ChallengeStatus};
-use quorate_course::lecture::{Lecture, Slide};
 use quorate_course::lesson::{self, Lesson, ParameterExercise};
 use quorate_protocols::params::ParamValue;
 use quorate_run::search::{CounterexampleSearch, SearchJob};
@@ -29,7 +28,7 @@ fn load_lessons() -> Vec<(String, Lesson)> {
     lessons.collect()
 }
 
-fn find_lesson(id: &str) -> Lesson {
+pub(crate) fn find_lesson(id: &str) -> Lesson {
     let lesson = load_lessons()
         .into_iter()
         .find(|(_, lesson)| lesson.id == id);
@@ -139,14 +138,14 @@ fn documented_examples_verify() {
 
 #[test]
 fn challenge_grades_user_actions() {
-    let task = find_lesson("majority")
+    let challenge = find_lesson("majority")
         .challenge
         .expect("the lesson has a challenge");
-    let mut run = open(&task.run).expect("the scenario is valid");
-    run.advance_to(task.from);
+    let mut run = open(&challenge.run).expect("the scenario is valid");
+    run.advance_to(challenge.start_time);
     let mut act_and_grade = |action: Action| {
         run.act(action).expect("the action is valid");
-        task.evaluate(&run)
+        challenge.evaluate(&run)
     };
     for node in [6, 5, 4] {
         assert_eq!(
@@ -154,35 +153,43 @@ fn challenge_grades_user_actions() {
             ChallengeStatus::Unsolved
         );
     }
-    let done = ChallengeStatus::Solved { actions: 4 };
-    assert_eq!(act_and_grade(Action::Kill(NodeId(3))), done);
+    let solved = ChallengeStatus::Solved { actions: 4 };
+    assert_eq!(act_and_grade(Action::Kill(NodeId(3))), solved);
     // Exceeding the target number of actions still counts as solved.
-    let done = ChallengeStatus::Solved { actions: 5 };
-    assert_eq!(act_and_grade(Action::Kill(NodeId(2))), done);
-    let foul = ChallengeStatus::ForbiddenAction(ActionCategory::Pause);
-    assert_eq!(act_and_grade(Action::Pause(NodeId(1))), foul);
+    let solved = ChallengeStatus::Solved { actions: 5 };
+    assert_eq!(act_and_grade(Action::Kill(NodeId(2))), solved);
+    let forbidden = ChallengeStatus::ForbiddenAction(ActionCategory::Pause);
+    assert_eq!(act_and_grade(Action::Pause(NodeId(1))), forbidden);
     run.undo().expect("there is an action to undo");
-    assert_eq!(task.evaluate(&run), done, "undone actions do not count");
+    assert_eq!(
+        challenge.evaluate(&run),
+        solved,
+        "undone actions do not count"
+    );
 }
 
 /// Sending only the solution's client requests, without its faults, never solves a challenge.
 #[test]
 fn no_challenge_is_solved_by_waiting() {
     for (name, lesson) in load_lessons() {
-        for task in lesson.challenges() {
-            let mut scenario = task.run.clone();
+        for challenge in lesson.challenges() {
+            let mut scenario = challenge.run.clone();
             let is_request = |timed: &&TimedAction| matches!(timed.action, Action::Request { .. });
             scenario
                 .schedule
-                .extend(task.solution.iter().filter(is_request));
+                .extend(challenge.solution.iter().filter(is_request));
             scenario.schedule.sort_by_key(|timed| timed.at);
             let mut run = open(&scenario).expect("the scenario is valid");
-            let mut at = task.from;
-            while at < task.from.saturating_add(Micros::from_millis(10_000)) {
-                run.advance_to(at);
-                let result = task.evaluate(&run);
-                assert_eq!(result, ChallengeStatus::Unsolved, "{name} at {at:?}");
-                at = at.saturating_add(Micros::from_millis(200));
+            let mut now = challenge.start_time;
+            while now
+                < challenge
+                    .start_time
+                    .saturating_add(Micros::from_millis(10_000))
+            {
+                run.advance_to(now);
+                let result = challenge.evaluate(&run);
+                assert_eq!(result, ChallengeStatus::Unsolved, "{name} at {now:?}");
+                now = now.saturating_add(Micros::from_millis(200));
             }
         }
     }
@@ -193,10 +200,14 @@ fn no_challenge_is_solved_by_waiting() {
 fn impossible_challenges_have_no_counterexample() {
     let mut searched = 0;
     for (name, lesson) in load_lessons() {
-        for task in lesson.challenges().filter(|task| task.is_impossible()) {
+        for challenge in lesson
+            .challenges()
+            .filter(|challenge| challenge.is_impossible())
+        {
             let job = SearchJob {
                 max_states: 60_000,
-                ..SearchJob::for_scenario(&task.run, task.from).expect("the scenario is valid")
+                ..SearchJob::for_scenario(&challenge.run, challenge.start_time)
+                    .expect("the scenario is valid")
             };
             let mut search = CounterexampleSearch::new(job).expect("the job is valid");
             while !search.is_done() {
@@ -213,9 +224,10 @@ fn impossible_challenges_have_no_counterexample() {
     assert!(searched >= 2, "impossible challenges are missing");
 }
 
+/// Returns whether each trial passes with the given parameter values.
 fn passed(exercise: &ParameterExercise, values: &[u32]) -> Vec<bool> {
     let results = exercise.run_trials(values);
-    results.iter().map(|results| results.passed).collect()
+    results.iter().map(|result| result.passed).collect()
 }
 
 /// Each wrong choice fails the trial that is meant to expose it.
@@ -226,7 +238,7 @@ fn parameter_choices_pass_the_expected_trials() {
             .parameter_exercise
             .expect("the lesson has a parameter exercise")
     };
-    for (votes, result) in [
+    for (votes, expected) in [
         (1, [true, false]),
         (2, [true, false]),
         (3, [true, true]),
@@ -234,20 +246,24 @@ fn parameter_choices_pass_the_expected_trials() {
     ] {
         assert_eq!(
             passed(&exercise("copies"), &[votes]),
-            result,
+            expected,
             "{votes} votes"
         );
     }
     for (read, write) in (1..=5).flat_map(|read| (1..=5).map(move |write| (read, write))) {
-        let result = [read + write > 5, write < 5];
+        let expected = [read + write > 5, write < 5];
         assert_eq!(
             passed(&exercise("rwn"), &[read, write]),
-            result,
+            expected,
             "R = {read}, W = {write}"
         );
     }
-    for (min, result) in [(1, [true, false]), (2, [true, true]), (3, [false, true])] {
-        assert_eq!(passed(&exercise("insync"), &[min]), result, "{min} in sync");
+    for (min_in_sync, expected) in [(1, [true, false]), (2, [true, true]), (3, [false, true])] {
+        assert_eq!(
+            passed(&exercise("insync"), &[min_in_sync]),
+            expected,
+            "{min_in_sync} in sync"
+        );
     }
 }
 
@@ -261,23 +277,24 @@ fn majority_availability_matches_lesson() {
         .availability
         .as_mut()
         .expect("the trial measures availability");
-    uptime.node = 900;
+    uptime.node_per_thousand = 900;
     let availability = |nodes| {
         let results = exercise.run_trials(&[nodes]);
         results[0]
             .availability
             .expect("the trial measures availability")
     };
+    // In hundredths of a percent.
     assert_eq!([1, 2, 3, 4].map(availability), [9_000, 8_100, 9_720, 9_477]);
 }
 
-/// The lesson's last step runs Raft, but claims the same result for other protocols.
+/// The lesson's last step runs Raft, but states the same result for other protocols.
 #[test]
 fn minority_is_blocked_in_paxos_and_register() {
     let lesson = find_lesson("yours");
     let raft = &lesson.steps.last().expect("the lesson has steps").run;
-    let done = |run: &Run, client| {
-        let mut newest_first = run.history(9).into_iter().rev();
+    let is_acknowledged = |run: &Run, client| {
+        let mut newest_first = run.history(usize::MAX).into_iter().rev();
         let last_op = newest_first.find(|op| op.client == ClientId(client));
         let response = last_op
             .and_then(|op| op.answered)
@@ -293,123 +310,17 @@ fn minority_is_blocked_in_paxos_and_register() {
         }
         // Drop the write of x that precedes the partition, because single-decree Paxos decides a
         // key only once.
-        let split = Micros::from_millis(500);
-        scenario.schedule.retain(|timed| timed.at >= split);
+        let partition_time = Micros::from_millis(500);
+        scenario.schedule.retain(|timed| timed.at >= partition_time);
         let mut run = open(&scenario).expect("the scenario is valid");
         run.advance_to(Micros::from_millis(3_000));
         assert!(
-            done(&run, 0),
+            is_acknowledged(&run, 0),
             "{protocol}: the majority side makes progress"
         );
-        assert!(!done(&run, 1), "{protocol}: the minority side is blocked");
-    }
-}
-
-/// A slide captured from a live run restores the exact state and continues identically.
-#[test]
-fn captured_slide_round_trips_through_file() {
-    let mut run = open(&find_lesson("split").steps[0].run).expect("the scenario is valid");
-    run.advance_to(Micros::from_millis(620));
-    run.act(Action::Kill(NodeId(2))).expect("the node is up");
-    run.advance_to(Micros::from_millis(900));
-    let end = (run.position(), run.hash());
-    // Step back by events, since a timestamp alone cannot distinguish simultaneous votes.
-    for _ in 0..3 {
-        run.step_back();
-    }
-    let begin = (run.position(), run.hash());
-
-    let title = find_lesson("split").title;
-    let mut lecture = Lecture::new(title.clone());
-    lecture.slides.push(Slide::from_run(&run, title, &[]));
-    let referenced = quorate_course::lecture::built_in().slides[6].clone();
-    lecture.slides.push(referenced);
-    let file = serde_json::to_vec_pretty(&lecture).expect("the lecture serializes");
-    assert_eq!(lesson::detect_kind(&file), lesson::FileKind::Lecture);
-    let parsed = quorate_course::lecture::parse(&file)
-        .unwrap_or_else(|error| panic!("{}", render(&error, Lang::En)));
-    assert_eq!(parsed, lecture);
-    assert_eq!(parsed.verify(lesson::verify::advance_unbounded), []);
-
-    let [captured, referenced] = &parsed.slides[..] else {
-        panic!("expected two slides");
-    };
-    assert_eq!(
-        referenced.content.step().map(|step| &step.prompt),
-        Some(&find_lesson("split").steps[0].prompt)
-    );
-    let step = captured.content.step().expect("the slide embeds its step");
-    let mut restored = open(&step.run).expect("the scenario is valid");
-    restored.advance_to(step.ask_at);
-    restored.seek_to_step(
-        captured
-            .start_event
-            .expect("the slide stores its event number"),
-    );
-    assert_eq!((restored.position(), restored.hash()), begin);
-    restored.advance_to(step.until);
-    assert_eq!((restored.position(), restored.hash()), end);
-}
-
-#[test]
-fn invalid_lecture_errors_name_the_field() {
-    let lecture =
-        |slides: &str| format!(r#"{{"version":1,"title":{{"en":"x"}},"slides":[{slides}]}}"#);
-    let with_inline_step = |extra_fields: &str| {
-        let run = r#""run":{"protocol":"vote"},"ask_at":"1s","until":"2s""#;
-        lecture(&format!(r#"{{"content":{{{run}{extra_fields}}}}}"#))
-    };
-    assert!(quorate_course::lecture::parse(with_inline_step("").as_bytes()).is_ok());
-    let long = "x".repeat(121);
-    for (file, expected) in [
-        (lecture(""), "/slides: "),
-        (
-            lecture(r#"{"content":"split/99"}"#),
-            "/slides/0/content: This lesson has fewer beats",
-        ),
-        (
-            lecture(r#"{"content":"splitt/1"}"#),
-            "/slides/0/content: Needs a beat",
-        ),
-        (
-            lecture(r#"{"content":7}"#),
-            "/slides/0/content: Needs a beat",
-        ),
-        (
-            lecture(r#"{"content":"split/1","colour":1}"#),
-            "/slides/0/colour: ",
-        ),
-        (
-            lecture(&[r#"{"content":"split/1"}"#; 101].join(",")),
-            "/slides: At most 100",
-        ),
-        (
-            with_inline_step(r#","colour":1"#),
-            "/slides/0/content/colour: ",
-        ),
-        (
-            with_inline_step("").replace("2s", "0.5s"),
-            "/slides/0/content/ask_at: ",
-        ),
-        (with_inline_step("").replace("vote", "magic"), "protocol"),
-        (
-            with_inline_step(&format!(r#","prompt":{{"en":"{long}"}}"#)),
-            "/slides/0/content/prompt: ",
-        ),
-        (
-            with_inline_step(
-                r#","options":[{"text":{"en":"a"},"correct":true},{"text":{"en":"b"},"correct":true}]"#,
-            ),
-            "/slides/0/content/options: ",
-        ),
-        (
-            with_inline_step("").replace(r#""version":1"#, r#""version":9"#),
-            "/version: ",
-        ),
-    ] {
-        let error =
-            quorate_course::lecture::parse(file.as_bytes()).expect_err("the lecture is invalid");
-        let error = render(&error, Lang::En);
-        assert!(error.contains(expected), "{expected}: {error}");
+        assert!(
+            !is_acknowledged(&run, 1),
+            "{protocol}: the minority side is blocked"
+        );
     }
 }

@@ -1,6 +1,7 @@
 //! Integration tests of `quorate-course`.
 
-mod coding_tasks;
+mod lectures;
 mod lessons;
 mod nakamoto;
 mod quorum_formation;
+mod tasks;

@@ -18,6 +18,7 @@ use quorate_sim::world::World;
 
 const ATTACKER: NodeId = NodeId(4);
 
+/// Configures five miners. `attacker_share` is a percentage of the total hash rate.
 fn chain(attack: Attack, attacker_share: u8, confirmations: u8) -> Nakamoto {
     Nakamoto {
         nodes: 5,
@@ -32,8 +33,8 @@ fn chain(attack: Attack, attacker_share: u8, confirmations: u8) -> Nakamoto {
     }
 }
 
-/// Creates a network with negligible latency, as the formulas assume.
-fn network(chain: Nakamoto, seed: u64) -> World<Nakamoto> {
+/// Creates a simulation with negligible latency, as the formulas assume.
+fn new_world(chain: Nakamoto, seed: u64) -> World<Nakamoto> {
     let mut scenario = Scenario {
         seed,
         ..catalog::default_for_protocol("blockchain")
@@ -43,13 +44,14 @@ fn network(chain: Nakamoto, seed: u64) -> World<Nakamoto> {
     World::new(Rc::new(chain), &scenario, &mut NoopObserver)
 }
 
+/// Returns the last block of the first (honest) node's chain.
 fn tip(world: &World<Nakamoto>) -> &Block {
     &world.nodes[0].durable.tip
 }
 
 /// Simulates a double-spend attack and returns whether the confirmed payment was reverted.
 fn is_payment_reverted(chain: Nakamoto, seed: u64) -> bool {
-    let mut world = network(chain, seed);
+    let mut world = new_world(chain, seed);
     let (client, key) = (ClientId(0), Key(0));
     let command = Command::Write { key, value: 7 };
     let node = Some(NodeId(0));
@@ -113,12 +115,13 @@ fn double_spend_rate_matches_formula() {
 /// An attacker with most of the hash power can revert any payment that is not finalized.
 #[test]
 fn finalized_payments_cannot_be_reverted() {
-    for (finality, reverted) in [(false, 200), (true, 0)] {
+    const RUNS: usize = 200;
+    for (finality, reverted) in [(false, RUNS), (true, 0)] {
         let chain = Nakamoto {
             finality,
             ..chain(Attack::DoubleSpend, 80, 3)
         };
-        let observed = (0..200).filter(|seed| is_payment_reverted(chain.clone(), *seed));
+        let observed = (0..RUNS as u64).filter(|seed| is_payment_reverted(chain.clone(), *seed));
         assert_eq!(observed.count(), reverted, "finality: {finality}");
     }
 }
@@ -157,8 +160,9 @@ fn assert_slashed_between(file: &[u8], before_ms: u64, after_ms: u64) {
 #[test]
 fn selfish_mining_revenue_matches_formula() {
     const BLOCKS: u32 = 20_000;
+    const TOLERANCE: f64 = 0.015;
     for share in [20, 40] {
-        let mut world = network(chain(Attack::SelfishMining, share, 6), 1);
+        let mut world = new_world(chain(Attack::SelfishMining, share, 6), 1);
         while tip(&world).height < BLOCKS {
             world.step(&mut NoopObserver);
         }
@@ -168,6 +172,6 @@ fn selfish_mining_revenue_matches_formula() {
         // Gamma is 0: honest nodes receive the honest block first and keep mining on it.
         let expected = selfish_mining(f64::from(share) / 100.0, 0.0);
         println!("{share} %: {observed:.4}, expected {expected:.4}");
-        assert!((observed - expected).abs() < 0.015, "{share} %");
+        assert!((observed - expected).abs() < TOLERANCE, "{share} %");
     }
 }

@@ -1,4 +1,5 @@
-//! Tests that the view model shows quorums forming, in every voting protocol.
+//! Tests that the view model shows quorums forming, in every voting protocol. A *formation* is one
+//! attempt to collect a quorum, with the votes received so far.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_course::lesson::StepIndex;
@@ -64,9 +65,10 @@ fn formation_completes_iff_it_has_enough_votes() {
         for millis in (0..2_000).step_by(5) {
             for formation in formations_at(&mut run, millis) {
                 let has_quorum = formation.votes >= formation.quorum_size;
-                let closed = matches!(formation.state, QuorumState::Decided | QuorumState::Reached);
+                let is_complete =
+                    matches!(formation.state, QuorumState::Decided | QuorumState::Reached);
                 assert_eq!(
-                    has_quorum, closed,
+                    has_quorum, is_complete,
                     "{protocol} at {millis} ms: {formation:?}"
                 );
                 outcomes.push(formation.state);

@@ -61,7 +61,7 @@ fn apply(history: &History, action: Action, state: &str) -> Option<String> {
             succeeded,
         } => {
             let matches = text(from) == state;
-            let is_valid = succeeded.is_none_or(|worked| worked == matches);
+            let is_valid = succeeded.is_none_or(|succeeded| succeeded == matches);
             is_valid.then(|| if matches { text(to) } else { state.to_owned() })
         }
     }

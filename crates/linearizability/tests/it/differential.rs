@@ -20,11 +20,12 @@ pub fn small_history(seed: u64) -> History {
     if seed.is_multiple_of(2) {
         return arbitrary_history(MODELS[seed as usize % 3], seed);
     }
+    // Hashes the seed with a salt that differs for each parameter, so that they vary independently.
     let pick = |salt: u64, choices: &[u32]| {
         let mixed = (seed + 1).wrapping_mul(0x9e37_79b9_7f4a_7c15 + 2 * salt) >> 33;
         choices[mixed as usize % choices.len()]
     };
-    let shape = HistoryParams {
+    let params = HistoryParams {
         model: MODELS[seed as usize % 3],
         clients: pick(1, &[2, 3, 4, 5]),
         operations: pick(2, &[3, 5, 7, 9]),
@@ -37,7 +38,7 @@ pub fn small_history(seed: u64) -> History {
         string_cas: pick(10, &[0, 1]) == 1,
         max_delay: pick(9, &[1, 3, 6]),
     };
-    simulated_history(shape, seed)
+    simulated_history(params, seed)
 }
 
 /// Runs the checker, validates the witness or violation that it reports, and returns whether the
@@ -115,17 +116,17 @@ impl TextOp {
     }
 
     /// Applies the operation and returns whether its response is correct.
-    fn apply(&self, cell: &mut String) -> bool {
+    fn apply(&self, state: &mut String) -> bool {
         match self {
             TextOp::Read(observed) => {
-                return observed.as_ref().is_none_or(|observed| observed == cell);
+                return observed.as_ref().is_none_or(|observed| observed == state);
             }
-            TextOp::Write(value) => cell.clone_from(value),
-            TextOp::Append(suffix) => cell.push_str(suffix),
+            TextOp::Write(value) => state.clone_from(value),
+            TextOp::Append(suffix) => state.push_str(suffix),
             TextOp::Cas(from, to, succeeded) => {
-                let matches = cell == from;
+                let matches = state == from;
                 if matches {
-                    cell.clone_from(to);
+                    state.clone_from(to);
                 }
                 return succeeded.is_none_or(|succeeded| succeeded == matches);
             }
@@ -235,7 +236,7 @@ fn todc_accepts(history: &History, key_ops: &[usize]) -> bool {
 fn verdicts_match_brute_force_stateright_and_todc() {
     let (mut accepted, mut rejected) = ([0; 3], [0; 3]);
     let seeds = tier::seeds(2_000, 10_000);
-    let minimum = seeds.len() / 20;
+    let min_per_verdict = seeds.len() / 20;
     for seed in seeds {
         let history = small_history(seed);
         let verdict = check_and_validate(&history);
@@ -266,7 +267,7 @@ fn verdicts_match_brute_force_stateright_and_todc() {
     let is_balanced = accepted
         .iter()
         .chain(&rejected)
-        .all(|&count| count > minimum);
+        .all(|&count| count > min_per_verdict);
     assert!(
         is_balanced,
         "too few histories of one verdict: linearizable {accepted:?}, not {rejected:?}"
@@ -277,9 +278,9 @@ fn verdicts_match_brute_force_stateright_and_todc() {
 fn sequential_consistency_matches_stateright() {
     let (mut accepted, mut rejected) = (0, 0);
     let seeds = tier::seeds(1_000, 3_000);
-    let minimum = seeds.len() as u32 / 6;
+    let min_per_verdict = seeds.len() as u32 / 6;
     for seed in seeds {
-        let shape = HistoryParams {
+        let params = HistoryParams {
             model: MODELS[seed as usize % 3],
             clients: 2 + seed as u32 / 3 % 2,
             operations: 6,
@@ -292,7 +293,7 @@ fn sequential_consistency_matches_stateright() {
             string_cas: seed % 2 == 1,
             max_delay: 3,
         };
-        let history = simulated_history(shape, seed);
+        let history = simulated_history(params, seed);
         let initial = StaterightSpec(history.model.initial().to_owned());
         let mut tester = SequentialConsistencyTester::new(initial);
         // Only each client's program order matters.
@@ -300,8 +301,8 @@ fn sequential_consistency_matches_stateright() {
             let text_op = TextOp::new(&history, operation.known_action());
             let called = tester.on_invoke(operation.client, text_op).map(|_| ());
             called.expect("the client has no open operation");
-            let answered = tester.on_return(operation.client, true).map(|_| ());
-            answered.expect("the operation was invoked");
+            let returned = tester.on_return(operation.client, true).map(|_| ());
+            returned.expect("the operation was invoked");
         }
         let consistent = match sequential::check(&history, 100_000) {
             sequential::SequentialResult::Consistent(_) => true,
@@ -321,7 +322,7 @@ fn sequential_consistency_matches_stateright() {
     }
     println!("consistent {accepted}, not {rejected}");
     assert!(
-        accepted > minimum && rejected > minimum,
+        accepted > min_per_verdict && rejected > min_per_verdict,
         "too few histories of one verdict: consistent {accepted}, not {rejected}"
     );
 }

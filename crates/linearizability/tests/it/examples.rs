@@ -7,7 +7,7 @@ use quorate_linearizability::{CheckResult, Conflict, Model, check, jsonl};
 ///
 /// Each line has the form `client op argument call..return`. A return of `?` is an unknown outcome,
 /// and a read of `_` is an unknown result. A compare-and-set takes two values and then the word
-/// "worked" or "failed".
+/// "succeeded" or "failed".
 fn assert_result(model: Model, lines: &str, failing_line: Option<usize>) -> Option<Conflict> {
     let text: String = lines
         .lines()
@@ -140,11 +140,11 @@ fn write_can_be_hidden_before_rewrite_of_current_value() {
 fn compare_and_set_results_must_match_state() {
     let check = |lines, failing_line| assert_result(Model::Cas, lines, failing_line);
     check(
-        "A cas null 1 worked 0..1\n B cas 1 2 worked 2..3\n C read 2 4..5",
+        "A cas null 1 succeeded 0..1\n B cas 1 2 succeeded 2..3\n C read 2 4..5",
         None,
     );
     let twice = check(
-        "A write 0 0..1\n B cas 0 1 worked 2..9\n C cas 0 2 worked 3..10",
+        "A write 0 0..1\n B cas 0 1 succeeded 2..9\n C cas 0 2 succeeded 3..10",
         Some(3),
     );
     assert!(
@@ -152,7 +152,7 @@ fn compare_and_set_results_must_match_state() {
         "{twice:?}"
     );
     check(
-        "A write 0 0..1\n B cas 0 1 worked 2..9\n C cas 0 2 failed 3..10",
+        "A write 0 0..1\n B cas 0 1 succeeded 2..9\n C cas 0 2 failed 3..10",
         None,
     );
     check("A write 0 0..1\n B cas 0 1 failed 2..9", Some(2));
@@ -166,7 +166,7 @@ fn compare_and_set_results_must_match_state() {
         Some(4),
     );
     check(
-        "A write 0 0..1\n B cas 0 7 worked 2..?\n C read 7 3..9",
+        "A write 0 0..1\n B cas 0 7 succeeded 2..?\n C read 7 3..9",
         None,
     );
 }
@@ -200,7 +200,7 @@ fn appends_must_respect_real_time_order() {
     );
     check("A read null 0..1", None);
     check(
-        "A append \"a\" 2..3\n B cas \"a\" \"c\" worked 4..5\n C append \"b\" 6..7\n A read \"cb\" 8..9",
+        "A append \"a\" 2..3\n B cas \"a\" \"c\" succeeded 4..5\n C append \"b\" 6..7\n A read \"cb\" 8..9",
         None,
     );
     check(
@@ -212,7 +212,7 @@ fn appends_must_respect_real_time_order() {
         Some(2),
     );
     check(
-        "A append \"a\" 0..1\n B cas \"a\" \"\" worked 2..9\n C cas \"a\" \"b\" worked 3..9",
+        "A append \"a\" 0..1\n B cas \"a\" \"\" succeeded 2..9\n C cas \"a\" \"b\" succeeded 3..9",
         Some(3),
     );
 }

@@ -202,7 +202,7 @@ fn parse_and_check(bytes: &[u8]) -> bool {
 fn malformed_input_never_panics() {
     let config = || tier::proptest_config(1_000, 500_000);
     let lines = proptest::collection::vec(line(), 0..5);
-    proptest!(config(), |(lines in lines, cut in any::<usize>(), byte in any::<u8>())| {
+    proptest!(config(), |(lines in lines, offset in any::<usize>(), byte in any::<u8>())| {
         let mut text = lines.join("\n").into_bytes();
         parse_and_check(&text);
         // Also try each line alone, so that one invalid line does not mask the others.
@@ -210,7 +210,7 @@ fn malformed_input_never_panics() {
             parse_and_check(line.as_bytes());
         }
         if !text.is_empty() {
-            let position = cut % text.len();
+            let position = offset % text.len();
             text[position] = byte;
             parse_and_check(&text);
             text.truncate(position);

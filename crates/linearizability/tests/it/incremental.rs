@@ -7,16 +7,19 @@ use quorate_test_support::tier;
 use crate::brute_force;
 use crate::differential::{events, small_history};
 
+const MAX_STEPS: u64 = 1_000_000;
+
 /// Feeds a history to the incremental checker and compares it with the batch checker after each
 /// response. Indeterminate operations are abandoned a few events after their call. Returns whether
 /// the whole history is linearizable.
 fn check_incrementally(history: &History, seed: u64) -> bool {
     let indices: Vec<usize> = (0..history.operations.len()).collect();
     let events = events(history, &indices);
-    let mut checker = IncrementalChecker::new(history.model, 1_000_000);
+    let mut checker = IncrementalChecker::new(history.model, MAX_STEPS);
     let mut op_ids = vec![0; indices.len()];
+    // Pairs of an event index and the operation to abandon at that event.
     let mut to_abandon: Vec<(usize, usize)> = Vec::new();
-    let action = |checker: &mut IncrementalChecker, operation: &Operation| {
+    let intern_action = |checker: &mut IncrementalChecker, operation: &Operation| {
         use quorate_linearizability::Action::{Append, Cas, Read, Write};
         let mut value = |value| checker.intern(history.values.text(value));
         match operation.action {
@@ -36,10 +39,10 @@ fn check_incrementally(history: &History, seed: u64) -> bool {
     };
     for (event_index, (_, is_return, index)) in events.into_iter().enumerate() {
         let operation = &history.operations[index];
-        let action = action(&mut checker, operation);
+        let action = intern_action(&mut checker, operation);
         if is_return {
             checker.record_response(op_ids[index], action);
-            let (_, verdict) = check(checker.history().clone(), 1_000_000);
+            let (_, verdict) = check(checker.history().clone(), MAX_STEPS);
             let keys = history.operations.iter().map(|operation| operation.key);
             let violated = keys
                 .clone()
@@ -92,7 +95,7 @@ fn check_incrementally(history: &History, seed: u64) -> bool {
 fn incremental_and_batch_checkers_agree() {
     let (mut accepted, mut rejected) = (0, 0);
     let seeds = tier::seeds(2_000, 6_000);
-    let minimum = seeds.len() / 6;
+    let min_per_verdict = seeds.len() / 6;
     for seed in seeds {
         if check_incrementally(&small_history(seed), seed) {
             accepted += 1;
@@ -102,11 +105,12 @@ fn incremental_and_batch_checkers_agree() {
     }
     println!("linearizable {accepted}, not {rejected}");
     assert!(
-        accepted > minimum && rejected > minimum,
+        accepted > min_per_verdict && rejected > min_per_verdict,
         "too few histories of one verdict: linearizable {accepted}, not {rejected}"
     );
 }
 
+/// A cut is a moment at which a key has no open operation.
 #[test]
 fn completed_operations_are_dropped_at_each_cut() {
     use quorate_linearizability::Action::{Read, Write};

@@ -51,8 +51,8 @@ pub fn simulated_history(params: HistoryParams, seed: u64) -> History {
     {
         time += i64::from(rng.random_range(0..4u32) > 0);
         let client = rng.random_range(0..params.clients);
-        let slot = &mut open_ops[client as usize];
-        match slot {
+        let client_op = &mut open_ops[client as usize];
+        match client_op {
             None if (history.operations.len() as u32) < params.operations => {
                 let key = rng.random_range(0..params.keys);
                 unique_value += 1;
@@ -65,7 +65,7 @@ pub fn simulated_history(params: HistoryParams, seed: u64) -> History {
                     returned: None,
                 });
                 let delay = rng.random_range(0..params.max_delay);
-                *slot = Some(OpenOperation {
+                *client_op = Some(OpenOperation {
                     index: history.operations.len() - 1,
                     until_effect: Some(delay),
                     until_return: delay + rng.random_range(0..params.max_delay),
@@ -82,7 +82,7 @@ pub fn simulated_history(params: HistoryParams, seed: u64) -> History {
                         take_effect(&mut history, open_op.index, &mut states);
                     }
                     if is_indeterminate {
-                        *slot = None; // The operation never returns.
+                        *client_op = None; // The operation never returns.
                         continue;
                     }
                 }
@@ -101,7 +101,7 @@ pub fn simulated_history(params: HistoryParams, seed: u64) -> History {
                             other => other,
                         };
                     }
-                    *slot = None;
+                    *client_op = None;
                 } else {
                     open_op.until_return = open_op.until_return.saturating_sub(1);
                 }
@@ -128,8 +128,8 @@ fn random_value(
         (Model::Kv, 0) => history.values.intern(""),
         (Model::Kv, _) => {
             let letters = "abcdefghijklmnopqrstuvwxyz";
-            let ch = &letters[number as usize % 26..][..1];
-            let text = ch.repeat(1 + number as usize / 26);
+            let letter = &letters[number as usize % 26..][..1];
+            let text = letter.repeat(1 + number as usize / 26);
             history.values.intern(&text)
         }
         (_, 0) => history.values.intern("null"),
@@ -199,9 +199,9 @@ fn mutate(history: &mut History, rng: &mut Xoshiro256PlusPlus) {
     match &mut operation.action {
         Action::Read(Some(observed)) => *observed = replacement,
         Action::Cas {
-            succeeded: Some(worked),
+            succeeded: Some(succeeded),
             ..
-        } => *worked = !*worked,
+        } => *succeeded = !*succeeded,
         _ => {
             let duration = operation.returned.unwrap_or(operation.call) - operation.call;
             operation.returned = operation

@@ -20,7 +20,7 @@ pub(crate) fn open(position: &CoursePosition, index: usize) -> Option<ActiveRun>
     };
     let challenge = position.challenge()?;
     let mut run = quorate_run::open(&challenge.run).expect("lessons are validated when loaded");
-    run.advance_bounded(challenge.from);
+    run.advance_bounded(challenge.start_time);
     Some(ActiveRun::new(
         Rc::new(challenge.run.clone()),
         run,

@@ -41,7 +41,7 @@ pub(crate) fn open_step(position: &CoursePosition, paused: bool) -> Option<Activ
     active.playing = !paused;
     if let Some(slide) = slide {
         active.layout = slide.layout.unwrap_or_default();
-        active.intersection = slide.overlap.then(IntersectionOverlay::majority);
+        active.intersection = slide.shows_intersection.then(IntersectionOverlay::majority);
     }
     Some(active)
 }

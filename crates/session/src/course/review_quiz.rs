@@ -29,7 +29,7 @@ pub fn generate(number: u8, seed: u32) -> Lesson {
         version: VERSION,
         id: "again".to_owned(),
         number,
-        aim: title.clone(),
+        objective: title.clone(),
         title,
         steps: vec![
             crash_question(nodes, crashed_count),
@@ -38,7 +38,7 @@ pub fn generate(number: u8, seed: u32) -> Lesson {
         challenge: None,
         parameter_exercise: None,
         classify_exercise: None,
-        seen_in: None,
+        real_world_uses: None,
         next: None,
         planned: None,
     }

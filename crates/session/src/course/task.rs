@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use quorate_course::Content;
-use quorate_course::exercise::coding::{self, CodingTask};
+use quorate_course::task::{self, Task};
 use serde::{Deserialize, Serialize};
 
 use super::position::CoursePosition;
@@ -12,14 +12,14 @@ use crate::{ActiveRun, RunMode, Storage};
 /// The programming task in progress.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TaskAttempt {
-    pub task: Content<CodingTask>,
+    pub task: Content<Task>,
     /// The number of hints requested.
     pub hints: usize,
     pub solved: bool,
 }
 
 impl TaskAttempt {
-    pub(crate) fn new(task: Content<CodingTask>) -> TaskAttempt {
+    pub(crate) fn new(task: Content<Task>) -> TaskAttempt {
         TaskAttempt {
             task,
             hints: 0,
@@ -30,11 +30,11 @@ impl TaskAttempt {
     /// Returns the index of the following built-in task.
     pub fn next_index(&self) -> Option<usize> {
         let next = self.task.built_in_index()? + 1;
-        (next < coding::all().len()).then_some(next)
+        (next < task::all().len()).then_some(next)
     }
 
     pub(crate) fn built_in(index: usize) -> Option<TaskAttempt> {
-        coding::built_in(index).map(TaskAttempt::new)
+        task::built_in(index).map(TaskAttempt::new)
     }
 
     /// Returns the storage key of the user's solution.
@@ -62,7 +62,7 @@ impl TaskAttempt {
 
     pub(crate) fn save(&self) -> SavedTaskAttempt {
         SavedTaskAttempt {
-            index: self.task.built_in_index().unwrap_or(coding::all().len()),
+            index: self.task.built_in_index().unwrap_or(task::all().len()),
             hints: self.hints,
             solved: self.solved,
         }
@@ -81,9 +81,9 @@ pub(crate) struct SavedTaskAttempt {
 
 impl SavedTaskAttempt {
     /// Joins the state with its task. Returns `None` if it needs a loaded task and there is none.
-    pub(crate) fn restore(self, loaded_task: Option<Content<CodingTask>>) -> Option<TaskAttempt> {
+    pub(crate) fn restore(self, loaded_task: Option<Content<Task>>) -> Option<TaskAttempt> {
         Some(TaskAttempt {
-            task: coding::built_in(self.index).or(loaded_task)?,
+            task: task::built_in(self.index).or(loaded_task)?,
             hints: self.hints,
             solved: self.solved,
         })

@@ -13,7 +13,7 @@ use std::rc::Rc;
 
 use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::localized::LocalizedMsg;
-use quorate_course::exercise::coding::Grade;
+use quorate_course::task::Grade;
 use quorate_run::Run;
 use quorate_run::search::{MEGABYTE, SearchJob, Symptom};
 use quorate_run::worker_protocol::{FromWorker, ToWorker};

@@ -5,7 +5,7 @@
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_course::exercise::coding::Grade;
+use quorate_course::task::Grade;
 use quorate_run::search::{Counterexample, SearchJob, Symptom};
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
 

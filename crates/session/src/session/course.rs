@@ -165,7 +165,7 @@ impl Session {
         let is_slide = active
             .position
             .lecture_slide()
-            .is_some_and(|slide| slide.overlap);
+            .is_some_and(|slide| slide.shows_intersection);
         if !is_slide {
             active.intersection = None;
         }

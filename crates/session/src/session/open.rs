@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_course::exercise::coding;
 use quorate_course::lecture::Lecture;
+use quorate_course::task;
 use quorate_sim::scenario::permalink;
 
 use super::Session;
@@ -118,7 +118,7 @@ impl Session {
             Some(Err(error)) => self.reject_link(error),
             None => {}
         }
-        match fragment.task.as_deref().map(coding::from_link) {
+        match fragment.task.as_deref().map(task::from_link) {
             // A link to the starter code opens the user's own solution, if there is one.
             Some(Ok(task))
                 if is_fresh_visit && self.active_run.program() == Some(&task.starter.program) =>

@@ -1,8 +1,8 @@
 //! Builds links to the current state of a run.
 
-use quorate_course::exercise::coding;
 use quorate_course::lecture::SlideContent;
 use quorate_course::lesson::{self, StepIndex};
+use quorate_course::task;
 use quorate_sim::scenario::permalink;
 
 use super::is_reachable_url;
@@ -75,7 +75,7 @@ pub(crate) fn current_fragment(lesson: LessonState) -> UrlFragment {
         task: active
             .mode
             .task_attempt()
-            .and_then(|attempt| coding::to_link(&attempt.task)),
+            .and_then(|attempt| task::to_link(&attempt.task)),
         ..UrlFragment::default()
     };
     let position = &active.position;

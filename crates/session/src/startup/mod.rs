@@ -8,9 +8,9 @@ use std::rc::Rc;
 use quorate_core::i18n::Lang;
 use quorate_core::localized::LocalizedMsg;
 use quorate_course::Content;
-use quorate_course::exercise::coding::{self, CodingTask};
 use quorate_course::lecture::Lecture;
 use quorate_course::lesson::{self, StepIndex};
+use quorate_course::task::{self, Task};
 use quorate_run::{MAX_REPLAY_EVENTS, RestoredRun};
 use quorate_sim::scenario::{catalog, permalink};
 
@@ -165,7 +165,7 @@ pub(crate) enum QueryRequest<'a> {
     /// A lecture, and the index of the slide to start at.
     Lecture(Lecture, usize),
     Lesson(CoursePosition),
-    Task(Content<CodingTask>),
+    Task(Content<Task>),
     /// A file to fetch, and the step to start at.
     File(&'a str, usize),
 }
@@ -194,7 +194,7 @@ impl QueryRequest<'_> {
             (.., Some(file)) => QueryRequest::File(file, 0),
             _ => {
                 let name = get("task")?;
-                coding::built_in_by_id(name).map_or(QueryRequest::File(name, 0), QueryRequest::Task)
+                task::built_in_by_id(name).map_or(QueryRequest::File(name, 0), QueryRequest::Task)
             }
         })
     }

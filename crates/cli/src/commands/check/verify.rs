@@ -4,9 +4,9 @@ use std::path::Path;
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_course::exercise::coding;
 use quorate_course::lecture;
 use quorate_course::lesson::{self, FileKind, Lesson};
+use quorate_course::task;
 use quorate_run::{expect, find_no_ops, open};
 use quorate_sim::scenario::parse;
 
@@ -93,11 +93,11 @@ fn verify_lecture(bytes: &[u8]) -> Result<Verification, LocalizedMsg> {
 }
 
 fn verify_task(bytes: &[u8]) -> Result<Verification, LocalizedMsg> {
-    let task = coding::parse(bytes)?;
+    let task = task::parse(bytes)?;
     Ok(Verification {
         failures: task.verify(),
         no_ops: Vec::new(),
-        shadows_built_in: coding::find(&task.id).is_some_and(|built_in| *built_in != task),
+        shadows_built_in: task::find(&task.id).is_some_and(|built_in| *built_in != task),
         id: Some(DocumentId {
             kind: FileKind::Task,
             name: task.id,

@@ -58,7 +58,7 @@ fn click_through(user: &mut TestUser) -> Vec<String> {
 #[test]
 fn real_system_examples_are_narrated_by_clicker() {
     let with_run = SYSTEMS.iter().filter_map(|system| match system.demo()? {
-        DemoRef::Run(scenario) => Some((system, scenario)),
+        DemoRef::Scenario(scenario) => Some((system, scenario)),
         DemoRef::LessonStep(_) => None,
     });
     for (system, scenario) in sample(with_run, 4) {

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
-use quorate_course::exercise::coding;
+use quorate_course::task;
 use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
 use quorate_run::search::CounterexampleSearch;
@@ -154,7 +154,7 @@ fn edited_program_runs_and_verification_finds_counterexample() {
 fn task_rejects_starter_code_and_accepts_solution() {
     let mut user = open_with_query(&[]);
     user.dispatch(Intent::Task(TaskIntent::Start(0)));
-    let task = &coding::all()[0];
+    let task = &task::all()[0];
     assert_eq!(
         user.session.active_run().program(),
         Some(&*task.starter.program)
@@ -364,7 +364,7 @@ fn two_phase_preset_opens_with_comparison() {
 #[test]
 fn fixed_sleep_fails_under_longer_message_delay() {
     let mut user = open_with_query(&[("task", "after-you")]);
-    let task = coding::find("after-you").expect("the task is built in");
+    let task = task::find("after-you").expect("the task is built in");
     let program = task_solution(&task.id).replace("sleep(random(50, 500))", "sleep(1000)");
     type_program(&mut user, &program);
     user.dispatch(Intent::Search(SearchIntent::VerifyProgram));

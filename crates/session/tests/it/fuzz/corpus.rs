@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use quorate_course::exercise::coding;
+use quorate_course::task;
 use quorate_run::PROTOCOLS;
 use quorate_sim::scenario::{Scenario, catalog};
 use quorate_test_support::{list_repo_dir, read_repo_file, task_solution};
@@ -38,7 +38,7 @@ impl Corpus {
         let scripted = catalog::EMBEDDED_SCENARIOS
             .iter()
             .map(catalog::EmbeddedScenario::scenario);
-        let programs = coding::all()
+        let programs = task::all()
             .iter()
             .flat_map(|task| [task.starter.program.clone(), task_solution(&task.id)]);
         Corpus {

@@ -1,8 +1,8 @@
 //! Generates the fuzzer's input from a seed: how the page is opened, and the steps taken after that.
 
 use quorate_core::i18n::Lang;
-use quorate_course::exercise::coding;
 use quorate_course::lesson::{self, StepIndex};
+use quorate_course::task;
 use quorate_session::playback::speed::Speed;
 use quorate_session::search::SearchIntent;
 use quorate_session::share::embed::{EmbedCommand, EmbedConfig};
@@ -108,7 +108,7 @@ impl<'a> Generator<'a> {
             0 | 1 => {}
             2 => query.push(("lesson", self.pick(lesson::all()).id.clone())),
             3 => query.push(("lecture", "quorums".to_owned())),
-            4 => query.push(("task", self.pick(coding::all()).id.clone())),
+            4 => query.push(("task", self.pick(task::all()).id.clone())),
             5 => {
                 let parameter = *self.pick(&["open", "lesson", "lecture", "task"]);
                 query.push((parameter, self.file().path.clone()));
@@ -218,7 +218,7 @@ impl<'a> Generator<'a> {
                 lesson.steps[step_index.step].run.clone()
             }
             2 => {
-                let task = self.pick(coding::all());
+                let task = self.pick(task::all());
                 fragment.task = Some(task.id.clone());
                 task.scenario(&task.starter.program)
             }

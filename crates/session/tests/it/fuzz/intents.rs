@@ -7,9 +7,9 @@ use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::NodeId;
 use quorate_core::msg;
-use quorate_course::exercise::coding;
 use quorate_course::experiments::EXPERIMENTS;
 use quorate_course::real_systems::SYSTEMS;
+use quorate_course::task;
 use quorate_render::export::options::ExportKind;
 use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};
 use quorate_session::course::task::TaskIntent;
@@ -178,7 +178,7 @@ impl Generator<'_> {
 
     fn task_intent(&mut self) -> TaskIntent {
         any_variant!(self, TaskIntent {
-            1 => Start(self.index(coding::all().len())),
+            1 => Start(self.index(task::all().len())),
             2 => Hint,
             1 => Leave,
         })

@@ -131,7 +131,7 @@ fn visit_step(session: &mut Session, name: &str, on_screen: ScreenCallback) {
 fn visit_library(on_screen: ScreenCallback) {
     let mut visited: Vec<Rc<Scenario>> = Vec::new();
     for system in SYSTEMS.iter().chain(USE_CASES.iter()) {
-        let Some(DemoRef::Run(scenario)) = system.demo() else {
+        let Some(DemoRef::Scenario(scenario)) = system.demo() else {
             continue;
         };
         if visited.contains(&scenario) {

@@ -1,9 +1,9 @@
-//! Tests of the coding tasks: reference solutions pass, and incorrect programs get their documented
+//! Tests of the programming tasks: reference solutions pass, and incorrect programs get their documented
 //! verdicts.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::LocalizedMsg;
-use quorate_course::exercise::coding::{self, CodingTask, Grade};
+use quorate_course::task::{self, Grade, Task};
 use quorate_test_support::{list_repo_dir, par_map, tier};
 
 fn in_english(messages: &[LocalizedMsg]) -> Vec<String> {
@@ -14,14 +14,14 @@ fn in_english(messages: &[LocalizedMsg]) -> Vec<String> {
 }
 
 /// Reads the tasks from disk, so that editing one needs no rebuild.
-fn load_tasks() -> Vec<(String, CodingTask)> {
+fn load_tasks() -> Vec<(String, Task)> {
     let paths = list_repo_dir("static/tasks");
     let tasks = paths.iter().map(|path| {
         let name = path
             .file_stem()
             .expect("the path has a file name")
             .to_string_lossy();
-        let task = coding::parse(&std::fs::read(path).expect("the file is readable"));
+        let task = task::parse(&std::fs::read(path).expect("the file is readable"));
         let task = task.unwrap_or_else(|error| panic!("{name}: {}", render(&error, Lang::En)));
         (name.into_owned(), task)
     });
@@ -32,11 +32,11 @@ fn load_tasks() -> Vec<(String, CodingTask)> {
 fn solutions_pass_the_sample_runs() {
     for (name, task) in load_tasks() {
         let failure = task.grade_scenario(&task.solution);
-        assert_eq!(failure.map(|outcome| outcome.reason()), None, "{name}");
+        assert_eq!(failure.map(|grade| grade.reason()), None, "{name}");
     }
 }
 
-/// Grading a correct program is an exhaustive search, so the quick tier grades only some tasks.
+/// Grading a correct program is an exhaustive search, so only soak runs grade every task.
 #[test]
 fn grader_gives_each_program_its_documented_verdict() {
     let tasks = load_tasks().into_iter().take(tier::scaled(3, usize::MAX));
@@ -53,13 +53,13 @@ fn bundled_tasks_match_files_in_order() {
     for (index, (name, task)) in loaded.iter().enumerate() {
         assert_eq!(*name, format!("{:02}-{}", index + 1, task.id));
     }
-    let without_answers = |(_, mut task): (String, CodingTask)| {
+    let without_answers = |(_, mut task): (String, Task)| {
         task.solution.clear();
         task.wrong.clear();
         task
     };
     let tasks: Vec<_> = loaded.into_iter().map(without_answers).collect();
-    assert_eq!(coding::all(), tasks);
+    assert_eq!(task::all(), tasks);
 }
 
 /// Returns the example task from `docs/task-format.md`.
@@ -77,7 +77,7 @@ fn documented_example() -> &'static str {
 
 #[test]
 fn documented_example_verifies() {
-    let task = coding::parse(documented_example().as_bytes());
+    let task = task::parse(documented_example().as_bytes());
     let task = task.unwrap_or_else(|error| panic!("{}", render(&error, Lang::En)));
     assert_eq!(in_english(&task.verify()), [""; 0]);
 }
@@ -104,7 +104,7 @@ fn parse_errors_name_the_field() {
             documented_example(),
             "the example does not contain {from}"
         );
-        let error = coding::parse(changed.as_bytes()).expect_err("the modified task is invalid");
+        let error = task::parse(changed.as_bytes()).expect_err("the modified task is invalid");
         let error = render(&error, Lang::En);
         assert!(
             error.starts_with(expected_prefix),
@@ -115,10 +115,10 @@ fn parse_errors_name_the_field() {
 
 #[test]
 fn incorrect_programs_get_an_explanation() {
-    let task = coding::parse(documented_example().as_bytes()).expect("the example is valid");
+    let task = task::parse(documented_example().as_bytes()).expect("the example is valid");
     let feedback = |program: &str| {
-        let outcome = task.grade(program);
-        outcome.reason().map(|feedback| render(&feedback, Lang::En))
+        let grade = task.grade(program);
+        grade.reason().map(|feedback| render(&feedback, Lang::En))
     };
     assert_eq!(task.grade(&task.solution), Grade::Solved);
     let write = "class Node:\n    def write(self, key, value):\n        ";

@@ -1,8 +1,8 @@
-//! Coding tasks, in which the learner implements a protocol in Python.
+//! Programming tasks, in which the learner implements a protocol in Python.
 //!
 //! A submission is first simulated in the task's scenario and checked against its expectations. The
 //! model checker then searches for counterexamples. The file format is described in
-//! `docs/task-format.md`.
+//! `docs/task-format.md`; the serde aliases accept the field names of older files.
 
 mod grader;
 
@@ -23,7 +23,7 @@ use quorate_sim::scenario::{Scenario, parse, permalink};
 use serde::{Deserialize, Deserializer};
 
 use crate::Content;
-use crate::lesson::Entry;
+use crate::lesson::EmbeddedFile;
 use crate::lesson::validate::{
     MAX_CARD_LEN, check_id, check_markup, check_plain_line, check_scenario, prefix_path,
 };
@@ -35,7 +35,7 @@ const PROGRAM_PARAM: &str = "program";
 /// The contents of a task file.
 #[derive(Clone, PartialEq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct CodingTask {
+pub struct Task {
     pub version: u16,
     /// The identifier used in URLs.
     pub id: String,
@@ -44,8 +44,9 @@ pub struct CodingTask {
     pub story: LocalizedString,
     /// The assignment.
     pub text: LocalizedString,
-    /// The lesson to be learned. It reveals the solution.
-    pub idea: LocalizedString,
+    /// The insight that the task teaches. It gives away the solution, so it is shown afterwards.
+    #[serde(rename = "idea")]
+    pub takeaway: LocalizedString,
     /// The scenario in which a submission is simulated first.
     pub run: Scenario,
     /// The expected outcome of that scenario.
@@ -56,7 +57,7 @@ pub struct CodingTask {
     #[serde(alias = "slower")]
     pub tolerates_slow_network: bool,
     /// The counterexample searches to run, in order, once the scenario passes.
-    pub searches: Vec<SearchSpec>,
+    pub searches: Vec<TaskSearch>,
     /// The starter program, which must fail.
     #[serde(alias = "begin")]
     pub starter: FailingProgram,
@@ -91,10 +92,10 @@ pub struct FailingProgram {
     pub explanation: LocalizedString,
 }
 
-/// A counterexample search.
+/// A model checker search that a submission must pass.
 #[derive(Clone, PartialEq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct SearchSpec {
+pub struct TaskSearch {
     /// The ids of the properties to check.
     #[serde(alias = "about")]
     pub properties: Vec<String>,
@@ -117,21 +118,21 @@ fn deserialize_lines<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Strin
 }
 
 /// Returns the built-in tasks in course order.
-pub fn all() -> &'static [CodingTask] {
+pub fn all() -> &'static [Task] {
     &BUILT_IN
 }
 
-pub fn find(id: &str) -> Option<&'static CodingTask> {
+pub fn find(id: &str) -> Option<&'static Task> {
     all().iter().find(|task| task.id == id)
 }
 
 /// Returns the built-in task at `index`.
-pub fn built_in(index: usize) -> Option<Content<CodingTask>> {
+pub fn built_in(index: usize) -> Option<Content<Task>> {
     Some(Content::BuiltIn(index, all().get(index)?))
 }
 
 /// Parses a task file and checks that its starter program runs.
-pub fn open(file: &[u8]) -> Result<Content<CodingTask>, LocalizedMsg> {
+pub fn open(file: &[u8]) -> Result<Content<Task>, LocalizedMsg> {
     let mut task = parse(file)?;
     quorate_run::open(&task.scenario(&task.starter.program))?;
     task.link_payload = encode_without_answers(file);
@@ -139,12 +140,12 @@ pub fn open(file: &[u8]) -> Result<Content<CodingTask>, LocalizedMsg> {
 }
 
 /// Returns the built-in task with the given id.
-pub fn built_in_by_id(id: &str) -> Option<Content<CodingTask>> {
+pub fn built_in_by_id(id: &str) -> Option<Content<Task>> {
     built_in(all().iter().position(|task| task.id == id)?)
 }
 
 /// Encodes a task for a link: the id of a built-in task, or a whole loaded task without its answers.
-pub fn to_link(task: &Content<CodingTask>) -> Option<String> {
+pub fn to_link(task: &Content<Task>) -> Option<String> {
     match task {
         Content::BuiltIn(_, task) => Some(task.id.clone()),
         Content::Loaded(task) => task.link_payload.clone(),
@@ -152,7 +153,7 @@ pub fn to_link(task: &Content<CodingTask>) -> Option<String> {
 }
 
 /// Decodes the output of [`to_link`].
-pub fn from_link(text: &str) -> Result<Content<CodingTask>, LocalizedMsg> {
+pub fn from_link(text: &str) -> Result<Content<Task>, LocalizedMsg> {
     match built_in_by_id(text) {
         Some(task) => Ok(task),
         None => open(&permalink::decode_json(text)?),
@@ -160,19 +161,19 @@ pub fn from_link(text: &str) -> Result<Content<CodingTask>, LocalizedMsg> {
 }
 
 /// The files of `static/tasks`, sorted by name.
-const FILES: &[Entry] = include!(concat!(env!("OUT_DIR"), "/tasks.rs"));
+const FILES: &[EmbeddedFile] = include!(concat!(env!("OUT_DIR"), "/tasks.rs"));
 
-static BUILT_IN: LazyLock<Vec<CodingTask>> = LazyLock::new(|| {
-    let tasks = FILES.iter().map(|entry| {
-        let task: CodingTask = parse::parse_bundled(entry.id, entry.text);
+static BUILT_IN: LazyLock<Vec<Task>> = LazyLock::new(|| {
+    let tasks = FILES.iter().map(|file| {
+        let task: Task = parse::parse_bundled(file.id, file.text);
         task.with_inherited_version()
     });
     tasks.collect()
 });
 
 /// Parses and validates an untrusted task file. Errors include the JSON path of the invalid field.
-pub fn parse(file: &[u8]) -> Result<CodingTask, LocalizedMsg> {
-    let task: CodingTask = parse::deserialize(file)?;
+pub fn parse(file: &[u8]) -> Result<Task, LocalizedMsg> {
+    let task: Task = parse::deserialize(file)?;
     let task = task.with_inherited_version();
     task.validate()?;
     Ok(task)
@@ -188,9 +189,9 @@ fn encode_without_answers(file: &[u8]) -> Option<String> {
     permalink::encode_json(json.to_string().into_bytes())
 }
 
-impl CodingTask {
+impl Task {
     /// Assigns the task's format version to its scenario if that does not specify one.
-    fn with_inherited_version(mut self) -> CodingTask {
+    fn with_inherited_version(mut self) -> Task {
         if self.run.version == 0 {
             self.run.version = self.version;
         }
@@ -211,7 +212,7 @@ impl CodingTask {
         check_plain_line("/title", &self.title)?;
         check_markup("/story", &self.story, MAX_CARD_LEN)?;
         check_markup("/text", &self.text, MAX_CARD_LEN)?;
-        check_markup("/idea", &self.idea, MAX_CARD_LEN)?;
+        check_markup("/idea", &self.takeaway, MAX_CARD_LEN)?;
         for (index, hint) in self.hints.iter().enumerate() {
             check_markup(&format!("/hints/{index}"), hint, MAX_CARD_LEN)?;
         }
@@ -221,16 +222,17 @@ impl CodingTask {
             ..ScenarioFile::from_scenario(self.run.clone())
         };
         scenario_file.validate()?;
-        let reference = if self.solution.is_empty() {
+        let reference_program = if self.solution.is_empty() {
             &self.starter.program
         } else {
             &self.solution
         };
-        let spec = protocol_info(&self.scenario(reference)).map_err(|error| match &*error.id {
-            PROGRAM_PARAM => msg!("error.param", field = "/solution", reason = error.reason),
-            _ => prefix_path(error.into_message(), "/run"),
-        })?;
-        let known: Vec<&str> = spec
+        let protocol =
+            protocol_info(&self.scenario(reference_program)).map_err(|error| match &*error.id {
+                PROGRAM_PARAM => msg!("error.param", field = "/solution", reason = error.reason),
+                _ => prefix_path(error.into_message(), "/run"),
+            })?;
+        let known: Vec<&str> = protocol
             .properties
             .iter()
             .map(|property| property.id.as_str())
@@ -255,7 +257,7 @@ impl CodingTask {
     }
 }
 
-impl SearchSpec {
+impl TaskSearch {
     fn budgets(&self) -> Budgets {
         let limits = self.budgets.iter();
         let limits =
@@ -266,7 +268,7 @@ impl SearchSpec {
     }
 
     /// Checks the budget names and, if the available properties are known, the property ids.
-    fn validate(&self, promises: Option<&[&str]>) -> Result<(), LocalizedMsg> {
+    fn validate(&self, known_properties: Option<&[&str]>) -> Result<(), LocalizedMsg> {
         let budget_names = BudgetKind::ALL.map(BudgetKind::name);
         // `from_name` also accepts former names, which the error message should not list.
         let is_unknown = |name: &&String| BudgetKind::from_name(name).is_none();
@@ -276,7 +278,7 @@ impl SearchSpec {
             msg!("file.missing")
         })?;
         let properties: Vec<&String> = self.properties.iter().collect();
-        promises.map_or(Ok(()), |known| {
+        known_properties.map_or(Ok(()), |known| {
             check_known_names("/properties", &properties, known)
         })
     }

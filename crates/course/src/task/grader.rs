@@ -1,4 +1,4 @@
-//! Grades a program against a coding task: compiles it, simulates it, then model checks it.
+//! Grades a program against a programming task: compiles it, simulates it, then model checks it.
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
@@ -14,10 +14,11 @@ use quorate_sim::delay::Delay;
 use quorate_sim::scenario::validate::CLIENT_TIMEOUT_RANGE;
 use quorate_sim::scenario::{Scenario, permalink};
 
-use super::{CodingTask, FailingProgram, SearchSpec};
+use super::{FailingProgram, Task, TaskSearch};
 
 /// The state limit per search, which takes a few seconds to reach.
 const MAX_STATES: u32 = 300_000;
+/// The memory limit per search.
 const MAX_BYTES: u64 = 300 * MEGABYTE;
 
 /// The amount of search work done between checks for a counterexample.
@@ -53,7 +54,7 @@ pub enum Grade {
     },
 }
 
-impl CodingTask {
+impl Task {
     /// Grades a program, which takes a few seconds. Callers that cannot block should call
     /// `grade_scenario` and, if that passes, run the `search_jobs` incrementally.
     pub fn grade(&self, program: &str) -> Grade {
@@ -86,7 +87,7 @@ impl CodingTask {
                 return Some(Grade::Invalid { line, reason });
             }
         };
-        let failure = |reason| Grade::ScenarioFailed {
+        let scenario_failed = |reason| Grade::ScenarioFailed {
             property: None,
             reason,
             line: None,
@@ -99,16 +100,16 @@ impl CodingTask {
             .contains_key(PropertyId::Agreement.as_str())
             && !compiled.uses_builtin("decide")
         {
-            return Some(failure(msg!("exercise.undecided")));
+            return Some(scenario_failed(msg!("exercise.undecided")));
         }
         let mut run = match open(&self.scenario(program)) {
             Ok(run) => run,
             Err(reason) => return Some(Grade::Invalid { line: 1, reason }),
         };
         if !run.advance_bounded(self.expect.until) {
-            return Some(failure(msg!("exercise.too_many_messages")));
+            return Some(scenario_failed(msg!("exercise.too_many_messages")));
         }
-        let unmet = check_expectations(&mut run, &self.expect)
+        let unmet_expectation = check_expectations(&mut run, &self.expect)
             .into_iter()
             .next();
         let properties = run.properties();
@@ -116,14 +117,19 @@ impl CodingTask {
             return Some(Grade::ScenarioFailed {
                 property: Some(status.property.id),
                 reason: status.reason.clone(),
-                line: status.violated_at.and_then(|at| run.blame_line(at)),
+                line: status
+                    .violated_at
+                    .and_then(|position| run.blame_line(position)),
                 delay: None,
             });
         }
         // Randomized protocols are exempt from the slow network check, because they may need many
         // rounds.
-        if unmet.is_some() || !self.tolerates_slow_network || compiled.uses_builtin("random") {
-            return unmet.map(failure);
+        if unmet_expectation.is_some()
+            || !self.tolerates_slow_network
+            || compiled.uses_builtin("random")
+        {
+            return unmet_expectation.map(scenario_failed);
         }
         self.grade_slow_network(program)
     }
@@ -219,8 +225,8 @@ fn longest_timeout(scenario: &Scenario, until: Micros) -> Option<Micros> {
         let remaining = nodes
             .iter()
             .flat_map(|node| &node.timers)
-            .map(|timer| timer.1.saturating_sub(now))
-            .filter(|wait| *wait < until);
+            .map(|(_, deadline)| deadline.saturating_sub(now))
+            .filter(|remaining| *remaining < until);
         longest = longest.max(remaining.max());
     }
     longest
@@ -228,7 +234,7 @@ fn longest_timeout(scenario: &Scenario, until: Micros) -> Option<Micros> {
 
 impl FailingProgram {
     fn summary(&self) -> String {
-        summary(self.search, self.property.as_deref())
+        describe_failure(self.search, self.property.as_deref())
     }
 }
 
@@ -270,20 +276,20 @@ impl Grade {
             Grade::Solved => "solved".to_owned(),
             Grade::Invalid { line, .. } => format!("line {line}"),
             Grade::ScenarioFailed { property, .. } => {
-                summary(None, property.map(PropertyId::as_str))
+                describe_failure(None, property.map(PropertyId::as_str))
             }
             Grade::CounterexampleFound {
                 search,
                 counterexample,
                 ..
-            } => summary(Some(search + 1), Some(counterexample.property.as_str())),
+            } => describe_failure(Some(search + 1), Some(counterexample.property.as_str())),
         }
     }
 }
 
 /// Describes how a program fails in the terms of the task file, so that expected and actual
 /// failures can be compared.
-fn summary(search: Option<usize>, property: Option<&str>) -> String {
+fn describe_failure(search: Option<usize>, property: Option<&str>) -> String {
     let property = property.unwrap_or("expect");
     match search {
         Some(search) => format!("search {search}, {property}"),
@@ -316,7 +322,7 @@ fn find_counterexample(
     Ok(None)
 }
 
-impl SearchSpec {
+impl TaskSearch {
     fn job(&self, mut scenario: Scenario) -> SearchJob {
         if let Some(schedule) = &self.schedule {
             scenario.schedule.clone_from(schedule);

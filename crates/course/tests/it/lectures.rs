@@ -1,0 +1,119 @@
+//! Tests of lecture files: capturing a slide from a run, and reporting invalid fields.
+
+use quorate_core::i18n::{Lang, render};
+use quorate_core::ids::{Micros, NodeId};
+use quorate_course::lecture::{self, Lecture, Slide, SlideContent};
+use quorate_course::lesson;
+use quorate_run::open;
+use quorate_sim::action::Action;
+
+use crate::lessons::find_lesson;
+
+/// A slide captured from a live run restores the exact state and continues identically.
+#[test]
+fn captured_slide_round_trips_through_file() {
+    let mut run = open(&find_lesson("split").steps[0].run).expect("the scenario is valid");
+    run.advance_to(Micros::from_millis(620));
+    run.act(Action::Kill(NodeId(2))).expect("the node is up");
+    run.advance_to(Micros::from_millis(900));
+    let end = (run.position(), run.hash());
+    // Step back by events, since a timestamp alone cannot distinguish simultaneous votes.
+    for _ in 0..3 {
+        run.step_back();
+    }
+    let start = (run.position(), run.hash());
+
+    let title = find_lesson("split").title;
+    let mut lecture = Lecture::new(title.clone());
+    lecture.slides.push(Slide::from_run(&run, title, &[]));
+    let split_step = lesson::StepIndex::from_name("split/1").expect("the step exists");
+    let referenced = Slide::new(SlideContent::BuiltIn(split_step));
+    lecture.slides.push(referenced);
+    let file = serde_json::to_vec_pretty(&lecture).expect("the lecture serializes");
+    assert_eq!(lesson::detect_kind(&file), lesson::FileKind::Lecture);
+    let parsed =
+        lecture::parse(&file).unwrap_or_else(|error| panic!("{}", render(&error, Lang::En)));
+    assert_eq!(parsed, lecture);
+    assert_eq!(parsed.verify(lesson::verify::advance_unbounded), []);
+
+    let [captured, referenced] = &parsed.slides[..] else {
+        panic!("expected two slides");
+    };
+    assert_eq!(
+        referenced.content.step().map(|step| &step.prompt),
+        Some(&find_lesson("split").steps[0].prompt)
+    );
+    let step = captured.content.step().expect("the slide embeds its step");
+    let mut restored = open(&step.run).expect("the scenario is valid");
+    restored.advance_to(step.ask_at);
+    restored.seek_to_step(
+        captured
+            .start_event
+            .expect("the slide stores its event number"),
+    );
+    assert_eq!((restored.position(), restored.hash()), start);
+    restored.advance_to(step.until);
+    assert_eq!((restored.position(), restored.hash()), end);
+}
+
+#[test]
+fn invalid_lecture_errors_name_the_field() {
+    let lecture =
+        |slides: &str| format!(r#"{{"version":1,"title":{{"en":"x"}},"slides":[{slides}]}}"#);
+    let with_inline_step = |extra_fields: &str| {
+        let run = r#""run":{"protocol":"vote"},"ask_at":"1s","until":"2s""#;
+        lecture(&format!(r#"{{"content":{{{run}{extra_fields}}}}}"#))
+    };
+    assert!(lecture::parse(with_inline_step("").as_bytes()).is_ok());
+    let long = "x".repeat(lesson::validate::MAX_LINE_LEN + 1);
+    for (file, expected) in [
+        (lecture(""), "/slides: "),
+        (
+            lecture(r#"{"content":"split/99"}"#),
+            "/slides/0/content: This lesson has fewer beats",
+        ),
+        (
+            lecture(r#"{"content":"splitt/1"}"#),
+            "/slides/0/content: Needs a beat",
+        ),
+        (
+            lecture(r#"{"content":7}"#),
+            "/slides/0/content: Needs a beat",
+        ),
+        (
+            lecture(r#"{"content":"split/1","colour":1}"#),
+            "/slides/0/colour: ",
+        ),
+        (
+            lecture(&[r#"{"content":"split/1"}"#; lecture::MAX_SLIDES + 1].join(",")),
+            "/slides: At most 100",
+        ),
+        (
+            with_inline_step(r#","colour":1"#),
+            "/slides/0/content/colour: ",
+        ),
+        (
+            with_inline_step("").replace("2s", "0.5s"),
+            "/slides/0/content/ask_at: ",
+        ),
+        (with_inline_step("").replace("vote", "magic"), "protocol"),
+        (
+            with_inline_step(&format!(r#","prompt":{{"en":"{long}"}}"#)),
+            "/slides/0/content/prompt: ",
+        ),
+        (
+            with_inline_step(
+                r#","options":[{"text":{"en":"a"},"correct":true},{"text":{"en":"b"},"correct":true}]"#,
+            ),
+            "/slides/0/content/options: ",
+        ),
+        (
+            with_inline_step("").replace(r#""version":1"#, r#""version":9"#),
+            "/version: ",
+        ),
+    ] {
+        let error = lecture::parse(file.as_bytes()).expect_err("the lecture is invalid");
+        let error = render(&error, Lang::En);
+        assert!(error.contains(expected), "{expected}: {error}");
+    }
+}
