@@ -45,9 +45,9 @@ pub struct LinkOverride {
 #[serde(rename_all = "snake_case")]
 #[cfg_attr(feature = "schema", schemars(deny_unknown_fields))]
 pub enum Action {
-    /// Crashes a node. It loses all state that is not on its disk.
+    /// Crashes a node. It loses its volatile state.
     Kill(NodeId),
-    /// Restarts a crashed node from its disk.
+    /// Restarts a crashed node from its durable state.
     Restart(NodeId),
     /// Pauses a node. It keeps its state, and its messages and timers wait until it resumes.
     Pause(NodeId),

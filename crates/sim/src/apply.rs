@@ -1,4 +1,7 @@
 //! Validates actions and applies them to the world. A rejected action changes nothing.
+//!
+//! A twin is one of the copies that make up a Byzantine node (see the `byzantine` module). An
+//! honest node has only twin 0, the node itself.
 
 use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
@@ -173,17 +176,17 @@ impl<P: Protocol> World<P> {
             }
             Action::LoseDisk(node) => self.lose_disk(node, observer),
         }
-        self.drop_stale();
+        self.discard_cancelled_events();
         Ok(())
     }
 
     fn kill(&mut self, node: NodeId, observer: &mut impl Observer<P>) {
-        let slot = &mut self.nodes[node.index()];
-        slot.status = NodeStatus::Down;
-        for twin_index in 0..slot.twin_count() {
-            slot.twin_mut(twin_index).timers.clear();
+        let sim_node = &mut self.nodes[node.index()];
+        sim_node.status = NodeStatus::Down;
+        for twin_index in 0..sim_node.twin_count() {
+            sim_node.twin_mut(twin_index).timers.clear();
         }
-        for entry in std::mem::take(&mut slot.deferred) {
+        for entry in std::mem::take(&mut sim_node.deferred) {
             if let PendingEvent::Arrival { index } = entry.event {
                 self.drop_message(index, LossReason::ReceiverDown, observer);
             }
@@ -194,24 +197,27 @@ impl<P: Protocol> World<P> {
         if self.nodes[node.index()].status != NodeStatus::Down {
             self.kill(node, observer);
         }
-        let slot = &mut self.nodes[node.index()];
-        for twin_index in 0..slot.twin_count() {
-            slot.twin_mut(twin_index).durable = self.protocol.initial_durable();
+        let sim_node = &mut self.nodes[node.index()];
+        for twin_index in 0..sim_node.twin_count() {
+            sim_node.twin_mut(twin_index).durable = self.protocol.initial_durable();
         }
-        slot.disk_lost = true;
+        sim_node.disk_lost = true;
         observer.on_disk_lost(node);
     }
 
     fn restart(&mut self, node: NodeId, observer: &mut impl Observer<P>) {
-        let slot = &mut self.nodes[node.index()];
-        slot.status = NodeStatus::Up;
-        slot.disk_lost = false; // it restarts with an empty disk
-        for twin_index in 0..slot.twin_count() {
-            let slot = self.nodes[node.index()].twin_mut(twin_index);
-            let mut out = Outbox::default();
-            slot.volatile = self.protocol.start(node, &mut slot.durable, true, &mut out);
+        let sim_node = &mut self.nodes[node.index()];
+        sim_node.status = NodeStatus::Up;
+        sim_node.disk_lost = false; // it restarts with an empty disk
+        for twin_index in 0..sim_node.twin_count() {
+            let sim_node = self.nodes[node.index()].twin_mut(twin_index);
+            let mut outbox = Outbox::default();
+            let is_restart = true;
+            sim_node.volatile =
+                self.protocol
+                    .start(node, &mut sim_node.durable, is_restart, &mut outbox);
             observer.on_restart(node);
-            self.outbox = out;
+            self.outbox = outbox;
             self.apply_outputs(node, twin_index, observer);
         }
     }
@@ -219,10 +225,10 @@ impl<P: Protocol> World<P> {
     /// Maps an index into the timers of all of a node's twins to a twin index and an index within
     /// that twin.
     fn locate_timer(&self, node: NodeId, timer: u8) -> Option<(usize, usize)> {
-        let slot = &self.nodes[node.index()];
+        let sim_node = &self.nodes[node.index()];
         let mut index = usize::from(timer);
-        for twin_index in 0..slot.twin_count() {
-            let timers = slot.twin(twin_index).timers.len();
+        for twin_index in 0..sim_node.twin_count() {
+            let timers = sim_node.twin(twin_index).timers.len();
             if index < timers {
                 return Some((twin_index, index));
             }
@@ -236,30 +242,37 @@ impl<P: Protocol> World<P> {
             .locate_timer(node, timer)
             .expect("the action was validated");
         let timers = &mut self.nodes[node.index()].twin_mut(twin_index).timers;
-        timers.sort_by_key(|running| running.timer);
-        let running = timers.remove(index);
-        self.step_node(node, twin_index, Input::Timeout(running.timer), observer);
+        timers.sort_by_key(|active_timer| active_timer.timer);
+        let active_timer = timers.remove(index);
+        self.step_node(
+            node,
+            twin_index,
+            Input::Timeout(active_timer.timer),
+            observer,
+        );
     }
 
     /// Resumes a node and requeues its deferred events for the current time, in order.
     fn resume(&mut self, node: NodeId) {
-        let slot = &mut self.nodes[node.index()];
-        slot.status = NodeStatus::Up;
-        for entry in std::mem::take(&mut slot.deferred) {
+        let sim_node = &mut self.nodes[node.index()];
+        sim_node.status = NodeStatus::Up;
+        for entry in std::mem::take(&mut sim_node.deferred) {
             let seq = self.queue.push(self.now, entry.event);
             match entry.event {
                 PendingEvent::Arrival { index } => {
-                    let flight = self.in_flight[index as usize].as_mut();
-                    let flight = flight.expect("a deferred message is still in flight");
-                    flight.deferred = false;
-                    flight.due = self.now;
+                    let message = self.in_flight[index as usize].as_mut();
+                    let message = message.expect("a deferred message is still in flight");
+                    message.deferred = false;
+                    message.due = self.now;
                 }
                 PendingEvent::Timer { twin_index, .. } => {
                     let timers = &mut self.nodes[node.index()].twin_mut(twin_index.into()).timers;
-                    if let Some(running) = timers.iter_mut().find(|timer| timer.seq == entry.seq) {
-                        running.seq = seq;
-                        running.queued_at = self.now;
-                        running.due = self.now;
+                    if let Some(active_timer) =
+                        timers.iter_mut().find(|timer| timer.seq == entry.seq)
+                    {
+                        active_timer.seq = seq;
+                        active_timer.queued_at = self.now;
+                        active_timer.due = self.now;
                     }
                 }
                 PendingEvent::ClientTimeout { .. } | PendingEvent::NextRequest { .. } => {
@@ -272,9 +285,9 @@ impl<P: Protocol> World<P> {
     fn cut(&mut self, from: Endpoint, to: Endpoint, observer: &mut impl Observer<P>) {
         self.network.set_cut(from, to, true);
         for index in 0..self.in_flight.len() as u32 {
-            let flight = self.in_flight[index as usize].as_ref();
-            if flight.is_some_and(|flight| {
-                flight.key.from == from && flight.key.to == to && !flight.deferred
+            let message = self.in_flight[index as usize].as_ref();
+            if message.is_some_and(|message| {
+                message.key.from == from && message.key.to == to && !message.deferred
             }) {
                 self.drop_message(index, LossReason::Cut, observer);
             }
@@ -291,9 +304,9 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    fn degrade_link(&mut self, a: Endpoint, b: Endpoint, trouble: LinkOverride) {
-        self.network.set_link_override(a, b, trouble);
-        self.network.set_link_override(b, a, trouble);
+    fn degrade_link(&mut self, a: Endpoint, b: Endpoint, settings: LinkOverride) {
+        self.network.set_link_override(a, b, settings);
+        self.network.set_link_override(b, a, settings);
     }
 
     /// Returns the index of a message in the in-flight table.
@@ -301,45 +314,45 @@ impl<P: Protocol> World<P> {
         let found = self
             .in_flight
             .iter()
-            .position(|flight| flight.as_ref().is_some_and(|flight| flight.key == key));
+            .position(|message| message.as_ref().is_some_and(|message| message.key == key));
         found.map(|index| index as u32)
     }
 
     fn drop_message(&mut self, index: u32, reason: LossReason, observer: &mut impl Observer<P>) {
-        let flight = self.in_flight[index as usize]
+        let message = self.in_flight[index as usize]
             .take()
             .expect("the message is in flight");
         self.free_indices.push(index);
-        if let Endpoint::Node(node) = flight.key.to {
+        if let Endpoint::Node(node) = message.key.to {
             self.nodes[node.index()]
                 .deferred
                 .retain(|entry| entry.event != PendingEvent::Arrival { index });
         }
-        observer.on_delivery_status(flight.id, DeliveryStatus::Lost(self.now, reason));
+        observer.on_delivery_status(message.id, DeliveryStatus::Lost(self.now, reason));
     }
 
     fn duplicate(&mut self, key: MessageKey, observer: &mut impl Observer<P>) {
         let index = self.find_in_flight(key).expect("the action was validated");
-        let flight = self.in_flight[index as usize]
+        let message = self.in_flight[index as usize]
             .as_ref()
             .expect("the message is in flight");
-        let body = flight.body.clone();
+        let body = message.body.clone();
         // The duplicate arrives shortly after the original.
-        let rest = flight.due.saturating_sub(self.now);
-        let due = flight
+        let rest = message.due.saturating_sub(self.now);
+        let due = message
             .due
             .max(self.now)
             .saturating_add(Micros(rest.0 / 4 + 1));
-        let is_same_message = |flight: &&crate::world::InFlight<P>| {
+        let is_same_message = |message: &&crate::world::InFlight<P>| {
             MessageKey {
                 copy: 0,
-                ..flight.key
+                ..message.key
             } == MessageKey { copy: 0, ..key }
         };
         let last_copy = self
             .in_flight()
             .filter(is_same_message)
-            .map(|flight| flight.key.copy)
+            .map(|message| message.key.copy)
             .max()
             .unwrap_or(0);
         self.put_in_flight(
@@ -356,28 +369,28 @@ impl<P: Protocol> World<P> {
 
     fn delay_message(&mut self, key: MessageKey, by: Micros, observer: &mut impl Observer<P>) {
         let index = self.find_in_flight(key).expect("the action was validated");
-        let flight = self.in_flight[index as usize]
+        let message = self.in_flight[index as usize]
             .as_mut()
             .expect("the message is in flight");
-        if flight.deferred {
+        if message.deferred {
             return; // already arrived at a paused node
         }
-        flight.due = flight.due.saturating_add(Micros(by.0.max(1)));
-        let (message_id, due) = (flight.id, flight.due);
+        message.due = message.due.saturating_add(Micros(by.0.max(1)));
+        let (message_id, due) = (message.id, message.due);
         self.queue.push(due, PendingEvent::Arrival { index });
         observer.on_reschedule(message_id, self.now, due);
     }
 
     fn deliver_now(&mut self, key: MessageKey, observer: &mut impl Observer<P>) {
         let index = self.find_in_flight(key).expect("the action was validated");
-        let flight = self.in_flight[index as usize]
+        let message = self.in_flight[index as usize]
             .as_mut()
             .expect("the message is in flight");
-        if flight.deferred {
+        if message.deferred {
             return;
         }
-        flight.due = self.now;
-        let message_id = flight.id;
+        message.due = self.now;
+        let message_id = message.id;
         self.queue.push(self.now, PendingEvent::Arrival { index });
         observer.on_reschedule(message_id, self.now, self.now);
     }

@@ -81,24 +81,24 @@ impl<P: Protocol> World<P> {
     pub fn byzantine_nodes(&self) -> NodeSet {
         let nodes = (0u8..).map(NodeId).zip(&self.nodes);
         nodes
-            .filter(|(_, slot)| slot.is_byzantine())
+            .filter(|(_, sim_node)| sim_node.is_byzantine())
             .map(|(node, _)| node)
             .collect()
     }
 
     /// Adds a twin that starts from the node's current state and talks to the given peers.
     pub(crate) fn add_twin(&mut self, node: NodeId, peers: EndpointSet) {
-        let slot = &self.nodes[node.index()];
-        let twin_index = slot.twin_count() as u8;
-        let mut twin = slot.clone();
+        let sim_node = &self.nodes[node.index()];
+        let twin_index = sim_node.twin_count() as u8;
+        let mut twin = sim_node.clone();
         twin.twins.clear();
         twin.deferred.clear();
-        for running in &mut twin.timers {
-            running.due = running.due.max(self.now);
-            running.queued_at = running.due;
-            running.seq = self
+        for active_timer in &mut twin.timers {
+            active_timer.due = active_timer.due.max(self.now);
+            active_timer.queued_at = active_timer.due;
+            active_timer.seq = self
                 .queue
-                .push(running.due, PendingEvent::Timer { node, twin_index });
+                .push(active_timer.due, PendingEvent::Timer { node, twin_index });
         }
         self.nodes[node.index()]
             .twins

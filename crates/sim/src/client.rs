@@ -10,6 +10,7 @@ use quorate_core::op::{Command, Key, RequestId, Response};
 /// After this many consecutive redirects, a client waits for its timeout.
 const MAX_REDIRECTS: u8 = 3;
 
+/// A client's state.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Client {
     pub id: ClientId,
@@ -111,33 +112,33 @@ impl Client {
 
     /// Handles a timeout by retrying at the next of `nodes`, in round-robin order.
     pub fn retry(&mut self, nodes: NodeSet) -> ClientAction {
-        let Some(asking) = &mut self.pending else {
+        let Some(pending) = &mut self.pending else {
             return ClientAction::Wait;
         };
-        let next = nodes.iter().find(|node| *node > asking.retry_cursor);
-        asking.retry_cursor = next.or(nodes.iter().next()).unwrap_or(asking.retry_cursor);
-        asking.node = asking.retry_cursor;
-        asking.attempts += 1;
-        asking.redirects = 0;
-        asking.maybe_duplicated = true;
+        let next = nodes.iter().find(|node| *node > pending.retry_cursor);
+        pending.retry_cursor = next.or(nodes.iter().next()).unwrap_or(pending.retry_cursor);
+        pending.node = pending.retry_cursor;
+        pending.attempts += 1;
+        pending.redirects = 0;
+        pending.maybe_duplicated = true;
         ClientAction::Send
     }
 
     /// Records that the network duplicated the request, so one copy may succeed while another is
     /// rejected.
     pub fn mark_duplicated(&mut self, id: RequestId) {
-        if let Some(asking) = self.pending.as_mut().filter(|asking| asking.id == id) {
-            asking.maybe_duplicated = true;
+        if let Some(pending) = self.pending.as_mut().filter(|pending| pending.id == id) {
+            pending.maybe_duplicated = true;
         }
     }
 
     /// Handles a timeout of a request that is unsafe to resend. Its outcome stays unknown.
     pub fn give_up(&mut self, nodes: u8) -> ClientAction {
         match self.pending.take() {
-            Some(asking) => {
+            Some(pending) => {
                 // The node may be down, so send the next request elsewhere.
-                self.preferred_node = NodeId((asking.node.0 + 1) % nodes);
-                ClientAction::Complete(asking.id, Response::Indeterminate)
+                self.preferred_node = NodeId((pending.node.0 + 1) % nodes);
+                ClientAction::Complete(pending.id, Response::Indeterminate)
             }
             None => ClientAction::Wait,
         }
@@ -152,7 +153,7 @@ impl Client {
     /// For protocols in which a rejection only speaks for one node.
     pub fn qualify_rejection(&self, response: Response) -> Response {
         match self.pending {
-            Some(asking) if asking.maybe_duplicated && response == Response::Failed => {
+            Some(pending) if pending.maybe_duplicated && response == Response::Failed => {
                 Response::Indeterminate
             }
             _ => response,
@@ -160,7 +161,7 @@ impl Client {
     }
 
     pub fn on_response(&mut self, from: NodeId, id: RequestId, response: Response) -> ClientAction {
-        let Some(asking) = self.pending.as_mut().filter(|asking| asking.id == id) else {
+        let Some(pending) = self.pending.as_mut().filter(|pending| pending.id == id) else {
             return ClientAction::Wait; // stale response to a finished request
         };
         let is_final = !matches!(response, Response::Redirect(_) | Response::Busy);
@@ -184,22 +185,21 @@ impl Client {
                 ClientAction::Complete(id, response)
             }
             // Ignore stale redirects from nodes other than the current target.
-            Response::Redirect(to) if from == asking.node && asking.redirects < MAX_REDIRECTS => {
-                asking.redirects += 1;
-                asking.node = to;
+            Response::Redirect(to) if from == pending.node && pending.redirects < MAX_REDIRECTS => {
+                pending.redirects += 1;
+                pending.node = to;
                 self.preferred_node = to;
                 ClientAction::Send
             }
-            Response::Busy if from == asking.node => ClientAction::RetrySoon,
+            Response::Busy if from == pending.node => ClientAction::RetrySoon,
             Response::Redirect(_) | Response::Busy => ClientAction::Wait,
         }
     }
-}
 
-impl Client {
+    /// Remembers the value that the pending request read or wrote.
     fn record_value(&mut self, response: Response) {
-        let Some(asking) = self.pending else { return };
-        let (key, value) = match (asking.command, response) {
+        let Some(pending) = self.pending else { return };
+        let (key, value) = match (pending.command, response) {
             (Command::Write { key, value }, _) => (key, Some(value)),
             (Command::Read { key }, Response::Done { value }) => (key, value),
             (Command::CompareAndSwap { key, to, .. }, Response::Swapped { succeeded: true }) => {
@@ -222,8 +222,8 @@ mod tests {
     };
 
     fn pending(client: &Client) -> (u8, u32) {
-        let asking = client.pending.expect("a request is pending");
-        (asking.node.0, asking.attempts)
+        let pending = client.pending.expect("a request is pending");
+        (pending.node.0, pending.attempts)
     }
 
     #[test]

@@ -1,4 +1,7 @@
 //! Delivers messages, steps nodes and clients, and applies their outputs.
+//!
+//! A twin is one of the copies that make up a Byzantine node (see the `byzantine` module). An
+//! honest node has only twin 0, the node itself.
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
 use quorate_protocols::host::Host;
@@ -7,11 +10,15 @@ use quorate_protocols::{Input, MessageBody, Protocol, ProtocolEvent, State, Time
 
 use crate::action::MessageKey;
 use crate::client::ClientAction;
+use crate::digest::tag;
 use crate::observer::{DeliveryStatus, LossReason, Observer, SentMessage, SimEvent};
 use crate::queue::{PendingEvent, QueuedEvent};
 use crate::rng::{KeyedRng, RngPurpose, sample_duration};
 use crate::scenario::BACKOFF_PER_ROUND_SINCE;
 use crate::world::{ActiveTimer, InFlight, World};
+
+/// How often a client's timeout doubles at most.
+const MAX_BACKOFF_DOUBLINGS: u32 = 2;
 
 impl<P: Protocol> World<P> {
     /// Delivers a message, or defers it if the receiver is paused.
@@ -21,41 +28,41 @@ impl<P: Protocol> World<P> {
         index: u32,
         observer: &mut impl Observer<P>,
     ) {
-        let table_slot = &mut self.in_flight[index as usize];
-        let flight = table_slot
+        let slab_entry = &mut self.in_flight[index as usize];
+        let message = slab_entry
             .as_mut()
             .expect("stale queue entries were discarded");
-        if let Endpoint::Node(node) = flight.key.to
+        if let Endpoint::Node(node) = message.key.to
             && self.nodes[node.index()].status == NodeStatus::Paused
         {
-            flight.deferred = true;
-            observer.on_delivery_status(flight.id, DeliveryStatus::Deferred);
+            message.deferred = true;
+            observer.on_delivery_status(message.id, DeliveryStatus::Deferred);
             self.nodes[node.index()].deferred.push(entry);
             return;
         }
-        let flight = table_slot.take().expect("the message is in flight");
+        let message = slab_entry.take().expect("the message is in flight");
         self.free_indices.push(index);
-        self.begin_event(SimEvent::Arrived(flight.id), observer);
-        match (flight.key.to, flight.key.from) {
+        self.begin_event(SimEvent::Arrived(message.id), observer);
+        match (message.key.to, message.key.from) {
             (Endpoint::Node(node), _) if self.nodes[node.index()].status == NodeStatus::Down => {
                 observer.on_delivery_status(
-                    flight.id,
+                    message.id,
                     DeliveryStatus::Lost(self.now, LossReason::ReceiverDown),
                 );
             }
             (Endpoint::Node(node), from) => {
-                observer.on_delivery_status(flight.id, DeliveryStatus::Delivered(self.now));
+                observer.on_delivery_status(message.id, DeliveryStatus::Delivered(self.now));
                 let twin_index = self.nodes[node.index()].twin_for(from);
                 self.step_node(
                     node,
                     twin_index,
-                    Input::from_delivery(from, flight.body),
+                    Input::from_delivery(from, message.body),
                     observer,
                 );
             }
             (Endpoint::Client(client), Endpoint::Node(from)) => {
-                observer.on_delivery_status(flight.id, DeliveryStatus::Delivered(self.now));
-                let MessageBody::Response { id, response } = flight.body else {
+                observer.on_delivery_status(message.id, DeliveryStatus::Delivered(self.now));
+                let MessageBody::Response { id, response } = message.body else {
                     unreachable!("nodes only send responses to clients")
                 };
                 let receiver = &mut self.clients[client.index()].client;
@@ -64,8 +71,8 @@ impl<P: Protocol> World<P> {
                 } else {
                     receiver.qualify_rejection(response)
                 };
-                let output = receiver.on_response(from, id, response);
-                self.apply_client_output(client, output, observer);
+                let client_action = receiver.on_response(from, id, response);
+                self.apply_client_action(client, client_action, observer);
             }
             (Endpoint::Client(_), Endpoint::Client(_)) => {
                 unreachable!("clients do not message each other")
@@ -81,18 +88,23 @@ impl<P: Protocol> World<P> {
         input: Input<P>,
         observer: &mut impl Observer<P>,
     ) {
-        let slot = &mut self.nodes[node.index()];
-        let clock = slot.clock(self.now);
-        let protocol = if slot.is_byzantine() {
+        let sim_node = &mut self.nodes[node.index()];
+        let clock = sim_node.clock(self.now);
+        let protocol = if sim_node.is_byzantine() {
             &self.byzantine_protocol
         } else {
             &self.protocol
         };
-        let slot = slot.twin_mut(twin_index);
-        observer.on_input(protocol, node, (&slot.durable, &slot.volatile), &input);
+        let sim_node = sim_node.twin_mut(twin_index);
+        observer.on_input(
+            protocol,
+            node,
+            (&sim_node.durable, &sim_node.volatile),
+            &input,
+        );
         let state = State {
-            durable: &mut slot.durable,
-            volatile: &mut slot.volatile,
+            durable: &mut sim_node.durable,
+            volatile: &mut sim_node.volatile,
             clock,
         };
         protocol.step(node, state, input, &mut self.outbox);
@@ -116,43 +128,49 @@ impl<P: Protocol> World<P> {
         self.outbox = outbox;
     }
 
-    fn set_timer(&mut self, node: NodeId, twin_index: usize, timer: P::Timer, wait: TimerDuration) {
-        let slot = &mut self.nodes[node.index()];
-        let skew_permille = slot.skew_permille;
-        let slot = slot.twin_mut(twin_index);
+    fn set_timer(
+        &mut self,
+        node: NodeId,
+        twin_index: usize,
+        timer: P::Timer,
+        duration: TimerDuration,
+    ) {
+        let sim_node = &mut self.nodes[node.index()];
+        let skew_permille = sim_node.skew_permille;
+        let sim_node = sim_node.twin_mut(twin_index);
         let seed = self.seed;
-        let wait = sample_duration(wait, || {
-            slot.rng_counter += 1;
+        let duration = sample_duration(duration, || {
+            sim_node.rng_counter += 1;
             KeyedRng::new(
                 seed,
                 RngPurpose::Timer,
                 node.0.into(),
-                slot.rng_counter.into(),
+                sim_node.rng_counter.into(),
             )
         });
-        let wait = match skew_permille {
-            0 => wait.0,
-            skew => (wait.0 as i128 * (1_000 + i128::from(skew)) / 1_000) as u64,
+        let duration = match skew_permille {
+            0 => duration.0,
+            skew => (duration.0 as i128 * (1_000 + i128::from(skew)) / 1_000) as u64,
         };
-        let due = self.now.saturating_add(Micros(wait.max(1)));
+        let due = self.now.saturating_add(Micros(duration.max(1)));
 
-        if let Some(running) = slot
+        if let Some(active_timer) = sim_node
             .timers
             .iter_mut()
-            .find(|running| running.timer == timer)
+            .find(|active_timer| active_timer.timer == timer)
         {
-            running.due = due;
+            active_timer.due = due;
             // Timers are reset far more often than they fire. When one is postponed, keep its queue
-            // entry and let `drop_stale` requeue it, which is cheaper than adding an entry per
-            // reset.
-            if running.queued_at > due {
-                running.queued_at = due;
-                running.seq = self.queue.push(due, timer_event(node, twin_index));
+            // entry and let `discard_cancelled_events` requeue it, which is cheaper than adding an
+            // entry per reset.
+            if active_timer.queued_at > due {
+                active_timer.queued_at = due;
+                active_timer.seq = self.queue.push(due, timer_event(node, twin_index));
             }
             return;
         }
         let seq = self.queue.push(due, timer_event(node, twin_index));
-        slot.timers.push(ActiveTimer {
+        sim_node.timers.push(ActiveTimer {
             timer,
             due,
             queued_at: due,
@@ -176,9 +194,13 @@ impl<P: Protocol> World<P> {
             copy: 0,
         };
         match &body {
-            MessageBody::Protocol(_) => self.digest.add(&(5u8, from, to)),
-            MessageBody::Request { id, command } => self.digest.add(&(6u8, to, id, command)),
-            MessageBody::Response { id, response } => self.digest.add(&(7u8, from, id, response)),
+            MessageBody::Protocol(_) => self.digest.add(&(tag::SENT_PROTOCOL_MESSAGE, from, to)),
+            MessageBody::Request { id, command } => {
+                self.digest.add(&(tag::SENT_REQUEST, to, id, command))
+            }
+            MessageBody::Response { id, response } => {
+                self.digest.add(&(tag::SENT_RESPONSE, from, id, response))
+            }
         }
         // A lost message travels halfway, so that the animation shows where it was going.
         let halfway = Micros(self.now.0 + (transmission.due.0 - self.now.0) / 2);
@@ -224,7 +246,7 @@ impl<P: Protocol> World<P> {
         if lost.is_some() {
             return;
         }
-        let flight = InFlight {
+        let message = InFlight {
             id,
             key,
             body,
@@ -233,11 +255,11 @@ impl<P: Protocol> World<P> {
         };
         let index = match self.free_indices.pop() {
             Some(index) => {
-                self.in_flight[index as usize] = Some(flight);
+                self.in_flight[index as usize] = Some(message);
                 index
             }
             None => {
-                self.in_flight.push(Some(flight));
+                self.in_flight.push(Some(message));
                 (self.in_flight.len() - 1) as u32
             }
         };
@@ -246,30 +268,30 @@ impl<P: Protocol> World<P> {
 
     /// Starts the client's next queued request if it is idle.
     pub(crate) fn start_next_request(&mut self, client: ClientId, observer: &mut impl Observer<P>) {
-        let output = self.clients[client.index()].client.start_next();
+        let client_action = self.clients[client.index()].client.start_next();
         if let (ClientAction::Send, Some(pending)) =
-            (output, self.clients[client.index()].client.pending)
+            (client_action, self.clients[client.index()].client.pending)
         {
             observer.on_request(pending.id, pending.command);
         }
-        self.apply_client_output(client, output, observer);
+        self.apply_client_action(client, client_action, observer);
     }
 
-    pub(crate) fn apply_client_output(
+    pub(crate) fn apply_client_action(
         &mut self,
         client: ClientId,
-        output: ClientAction,
+        client_action: ClientAction,
         observer: &mut impl Observer<P>,
     ) {
-        let slot = &mut self.clients[client.index()];
-        match output {
+        let sim_client = &mut self.clients[client.index()];
+        match client_action {
             ClientAction::Wait => {}
             ClientAction::Send => {
-                let pending = slot
+                let pending = sim_client
                     .client
                     .pending
                     .expect("a sending client has a pending request");
-                slot.rng_counter += 1;
+                sim_client.rng_counter += 1;
                 // Exponential backoff: the timeout doubles, up to a factor of four, after each full
                 // round over the nodes. This avoids retry storms while still moving past crashed
                 // nodes quickly. Jitter keeps clients from synchronizing.
@@ -277,19 +299,21 @@ impl<P: Protocol> World<P> {
                 let rounds = if self.version < BACKOFF_PER_ROUND_SINCE {
                     retries
                 } else {
-                    retries / u32::from(slot.retry_nodes.len()).max(1)
+                    retries / u32::from(sim_client.retry_nodes.len()).max(1)
                 };
-                let base = self.client_settings.timeout.0 << rounds.min(2);
+                let base = self.client_settings.timeout.0 << rounds.min(MAX_BACKOFF_DOUBLINGS);
+                let max_jitter = base / 4;
                 let mut rng = KeyedRng::new(
                     self.seed,
                     RngPurpose::ClientTimeout,
                     client.0.into(),
-                    slot.rng_counter.into(),
+                    sim_client.rng_counter.into(),
                 );
                 let due = self
                     .now
-                    .saturating_add(Micros(rng.between(base, base + base / 4)));
-                slot.timeout_seq = self.queue.push(due, PendingEvent::ClientTimeout { client });
+                    .saturating_add(Micros(rng.between(base, base + max_jitter)));
+                sim_client.timeout_seq =
+                    self.queue.push(due, PendingEvent::ClientTimeout { client });
                 let body = MessageBody::Request {
                     id: pending.id,
                     command: pending.command,
@@ -300,10 +324,11 @@ impl<P: Protocol> World<P> {
                 let due = self
                     .now
                     .saturating_add(Micros(self.client_settings.timeout.0 / 4));
-                slot.timeout_seq = self.queue.push(due, PendingEvent::ClientTimeout { client });
+                sim_client.timeout_seq =
+                    self.queue.push(due, PendingEvent::ClientTimeout { client });
             }
             ClientAction::Complete(id, response) => {
-                slot.timeout_seq = 0;
+                sim_client.timeout_seq = 0;
                 observer.on_response(id, response);
                 if let Some(interval) = self.client_settings.request_interval {
                     self.queue.push(
@@ -330,18 +355,20 @@ impl<P: Protocol, S: Observer<P>> Host<P> for WorldHost<'_, P, S> {
         self.world.send(self.node.into(), to, body, self.observer);
     }
 
-    fn set_timer(&mut self, timer: P::Timer, wait: TimerDuration) {
+    fn set_timer(&mut self, timer: P::Timer, duration: TimerDuration) {
         self.world
-            .set_timer(self.node, self.twin_index, timer, wait);
+            .set_timer(self.node, self.twin_index, timer, duration);
     }
 
     fn cancel_timer(&mut self, timer: P::Timer) {
-        let slot = self.world.nodes[self.node.index()].twin_mut(self.twin_index);
-        slot.timers.retain(|running| running.timer != timer);
+        let sim_node = self.world.nodes[self.node.index()].twin_mut(self.twin_index);
+        sim_node
+            .timers
+            .retain(|active_timer| active_timer.timer != timer);
     }
 
-    fn on_event(&mut self, note: ProtocolEvent) {
-        self.observer.on_protocol_event(self.node, note);
+    fn on_event(&mut self, event: ProtocolEvent) {
+        self.observer.on_protocol_event(self.node, event);
     }
 
     fn is_byzantine(&self) -> bool {

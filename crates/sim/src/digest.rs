@@ -5,13 +5,25 @@
 
 use std::hash::{Hash, Hasher};
 
+/// Prefixes that distinguish the kinds of hashed records. Recorded runs depend on these values.
+pub(crate) mod tag {
+    pub(crate) const STARTED: u8 = 0;
+    pub(crate) const ARRIVED: u8 = 1;
+    pub(crate) const TIMER_FIRED: u8 = 2;
+    pub(crate) const CLIENT_REQUEST: u8 = 3;
+    pub(crate) const ACTION: u8 = 4;
+    pub(crate) const SENT_PROTOCOL_MESSAGE: u8 = 5;
+    pub(crate) const SENT_REQUEST: u8 = 6;
+    pub(crate) const SENT_RESPONSE: u8 = 7;
+}
+
 /// A 64-bit running hash. Recorded runs depend on its exact output.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) struct Digest(u64);
 
 impl Default for Digest {
     fn default() -> Self {
-        Digest(0xcbf2_9ce4_8422_2325)
+        Digest(0xcbf2_9ce4_8422_2325) // the FNV offset basis
     }
 }
 

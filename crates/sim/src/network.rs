@@ -1,5 +1,7 @@
 //! The network model: link cuts and partitions, per-link overrides, and the sampling of delay, loss
 //! and duplication.
+//!
+//! A peer is a node or a client. A link is one direction between two peers.
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 
@@ -8,6 +10,9 @@ use crate::delay::MAX_DELAY;
 use crate::rng::{KeyedRng, RngPurpose};
 use crate::scenario::NetworkSettings;
 
+/// The maximum number of nodes and clients together, limited by the width of a row of the cut
+/// matrix.
+const MAX_PEERS: u8 = 127;
 /// The loss rate at which every message is lost.
 const TOTAL_LOSS_PERMILLE: u16 = 1_000;
 
@@ -16,8 +21,8 @@ const TOTAL_LOSS_PERMILLE: u16 = 1_000;
 pub struct Network {
     settings: NetworkSettings,
     seed: u64,
-    nodes: u8,
-    peers: u8,
+    node_count: u8,
+    peer_count: u8,
     /// A bit matrix: bit `to` of row `from` is set if that link is cut.
     cut: Vec<u128>,
     /// Per-link overrides as `(from, to, override)`, sorted by link.
@@ -51,13 +56,13 @@ pub(crate) struct Transmission {
 impl Network {
     pub(crate) fn new(settings: NetworkSettings, seed: u64, nodes: u8, clients: u8) -> Network {
         let peers = nodes + clients;
-        assert!(peers < 128, "peers must fit in a 128-bit mask");
+        assert!(peers <= MAX_PEERS, "peers must fit in a 128-bit mask");
         let links = usize::from(peers) * usize::from(peers);
         Network {
             settings,
             seed,
-            nodes,
-            peers,
+            node_count: nodes,
+            peer_count: peers,
             cut: vec![0; usize::from(peers)],
             overrides: Vec::new(),
             sent: vec![0; links],
@@ -71,32 +76,35 @@ impl Network {
 
     /// Adds a client whose links have the default settings.
     pub(crate) fn add_client(&mut self) {
-        let peers = usize::from(self.peers);
+        let peers = usize::from(self.peer_count);
         self.sent = grow_matrix(&self.sent, peers);
         self.last_arrival = grow_matrix(&self.last_arrival, peers);
         self.cut.push(0);
-        self.peers += 1;
-        assert!(self.peers < 128, "peers must fit in a 128-bit mask");
+        self.peer_count += 1;
+        assert!(
+            self.peer_count <= MAX_PEERS,
+            "peers must fit in a 128-bit mask"
+        );
     }
 
     /// Returns the index of a peer: nodes first, then clients.
     fn peer_index(&self, peer: Endpoint) -> u8 {
         match peer {
             Endpoint::Node(node) => node.0,
-            Endpoint::Client(client) => self.nodes + client.0,
+            Endpoint::Client(client) => self.node_count + client.0,
         }
     }
 
     fn peer(&self, index: u8) -> Endpoint {
-        if index < self.nodes {
+        if index < self.node_count {
             Endpoint::Node(NodeId(index))
         } else {
-            Endpoint::Client(ClientId(index - self.nodes))
+            Endpoint::Client(ClientId(index - self.node_count))
         }
     }
 
     fn link_index(&self, from: Endpoint, to: Endpoint) -> usize {
-        usize::from(self.peer_index(from)) * usize::from(self.peers)
+        usize::from(self.peer_index(from)) * usize::from(self.peer_count)
             + usize::from(self.peer_index(to))
     }
 
@@ -209,8 +217,8 @@ impl Network {
         if self.is_healthy() {
             return faults;
         }
-        for from in 0..self.peers {
-            for to in (0..self.peers).filter(|&to| to != from) {
+        for from in 0..self.peer_count {
+            for to in (0..self.peer_count).filter(|&to| to != from) {
                 let (from, to) = (self.peer(from), self.peer(to));
                 let (cut, degradation) = (self.is_cut(from, to), self.link_override(from, to));
                 if cut || degradation != LinkOverride::default() {
@@ -246,21 +254,21 @@ impl Network {
 
     /// Returns, for each node, the nodes it can send to directly, including itself.
     pub fn reachable_sets(&self) -> Vec<NodeSet> {
-        let all = NodeSet::all(self.nodes);
+        let all = NodeSet::all(self.node_count);
         if self.can_deliver_everywhere() {
-            return vec![all; self.nodes.into()];
+            return vec![all; self.node_count.into()];
         }
-        let carries =
+        let can_send =
             |from: NodeId, to: NodeId| to == from || self.can_deliver(from.into(), to.into());
-        let reachable_from = |from| all.iter().filter(|to| carries(from, *to)).collect();
+        let reachable_from = |from| all.iter().filter(|to| can_send(from, *to)).collect();
         all.iter().map(reachable_from).collect()
     }
 
     /// Returns the connected components over links that are uncut in both directions, ordered by
     /// decreasing size and then by members.
     pub fn components(&self) -> Vec<NodeSet> {
-        let mut rest = NodeSet::all(self.nodes);
-        let mut islands = Vec::new();
+        let mut rest = NodeSet::all(self.node_count);
+        let mut components = Vec::new();
         while let Some(first) = rest.iter().next() {
             let mut component = NodeSet::EMPTY.with(first);
             let mut stack = vec![first];
@@ -274,32 +282,33 @@ impl Network {
                 }
             }
             rest = rest.difference(component);
-            islands.push(component);
+            components.push(component);
         }
-        islands.sort_by_key(|component| (std::cmp::Reverse(component.len()), *component));
-        islands
+        components.sort_by_key(|component| (std::cmp::Reverse(component.len()), *component));
+        components
     }
 }
 
 /// Extends a square matrix by one row and one column. An empty matrix stays empty.
 fn grow_matrix<T: Copy + Default>(links: &[T], peers: usize) -> Vec<T> {
-    let mut wider = Vec::new();
+    let mut grown = Vec::new();
     for row in links.chunks(peers) {
-        wider.extend_from_slice(row);
-        wider.push(T::default());
+        grown.extend_from_slice(row);
+        grown.push(T::default());
     }
-    if !wider.is_empty() {
-        wider.resize((peers + 1) * (peers + 1), T::default());
+    if !grown.is_empty() {
+        grown.resize((peers + 1) * (peers + 1), T::default());
     }
-    wider
+    grown
 }
 
 /// Returns an RNG key that is independent of the cluster size, so that adding a node changes no
 /// other delay.
 fn link_key(from: Endpoint, to: Endpoint) -> u64 {
+    const FIRST_CLIENT_KEY: u64 = 1_000;
     let peer_key = |peer| match peer {
         Endpoint::Node(node) => u64::from(node.0),
-        Endpoint::Client(client) => 1_000 + u64::from(client.0),
+        Endpoint::Client(client) => FIRST_CLIENT_KEY + u64::from(client.0),
     };
     peer_key(from) << 32 | peer_key(to)
 }
@@ -337,7 +346,7 @@ mod tests {
                 net.set_cut(node(b), node(a), true);
             }
         }
-        let sizes: Vec<u8> = net.components().iter().map(|i| i.len()).collect();
+        let sizes: Vec<u8> = net.components().iter().map(|nodes| nodes.len()).collect();
         assert_eq!(sizes, [3, 2]);
     }
 
@@ -415,8 +424,11 @@ mod tests {
         let all: Vec<Transmission> = (0..10_000)
             .map(|_| net.transmit(node(0), node(1), Micros::ZERO))
             .collect();
-        let lost = all.iter().filter(|p| p.lost).count();
-        let duplicates = all.iter().filter(|p| p.duplicate_due.is_some()).count();
+        let lost = all.iter().filter(|transmission| transmission.lost).count();
+        let duplicates = all
+            .iter()
+            .filter(|transmission| transmission.duplicate_due.is_some())
+            .count();
         assert!((4_800..5_200).contains(&lost) && (900..1_100).contains(&duplicates));
         net.set_link_override(
             node(0),

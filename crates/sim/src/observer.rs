@@ -11,7 +11,9 @@ use crate::action::{Action, MessageKey};
 pub enum LossReason {
     /// Random loss, according to the link's loss rate.
     Random,
+    /// The link was cut.
     Cut,
+    /// The receiver had crashed.
     ReceiverDown,
     /// An action dropped the message.
     Dropped,
@@ -60,7 +62,9 @@ pub struct SentMessage<'a, P: Protocol> {
     pub id: u32,
     pub key: MessageKey,
     pub body: &'a MessageBody<P>,
+    /// The time of sending.
     pub at: Micros,
+    /// The scheduled time of arrival.
     pub due: Micros,
     /// The time and reason of the loss, if it is already determined.
     pub lost: Option<(Micros, LossReason)>,

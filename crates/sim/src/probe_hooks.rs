@@ -1,5 +1,8 @@
 //! Changes that availability probes make to a cloned world: stopping the workload, adding a client
 //! and steering its requests. They are never applied to a recorded run.
+//!
+//! A probe simulates a copy of the world to find out whether a request would be answered. See
+//! `probe` in `quorate-run`.
 
 use quorate_core::ids::{ClientId, Micros, NodeSet};
 use quorate_core::op::{Command, Key};
@@ -28,7 +31,7 @@ impl<P: Protocol> World<P> {
         } else {
             self.client_settings.timeout.max(MIN_GIVE_UP_TIMEOUT)
         };
-        self.drop_stale();
+        self.discard_cancelled_events();
     }
 
     /// Adds a client with healthy links.
@@ -54,16 +57,16 @@ impl<P: Protocol> World<P> {
         nodes: NodeSet,
         observer: &mut impl Observer<P>,
     ) {
-        let slot = &mut self.clients[id.index()];
-        slot.retry_nodes = nodes;
-        let Some(pending) = &mut slot.client.pending else {
+        let sim_client = &mut self.clients[id.index()];
+        sim_client.retry_nodes = nodes;
+        let Some(pending) = &mut sim_client.client.pending else {
             return;
         };
         if self.protocol.is_retryable(pending.command) {
             pending.attempts = 0;
-            let output = slot.client.retry(nodes);
-            self.apply_client_output(id, output, observer);
-            self.drop_stale();
+            let client_action = sim_client.client.retry(nodes);
+            self.apply_client_action(id, client_action, observer);
+            self.discard_cancelled_events();
         }
     }
 }

@@ -1,4 +1,7 @@
 //! The complete state of a simulation and its event loop. Cloning a [`World`] takes a snapshot.
+//!
+//! A twin is one of the copies that make up a Byzantine node (see the `byzantine` module). An
+//! honest node has only twin 0, the node itself.
 
 use std::rc::Rc;
 
@@ -11,7 +14,7 @@ use smallvec::SmallVec;
 use crate::action::MessageKey;
 use crate::byzantine::Twin;
 use crate::client::Client;
-use crate::digest::Digest;
+use crate::digest::{Digest, tag};
 use crate::network::Network;
 use crate::observer::{Observer, SimEvent};
 use crate::queue::{EventQueue, PendingEvent, QueuedEvent};
@@ -26,6 +29,7 @@ pub struct SimNode<P: Protocol> {
     /// The disk was erased and the node has not restarted since.
     pub disk_lost: bool,
     pub volatile: P::Volatile,
+    /// How much slower (positive) or faster (negative) the node's clock runs, in thousandths.
     pub skew_permille: i16,
     /// The node's clock reading and the simulation time when the skew last changed.
     clock_base: (Micros, Micros),
@@ -54,6 +58,7 @@ impl<P: Protocol> SimNode<P> {
     }
 }
 
+/// A timer that a node has set and that has not fired yet.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ActiveTimer<T> {
     pub timer: T,
@@ -120,15 +125,16 @@ pub struct World<P: Protocol> {
 impl<P: Protocol> World<P> {
     /// Creates a world at time 0 and starts all nodes.
     pub fn new(protocol: Rc<P>, scenario: &Scenario, observer: &mut impl Observer<P>) -> World<P> {
-        let (n, seed, client_settings) = (protocol.size(), scenario.seed, scenario.clients);
+        let (node_count, seed, client_settings) =
+            (protocol.size(), scenario.seed, scenario.clients);
         let mut world = World {
-            network: Network::new(scenario.network, seed, n, client_settings.count),
-            nodes: Vec::with_capacity(n.into()),
+            network: Network::new(scenario.network, seed, node_count, client_settings.count),
+            nodes: Vec::with_capacity(node_count.into()),
             clients: (0..client_settings.count)
-                .map(|c| SimClient {
-                    client: Client::new(ClientId(c), protocol.default_node(ClientId(c)))
+                .map(|index| SimClient {
+                    client: Client::new(ClientId(index), protocol.default_node(ClientId(index)))
                         .with_replies_needed(protocol.capabilities().replies_needed),
-                    retry_nodes: NodeSet::all(n),
+                    retry_nodes: NodeSet::all(node_count),
                     timeout_seq: 0,
                     rng_counter: 0,
                     requests: 0,
@@ -149,10 +155,13 @@ impl<P: Protocol> World<P> {
             protocol,
         };
         world.begin_event(SimEvent::Started, observer);
-        for node in (0..n).map(NodeId) {
+        for node in (0..node_count).map(NodeId) {
             let mut durable = world.protocol.initial_durable();
-            let mut out = Outbox::default();
-            let volatile = world.protocol.start(node, &mut durable, false, &mut out);
+            let mut outbox = Outbox::default();
+            let is_restart = false;
+            let volatile = world
+                .protocol
+                .start(node, &mut durable, is_restart, &mut outbox);
             world.nodes.push(SimNode {
                 status: NodeStatus::Up,
                 durable,
@@ -165,15 +174,15 @@ impl<P: Protocol> World<P> {
                 rng_counter: 0,
                 twins: Vec::new(),
             });
-            world.outbox = out;
+            world.outbox = outbox;
             world.apply_outputs(node, 0, observer);
         }
         if let Some(interval) = client_settings.request_interval {
             for client in (0..client_settings.count).map(ClientId) {
-                let wait =
+                let duration =
                     Micros(interval.0 / u64::from(client_settings.count) * u64::from(client.0));
                 world.queue.push(
-                    wait.saturating_add(Micros(1)),
+                    duration.saturating_add(Micros(1)),
                     PendingEvent::NextRequest { client },
                 );
             }
@@ -222,42 +231,42 @@ impl<P: Protocol> World<P> {
         match entry.event {
             PendingEvent::Arrival { index } => self.on_arrival(entry, index, observer),
             PendingEvent::Timer { node, twin_index } => {
-                let slot = &self.nodes[node.index()];
-                let running = slot
+                let sim_node = &self.nodes[node.index()];
+                let active_timer = sim_node
                     .twin(twin_index.into())
                     .timers
                     .iter()
-                    .find(|running| running.seq == entry.seq);
-                let running = *running.expect("stale queue entries were discarded");
-                if slot.status == NodeStatus::Paused {
+                    .find(|active_timer| active_timer.seq == entry.seq);
+                let active_timer = *active_timer.expect("stale queue entries were discarded");
+                if sim_node.status == NodeStatus::Paused {
                     self.nodes[node.index()].deferred.push(entry);
                 } else {
                     self.nodes[node.index()]
                         .twin_mut(twin_index.into())
                         .timers
-                        .retain(|running| running.seq != entry.seq);
-                    self.begin_event(SimEvent::TimerFired(node, running.timer), observer);
+                        .retain(|active_timer| active_timer.seq != entry.seq);
+                    self.begin_event(SimEvent::TimerFired(node, active_timer.timer), observer);
                     self.step_node(
                         node,
                         twin_index.into(),
-                        Input::Timeout(running.timer),
+                        Input::Timeout(active_timer.timer),
                         observer,
                     );
                 }
             }
             PendingEvent::ClientTimeout { client } => {
-                let slot = &mut self.clients[client.index()];
-                let client_state = &mut slot.client;
+                let sim_client = &mut self.clients[client.index()];
+                let client_state = &mut sim_client.client;
                 let is_retryable = client_state
                     .pending
                     .is_some_and(|pending| self.protocol.is_retryable(pending.command));
-                let output = if is_retryable {
-                    client_state.retry(slot.retry_nodes)
+                let client_action = if is_retryable {
+                    client_state.retry(sim_client.retry_nodes)
                 } else {
                     client_state.give_up(self.protocol.size())
                 };
                 self.begin_event(SimEvent::ClientRequest(client), observer);
-                self.apply_client_output(client, output, observer);
+                self.apply_client_action(client, client_action, observer);
             }
             PendingEvent::NextRequest { client } => {
                 let command = self.next_command(client);
@@ -266,23 +275,23 @@ impl<P: Protocol> World<P> {
                 self.start_next_request(client, observer);
             }
         }
-        self.drop_stale();
+        self.discard_cancelled_events();
         true
     }
 
     /// Generates a client's next command according to the workload mix.
     fn next_command(&mut self, client: ClientId) -> Command {
         let client_settings = self.client_settings;
-        let slot = &mut self.clients[client.index()];
-        slot.requests += 1;
+        let sim_client = &mut self.clients[client.index()];
+        sim_client.requests += 1;
         // Written values are unique within a run, so a read identifies the write it observed.
         let client_count = u32::from(client_settings.count);
-        let value = (slot.requests - 1).wrapping_mul(client_count) + u32::from(client.0) + 1;
+        let value = (sim_client.requests - 1).wrapping_mul(client_count) + u32::from(client.0) + 1;
         let mut rng = KeyedRng::new(
             self.seed,
             RngPurpose::Command,
             client.0.into(),
-            slot.requests.into(),
+            sim_client.requests.into(),
         );
         let key = Key((rng.between(1, client_settings.keys.max(1).into()) - 1) as u8);
         let roll = rng.between(1, 100) as u8;
@@ -301,7 +310,7 @@ impl<P: Protocol> World<P> {
                 .saturating_add(client_settings.append_percent)
                 .saturating_add(client_settings.swap_percent)
         {
-            let from = slot.client.last_seen(key);
+            let from = sim_client.client.last_seen(key);
             Command::CompareAndSwap {
                 key,
                 from,
@@ -314,22 +323,25 @@ impl<P: Protocol> World<P> {
 
     /// Discards cancelled entries from the head of the queue, so that the head is always a real
     /// event.
-    pub(crate) fn drop_stale(&mut self) {
+    pub(crate) fn discard_cancelled_events(&mut self) {
         while let Some(&entry) = self.queue.peek() {
-            let live = match entry.event {
+            let is_live = match entry.event {
                 PendingEvent::Arrival { index } => self.in_flight[index as usize]
                     .as_ref()
-                    .is_some_and(|flight| flight.due == entry.at && !flight.deferred),
+                    .is_some_and(|message| message.due == entry.at && !message.deferred),
                 PendingEvent::Timer { node, twin_index } => {
                     let timers = &mut self.nodes[node.index()].twin_mut(twin_index.into()).timers;
-                    match timers.iter_mut().find(|running| running.seq == entry.seq) {
-                        Some(running) if running.due > entry.at => {
+                    match timers
+                        .iter_mut()
+                        .find(|active_timer| active_timer.seq == entry.seq)
+                    {
+                        Some(active_timer) if active_timer.due > entry.at => {
                             // The timer was postponed after this entry was queued.
-                            running.queued_at = running.due;
-                            running.seq = self.queue.push(running.due, entry.event);
+                            active_timer.queued_at = active_timer.due;
+                            active_timer.seq = self.queue.push(active_timer.due, entry.event);
                             false
                         }
-                        running => running.is_some(),
+                        active_timer => active_timer.is_some(),
                     }
                 }
                 PendingEvent::ClientTimeout { client } => {
@@ -337,7 +349,7 @@ impl<P: Protocol> World<P> {
                 }
                 PendingEvent::NextRequest { .. } => self.client_settings.request_interval.is_some(),
             };
-            if live {
+            if is_live {
                 return;
             }
             self.queue.pop();
@@ -347,11 +359,13 @@ impl<P: Protocol> World<P> {
     /// Hashes an event, reports it to the observer and counts it as a step.
     pub(crate) fn begin_event(&mut self, event: SimEvent<P>, observer: &mut impl Observer<P>) {
         match &event {
-            SimEvent::Started => self.digest.add(&0u8),
-            SimEvent::Arrived(id) => self.digest.add(&(1u8, self.now, id)),
-            SimEvent::TimerFired(node, _) => self.digest.add(&(2u8, self.now, node)),
-            SimEvent::ClientRequest(client) => self.digest.add(&(3u8, self.now, client)),
-            SimEvent::Action(action) => self.digest.add(&(4u8, self.now, action)),
+            SimEvent::Started => self.digest.add(&tag::STARTED),
+            SimEvent::Arrived(id) => self.digest.add(&(tag::ARRIVED, self.now, id)),
+            SimEvent::TimerFired(node, _) => self.digest.add(&(tag::TIMER_FIRED, self.now, node)),
+            SimEvent::ClientRequest(client) => {
+                self.digest.add(&(tag::CLIENT_REQUEST, self.now, client))
+            }
+            SimEvent::Action(action) => self.digest.add(&(tag::ACTION, self.now, action)),
         }
         observer.on_event(self.now, event);
         self.steps += 1;

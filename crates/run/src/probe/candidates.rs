@@ -43,7 +43,7 @@ impl Probe {
                     != serving
         };
         let clients = self.world.clients.iter();
-        let clients = clients.map(|slot| Endpoint::Client(slot.client.id));
+        let clients = clients.map(|sim_client| Endpoint::Client(sim_client.client.id));
         for peer in nodes().filter(helps).map(Endpoint::Node).chain(clients) {
             let peer_faults = faults
                 .iter()

@@ -58,9 +58,12 @@ impl BlockHistory {
     /// chain.
     pub(crate) fn update(&mut self, world: &World<AnyProtocol>) {
         let (steps, at) = (world.steps(), world.now());
-        for (index, slot) in world.nodes.iter().enumerate() {
+        for (index, sim_node) in world.nodes.iter().enumerate() {
             let id = NodeId(index as u8);
-            let Some(chain) = world.protocol.chain_view(id, &slot.durable, &slot.volatile) else {
+            let Some(chain) = world
+                .protocol
+                .chain_view(id, &sim_node.durable, &sim_node.volatile)
+            else {
                 return;
             };
             let tip = chain.tip();

@@ -72,7 +72,10 @@ impl Run {
         let chains: Vec<_> = (0u8..)
             .map(NodeId)
             .zip(&world.nodes)
-            .map(|(id, slot)| self.protocol.chain_view(id, &slot.durable, &slot.volatile))
+            .map(|(id, sim_node)| {
+                self.protocol
+                    .chain_view(id, &sim_node.durable, &sim_node.volatile)
+            })
             .collect::<Option<_>>()?;
         let (steps, now) = (world.steps(), self.cursor.at);
         let history = &self.branch().trace.blocks;

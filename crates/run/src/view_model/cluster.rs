@@ -31,9 +31,9 @@ const MAX_LABELS: usize = 2_048;
 impl Run {
     /// Returns a node's local value for `key`.
     pub(crate) fn local_value(&self, node: NodeId, key: Key) -> Option<u32> {
-        let slot = self.cursor.world.nodes.get(node.index())?;
+        let sim_node = self.cursor.world.nodes.get(node.index())?;
         self.protocol
-            .local_value(&slot.durable, &slot.volatile, key)
+            .local_value(&sim_node.durable, &sim_node.volatile, key)
     }
 
     pub fn cluster_view(&self) -> ClusterView {
@@ -58,18 +58,18 @@ impl Run {
             clients: world
                 .clients
                 .iter()
-                .map(|slot| ClientDetail {
-                    id: slot.client.id,
-                    default_node: self.default_node(slot.client.id),
-                    pending: slot
+                .map(|sim_client| ClientDetail {
+                    id: sim_client.client.id,
+                    default_node: self.default_node(sim_client.client.id),
+                    pending: sim_client
                         .client
                         .pending
                         .map(|asking| (asking.command, asking.node, asking.attempts)),
-                    queued: slot.client.queued.len(),
+                    queued: sim_client.client.queued.len(),
                     last_seen: (0..Key::COUNT)
-                        .map(|key| slot.client.last_seen(Key(key)))
+                        .map(|key| sim_client.client.last_seen(Key(key)))
                         .collect(),
-                    last_read: self.last_read(slot.client.id),
+                    last_read: self.last_read(sim_client.client.id),
                 })
                 .collect(),
             faults: world.network.faults(),
@@ -109,15 +109,15 @@ impl Run {
     }
 
     fn node_detail(&self, id: NodeId, cluster: &ClusterSnapshot<'_, AnyProtocol>) -> NodeDetail {
-        let slot = &self.cursor.world.nodes[id.index()];
+        let sim_node = &self.cursor.world.nodes[id.index()];
         NodeDetail {
             id,
-            status: slot.status,
-            disk_lost: slot.disk_lost,
+            status: sim_node.status,
+            disk_lost: sim_node.disk_lost,
             is_service: self.protocol.is_external_service(id),
             view: node::node_view(&*self.protocol, id, cluster),
             timers: {
-                let mut timers: Vec<_> = slot
+                let mut timers: Vec<_> = sim_node
                     .timers
                     .iter()
                     .map(|pending| (pending.timer, pending.due))
@@ -128,14 +128,14 @@ impl Run {
                     .map(|(timer, due)| (self.protocol.timer_label(timer), due))
                     .collect()
             },
-            skew_permille: slot.skew_permille,
+            skew_permille: sim_node.skew_permille,
             admin_commands: node::admin_commands(&*self.protocol, id, cluster)
                 .into_iter()
                 .map(|order| (timeline::describe_command(order), order))
                 .collect(),
             source_lines: self
                 .protocol
-                .source_view(id, &slot.durable, &slot.volatile)
+                .source_view(id, &sim_node.durable, &sim_node.volatile)
                 .map_or_else(Vec::new, |source| source.current_lines()),
             twins: self.twins(id),
         }
@@ -144,30 +144,33 @@ impl Run {
     /// Returns the audience and view of each twin of a Byzantine node.
     fn twins(&self, id: NodeId) -> Vec<(EndpointSet, NodeViewModel)> {
         let world = &self.cursor.world;
-        let slot = &world.nodes[id.index()];
-        if !slot.is_byzantine() {
+        let sim_node = &world.nodes[id.index()];
+        if !sim_node.is_byzantine() {
             return Vec::new();
         }
         let others = NodeSet::all(self.protocol.size()).without(id).iter();
         let clients = world
             .clients
             .iter()
-            .map(|slot| Endpoint::Client(slot.client.id));
+            .map(|sim_client| Endpoint::Client(sim_client.client.id));
         let peers: Vec<Endpoint> = others.map(Endpoint::Node).chain(clients).collect();
         let twin_view = |twin: usize| {
             let mut snapshot = cluster(world, None);
             let view = &mut snapshot.nodes[id.index()];
-            (view.durable, view.volatile) = (&slot.twin(twin).durable, &slot.twin(twin).volatile);
+            (view.durable, view.volatile) = (
+                &sim_client.twin(twin).durable,
+                &sim_client.twin(twin).volatile,
+            );
             let to = peers
                 .iter()
                 .copied()
-                .filter(|to| slot.twin_for(*to) == twin);
+                .filter(|to| sim_client.twin_for(*to) == twin);
             (
                 to.collect(),
                 node::node_view(&*self.protocol, id, &snapshot),
             )
         };
-        let twins = (0..slot.twin_count()).map(twin_view);
+        let twins = (0..sim_client.twin_count()).map(twin_view);
         twins
             .filter(|(to, _): &(EndpointSet, _)| !to.is_empty())
             .collect()
@@ -287,8 +290,9 @@ pub(crate) fn cluster(
     let mut pending_requests: Vec<_> = world
         .clients
         .iter()
-        .filter_map(|slot| {
-            slot.client
+        .filter_map(|sim_client| {
+            sim_client
+                .client
                 .pending
                 .map(|asking| (asking.id, asking.command))
         })
@@ -309,10 +313,10 @@ pub(crate) fn cluster(
         nodes: world
             .nodes
             .iter()
-            .map(|slot| NodeSnapshot {
-                status: slot.status,
-                durable: &slot.durable,
-                volatile: &slot.volatile,
+            .map(|sim_node| NodeSnapshot {
+                status: sim_node.status,
+                durable: &sim_node.durable,
+                volatile: &sim_node.volatile,
             })
             .collect(),
         reachable: world.network.reachable_sets(),

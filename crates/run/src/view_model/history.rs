@@ -109,7 +109,7 @@ impl Run {
     /// Returns the oldest request that is pending at the cursor.
     pub(crate) fn oldest_pending_request(&self) -> Option<RequestId> {
         let clients = self.cursor.world.clients.iter();
-        let waiting = clients.filter_map(|slot| slot.client.pending);
+        let waiting = clients.filter_map(|sim_client| sim_client.client.pending);
         let operations = &self.branch().trace.operations;
         let index_of = |id| operations.iter().rposition(|operation| operation.id == id);
         waiting

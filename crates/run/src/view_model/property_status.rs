@@ -176,10 +176,10 @@ impl Run {
             return (PropertyStatus::Holds, msg!("property.converged"), None);
         };
         let describe = |node: NodeId| {
-            let slot = &world.nodes[node.index()];
+            let sim_node = &world.nodes[node.index()];
             match self
                 .protocol
-                .local_value(&slot.durable, &slot.volatile, key)
+                .local_value(&sim_node.durable, &sim_node.volatile, key)
             {
                 Some(value) => msg!("anomaly.value", value = Command::Write { key, value }),
                 None => msg!("anomaly.no_value", key = &*key.letter().to_string()),
@@ -193,11 +193,14 @@ impl Run {
             other_node = node_b,
             other_value = value_b
         );
-        let all_up = world.nodes.iter().all(|slot| slot.status == NodeStatus::Up);
+        let all_up = world
+            .nodes
+            .iter()
+            .all(|sim_node| sim_node.status == NodeStatus::Up);
         let has_pending = world
             .clients
             .iter()
-            .any(|slot| slot.client.pending.is_some());
+            .any(|sim_client| sim_client.client.pending.is_some());
         if !all_up || has_pending || !world.network.is_healthy() {
             return (PropertyStatus::Pending, reason, None);
         }
@@ -230,7 +233,10 @@ impl Run {
 
     fn response_status(&self) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
         let world = &self.cursor.world;
-        let waiting = world.clients.iter().filter_map(|slot| slot.client.pending);
+        let waiting = world
+            .clients
+            .iter()
+            .filter_map(|sim_client| sim_client.client.pending);
         let pending = waiting.count() as u32;
         if pending == 0 {
             return (PropertyStatus::Holds, msg!("property.none_pending"), None);

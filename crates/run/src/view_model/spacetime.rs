@@ -154,14 +154,18 @@ impl Run {
         self.seek_to_violation(violated_at);
         let (world, trace) = (&self.cursor.world, &self.branch().trace);
         let source = |node: NodeId| {
-            let slot = &world.nodes[node.index()];
+            let sim_node = &world.nodes[node.index()];
             self.protocol
-                .source_view(node, &slot.durable, &slot.volatile)
+                .source_view(node, &sim_node.durable, &sim_node.volatile)
         };
         // Step 0 means that a deadline passed.
         if violated_at.step == 0 {
             let mut clients = world.clients.iter();
-            let contacted = source(clients.find_map(|slot| slot.client.pending)?.node)?;
+            let contacted = source(
+                clients
+                    .find_map(|sim_client| sim_client.client.pending)?
+                    .node,
+            )?;
             let current = contacted.current_lines().last().map(|(line, _)| *line);
             return current.or_else(|| contacted.last_source_line());
         }

@@ -17,13 +17,13 @@ use super::validate::{ensure_field, ensure_time_in_range};
 /// The maximum number of assertion sets for one run.
 pub(super) const MAX_ASSERTIONS: usize = 100;
 
-/// What must be true at a moment. Anything left out is not checked.
+/// Conditions that must hold at one time in a run. Omitted fields are not checked.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", schemars(transform = schema::deny_null))]
 pub struct Assertions {
-    /// The moment to check; by default the end of the run.
+    /// The time at which to check; by default the end of the run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<Micros>,
     /// The overall status of the cluster.

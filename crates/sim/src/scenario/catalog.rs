@@ -15,9 +15,14 @@ use crate::action::{Action, TimedAction};
 /// Returns the scenario shown at startup: five nodes, one client and one write.
 pub fn default_scenario() -> Scenario {
     Scenario {
-        schedule: vec![write_at(60, 7)],
+        schedule: vec![first_write()],
         ..vote("coordinator", 5)
     }
+}
+
+/// Returns the write that the default scenarios start with: `x = 7` at 60 ms.
+fn first_write() -> TimedAction {
+    write_at(60, 7)
 }
 
 /// Returns a majority vote scenario without requests.
@@ -69,7 +74,7 @@ fn default_scripted_scenario() -> Scenario {
             count: 2,
             ..ClientSettings::default()
         },
-        schedule: vec![write_at(60, 7), read],
+        schedule: vec![first_write(), read],
         ..default_scenario()
     }
 }

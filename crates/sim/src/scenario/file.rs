@@ -44,12 +44,12 @@ pub struct ScenarioFile {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schema", schemars(with = "schema::Title"))]
     pub title: Option<LocalizedString>,
-    /// What the run shows, in a sentence or two.
+    /// A summary of the run, in a sentence or two.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph"))]
     #[serde(alias = "about")]
     pub description: Option<LocalizedString>,
-    /// The run shows a known failure. The page lists such runs separately.
+    /// The run shows a known failure. The library lists such runs separately.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub known_failure: bool,
     /// The initial layout; a ring by default.
@@ -114,7 +114,7 @@ impl<'de> Deserialize<'de> for ScenarioFile {
     }
 }
 
-/// How the page arranges the cluster.
+/// The arrangement of the cluster on screen.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
@@ -122,7 +122,7 @@ pub enum LayoutName {
     /// The nodes form a circle.
     #[default]
     Ring,
-    /// Rows for the client, the coordinator, the nodes and the commit.
+    /// The flowchart layout: rows for the client, the coordinator, the nodes and the commit.
     Chart,
     /// One row for each node, showing its log.
     Logs,

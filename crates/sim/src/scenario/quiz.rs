@@ -1,5 +1,8 @@
 //! The quiz and the narration of a scenario. Neither affects the run, and a permalink carries them
 //! separately from it.
+//!
+//! The narration is the text that accompanies a scenario: its title, description, captions and
+//! quiz.
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
@@ -25,9 +28,9 @@ pub const MAX_OPTIONS: usize = 4;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Quiz {
-    /// When the run pauses for the question.
+    /// The time at which the run pauses for the question.
     pub ask_at: Micros,
-    /// When the answer can be seen.
+    /// The time by which the run has shown the answer.
     pub until: Micros,
     /// The text of the question.
     #[cfg_attr(feature = "schema", schemars(with = "schema::Title"))]
@@ -58,7 +61,7 @@ pub struct QuizOption {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     #[serde(alias = "right")]
     pub correct: bool,
-    /// What would be true of the run if this answer were correct.
+    /// Assertions that would hold for the run if this answer were correct.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(alias = "holds")]
     pub asserts: Option<Assertions>,

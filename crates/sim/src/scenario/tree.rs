@@ -37,6 +37,7 @@ pub struct BranchTree {
     pub active: usize,
 }
 
+/// One branch of a [`BranchTree`]. The trunk is the first branch, from which the others fork.
 #[derive(Clone, PartialEq, Debug)]
 pub struct SavedBranch {
     /// `None` only for the trunk.
@@ -165,10 +166,10 @@ impl BranchTree {
                 branch.schedule.len() <= MAX_ACTIONS,
                 || msg!("error.too_many", max = MAX_ACTIONS as u32),
             )?;
-            let mut last = false;
+            let mut previous_is_manual = false;
             for entry in &branch.schedule {
-                let last = std::mem::replace(&mut last, entry.manual);
-                let is_valid = !entry.grouped_with_previous || (last && entry.manual);
+                let is_valid = !entry.grouped_with_previous || (previous_is_manual && entry.manual);
+                previous_is_manual = entry.manual;
                 ensure_field("/branches/plan", is_valid, invalid_link_error)?;
             }
             self.scenario(index).validate()?;
@@ -189,15 +190,15 @@ impl BranchTree {
         validate_position("/branches/moment", fork.position)?;
         let schedule = &self.branches[index].schedule;
         let parent = &self.branches[fork.parent].schedule;
-        let start = schedule.get(..fork.shared_len);
-        let same = start.is_some() && start == parent.get(..fork.shared_len);
-        ensure_field("/branches/shared", same, invalid_link_error)?;
-        let maker = self.forking_action(fork, schedule);
-        let after = maker.is_some_and(|entry| entry.at >= fork.position.at);
-        ensure_field("/branches/made", after, invalid_link_error)?;
+        let prefix = schedule.get(..fork.shared_len);
+        let shares_prefix = prefix.is_some() && prefix == parent.get(..fork.shared_len);
+        ensure_field("/branches/shared", shares_prefix, invalid_link_error)?;
+        let forking_action = self.forking_action(fork, schedule);
+        let is_after_fork = forking_action.is_some_and(|entry| entry.at >= fork.position.at);
+        ensure_field("/branches/made", is_after_fork, invalid_link_error)?;
         let (end, forked_at) = (self.branches[index].end, fork.position);
-        let later = end.step >= forked_at.step && end.at >= forked_at.at;
-        ensure_field("/branches/end", later, invalid_link_error)
+        let ends_after_fork = end.step >= forked_at.step && end.at >= forked_at.at;
+        ensure_field("/branches/end", ends_after_fork, invalid_link_error)
     }
 }
 

@@ -21,6 +21,13 @@ pub const MAX_TIME: Micros = Micros::from_millis(24 * 3_600_000);
 pub const CLIENT_TIMEOUT_RANGE: (Micros, Micros) =
     (Micros::from_millis(50), Micros::from_millis(60_000));
 
+/// A probability of 1, in thousandths.
+const MAX_PERMILLE: u32 = 1_000;
+/// The largest spread of a log-normal delay.
+const MAX_SPREAD_PERMILLE: u32 = 3_000;
+/// A degraded link is at most 100 times slower.
+const MAX_SLOW_PERCENT: u32 = 10_000;
+
 impl Scenario {
     /// Validates everything that does not depend on the protocol.
     pub fn validate(&self) -> Result<(), LocalizedMsg> {
@@ -36,13 +43,13 @@ impl Scenario {
             "/network/loss_permille",
             self.network.loss_permille.into(),
             0,
-            1_000,
+            MAX_PERMILLE,
         )?;
         ensure_in_range(
             "/network/duplicate_permille",
             self.network.duplicate_permille.into(),
             0,
-            1_000,
+            MAX_PERMILLE,
         )?;
         ensure_time_in_range(
             "/clients/timeout",
@@ -80,8 +87,8 @@ impl Scenario {
     /// Bounds the protocol, parameter and rule ids, since error messages quote unknown ones.
     fn validate_ids(&self) -> Result<(), LocalizedMsg> {
         const MAX_ID_LEN: usize = 60;
-        let check_id = |path: &'static str, word: &str| {
-            let is_valid = word.len() <= MAX_ID_LEN && !word.chars().any(char::is_control);
+        let check_id = |path: &'static str, text: &str| {
+            let is_valid = text.len() <= MAX_ID_LEN && !text.chars().any(char::is_control);
             ensure_field(path, is_valid, || {
                 msg!("branch.invalid_name", max = MAX_ID_LEN as u32)
             })
@@ -98,12 +105,12 @@ impl Scenario {
         }
         for (id, value) in self.params.iter() {
             check_id("/params", id)?;
-            if let ParamValue::Text(word) = value {
+            if let ParamValue::Text(text) = value {
                 // A multi-line value is a program, which the compiler validates.
-                if word.contains('\n') {
+                if text.contains('\n') {
                     continue;
                 }
-                check_id("/params", word)?;
+                check_id("/params", text)?;
             }
         }
         let mut rules = self.disabled_rules.iter();
@@ -111,25 +118,25 @@ impl Scenario {
     }
 
     fn validate_delay(&self) -> Result<(), LocalizedMsg> {
-        let within =
+        let check_delay =
             |micros| ensure_time_in_range("/network/delay", micros, Micros::ZERO, MAX_DELAY);
         match self.network.delay {
-            Delay::Fixed(delay) => within(delay),
+            Delay::Fixed(delay) => check_delay(delay),
             Delay::Uniform { min, max } => {
-                within(min)?;
-                within(max)?;
+                check_delay(min)?;
+                check_delay(max)?;
                 ensure_field("/network/delay", min <= max, || msg!("error.min_max"))
             }
             Delay::Exponential { min, mean } => {
-                within(min)?;
-                within(mean)
+                check_delay(min)?;
+                check_delay(mean)
             }
             Delay::LogNormal {
                 median,
                 spread_permille,
             } => {
-                within(median)?;
-                ensure_in_range("/network/delay", spread_permille, 0, 3_000)
+                check_delay(median)?;
+                ensure_in_range("/network/delay", spread_permille, 0, MAX_SPREAD_PERMILLE)
             }
         }
     }
@@ -175,14 +182,14 @@ pub(super) fn validate_timed_action(timed_action: &TimedAction) -> Result<(), Lo
                 "/plan/action/degrade/settings/slow_percent",
                 slow,
                 1,
-                10_000,
+                MAX_SLOW_PERCENT,
             )?;
             let loss = settings.loss_permille.unwrap_or(0).into();
             ensure_in_range(
                 "/plan/action/degrade/settings/loss_permille",
                 loss,
                 0,
-                1_000,
+                MAX_PERMILLE,
             )
         }
         _ => Ok(()),
@@ -236,13 +243,16 @@ mod tests {
         crate::scenario::catalog::default_scenario()
             .validate()
             .expect("the default scenario is valid");
-        assert_eq!(rejected_path(|s| s.version = 9), "Verbatim(\"/version\")");
         assert_eq!(
-            rejected_path(|s| s.clients.count = 0),
+            rejected_path(|scenario| scenario.version = 9),
+            "Verbatim(\"/version\")"
+        );
+        assert_eq!(
+            rejected_path(|scenario| scenario.clients.count = 0),
             "Verbatim(\"/clients/count\")"
         );
         assert_eq!(
-            rejected_path(|s| s.network.loss_permille = 1_001),
+            rejected_path(|scenario| scenario.network.loss_permille = 1_001),
             "Verbatim(\"/network/loss_permille\")"
         );
         let late = TimedAction {
@@ -250,21 +260,21 @@ mod tests {
             action: Action::HealAll,
         };
         assert_eq!(
-            rejected_path(|s| s.schedule.push(late)),
+            rejected_path(|scenario| scenario.schedule.push(late)),
             "Verbatim(\"/plan/at\")"
         );
         let long = "x".repeat(61);
         assert_eq!(
-            rejected_path(|s| s.protocol = long.clone()),
+            rejected_path(|scenario| scenario.protocol = long.clone()),
             "Verbatim(\"/protocol\")"
         );
         assert_eq!(
-            rejected_path(|s| s.disabled_rules.push("\n".to_owned())),
+            rejected_path(|scenario| scenario.disabled_rules.push("\n".to_owned())),
             "Verbatim(\"/disabled_rules\")"
         );
-        let word = ParamValue::Text(long);
+        let text = ParamValue::Text(long);
         assert_eq!(
-            rejected_path(|s| drop(s.params.insert("mode".to_owned(), word))),
+            rejected_path(|scenario| drop(scenario.params.insert("mode".to_owned(), text))),
             "Verbatim(\"/params\")"
         );
         let delay = Delay::Uniform {
@@ -272,7 +282,7 @@ mod tests {
             max: Micros(1),
         };
         assert_eq!(
-            rejected_path(|s| s.network.delay = delay),
+            rejected_path(|scenario| scenario.network.delay = delay),
             "Verbatim(\"/network/delay\")"
         );
     }

@@ -78,9 +78,12 @@ impl TestCluster {
 
     /// Returns each node's stored value of `X`, or 0 if it has none.
     fn stored_values(&self) -> Vec<u32> {
-        let slots = self.chaos.world.nodes.iter();
-        slots
-            .map(|slot| self.register.local_value(&slot.durable, &slot.volatile, X))
+        let nodes = self.chaos.world.nodes.iter();
+        nodes
+            .map(|sim_node| {
+                self.register
+                    .local_value(&sim_node.durable, &sim_node.volatile, X)
+            })
             .map(Option::unwrap_or_default)
             .collect()
     }

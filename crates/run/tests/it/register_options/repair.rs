@@ -85,8 +85,10 @@ fn hinted_handoff_delivers_sloppy_writes() {
         "no home replica has the value"
     );
     let hints = |cluster: &TestCluster| {
-        let slots = cluster.chaos.world.nodes.iter();
-        slots.map(|slot| slot.durable.hints.len()).sum::<usize>()
+        let nodes = cluster.chaos.world.nodes.iter();
+        nodes
+            .map(|sim_node| sim_node.durable.hints.len())
+            .sum::<usize>()
     };
     assert_eq!(hints(&cluster), 2);
     cluster.act(Action::HealAll);

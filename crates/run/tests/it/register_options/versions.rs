@@ -9,17 +9,18 @@ fn concurrent_writes_become_siblings() {
     cluster.request(0, 1, Command::Write { key: X, value: 4 });
     cluster.request(1, 2, Command::Write { key: X, value: 7 });
     cluster.run(300);
-    for slot in &cluster.chaos.world.nodes {
-        let copies = &slot.durable.values[0];
-        let version = copies.version().expect("the key was written");
+    for sim_node in &cluster.chaos.world.nodes {
+        let stored = &sim_node.durable.values[0];
+        let version = stored.version().expect("the key was written");
         assert_eq!((version.timestamp, version.node.label()), (1, 2));
-        assert_eq!(copies.newest().map(|item| item.value), Some(7));
-        let lost: Vec<u32> = copies.siblings().iter().map(|item| item.value).collect();
+        assert_eq!(stored.newest().map(|item| item.value), Some(7));
+        let lost: Vec<u32> = stored.siblings().iter().map(|item| item.value).collect();
         assert_eq!(lost, [4]);
     }
     cluster.write(3, 9);
-    let has_no_siblings =
-        |slot: &quorate_sim::world::SimNode<Register>| slot.durable.values[0].siblings().is_empty();
+    let has_no_siblings = |sim_node: &quorate_sim::world::SimNode<Register>| {
+        sim_node.durable.values[0].siblings().is_empty()
+    };
     assert!(cluster.chaos.world.nodes.iter().all(has_no_siblings));
 }
 

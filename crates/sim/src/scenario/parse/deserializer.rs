@@ -13,7 +13,7 @@ use super::aliases::join_names;
 use super::error::{ParseError, sanitize};
 use super::json::Value;
 
-macro_rules! whole_numbers {
+macro_rules! deserialize_integers {
     ($($name:ident, $visit:ident: $kind:ty;)*) => {
         $(fn $name<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value, ParseError> {
             let number = match self {
@@ -23,8 +23,8 @@ macro_rules! whole_numbers {
             };
             let Some(number) = number else {
                 let (min, max) = (<$kind>::MIN.to_string(), <$kind>::MAX.to_string());
-                let wanted = msg!("file.expected_integer", min = min.as_str(), max = max.as_str());
-                return Err(ParseError::new(wanted));
+                let expected = msg!("file.expected_integer", min = min.as_str(), max = max.as_str());
+                return Err(ParseError::new(expected));
             };
             visitor.$visit(number)
         })*
@@ -47,7 +47,7 @@ impl<'de> Deserializer<'de> for &'de Value {
         }
     }
 
-    whole_numbers! {
+    deserialize_integers! {
         deserialize_u8, visit_u8: u8;
         deserialize_u16, visit_u16: u16;
         deserialize_u32, visit_u32: u32;
@@ -280,14 +280,14 @@ impl<'de> VariantAccess<'de> for EnumAccessor<'de> {
         self,
         seed: S,
     ) -> Result<S::Value, ParseError> {
-        let inside = self.payload()?;
-        seed.deserialize(inside)
+        let payload = self.payload()?;
+        seed.deserialize(payload)
             .map_err(|error| self.add_context(error))
     }
 
     fn tuple_variant<V: Visitor<'de>>(self, _: usize, visitor: V) -> Result<V::Value, ParseError> {
-        let inside = self.payload()?;
-        inside
+        let payload = self.payload()?;
+        payload
             .deserialize_seq(visitor)
             .map_err(|error| self.add_context(error))
     }
@@ -297,8 +297,8 @@ impl<'de> VariantAccess<'de> for EnumAccessor<'de> {
         known: &'static [&'static str],
         visitor: V,
     ) -> Result<V::Value, ParseError> {
-        let inside = self.payload()?;
-        let result = inside.deserialize_struct("", known, visitor);
+        let payload = self.payload()?;
+        let result = payload.deserialize_struct("", known, visitor);
         result.map_err(|error| self.add_context(error))
     }
 }

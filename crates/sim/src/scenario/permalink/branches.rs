@@ -1,5 +1,8 @@
 //! Permalink formats 3 and 4, for runs with branches. The trunk is encoded as in format 2 and every
 //! other branch as a diff against its parent. Format 4 appends the undo groups.
+//!
+//! The trunk is the first branch, from which the others fork. A manual action is one that the user
+//! performed. An undo group is a sequence of manual actions that are undone together.
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
@@ -7,9 +10,9 @@ use quorate_core::msg;
 use serde::{Deserialize, Serialize};
 
 use super::{
-    FORMAT_WITH_BRANCHES, FORMAT_WITH_GROUPS, PackedMix, PackedScenario,
-    SERIALIZATION_IS_INFALLIBLE, decode_base64, encode_base64, invalid_link_error, packed,
-    scenario,
+    FORMAT_WITH_BRANCHES, FORMAT_WITH_GROUPS, PackedScenario, PackedWorkload,
+    SERIALIZATION_IS_INFALLIBLE, decode_base64, encode_base64, invalid_link_error, pack_scenario,
+    unpack_scenario,
 };
 use crate::action::{Action, TimedAction};
 use crate::scenario::Scenario;
@@ -46,7 +49,7 @@ struct PackedBranch {
     fork_lead_time: u64,
     cause: PackedForkCause,
     name: Option<String>,
-    changes: Vec<ScheduleEdit>,
+    edits: Vec<ScheduleEdit>,
     /// The end of the branch, relative to the fork.
     end: PackedOffset,
 }
@@ -97,12 +100,18 @@ pub fn encode_tree(tree: &BranchTree) -> String {
         branches: branches.map(|branch| pack_branch(tree, branch)).collect(),
         active: tree.active as u8,
     };
-    let (packed, mix) = packed(&tree.scenario(0));
-    let groups: PackedGroups = tree.branches.iter().map(groups).collect();
+    let (packed, workload) = pack_scenario(&tree.scenario(0));
+    let groups: PackedGroups = tree.branches.iter().map(pack_groups).collect();
     let bytes = if groups.iter().all(Vec::is_empty) {
-        postcard::to_allocvec(&(FORMAT_WITH_BRANCHES, &packed, &mix, &packed_tree))
+        postcard::to_allocvec(&(FORMAT_WITH_BRANCHES, &packed, &workload, &packed_tree))
     } else {
-        postcard::to_allocvec(&(FORMAT_WITH_GROUPS, &packed, &mix, &packed_tree, &groups))
+        postcard::to_allocvec(&(
+            FORMAT_WITH_GROUPS,
+            &packed,
+            &workload,
+            &packed_tree,
+            &groups,
+        ))
     };
     encode_base64(bytes.expect(SERIALIZATION_IS_INFALLIBLE))
 }
@@ -115,8 +124,9 @@ pub fn decode_tree(text: &str) -> Result<BranchTree, LocalizedMsg> {
     else {
         return super::decode(text).map(BranchTree::from_scenario);
     };
-    let unpack = postcard::take_from_bytes::<(PackedScenario, PackedMix, PackedTree)>;
-    let ((packed, mix, packed_tree), trailing) = unpack(rest).map_err(|_| invalid_link_error())?;
+    let unpack = postcard::take_from_bytes::<(PackedScenario, PackedWorkload, PackedTree)>;
+    let ((packed, workload, packed_tree), trailing) =
+        unpack(rest).map_err(|_| invalid_link_error())?;
     let (groups, trailing) = match *format_byte {
         FORMAT_WITH_GROUPS => {
             postcard::take_from_bytes(trailing).map_err(|_| invalid_link_error())?
@@ -126,7 +136,7 @@ pub fn decode_tree(text: &str) -> Result<BranchTree, LocalizedMsg> {
     if !trailing.is_empty() {
         return Err(invalid_link_error());
     }
-    let tree = unpack_tree(scenario(packed, mix)?, packed_tree, groups)?;
+    let tree = unpack_tree(unpack_scenario(packed, workload)?, packed_tree, groups)?;
     tree.validate()?;
     Ok(tree)
 }
@@ -161,19 +171,19 @@ fn pack_branch(tree: &BranchTree, branch: &SavedBranch) -> PackedBranch {
             ForkCause::Omitted => PackedForkCause::Omitted,
         },
         name: branch.name.clone(),
-        changes: changes(parent, &branch.schedule, fork.shared_len),
+        edits: compute_edits(parent, &branch.schedule, fork.shared_len),
         end: offset_between(fork.position, branch.end),
     }
 }
 
-/// Computes the edits that turn `parent` into `schedule`. Both are sorted by time, so one merge pass
-/// suffices.
-fn changes(
+/// Computes the edits that turn `parent` into `schedule`. Both are sorted by time, so one merge
+/// pass suffices.
+fn compute_edits(
     parent: &[BranchAction],
     schedule: &[BranchAction],
     shared_len: usize,
 ) -> Vec<ScheduleEdit> {
-    let mut changes = Vec::new();
+    let mut edits = Vec::new();
     let mut last = shared_len
         .checked_sub(1)
         .map_or(0, |at| schedule[at].timed_action.at.0);
@@ -183,16 +193,16 @@ fn changes(
         let mut not_later = rest.take_while(|other| other.timed_action.at <= entry.timed_action.at);
         if let Some(skipped) = not_later.position(|other| other == entry) {
             if skipped > 0 {
-                changes.push(ScheduleEdit::Drop(skipped as u16));
+                edits.push(ScheduleEdit::Drop(skipped as u16));
             }
-            match changes.last_mut() {
+            match edits.last_mut() {
                 Some(ScheduleEdit::Keep(count)) => *count += 1,
-                _ => changes.push(ScheduleEdit::Keep(1)),
+                _ => edits.push(ScheduleEdit::Keep(1)),
             }
             next += skipped + 1;
         } else {
             let delta = entry.timed_action.at.0 - last;
-            changes.push(if entry.manual {
+            edits.push(if entry.manual {
                 ScheduleEdit::InsertManual(delta, entry.timed_action.action)
             } else {
                 ScheduleEdit::InsertScheduled(delta, entry.timed_action.action)
@@ -201,12 +211,12 @@ fn changes(
         last = entry.timed_action.at.0;
     }
     if next < parent.len() {
-        changes.push(ScheduleEdit::Drop((parent.len() - next) as u16));
-    } else if let Some(ScheduleEdit::Keep(_)) = changes.last() {
+        edits.push(ScheduleEdit::Drop((parent.len() - next) as u16));
+    } else if let Some(ScheduleEdit::Keep(_)) = edits.last() {
         // Trailing actions are kept implicitly.
-        changes.pop();
+        edits.pop();
     }
-    changes
+    edits
 }
 
 /// Applies edits to a parent's actions. Returns `None` if an edit is out of range or the result is
@@ -214,11 +224,11 @@ fn changes(
 fn apply_edits(
     parent: &[BranchAction],
     shared_len: usize,
-    changes: Vec<ScheduleEdit>,
+    edits: Vec<ScheduleEdit>,
 ) -> Option<Vec<BranchAction>> {
     let mut schedule = parent.get(..shared_len)?.to_vec();
     let mut rest = &parent[shared_len..];
-    for edit in changes {
+    for edit in edits {
         let last = schedule.last().map_or(0, |entry| entry.timed_action.at.0);
         let (delta, action, manual) = match edit {
             ScheduleEdit::Keep(count) => {
@@ -245,7 +255,7 @@ fn apply_edits(
 }
 
 /// Run-length encodes the undo groups after the prefix that the branch shares with its parent.
-fn groups(branch: &SavedBranch) -> Vec<(u16, u16)> {
+fn pack_groups(branch: &SavedBranch) -> Vec<(u16, u16)> {
     let shared_len = branch.fork.map_or(0, |fork| fork.shared_len);
     let runs = branch.schedule[shared_len..]
         .chunk_by(|previous, other| previous.grouped_with_previous == other.grouped_with_previous);
@@ -308,7 +318,7 @@ fn unpack_tree(
     };
     apply_next_groups(trunk)?;
     for branch in packed.branches {
-        let mut branch = unpack(&tree, branch).ok_or_else(invalid_link_error)?;
+        let mut branch = unpack_branch(&tree, branch).ok_or_else(invalid_link_error)?;
         apply_next_groups(&mut branch)?;
         tree.branches.push(branch);
     }
@@ -319,10 +329,10 @@ fn unpack_tree(
     Ok(tree)
 }
 
-fn unpack(tree: &BranchTree, packed: PackedBranch) -> Option<SavedBranch> {
+fn unpack_branch(tree: &BranchTree, packed: PackedBranch) -> Option<SavedBranch> {
     let parent = tree.branches.get(usize::from(packed.parent))?;
     let shared_len = usize::from(packed.shared_len);
-    let schedule = apply_edits(&parent.schedule, shared_len, packed.changes)?;
+    let schedule = apply_edits(&parent.schedule, shared_len, packed.edits)?;
     let cause = match packed.cause {
         PackedForkCause::Added => ForkCause::Added,
         PackedForkCause::Omitted => ForkCause::Omitted,

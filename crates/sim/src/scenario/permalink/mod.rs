@@ -24,7 +24,7 @@ pub use narration::{decode_json, decode_narration, encode_json, encode_narration
 const FORMAT_BASIC: u8 = 1;
 
 /// Format 2: format 1 followed by the workload mix.
-const FORMAT_WITH_MIX: u8 = 2;
+const FORMAT_WITH_WORKLOAD: u8 = 2;
 
 /// Format 3: format 2 followed by the branches.
 const FORMAT_WITH_BRANCHES: u8 = 3;
@@ -56,9 +56,10 @@ struct PackedClients {
     request_interval: Option<Micros>,
 }
 
-/// The workload mix, added in format 2.
+/// The workload mix (the shares of reads, swaps and appends, and the number of keys), added in
+/// format 2.
 #[derive(Serialize, Deserialize, PartialEq)]
-struct PackedMix {
+struct PackedWorkload {
     read_percent: u8,
     swap_percent: u8,
     append_percent: u8,
@@ -66,7 +67,7 @@ struct PackedMix {
 }
 
 /// The workload mix implied by format 1.
-const ONLY_WRITES: PackedMix = PackedMix {
+const ONLY_WRITES: PackedWorkload = PackedWorkload {
     read_percent: 0,
     swap_percent: 0,
     append_percent: 0,
@@ -84,12 +85,13 @@ const SERIALIZATION_IS_INFALLIBLE: &str = "postcard can serialize every scenario
 
 /// Encodes a scenario for use in a URL.
 pub fn encode(scenario: &Scenario) -> String {
-    let (packed, mix) = packed(scenario);
+    let (packed, workload) = pack_scenario(scenario);
     // Prefer the older format, which is shorter and which older versions can read.
-    let bytes = if mix == ONLY_WRITES {
+    let bytes = if workload == ONLY_WRITES {
         postcard::to_allocvec(&(FORMAT_BASIC, &packed)).expect(SERIALIZATION_IS_INFALLIBLE)
     } else {
-        postcard::to_allocvec(&(FORMAT_WITH_MIX, &packed, &mix)).expect(SERIALIZATION_IS_INFALLIBLE)
+        postcard::to_allocvec(&(FORMAT_WITH_WORKLOAD, &packed, &workload))
+            .expect(SERIALIZATION_IS_INFALLIBLE)
     };
     encode_base64(bytes)
 }
@@ -98,7 +100,7 @@ fn encode_base64(bytes: Vec<u8>) -> String {
     URL_SAFE_NO_PAD.encode(bytes)
 }
 
-fn packed(scenario: &Scenario) -> (PackedScenario, PackedMix) {
+fn pack_scenario(scenario: &Scenario) -> (PackedScenario, PackedWorkload) {
     let mut scenario = scenario.clone();
     scenario.convert_ids(IdForm::Former);
     let mut last = 0;
@@ -111,7 +113,7 @@ fn packed(scenario: &Scenario) -> (PackedScenario, PackedMix) {
             .map(|(id, value)| {
                 let value = match value {
                     ParamValue::Number(number) => PackedValue::Number(*number),
-                    ParamValue::Text(word) => PackedValue::Text(word.clone()),
+                    ParamValue::Text(text) => PackedValue::Text(text.clone()),
                 };
                 (id.clone(), value)
             })
@@ -134,13 +136,13 @@ fn packed(scenario: &Scenario) -> (PackedScenario, PackedMix) {
             })
             .collect(),
     };
-    let mix = PackedMix {
+    let workload = PackedWorkload {
         read_percent: scenario.clients.read_percent,
         swap_percent: scenario.clients.swap_percent,
         append_percent: scenario.clients.append_percent,
         keys: scenario.clients.keys,
     };
-    (packed, mix)
+    (packed, workload)
 }
 
 fn invalid_link_error() -> LocalizedMsg {
@@ -161,25 +163,30 @@ fn decode_base64(text: &str) -> Result<Vec<u8>, LocalizedMsg> {
 pub fn decode(text: &str) -> Result<Scenario, LocalizedMsg> {
     let bytes = decode_base64(text)?;
     let (format_byte, rest) = bytes.split_first().ok_or_else(invalid_link_error)?;
-    if !matches!(*format_byte, FORMAT_BASIC | FORMAT_WITH_MIX) {
+    if !matches!(*format_byte, FORMAT_BASIC | FORMAT_WITH_WORKLOAD) {
         return Err(msg!("error.link_newer"));
     }
     let (packed, trailing): (PackedScenario, _) =
         postcard::take_from_bytes(rest).map_err(|_| invalid_link_error())?;
-    let (mix, trailing) = match *format_byte {
-        FORMAT_WITH_MIX => postcard::take_from_bytes(trailing).map_err(|_| invalid_link_error())?,
+    let (workload, trailing) = match *format_byte {
+        FORMAT_WITH_WORKLOAD => {
+            postcard::take_from_bytes(trailing).map_err(|_| invalid_link_error())?
+        }
         _ => (ONLY_WRITES, trailing),
     };
     if !trailing.is_empty() {
         return Err(invalid_link_error());
     }
-    let scenario = scenario(packed, mix)?;
+    let scenario = unpack_scenario(packed, workload)?;
     scenario.validate()?;
     Ok(scenario)
 }
 
 /// Converts the wire form to a scenario. Only the number of actions is validated.
-fn scenario(packed: PackedScenario, mix: PackedMix) -> Result<Scenario, LocalizedMsg> {
+fn unpack_scenario(
+    packed: PackedScenario,
+    workload: PackedWorkload,
+) -> Result<Scenario, LocalizedMsg> {
     if packed.schedule.len() > MAX_ACTIONS {
         return Err(invalid_link_error());
     }
@@ -194,11 +201,16 @@ fn scenario(packed: PackedScenario, mix: PackedMix) -> Result<Scenario, Localize
     }
     let unpack = |value| match value {
         PackedValue::Number(number) => ParamValue::Number(number),
-        PackedValue::Text(word) => ParamValue::Text(word),
+        PackedValue::Text(text) => ParamValue::Text(text),
     };
     // `collect` would pull another instantiation of the sort routine into the wasm bundle.
     let mut params = Params::new();
-    params.extend(packed.params.into_iter().map(|(id, v)| (id, unpack(v))));
+    params.extend(
+        packed
+            .params
+            .into_iter()
+            .map(|(id, value)| (id, unpack(value))),
+    );
     let mut scenario = Scenario {
         version: packed.version,
         protocol: packed.protocol,
@@ -210,10 +222,10 @@ fn scenario(packed: PackedScenario, mix: PackedMix) -> Result<Scenario, Localize
             count: packed.clients.count,
             timeout: packed.clients.timeout,
             request_interval: packed.clients.request_interval,
-            read_percent: mix.read_percent,
-            swap_percent: mix.swap_percent,
-            append_percent: mix.append_percent,
-            keys: mix.keys,
+            read_percent: workload.read_percent,
+            swap_percent: workload.swap_percent,
+            append_percent: workload.append_percent,
+            keys: workload.keys,
         },
         schedule,
     };

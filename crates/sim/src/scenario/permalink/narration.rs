@@ -1,5 +1,8 @@
 //! Encodes a scenario's narration for a permalink as base64 JSON, which is parsed as strictly as a
 //! file.
+//!
+//! The narration is the text that accompanies a scenario: its title, description, captions and
+//! quiz.
 
 use quorate_core::localized::LocalizedMsg;
 
