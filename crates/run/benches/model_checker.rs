@@ -22,7 +22,7 @@ fn paxos_stateright() {
     paxos::explore_with_stateright();
 }
 
-/// The counterexample search as the page's worker runs it, with all its passes.
+/// The counterexample search as the app's worker runs it, with all its passes.
 #[divan::bench(sample_count = 3, sample_size = 1)]
 fn counterexample_search(bencher: Bencher) {
     let scenario = catalog::by_id("paxos-flexible").expect("the scenario exists");

@@ -52,42 +52,51 @@ fn append(table: &str, line: &str) -> io::Result<()> {
 /// Returns named sample links for each format version.
 fn samples() -> [Vec<(String, String)>; 4] {
     let named = |name: &str, link: String| (name.to_owned(), link);
-    let mut first: Vec<_> = catalog::EMBEDDED_SCENARIOS
+    let mut basic: Vec<_> = catalog::EMBEDDED_SCENARIOS
         .iter()
         .map(|entry| named(entry.id, permalink::encode(&entry.scenario())))
         .filter(|(_, link)| link.starts_with("AQ"))
         .collect();
-    first.push(named(
+    basic.push(named(
         "opening",
         permalink::encode(&catalog::default_scenario()),
     ));
     let protocols = quorate_run::PROTOCOLS
         .iter()
         .map(|(protocol, ..)| *protocol);
-    let mixed = protocols.clone().map(|protocol| {
-        let scenario = busy(protocol);
+    let with_workload = protocols.clone().map(|protocol| {
+        let scenario = busy_scenario(protocol);
         named(protocol, permalink::encode(&scenario))
     });
     let trees = protocols.clone().flat_map(|protocol| {
-        [catalog::default_for_protocol(protocol), busy(protocol)].map(|scenario| {
+        [
+            catalog::default_for_protocol(protocol),
+            busy_scenario(protocol),
+        ]
+        .map(|scenario| {
             let clients = scenario.clients.count;
             let name = format!("{protocol}-{clients}-branched");
             named(
                 &name,
-                permalink::encode_tree(&branched(&scenario).to_tree()),
+                permalink::encode_tree(&branched_run(&scenario).to_tree()),
             )
         })
     });
-    let grouped = protocols.map(|protocol| {
-        let run = grouped(&busy(protocol));
+    let with_groups = protocols.map(|protocol| {
+        let run = grouped_run(&busy_scenario(protocol));
         let name = format!("{protocol}-grouped");
         named(&name, permalink::encode_tree(&run.to_tree()))
     });
-    [first, mixed.collect(), trees.collect(), grouped.collect()]
+    [
+        basic,
+        with_workload.collect(),
+        trees.collect(),
+        with_groups.collect(),
+    ]
 }
 
 /// Returns a scenario whose clients continuously read and write.
-fn busy(protocol: &str) -> Scenario {
+fn busy_scenario(protocol: &str) -> Scenario {
     let mut scenario = catalog::default_for_protocol(protocol);
     scenario.clients.count = 2;
     scenario.clients.request_interval = Some(Micros::from_millis(150));
@@ -98,7 +107,7 @@ fn busy(protocol: &str) -> Scenario {
 }
 
 /// Returns a run with several branches, an undone action and a named branch.
-fn branched(scenario: &Scenario) -> Run {
+fn branched_run(scenario: &Scenario) -> Run {
     let ms = Micros::from_millis;
     let mut run = open_scenario(scenario);
     run.advance_to(ms(1_500));
@@ -119,7 +128,7 @@ fn branched(scenario: &Scenario) -> Run {
 }
 
 /// Returns a run with grouped actions on two branches.
-fn grouped(scenario: &Scenario) -> Run {
+fn grouped_run(scenario: &Scenario) -> Run {
     let ms = Micros::from_millis;
     let cut = |to| Action::Cut {
         from: NodeId(0).into(),
@@ -152,14 +161,14 @@ fn corrupted_links() -> BTreeMap<String, Vec<String>> {
         .collect();
     let mut found: BTreeMap<String, Vec<String>> = BTreeMap::new();
     for number in 0..400_000 {
-        let mut draw = KeyedRng::new(number, RngPurpose::Command, 11, 0);
-        let mut bytes = valid[draw.between(0, valid.len() as u64 - 1) as usize].clone();
-        for _ in 0..draw.between(1, 3) {
-            let at = draw.between(0, bytes.len() as u64 - 1) as usize;
-            match draw.between(0, 3) {
-                0 => bytes[at] = draw.between(0, 255) as u8,
-                1 => bytes[at] ^= 1 << draw.between(0, 7),
-                2 => bytes.insert(at, [0, 1, 0x7f, 0x80, 0xff][draw.between(0, 4) as usize]),
+        let mut rng = KeyedRng::new(number, RngPurpose::Command, 11, 0);
+        let mut bytes = valid[rng.between(0, valid.len() as u64 - 1) as usize].clone();
+        for _ in 0..rng.between(1, 3) {
+            let at = rng.between(0, bytes.len() as u64 - 1) as usize;
+            match rng.between(0, 3) {
+                0 => bytes[at] = rng.between(0, 255) as u8,
+                1 => bytes[at] ^= 1 << rng.between(0, 7),
+                2 => bytes.insert(at, [0, 1, 0x7f, 0x80, 0xff][rng.between(0, 4) as usize]),
                 _ => bytes.truncate(at.max(1)),
             }
         }

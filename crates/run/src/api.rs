@@ -1,4 +1,7 @@
 //! Read-only queries on a run, and seeking within the current branch.
+//!
+//! The cursor is the position in the run that is currently shown. A step is one simulator event;
+//! step numbers count them from the start.
 
 use std::cell::Ref;
 
@@ -17,6 +20,9 @@ use crate::open::protocol_info;
 use crate::probe::{Probe, ProbeCacheKey};
 use crate::tree::Run;
 use crate::view_model::{EventSummary, MessageId, PropertyState, Retention, RunPosition};
+
+/// A rough size of one node's state in a snapshot.
+const BYTES_PER_NODE: usize = 512;
 
 impl Run {
     /// Returns the scenario that reproduces the current branch, including the user's actions.
@@ -134,8 +140,8 @@ impl Run {
     pub fn election_countdowns(&self) -> Vec<(NodeId, f64)> {
         let cursor = &self.cursor;
         let nodes = cursor.world.nodes.iter().enumerate();
-        let up = nodes.filter(|(_, node)| node.status == NodeStatus::Up);
-        let remaining = up.filter_map(|(id, node)| {
+        let running = nodes.filter(|(_, node)| node.status == NodeStatus::Up);
+        let remaining = running.filter_map(|(id, node)| {
             let mut timers = node.timers.iter();
             let (due, max_timeout) = timers.find_map(|pending| {
                 Some((
@@ -151,8 +157,8 @@ impl Run {
 
     /// Returns the status of each of the protocol's properties at the cursor.
     pub fn properties(&self) -> Vec<PropertyState> {
-        let promises = self.protocol.info().properties;
-        promises
+        let properties = self.protocol.info().properties;
+        properties
             .into_iter()
             .map(|property| self.property_state(property))
             .collect()
@@ -201,7 +207,8 @@ impl Run {
     /// Returns the amount of history retained. The byte count is an estimate.
     pub fn retention(&self) -> Retention {
         let bytes = self.branches.iter().map(|branch| {
-            let snapshot = size_of_val(&self.cursor) + 512 * usize::from(self.protocol.size());
+            let snapshot =
+                size_of_val(&self.cursor) + BYTES_PER_NODE * usize::from(self.protocol.size());
             branch.trace.bytes() + branch.snapshots.len() * snapshot
         });
         Retention {

@@ -27,21 +27,17 @@ pub struct Cursor {
 }
 
 impl Cursor {
-    /// Starts the cluster at time zero, writing its startup events to `record`.
-    pub(crate) fn new(
-        protocol: Rc<AnyProtocol>,
-        scenario: &Scenario,
-        record: &mut Trace,
-    ) -> Cursor {
-        let mut facts = Vec::new();
+    /// Starts the cluster at time zero, writing its startup events to `trace`.
+    pub(crate) fn new(protocol: Rc<AnyProtocol>, scenario: &Scenario, trace: &mut Trace) -> Cursor {
+        let mut monitor_events = Vec::new();
         let mut recorder = Recorder {
-            trace: Some(record),
-            facts: &mut facts,
+            trace: Some(trace),
+            monitor_events: &mut monitor_events,
         };
         let world = World::new(protocol, scenario, &mut recorder);
-        record.blocks.update(&world);
+        trace.blocks.update(&world);
         let mut monitor = Monitor::default();
-        monitor.observe(&world, &facts);
+        monitor.observe(&world, &monitor_events);
         Cursor {
             world,
             monitor,
@@ -76,30 +72,33 @@ impl Cursor {
     }
 
     /// Executes all simulator events due at the current time without recording or monitoring them.
-    /// `facts` is a scratch buffer.
-    pub(crate) fn run_due_events(&mut self, facts: &mut Vec<MonitorEvent>) {
+    /// `monitor_events` is a scratch buffer.
+    pub(crate) fn run_due_events(&mut self, monitor_events: &mut Vec<MonitorEvent>) {
         while self.has_due_events() {
             let trace = None;
-            self.world.step(&mut Recorder { trace, facts });
+            self.world.step(&mut Recorder {
+                trace,
+                monitor_events,
+            });
         }
-        facts.clear();
+        monitor_events.clear();
     }
 
     /// Executes the next event or scheduled action. Returns `false` if there is none.
     ///
     /// Scheduled actions run after simulator events with the same timestamp. Replayed events are
-    /// not recorded again. `facts` is a scratch buffer.
+    /// not recorded again. `monitor_events` is a scratch buffer.
     pub(crate) fn step(
         &mut self,
         schedule: &[TimedAction],
-        record: &mut Trace,
-        facts: &mut Vec<MonitorEvent>,
+        trace: &mut Trace,
+        monitor_events: &mut Vec<MonitorEvent>,
     ) -> bool {
-        facts.clear();
-        let is_new = self.world.steps() >= record.steps();
+        monitor_events.clear();
+        let is_new = self.world.steps() >= trace.steps();
         let mut recorder = Recorder {
-            trace: is_new.then_some(record),
-            facts,
+            trace: is_new.then_some(trace),
+            monitor_events,
         };
         let advanced = match (
             schedule.get(self.next_action_index),
@@ -116,10 +115,10 @@ impl Cursor {
             _ => self.world.step(&mut recorder),
         };
         if is_new {
-            record.blocks.update(&self.world);
+            trace.blocks.update(&self.world);
         }
-        if !facts.is_empty() {
-            self.monitor.observe(&self.world, facts);
+        if !monitor_events.is_empty() {
+            self.monitor.observe(&self.world, monitor_events);
         }
         self.at = self.at.max(self.world.now());
         advanced

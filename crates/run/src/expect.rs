@@ -23,7 +23,7 @@ pub fn check_expectations(run: &mut Run, expect: &Expectations) -> Vec<Localized
     run.seek_to_time(expect.until);
     let assertions = expect.assertions.iter();
     let mut failures: Vec<LocalizedMsg> = assertions
-        .flat_map(|facts| check_assertions_at(run, facts, expect.until))
+        .flat_map(|assertions| check_assertions_at(run, assertions, expect.until))
         .collect();
     run.seek_to_time(expect.until);
     let properties = run.properties();
@@ -66,23 +66,27 @@ pub fn check_expectations(run: &mut Run, expect: &Expectations) -> Vec<Localized
     failures
 }
 
-/// Checks `facts` at their own time, or at `end` if they have none, and returns the failures.
+/// Checks `assertions` at their own time, or at `end` if they have none, and returns the failures.
 /// Leaves the cursor at that time.
-pub fn check_assertions_at(run: &mut Run, facts: &Assertions, end: Micros) -> Vec<LocalizedMsg> {
-    let at = facts.at.unwrap_or(end);
+pub fn check_assertions_at(
+    run: &mut Run,
+    assertions: &Assertions,
+    end: Micros,
+) -> Vec<LocalizedMsg> {
+    let at = assertions.at.unwrap_or(end);
     run.advance_to(at);
     run.seek_to_time(at);
-    let failures = check_assertions(run, facts).into_iter();
+    let failures = check_assertions(run, assertions).into_iter();
     failures
         .map(|reason| msg!("file.unmet.at", time = at, reason = reason))
         .collect()
 }
 
-/// Checks `facts` at the cursor and returns the failures.
-pub fn check_assertions(run: &Run, facts: &Assertions) -> Vec<LocalizedMsg> {
+/// Checks `assertions` at the cursor and returns the failures.
+pub fn check_assertions(run: &Run, assertions: &Assertions) -> Vec<LocalizedMsg> {
     let mut failures = Vec::new();
     let properties = run.properties();
-    if let Some(expected) = facts.status {
+    if let Some(expected) = assertions.status {
         let diagnosis = diagnose(run);
         let found = merge_status(&run.cluster_view().summary, Some(&diagnosis), &properties)
             .status
@@ -96,7 +100,7 @@ pub fn check_assertions(run: &Run, facts: &Assertions) -> Vec<LocalizedMsg> {
         }
     }
     let history = run.history(usize::MAX);
-    for (client, expected) in &facts.answered {
+    for (client, expected) in &assertions.answered {
         let client_ops = history.iter().filter(|op| op.client == *client);
         let found = client_ops.filter(|op| op.answered.is_some()).count() as u32;
         if found != *expected {
@@ -108,7 +112,7 @@ pub fn check_assertions(run: &Run, facts: &Assertions) -> Vec<LocalizedMsg> {
             ));
         }
     }
-    for (id, expected) in &facts.properties {
+    for (id, expected) in &assertions.properties {
         match properties
             .iter()
             .find(|state| state.property.id.as_str() == id)
@@ -118,7 +122,7 @@ pub fn check_assertions(run: &Run, facts: &Assertions) -> Vec<LocalizedMsg> {
             None => failures.push(unknown_property(id, &properties)),
         }
     }
-    if let Some(expected) = facts.sent {
+    if let Some(expected) = assertions.sent {
         let now = run.position().at;
         let arrows = run.arrows(expected.since, now).into_iter();
         let sent = arrows.filter(|arrow| arrow.sent_at >= expected.since && !arrow.background);
@@ -131,7 +135,7 @@ pub fn check_assertions(run: &Run, facts: &Assertions) -> Vec<LocalizedMsg> {
             ));
         }
     }
-    for expected in &facts.stored {
+    for expected in &assertions.stored {
         let found = run.local_value(expected.node, expected.key);
         if found != expected.value {
             let field = format!("stored/{}", json_spelling(&expected.node));
@@ -142,8 +146,8 @@ pub fn check_assertions(run: &Run, facts: &Assertions) -> Vec<LocalizedMsg> {
             ));
         }
     }
-    let expected = facts.happened.iter().map(|event| (event, true));
-    let forbidden = facts.never.iter().map(|event| (event, false));
+    let expected = assertions.happened.iter().map(|event| (event, true));
+    let forbidden = assertions.never.iter().map(|event| (event, false));
     for (event, expected) in expected.chain(forbidden) {
         let occurred = has_occurred(run, &history, event);
         if occurred != expected {
@@ -241,8 +245,8 @@ fn has_occurred(run: &Run, history: &[ClientOp], event: &ExpectedEvent) -> bool 
         expected.is_none_or(|_| answer().and_then(|reply| reply.key.from.node()) == expected)
     };
     let was_emitted = |expected, predicate: &dyn Fn(ProtocolEvent) -> bool| {
-        let mut notes = run.protocol_events().into_iter();
-        notes.any(|(node, note)| node_matches(expected, node) && predicate(note))
+        let mut events = run.protocol_events().into_iter();
+        events.any(|(node, emitted)| node_matches(expected, node) && predicate(emitted))
     };
     match *event {
         ExpectedEvent::Read {
@@ -269,10 +273,8 @@ fn has_occurred(run: &Run, history: &[ClientOp], event: &ExpectedEvent) -> bool 
         }),
         ExpectedEvent::Decided { key, value, node } => {
             let write = Command::Write { key, value };
-            was_emitted(node, &|note| match note {
-                ProtocolEvent::Decided {
-                    log_command: entry, ..
-                } => entry.command == write,
+            was_emitted(node, &|emitted| match emitted {
+                ProtocolEvent::Decided { log_command, .. } => log_command.command == write,
                 ProtocolEvent::WriteCommitted { command } => command == write,
                 _ => false,
             })
@@ -281,15 +283,15 @@ fn has_occurred(run: &Run, history: &[ClientOp], event: &ExpectedEvent) -> bool 
             let write = Command::Write { key, value };
             was_emitted(
                 node,
-                &|note| matches!(note, ProtocolEvent::Reverted { log_command: entry, lost: true, .. } if entry.command == write),
+                &|emitted| matches!(emitted, ProtocolEvent::Reverted { log_command, lost: true, .. } if log_command.command == write),
             )
         }
         ExpectedEvent::Elected { node, term } => was_emitted(
             node,
-            &|note| matches!(note, ProtocolEvent::BecameLeader { term: leader_term } if term.is_none_or(|term| leader_term >= term)),
+            &|emitted| matches!(emitted, ProtocolEvent::BecameLeader { term: leader_term } if term.is_none_or(|term| leader_term >= term)),
         ),
-        ExpectedEvent::Truncated { node } => was_emitted(node, &|note| {
-            matches!(note, ProtocolEvent::Truncated { .. })
+        ExpectedEvent::Truncated { node } => was_emitted(node, &|emitted| {
+            matches!(emitted, ProtocolEvent::Truncated { .. })
         }),
     }
 }

@@ -24,11 +24,11 @@ pub fn find_no_ops(file: &ScenarioFile) -> Vec<LocalizedMsg> {
     let expect_end = file.expect.as_ref().map(|expect| expect.until);
     let quiz_end = file.question.as_ref().map(|question| question.until);
     let end = expect_end.or(quiz_end);
-    let mut told = end.map_or(Vec::new(), |end| find_late_captions(&file.captions, end));
-    told.extend(find_unused_settings(file));
-    told.extend(find_skipped_actions(file));
-    told.truncate(MAX_WARNINGS);
-    told
+    let mut warnings = end.map_or(Vec::new(), |end| find_late_captions(&file.captions, end));
+    warnings.extend(find_unused_settings(file));
+    warnings.extend(find_skipped_actions(file));
+    warnings.truncate(MAX_WARNINGS);
+    warnings
 }
 
 fn no_effect(path: &str, reason: LocalizedMsg) -> LocalizedMsg {
@@ -39,11 +39,11 @@ fn no_effect(path: &str, reason: LocalizedMsg) -> LocalizedMsg {
 pub fn find_late_captions(captions: &[Caption], end: Micros) -> Vec<LocalizedMsg> {
     let captions = captions.iter().enumerate();
     let late = captions.filter(|(_, caption)| caption.at > end);
-    let told = late.map(|(index, _)| {
+    let warnings = late.map(|(index, _)| {
         let path = format!("/captions/{index}");
         no_effect(&path, msg!("file.after_end", end = end))
     });
-    told.collect()
+    warnings.collect()
 }
 
 /// Reports parameters and rules that only apply with other settings, such as `votes` with a
@@ -59,8 +59,8 @@ fn find_unused_settings(file: &ScenarioFile) -> Vec<LocalizedMsg> {
     let rules = file.disabled_rules.iter().enumerate();
     let rules = rules.filter(|(_, id)| !is_known(id));
     let paths = params.chain(rules.map(|(index, _)| format!("/disabled_rules/{index}")));
-    let told = paths.map(|path| no_effect(&path, msg!("file.inactive_param")));
-    told.collect()
+    let warnings = paths.map(|path| no_effect(&path, msg!("file.inactive_param")));
+    warnings.collect()
 }
 
 /// Simulates the schedule and reports the actions that are rejected or match no link.
@@ -70,7 +70,7 @@ fn find_skipped_actions(file: &ScenarioFile) -> Vec<LocalizedMsg> {
         return Vec::new();
     };
     let mut world = World::new(Rc::new(protocol), &scenario, &mut NoopObserver);
-    let mut told = Vec::new();
+    let mut warnings = Vec::new();
     let mut events = 0;
     for (index, entry) in scenario.schedule.iter().enumerate() {
         // Scheduled actions run after simulator events with the same timestamp.
@@ -78,7 +78,7 @@ fn find_skipped_actions(file: &ScenarioFile) -> Vec<LocalizedMsg> {
             world.step(&mut NoopObserver);
             events += 1;
             if events > MAX_EVENTS {
-                return told;
+                return warnings;
             }
         }
         world.advance_to(entry.at);
@@ -89,10 +89,10 @@ fn find_skipped_actions(file: &ScenarioFile) -> Vec<LocalizedMsg> {
         let _ = world.apply_action(entry.action, &mut NoopObserver);
         if let Err(reason) = result {
             let path = format!("/plan/{index}");
-            told.push(no_effect(&path, reason));
+            warnings.push(no_effect(&path, reason));
         }
     }
-    told
+    warnings
 }
 
 #[cfg(test)]
@@ -107,18 +107,18 @@ mod tests {
             r#"{{"version": 1, "protocol": "vote", "params": {{"nodes": 5}}, "plan": [{schedule}]}}"#
         );
         let file = parse::scenario_file(file.as_bytes()).expect("the scenario should parse");
-        let told = find_no_ops(&file).into_iter();
-        told.map(|message| render(&message, Lang::En)).collect()
+        let warnings = find_no_ops(&file).into_iter();
+        warnings.map(|message| render(&message, Lang::En)).collect()
     }
 
     #[test]
     fn skipped_actions_are_reported_with_their_path() {
         let schedule = r#"{"at": "50ms", "action": {"kill": 9}}, {"at": "60ms", "action": {"kill": 2}},
             {"at": "70ms", "action": {"restart": 1}}, {"at": "1s", "action": {"restart": 2}}"#;
-        let told = warnings(schedule);
-        assert_eq!(told.len(), 2, "{told:?}");
-        assert!(told[0].contains("/plan/0") && told[0].contains("no such node"));
-        assert!(told[1].contains("/plan/2") && told[1].contains("not down"));
+        let warnings = warnings(schedule);
+        assert_eq!(warnings.len(), 2, "{warnings:?}");
+        assert!(warnings[0].contains("/plan/0") && warnings[0].contains("no such node"));
+        assert!(warnings[1].contains("/plan/2") && warnings[1].contains("not down"));
     }
 
     #[test]
@@ -127,14 +127,14 @@ mod tests {
             "captions": [{"at": "1s", "en": "It ends."}, {"at": "3s", "en": "Nobody sees this."}],
             "expect": {"until": "2s"}}"#;
         let file = parse::scenario_file(file.as_bytes()).expect("the scenario should parse");
-        let told: Vec<String> = find_no_ops(&file)
+        let warnings: Vec<String> = find_no_ops(&file)
             .iter()
             .map(|message| render(message, Lang::En))
             .collect();
-        assert_eq!(told.len(), 2, "{told:?}");
+        assert_eq!(warnings.len(), 2, "{warnings:?}");
         assert!(
-            told[0].contains("/captions/1") && told[1].contains("/params/votes"),
-            "{told:?}"
+            warnings[0].contains("/captions/1") && warnings[1].contains("/params/votes"),
+            "{warnings:?}"
         );
     }
 

@@ -2,6 +2,9 @@
 //!
 //! A run is a tree of branches. An action at the tip extends the current branch; an action in the
 //! past forks a new branch and preserves the original continuation.
+//!
+//! The cursor is the position in the run that is currently shown. A step is one simulator event;
+//! step numbers count them from the start.
 
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
@@ -45,7 +48,7 @@ pub struct Run {
     /// The most recently deleted branch and its former index.
     pub(crate) last_deleted: Option<(usize, Branch)>,
     /// Scratch buffer for the monitor's input, reused between steps.
-    facts: Vec<MonitorEvent>,
+    monitor_events: Vec<MonitorEvent>,
     /// Lazily computed protocol metadata.
     pub(crate) info: OnceCell<ProtocolInfo>,
     /// Cached prognosis for the oldest pending request.
@@ -68,7 +71,7 @@ impl Run {
             revision: 1,
             redo_stack: Vec::new(),
             last_deleted: None,
-            facts: Vec::new(),
+            monitor_events: Vec::new(),
             info: OnceCell::new(),
             prognosis_cache: Cell::new(None),
             labels: RefCell::new((1, Vec::new())),
@@ -86,9 +89,11 @@ impl Run {
     /// Executes or replays one event or scheduled action. Returns `false` if there is none.
     pub(crate) fn execute_next(&mut self) -> bool {
         let branch = &mut self.branches[self.current];
-        let advanced = self
-            .cursor
-            .step(&branch.schedule, &mut branch.trace, &mut self.facts);
+        let advanced = self.cursor.step(
+            &branch.schedule,
+            &mut branch.trace,
+            &mut self.monitor_events,
+        );
         if advanced {
             self.revision += 1;
             if branch.snapshot_if_due(&self.cursor) {
@@ -241,7 +246,7 @@ impl Run {
         // Simulator events due at this instant run first; later user actions stay on the old
         // branch. Validate on a clone so that a rejection leaves the run unchanged.
         let mut scratch = self.cursor.clone();
-        scratch.run_due_events(&mut self.facts);
+        scratch.run_due_events(&mut self.monitor_events);
         scratch.world.validate_action(&action)?;
         scratch.world.check_changes_links(&action)?;
         let in_the_past = scratch.world.steps() < self.branch().trace.steps();
@@ -284,12 +289,12 @@ impl Run {
     }
 
     /// Forks at the cursor and switches to the new branch. The caller must have made room for it.
-    pub(crate) fn fork(&mut self, kind: ForkCause) {
+    pub(crate) fn fork(&mut self, cause: ForkCause) {
         let fork_point = ForkPoint {
             parent: self.current,
             position: self.cursor.position(),
             shared_len: self.cursor.next_action_index,
-            cause: kind,
+            cause,
         };
         let branch = self.branch().fork(fork_point, &self.cursor);
         self.branches.push(branch);
@@ -339,13 +344,13 @@ impl Run {
         let index = groups
             .find(|group| group.contains(&last))
             .map_or(last, |group| group.start);
-        let origin;
+        let redo_target;
         match branch.fork_point {
             // The action created this branch, so the parent already lacks it.
             Some(fork_point)
                 if (fork_point.cause, fork_point.shared_len) == (ForkCause::Added, index) =>
             {
-                origin = (self.current, self.cursor.position());
+                redo_target = (self.current, self.cursor.position());
                 self.activate_branch(fork_point.parent);
                 self.seek_to_position(fork_point.position);
             }
@@ -354,13 +359,13 @@ impl Run {
                     return Err(msg!("rejected.history_evicted"));
                 }
                 self.ensure_branch_capacity(RedoPolicy::Keep)?;
-                origin = (self.current, self.cursor.position());
+                redo_target = (self.current, self.cursor.position());
                 self.seek_before_action(index);
                 self.fork(ForkCause::Omitted);
             }
         }
-        self.branches[origin.0].evictable = all_executed;
-        self.redo_stack.push(origin);
+        self.branches[redo_target.0].evictable = all_executed;
+        self.redo_stack.push(redo_target);
         Ok(())
     }
 

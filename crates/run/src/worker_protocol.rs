@@ -1,4 +1,4 @@
-//! Messages between the page and the web worker that runs searches and sweeps, encoded with
+//! Messages between the main thread and the web worker that runs searches and sweeps, encoded with
 //! postcard.
 
 use serde::de::DeserializeOwned;
@@ -10,7 +10,7 @@ use crate::search::driver::SearchProgress;
 use crate::search::job::SearchJob;
 use crate::sweep::{EncodedSweep, SweepSummary};
 
-/// A command from the page to the worker.
+/// A command from the main thread to the worker.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum ToWorker {
     /// Starts a search, abandoning any work in progress.
@@ -23,7 +23,7 @@ pub enum ToWorker {
     Sweep(Vec<EncodedSweep>, u32),
 }
 
-/// A report from the worker to the page.
+/// A report from the worker to the main thread.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum FromWorker {
     /// The worker is listening. Commands sent earlier were lost.

@@ -15,8 +15,8 @@ pub const STATES: u32 = 1_194_428;
 /// Explores the whole state space on one thread.
 pub fn explore_with_quorate() {
     let model = register::model(PAXOS, CLIENTS, Budgets::NONE);
-    let mut explorer = ModelChecker::new(model, SearchStrategy::BreadthFirst, Limits::NONE);
-    assert_eq!(explorer.run(u64::MAX).unique, STATES);
+    let mut checker = ModelChecker::new(model, SearchStrategy::BreadthFirst, Limits::NONE);
+    assert_eq!(checker.run(u64::MAX).unique, STATES);
 }
 
 /// Explores the whole state space on two threads.

@@ -92,7 +92,7 @@ fn reparent(evicted: ForkPoint, child: ForkPoint) -> Option<ForkPoint> {
             ..child
         });
     }
-    let kind = match (evicted.cause, child.cause) {
+    let cause = match (evicted.cause, child.cause) {
         (ForkCause::Added, ForkCause::Added) => ForkCause::Added,
         // The child omits an action that the grandparent does not have.
         (ForkCause::Added, ForkCause::Omitted) => return None,
@@ -106,7 +106,7 @@ fn reparent(evicted: ForkPoint, child: ForkPoint) -> Option<ForkPoint> {
         } else {
             evicted.position
         },
-        cause: kind,
+        cause,
         ..evicted
     })
 }

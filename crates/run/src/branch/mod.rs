@@ -1,4 +1,7 @@
 //! Branches of a run. Each has a schedule, the trace it produced, and snapshots for seeking.
+//!
+//! The cursor is the position in the run that is currently shown. A step is one simulator event;
+//! step numbers count them from the start.
 
 mod delete;
 mod evict;

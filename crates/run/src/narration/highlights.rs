@@ -1,4 +1,7 @@
 //! Extracts the notable events of a run and describes each in a sentence.
+//!
+//! The narration turns these highlights into stops: times at which a presentation pauses and shows
+//! captions. A marker is an entry in the index of notable events that the trace keeps.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
@@ -98,15 +101,15 @@ impl Run {
             let next = action_times.iter().find(|at| **at > op.invoked_at)?;
             let is_pending = op.answered.is_none_or(|(at, _)| at >= *next);
             let is_stalled = next.saturating_sub(op.invoked_at) >= STALL_THRESHOLD;
-            let (who, what) = (op.id.client, op.command);
+            let (client, command) = (op.id.client, op.command);
             (is_pending && is_stalled).then(|| TimedHighlight {
                 at: next
                     .saturating_sub(GROUPING_WINDOW)
                     .saturating_sub(GROUPING_WINDOW),
                 highlight: Highlight::Other(msg!(
                     "narration.stalled",
-                    client = who,
-                    command = what
+                    client = client,
+                    command = command
                 )),
             })
         });
@@ -116,10 +119,10 @@ impl Run {
     /// Returns the highlight for a marker, if any. Every node reports each decision, so repeats are
     /// suppressed.
     fn highlight_for(&self, marker: &TraceMarker, state: &mut NarrationState) -> Option<Highlight> {
-        let mut report_once = |what: LocalizedMsg| {
-            let is_new = !state.decided.contains(&what);
-            state.decided.push(what.clone());
-            is_new.then_some(Highlight::Routine(what))
+        let mut report_once = |caption: LocalizedMsg| {
+            let is_new = !state.decided.contains(&caption);
+            state.decided.push(caption.clone());
+            is_new.then_some(Highlight::Routine(caption))
         };
         match marker.event {
             MarkerEvent::Action(Action::FireTimer { node, .. })
@@ -131,97 +134,92 @@ impl Run {
                 state.leader = None;
                 action_highlight(&action)
             }
-            MarkerEvent::Protocol(who, ProtocolEvent::BecameLeader { term }) => {
+            MarkerEvent::Protocol(node, ProtocolEvent::BecameLeader { term }) => {
                 // A returning node may still claim leadership of an old term.
                 let is_newest = state.term.is_none_or(|newest| term > newest);
                 state.term = state.term.max(Some(term));
-                let is_new_leader = is_newest && state.leader != Some(who);
-                state.leader = Some(who);
+                let is_new_leader = is_newest && state.leader != Some(node);
+                state.leader = Some(node);
                 is_new_leader.then(|| {
                     let role = self.protocol.info().leader_name();
-                    Highlight::Other(msg!("narration.elected", node = who, role = role))
+                    Highlight::Other(msg!("narration.elected", node = node, role = role))
                 })
             }
             // A new leader's no-op only commits earlier entries, and reads are reported when
             // answered.
-            MarkerEvent::Protocol(
-                _,
-                ProtocolEvent::Decided {
-                    log_command: entry, ..
-                },
-            ) => match entry.command {
-                Command::Noop | Command::Read { .. } => None,
-                _ => report_once(msg!(
-                    "narration.decided",
-                    value = self.protocol.labels().decision_label(entry)
-                )),
-            },
+            MarkerEvent::Protocol(_, ProtocolEvent::Decided { log_command, .. }) => {
+                match log_command.command {
+                    Command::Noop | Command::Read { .. } => None,
+                    _ => report_once(msg!(
+                        "narration.decided",
+                        value = self.protocol.labels().decision_label(log_command)
+                    )),
+                }
+            }
             MarkerEvent::Protocol(_, ProtocolEvent::WriteCommitted { command }) => {
                 report_once(msg!("narration.wrote", command = command))
             }
             MarkerEvent::Protocol(
-                who,
+                node,
                 ProtocolEvent::Reverted {
-                    log_command: entry,
-                    lost,
-                    ..
+                    log_command, lost, ..
                 },
             ) if lost => {
-                let rollback = NodeEvent::RolledBack(entry.command);
-                Some(Highlight::Nodes(NodeSet::EMPTY.with(who), rollback))
+                let rollback = NodeEvent::RolledBack(log_command.command);
+                Some(Highlight::Nodes(NodeSet::EMPTY.with(node), rollback))
             }
-            MarkerEvent::Protocol(_, ProtocolEvent::Discarded { log_command: entry })
-                if matches!(entry.command, Command::Read { .. }) =>
+            MarkerEvent::Protocol(_, ProtocolEvent::Discarded { log_command })
+                if matches!(log_command.command, Command::Read { .. }) =>
             {
                 None
             }
-            MarkerEvent::Protocol(who, ProtocolEvent::Discarded { log_command: entry }) => {
-                let command = entry.command;
-                Some(match self.acknowledged_client(who, entry.request?) {
+            MarkerEvent::Protocol(node, ProtocolEvent::Discarded { log_command }) => {
+                let command = log_command.command;
+                Some(match self.acknowledged_client(node, log_command.request?) {
                     Some(client) => Highlight::Other(msg!(
                         "narration.lost",
-                        node = who,
+                        node = node,
                         command = command,
                         client = client
                     )),
                     None => {
-                        Highlight::Nodes(NodeSet::EMPTY.with(who), NodeEvent::RolledBack(command))
+                        Highlight::Nodes(NodeSet::EMPTY.with(node), NodeEvent::RolledBack(command))
                     }
                 })
             }
             MarkerEvent::Completed(id) => {
                 let operation = self.operation(id)?;
                 let (_, response) = operation.answered?;
-                let (who, what) = (id.client, operation.command);
+                let (client, command) = (id.client, operation.command);
                 match response {
-                    Response::Done { value } if matches!(what, Command::Read { .. }) => {
+                    Response::Done { value } if matches!(command, Command::Read { .. }) => {
                         Some(Highlight::Routine(match value {
                             Some(value) => {
-                                let found = as_write(what, value);
+                                let found = as_write(command, value);
                                 match self.missed_write(operation, value) {
                                     Some(newer) => {
                                         msg!(
                                             "narration.stale_read",
-                                            client = who,
+                                            client = client,
                                             value = found,
                                             newer = newer
                                         )
                                     }
-                                    None => msg!("narration.reads", client = who, value = found),
+                                    None => msg!("narration.reads", client = client, value = found),
                                 }
                             }
-                            None => msg!("narration.reads_nothing", client = who),
+                            None => msg!("narration.reads_nothing", client = client),
                         }))
                     }
                     Response::Failed => Some(Highlight::Other(msg!(
                         "narration.failed",
-                        client = who,
-                        command = what
+                        client = client,
+                        command = command
                     ))),
                     Response::Indeterminate => Some(Highlight::Other(msg!(
                         "narration.timed_out",
-                        client = who,
-                        command = what
+                        client = client,
+                        command = command
                     ))),
                     _ => None,
                 }
@@ -282,8 +280,8 @@ fn action_highlight(action: &Action) -> Option<Highlight> {
         Action::Degrade { a, b, settings }
             if settings.slow_percent.is_some_and(|slow| slow > 100) =>
         {
-            let (from, on_node) = (timeline::peer(a), timeline::peer(b));
-            Highlight::Other(msg!("narration.slow", from = from, to = on_node))
+            let (from, to) = (timeline::endpoint_label(a), timeline::endpoint_label(b));
+            Highlight::Other(msg!("narration.slow", from = from, to = to))
         }
         // Only the consequences of these actions are narrated.
         Action::Request { .. } | Action::FireTimer { .. } => return None,
@@ -354,12 +352,12 @@ impl Highlight {
             Highlight::Nodes(nodes, NodeEvent::Partitioned) => {
                 msg!("narration.partitioned", nodes = nodes)
             }
-            Highlight::Nodes(nodes, NodeEvent::RolledBack(what)) => {
-                msg!("narration.discarded", nodes = nodes, command = what)
+            Highlight::Nodes(nodes, NodeEvent::RolledBack(command)) => {
+                msg!("narration.discarded", nodes = nodes, command = command)
             }
             Highlight::BlockMined(node) => msg!("narration.block", node = node),
             Highlight::Violation(name) => msg!("narration.violation", property = name),
-            Highlight::Action(what) => msg!("narration.action", action = what),
+            Highlight::Action(description) => msg!("narration.action", action = description),
             Highlight::Routine(message) | Highlight::Other(message) => message,
         }
     }

@@ -1,4 +1,5 @@
-//! Automatic narration: chooses where a presentation of a run pauses and what to say there.
+//! Automatic narration: chooses where a presentation of a run pauses and which captions it shows
+//! there.
 
 mod highlights;
 

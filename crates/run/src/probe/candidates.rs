@@ -1,4 +1,7 @@
 //! Chooses the repairs and failures that a probe tries, guided by the protocol's quorum rule.
+//!
+//! A probe simulates copies of the current state to find out whether requests would be answered,
+//! and which repairs or further failures would change that.
 
 use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
 use quorate_protocols::Protocol;
@@ -21,8 +24,9 @@ impl Probe {
         let connectivity = Connectivity::of(&self.world);
         // In a large cluster, only try repairs that connect a quorum.
         let is_small = self.world.protocol.size() <= SMALL_CLUSTER_SIZE;
-        let revivable =
-            |node: &NodeId| is_small || self.has_quorum(&connectivity, connectivity.up.with(*node));
+        let revivable = |node: &NodeId| {
+            is_small || self.has_quorum(&connectivity, connectivity.running.with(*node))
+        };
         let revivable = nodes().filter(revivable).filter_map(|node| {
             let repair = match self.world.nodes[node.index()].status {
                 NodeStatus::Up => return None,
@@ -36,15 +40,19 @@ impl Probe {
         if !faults.is_empty() {
             repairs.push((Repair::HealAll, vec![Action::HealAll]));
         }
-        let serving = self.nodes_with_quorum(&connectivity, connectivity.up);
-        let helps = |node: &NodeId| {
+        let serving = self.nodes_with_quorum(&connectivity, connectivity.running);
+        let healing_helps = |node: &NodeId| {
             is_small
-                || self.nodes_with_quorum(&connectivity.with_healed(*node), connectivity.up)
+                || self.nodes_with_quorum(&connectivity.with_healed(*node), connectivity.running)
                     != serving
         };
         let clients = self.world.clients.iter();
         let clients = clients.map(|sim_client| Endpoint::Client(sim_client.client.id));
-        for peer in nodes().filter(helps).map(Endpoint::Node).chain(clients) {
+        for peer in nodes()
+            .filter(healing_helps)
+            .map(Endpoint::Node)
+            .chain(clients)
+        {
             let peer_faults = faults
                 .iter()
                 .filter(|link| link.from == peer || link.to == peer);
@@ -62,11 +70,12 @@ impl Probe {
 
     /// Returns the nodes that cannot reach a quorum and without which the others could serve.
     pub(super) fn stuck_nodes(&self, connectivity: &Connectivity) -> NodeSet {
-        let in_vain = self.client_facing(connectivity.up);
-        let in_vain = in_vain.difference(self.nodes_with_quorum(connectivity, connectivity.up));
+        let without_quorum = self.client_facing(connectivity.running);
+        let without_quorum =
+            without_quorum.difference(self.nodes_with_quorum(connectivity, connectivity.running));
         let others_can_serve =
-            |node: &NodeId| self.has_quorum(connectivity, connectivity.up.without(*node));
-        in_vain.iter().filter(others_can_serve).collect()
+            |node: &NodeId| self.has_quorum(connectivity, connectivity.running.without(*node));
+        without_quorum.iter().filter(others_can_serve).collect()
     }
 
     /// Returns candidate combinations: the fewest nodes to revive with the current links, the same
@@ -75,11 +84,14 @@ impl Probe {
         let mut healed = self.world.clone();
         healed.network.heal();
         let connectivity = Connectivity::of(&self.world);
-        let stopped = NodeSet::all(self.world.protocol.size()).difference(connectivity.up);
+        let stopped = NodeSet::all(self.world.protocol.size()).difference(connectivity.running);
         let mut candidates = Vec::new();
-        for (mend, connectivity) in [(false, connectivity), (true, Connectivity::of(&healed))] {
-            let serves =
-                |revived: NodeSet| self.has_quorum(&connectivity, connectivity.up.union(revived));
+        let with_current_links = (false, connectivity);
+        let with_healed_links = (true, Connectivity::of(&healed));
+        for (heal_links, connectivity) in [with_current_links, with_healed_links] {
+            let serves = |revived: NodeSet| {
+                self.has_quorum(&connectivity, connectivity.running.union(revived))
+            };
             let minimal_sets = minimal_subsets(stopped, serves);
             let Some(first) = minimal_sets.first().copied() else {
                 continue;
@@ -87,19 +99,22 @@ impl Probe {
             let smallest_sets = minimal_sets
                 .into_iter()
                 .filter(|set| set.len() == first.len());
-            let useful = smallest_sets.fold(first, NodeSet::union);
+            let revivable = smallest_sets.fold(first, NodeSet::union);
             // With partial connectivity the nodes are not interchangeable.
             let mut repaired = connectivity.clone();
-            repaired.up = connectivity.up.union(useful);
+            repaired.running = connectivity.running.union(revivable);
             let interchangeable = repaired.is_cleanly_partitioned()
-                && cyclic_windows(useful, first.len()).into_iter().all(serves);
+                && cyclic_windows(revivable, first.len())
+                    .into_iter()
+                    .all(serves);
             candidates.push(self.combined_repair(
-                mend,
+                heal_links,
                 first,
-                if interchangeable { useful } else { first },
+                if interchangeable { revivable } else { first },
             ));
         }
-        candidates.push(self.combined_repair(true, stopped, stopped));
+        let heal_links = true;
+        candidates.push(self.combined_repair(heal_links, stopped, stopped));
         candidates
     }
 
@@ -107,18 +122,18 @@ impl Probe {
     /// `candidates`.
     fn combined_repair(
         &self,
-        mend: bool,
+        heal_links: bool,
         nodes: NodeSet,
         candidates: NodeSet,
     ) -> (CombinedRepair, Vec<Action>) {
         let is_paused = |node: NodeId| self.world.nodes[node.index()].status == NodeStatus::Paused;
         let repair = CombinedRepair {
-            heal: mend && !self.world.network.is_healthy(),
+            heal: heal_links && !self.world.network.is_healthy(),
             count: nodes.len(),
             candidates,
             paused: candidates.iter().any(is_paused),
         };
-        let heal_action = mend.then_some(Action::HealAll).into_iter();
+        let heal_action = heal_links.then_some(Action::HealAll).into_iter();
         let revived = nodes.iter().map(|node| self.revive_action(node));
         (repair, heal_action.chain(revived).collect())
     }
@@ -128,54 +143,56 @@ impl Probe {
     pub(super) fn quorum_critical_nodes(&self) -> NodeSet {
         let connectivity = Connectivity::of(&self.world);
         let is_large = self.world.protocol.size() > SMALL_CLUSTER_SIZE;
-        if !is_large || !self.has_quorum(&connectivity, connectivity.up) {
+        if !is_large || !self.has_quorum(&connectivity, connectivity.running) {
             return NodeSet::EMPTY;
         }
         let is_needed =
-            |node: &NodeId| !self.has_quorum(&connectivity, connectivity.up.without(*node));
-        let needed = connectivity.up.iter().filter(is_needed).collect();
+            |node: &NodeId| !self.has_quorum(&connectivity, connectivity.running.without(*node));
+        let needed = connectivity.running.iter().filter(is_needed).collect();
         self.client_facing(needed)
     }
 
     /// Returns the running nodes, except external services that are modeled as never failing.
     pub(super) fn fallible_nodes(&self) -> NodeSet {
-        let up = Connectivity::of(&self.world).up.iter();
-        up.filter(|node| !self.world.protocol.is_external_service(*node))
+        let running = Connectivity::of(&self.world).running.iter();
+        running
+            .filter(|node| !self.world.protocol.is_external_service(*node))
             .collect()
     }
 
     /// Returns sets of nodes whose failure may make the cluster unavailable, smallest first.
     pub(super) fn failure_sets(&self) -> Vec<NodeSet> {
         let connectivity = Connectivity::of(&self.world);
-        let up = self.fallible_nodes();
-        let mut losses = Vec::new();
+        let running = self.fallible_nodes();
+        let mut failure_sets = Vec::new();
         // With faulty links it matters which nodes fail, so try every pair.
-        if !self.world.network.is_healthy() && up.len() <= SMALL_CLUSTER_SIZE {
-            for node in up.iter() {
-                let later = up.iter().filter(|other| *other > node);
-                losses.extend(later.map(|other| NodeSet::EMPTY.with(node).with(other)));
+        if !self.world.network.is_healthy() && running.len() <= SMALL_CLUSTER_SIZE {
+            for node in running.iter() {
+                let later = running.iter().filter(|other| *other > node);
+                failure_sets.extend(later.map(|other| NodeSet::EMPTY.with(node).with(other)));
             }
         }
-        let is_fatal = |failed| !self.has_quorum(&connectivity, connectivity.up.difference(failed));
-        let fatal = minimal_subsets(up, is_fatal);
+        let is_fatal =
+            |failed| !self.has_quorum(&connectivity, connectivity.running.difference(failed));
+        let fatal = minimal_subsets(running, is_fatal);
         // An established leader may keep serving where no new one could be elected.
         let first = || self.world.protocol.default_node(ClientId(0));
         let leader = self.monitor.last_leader().unwrap_or_else(first);
-        let leader = NodeSet::EMPTY.with(leader).intersection(up);
+        let leader = NodeSet::EMPTY.with(leader).intersection(running);
         let with_leader = fatal.iter().map(|failed| failed.union(leader));
-        losses.extend(fatal.iter().copied().chain(with_leader));
+        failure_sets.extend(fatal.iter().copied().chain(with_leader));
         if !self.world.network.is_healthy() {
             // A deposed leader may not know it and keep serving alone.
-            let leaders = self.monitor.leaders().intersection(up);
-            losses.extend(fatal.iter().map(|failed| failed.union(leaders)));
+            let leaders = self.monitor.leaders().intersection(running);
+            failure_sets.extend(fatal.iter().map(|failed| failed.union(leaders)));
             // Clients may contact only some of the nodes.
-            let client_facing = self.client_facing(up);
-            losses.extend((client_facing != up).then_some(client_facing));
+            let client_facing = self.client_facing(running);
+            failure_sets.extend((client_facing != running).then_some(client_facing));
         }
-        losses.retain(|failed| !failed.is_empty());
-        losses.sort_by_key(|failed| failed.len());
-        losses.dedup();
-        losses
+        failure_sets.retain(|failed| !failed.is_empty());
+        failure_sets.sort_by_key(|failed| failed.len());
+        failure_sets.dedup();
+        failure_sets
     }
 
     fn revive_action(&self, node: NodeId) -> Action {
@@ -185,9 +202,10 @@ impl Probe {
         }
     }
 
-    /// Returns `true` if some client-facing node would reach a quorum with exactly `up` running.
-    fn has_quorum(&self, connectivity: &Connectivity, up: NodeSet) -> bool {
-        !self.nodes_with_quorum(connectivity, up).is_empty()
+    /// Returns `true` if some client-facing node would reach a quorum with exactly the nodes in
+    /// `running` up.
+    fn has_quorum(&self, connectivity: &Connectivity, running: NodeSet) -> bool {
+        !self.nodes_with_quorum(connectivity, running).is_empty()
     }
 
     /// Returns the subset of `nodes` that accepts client requests.
@@ -197,11 +215,16 @@ impl Probe {
         accepting.collect()
     }
 
-    /// Returns the client-facing nodes that would reach a quorum with exactly `up` running.
-    pub(super) fn nodes_with_quorum(&self, connectivity: &Connectivity, up: NodeSet) -> NodeSet {
+    /// Returns the client-facing nodes that would reach a quorum with exactly the nodes in
+    /// `running` up.
+    pub(super) fn nodes_with_quorum(
+        &self,
+        connectivity: &Connectivity,
+        running: NodeSet,
+    ) -> NodeSet {
         let protocol = &*self.world.protocol;
-        let serving =
-            connectivity.nodes_with_quorum(up, |group| self.monitor.can_serve(protocol, group));
+        let serving = connectivity
+            .nodes_with_quorum(running, |group| self.monitor.can_serve(protocol, group));
         // Reaching a quorum is of no use if clients never contact the node.
         self.client_facing(serving)
     }
@@ -217,21 +240,26 @@ fn heal(a: Endpoint, b: Endpoint) -> [Action; 2] {
     ]
 }
 
-/// Finds minimal subsets that satisfy the monotone predicate `is_enough`, smallest first, by greedy
-/// elimination from several starting points. Not exhaustive.
-fn minimal_subsets(nodes: NodeSet, is_enough: impl Fn(NodeSet) -> bool) -> Vec<NodeSet> {
-    if !is_enough(nodes) {
+/// Finds minimal subsets that satisfy the monotone predicate `is_sufficient`, smallest first, by
+/// greedy elimination from several starting points. Not exhaustive.
+fn minimal_subsets(nodes: NodeSet, is_sufficient: impl Fn(NodeSet) -> bool) -> Vec<NodeSet> {
+    if !is_sufficient(nodes) {
         return Vec::new();
     }
-    let listed: Vec<NodeId> = nodes.iter().collect();
+    let node_list: Vec<NodeId> = nodes.iter().collect();
     let eliminate_from = |first: usize| {
-        let (before, after) = listed.split_at(first);
+        let (before, after) = node_list.split_at(first);
         after.iter().chain(before).fold(nodes, |remaining, node| {
             let fewer = remaining.without(*node);
-            if is_enough(fewer) { fewer } else { remaining }
+            if is_sufficient(fewer) {
+                fewer
+            } else {
+                remaining
+            }
         })
     };
-    let starts = (0..listed.len()).step_by(listed.len().div_ceil(MAX_ELIMINATION_ORDERS).max(1));
+    let starts =
+        (0..node_list.len()).step_by(node_list.len().div_ceil(MAX_ELIMINATION_ORDERS).max(1));
     let mut sets: Vec<NodeSet> = starts.map(eliminate_from).collect();
     sets.sort_by_key(|set| (set.len(), *set));
     sets.dedup();
@@ -240,14 +268,15 @@ fn minimal_subsets(nodes: NodeSet, is_enough: impl Fn(NodeSet) -> bool) -> Vec<N
 
 /// Returns every cyclic window of `count` consecutive nodes.
 pub(super) fn cyclic_windows(nodes: NodeSet, count: u8) -> Vec<NodeSet> {
-    let twice: Vec<NodeId> = nodes.iter().chain(nodes.iter()).collect();
-    let from = |start| twice.iter().copied().skip(start).take(count.into());
+    let repeated: Vec<NodeId> = nodes.iter().chain(nodes.iter()).collect();
+    let from = |start| repeated.iter().copied().skip(start).take(count.into());
     let starts = 0..usize::from(nodes.len());
     starts.map(|start| from(start).collect()).collect()
 }
 
+/// Splits `nodes` into consecutive groups of at most `size`.
 pub(super) fn chunks(nodes: NodeSet, size: u8) -> Vec<NodeSet> {
-    let listed: Vec<NodeId> = nodes.iter().collect();
-    let parts = listed.chunks(usize::from(size).max(1));
+    let node_list: Vec<NodeId> = nodes.iter().collect();
+    let parts = node_list.chunks(usize::from(size).max(1));
     parts.map(|part| part.iter().copied().collect()).collect()
 }

@@ -9,7 +9,7 @@ use quorate_sim::world::World;
 /// A snapshot of node status and direct links.
 #[derive(Clone, Debug)]
 pub(crate) struct Connectivity {
-    pub up: NodeSet,
+    pub running: NodeSet,
     /// For each node, the nodes it can send to, including itself and nodes that are down.
     outgoing: Vec<NodeSet>,
     /// Like `outgoing`, but only links that work in both directions.
@@ -26,7 +26,7 @@ impl Connectivity {
             outgoing[node.index()].iter().filter(can_reply).collect()
         };
         Connectivity {
-            up: all_nodes.iter().filter(is_up).collect(),
+            running: all_nodes.iter().filter(is_up).collect(),
             bidirectional: all_nodes.iter().map(bidirectional).collect(),
             outgoing,
         }
@@ -34,18 +34,18 @@ impl Connectivity {
 
     /// Returns the running nodes with a two-way link to `node`, including itself.
     pub(crate) fn neighborhood(&self, node: NodeId) -> NodeSet {
-        self.bidirectional[node.index()].intersection(self.up)
+        self.bidirectional[node.index()].intersection(self.running)
     }
 
     /// Returns the running nodes that `node` can send to, including itself.
     pub(crate) fn receivers(&self, node: NodeId) -> NodeSet {
-        self.outgoing[node.index()].intersection(self.up)
+        self.outgoing[node.index()].intersection(self.running)
     }
 
     /// Groups the running nodes into classes with identical neighborhoods.
     pub(crate) fn equivalence_classes(&self) -> Vec<NodeSet> {
         let mut classes: Vec<(NodeSet, NodeSet)> = Vec::new();
-        for node in self.up.iter() {
+        for node in self.running.iter() {
             let group = self.neighborhood(node);
             match classes
                 .iter_mut()
@@ -76,21 +76,22 @@ impl Connectivity {
         healed
     }
 
-    /// Returns the nodes whose neighborhood would satisfy `is_quorum` with exactly `up` running.
+    /// Returns the nodes whose neighborhood would satisfy `is_quorum` with exactly the nodes in
+    /// `running` up.
     pub(crate) fn nodes_with_quorum(
         &self,
-        up: NodeSet,
+        running: NodeSet,
         is_quorum: impl Fn(NodeSet) -> bool,
     ) -> NodeSet {
         // Consecutive nodes usually share a neighborhood, so cache the last result.
         let mut last = (NodeSet::EMPTY, false);
         let has_quorum = |node: &NodeId| {
-            let group = self.bidirectional[node.index()].intersection(up);
+            let group = self.bidirectional[node.index()].intersection(running);
             if group != last.0 {
                 last = (group, is_quorum(group));
             }
             last.1
         };
-        up.iter().filter(has_quorum).collect()
+        running.iter().filter(has_quorum).collect()
     }
 }

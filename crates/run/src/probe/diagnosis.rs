@@ -1,4 +1,7 @@
 //! The result of a probe, as data and as a localized message.
+//!
+//! A probe simulates copies of the current state to find out whether requests would be answered,
+//! and which repairs or further failures would change that.
 
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
@@ -58,6 +61,7 @@ pub enum Repair {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 pub struct Blocker {
     pub node: NodeId,
+    /// The running nodes that receive its messages.
     pub recipients: NodeSet,
 }
 
@@ -78,12 +82,12 @@ pub struct CombinedRepair {
 const MAX_NAMED_NODES: u8 = 3;
 
 impl Diagnosis {
-    /// Returns the subset of `up` that can answer requests.
-    pub fn serving_nodes(&self, up: NodeSet) -> NodeSet {
+    /// Returns the subset of `running` that can answer requests.
+    pub fn serving_nodes(&self, running: NodeSet) -> NodeSet {
         match (self.blocked, self.serving.is_empty()) {
             (true, _) => NodeSet::EMPTY,
-            (false, true) => up,
-            (false, false) => self.serving.intersection(up),
+            (false, true) => running,
+            (false, false) => self.serving.intersection(running),
         }
     }
 
@@ -139,12 +143,12 @@ impl Diagnosis {
             Some(request) => msg!("diagnosis.request", command = request),
             None => msg!("diagnosis.any_request"),
         };
-        let help = self.repair_phrases().into_iter();
-        let help =
-            help.reduce(|first, second| msg!("diagnosis.or", first = first, second = second));
-        let help = help.or(self.combined_repair.map(CombinedRepair::to_message));
-        let blocked = match help {
-            Some(help) => msg!("diagnosis.blocked", request = subject, repairs = help),
+        let advice = self.repair_phrases().into_iter();
+        let advice =
+            advice.reduce(|first, second| msg!("diagnosis.or", first = first, second = second));
+        let advice = advice.or(self.combined_repair.map(CombinedRepair::to_message));
+        let blocked = match advice {
+            Some(advice) => msg!("diagnosis.blocked", request = subject, repairs = advice),
             None => msg!("diagnosis.no_repair", request = subject),
         };
         match self.blocker {

@@ -173,14 +173,14 @@ impl Probe {
             diagnosis.any_node_suffices =
                 diagnosis.tolerated_failures + 1 == self.fallible_nodes().len();
         }
-        let up = Connectivity::of(&self.world).up;
-        if self.client_facing(diagnosis.serving) != self.client_facing(up) {
+        let running = Connectivity::of(&self.world).running;
+        if self.client_facing(diagnosis.serving) != self.client_facing(running) {
             diagnosis.accepting = self.client_facing(diagnosis.serving);
             let info = self.world.protocol.info();
             diagnosis.leader_role = info.leader_can_commit_alone().then(|| info.leader_name());
         }
-        diagnosis.all_up = up.len() == self.world.protocol.size();
-        if diagnosis.serving == up {
+        diagnosis.all_up = running.len() == self.world.protocol.size();
+        if diagnosis.serving == running {
             diagnosis.serving = NodeSet::EMPTY;
         }
         Ok(diagnosis)
@@ -221,7 +221,7 @@ impl Probe {
     }
 
     /// Finds a node that cannot reach a quorum and whose removal lets the others proceed. Among
-    /// several candidates, only one that every running node hears can be blamed.
+    /// several candidates, only one whose messages reach every running node can be blamed.
     fn find_blocker(&mut self) -> Result<Option<Blocker>, OutOfBudget> {
         let connectivity = Connectivity::of(&self.world);
         let stuck = self.stuck_nodes(&connectivity).iter();
@@ -233,7 +233,8 @@ impl Probe {
             .filter(|blocker| !blocker.recipients.is_empty())
             .collect();
         if blockers.len() > 1 {
-            blockers.retain(|blocker| blocker.recipients.with(blocker.node) == connectivity.up);
+            blockers
+                .retain(|blocker| blocker.recipients.with(blocker.node) == connectivity.running);
         }
         match blockers[..] {
             [blocker] if self.recovers_after(&[Action::Kill(blocker.node)])? => Ok(Some(blocker)),
@@ -249,7 +250,7 @@ impl Probe {
 
     fn predict(&mut self) -> Result<Prognosis, OutOfBudget> {
         let connectivity = Connectivity::of(&self.world);
-        let serving = self.nodes_with_quorum(&connectivity, connectivity.up);
+        let serving = self.nodes_with_quorum(&connectivity, connectivity.running);
         let is_linked = |node: NodeId| {
             let client = self.oldest_client.map(Endpoint::Client);
             client.is_none_or(|client| self.world.network.is_connected(client, node.into()))
@@ -277,20 +278,20 @@ impl Probe {
 
     /// Finds the critical nodes or, if there are none, how many arbitrary failures are tolerated.
     fn find_fault_tolerance(&mut self, diagnosis: &mut Diagnosis) -> Result<(), OutOfBudget> {
-        let up = self.fallible_nodes();
+        let running = self.fallible_nodes();
         let failure_sets = self.failure_sets();
         let mut harmless = NodeSet::EMPTY;
         if self.world.network.is_healthy() {
             // If a group can fail, so can each of its members, which saves many trials.
-            let spare = failure_sets.first().map_or(0, |failed| failed.len() - 1);
-            for nodes in chunks(up, spare) {
+            let group_size = failure_sets.first().map_or(0, |failed| failed.len() - 1);
+            for nodes in chunks(running, group_size) {
                 if self.survives(nodes)? {
                     harmless = harmless.union(nodes);
                 }
             }
         }
         let needed = self.quorum_critical_nodes();
-        for node in up.difference(harmless).iter() {
+        for node in running.difference(harmless).iter() {
             let assume_critical =
                 needed.contains(node) && diagnosis.critical.len() >= CRITICAL_SAMPLE_SIZE;
             if assume_critical || !self.survives(NodeSet::EMPTY.with(node))? {
@@ -310,20 +311,23 @@ impl Probe {
         }
         // All candidates were tolerated, so try larger sets. Adjacent nodes may replicate the same
         // keys.
-        let rotations = if up.len() <= SMALL_CLUSTER_SIZE {
-            up.len()
+        let rotations = if running.len() <= SMALL_CLUSTER_SIZE {
+            running.len()
         } else {
             1
         };
-        for count in failed.len() + 1..=up.len() {
-            for nodes in cyclic_windows(up, count).into_iter().take(rotations.into()) {
+        for count in failed.len() + 1..=running.len() {
+            for nodes in cyclic_windows(running, count)
+                .into_iter()
+                .take(rotations.into())
+            {
                 if !self.survives(nodes)? {
                     diagnosis.tolerated_failures = count - 1;
                     return Ok(());
                 }
             }
         }
-        diagnosis.tolerated_failures = up.len().saturating_sub(1);
+        diagnosis.tolerated_failures = running.len().saturating_sub(1);
         Ok(())
     }
 

@@ -1,5 +1,8 @@
 //! One simulated continuation: applies a trial's actions to a cloned world and runs until a client
 //! is answered or times out.
+//!
+//! A probe simulates copies of the current state to find out whether requests would be answered,
+//! and which repairs or further failures would change that.
 
 use quorate_check::monitor::Monitor;
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
@@ -113,7 +116,7 @@ impl Rollout {
         };
         match trial.client {
             Some(client) => {
-                let nodes = rollout.promising_nodes(rollout.all_nodes(), monitor);
+                let nodes = rollout.nodes_likely_to_answer(rollout.all_nodes(), monitor);
                 rollout
                     .world
                     .restrict_client(client, nodes, &mut NoopObserver);
@@ -222,7 +225,7 @@ impl Rollout {
             self.world.network.set_cut(client, node.into(), true);
             self.world.network.set_cut(node.into(), client, true);
         }
-        let nodes = self.promising_nodes(nodes, monitor);
+        let nodes = self.nodes_likely_to_answer(nodes, monitor);
         self.world
             .restrict_client(self.client, nodes, &mut NoopObserver);
         self.keys = keys(&self.world);
@@ -243,7 +246,7 @@ impl Rollout {
 
     /// Narrows `nodes` to those likely to answer, so that the client does not spend its time on
     /// unreachable ones.
-    fn promising_nodes(&self, nodes: NodeSet, monitor: &Monitor) -> NodeSet {
+    fn nodes_likely_to_answer(&self, nodes: NodeSet, monitor: &Monitor) -> NodeSet {
         let client = Endpoint::Client(self.client);
         let protocol = &*self.world.protocol;
         let is_linked = |node: &NodeId| {
@@ -252,9 +255,10 @@ impl Rollout {
         };
         let linked: NodeSet = nodes.iter().filter(is_linked).collect();
         let connectivity = Connectivity::of(&self.world);
-        let with_quorum = connectivity
-            .nodes_with_quorum(connectivity.up, |group| monitor.can_serve(protocol, group));
-        let mut choices = [with_quorum, connectivity.up]
+        let with_quorum = connectivity.nodes_with_quorum(connectivity.running, |group| {
+            monitor.can_serve(protocol, group)
+        });
+        let mut choices = [with_quorum, connectivity.running]
             .map(|candidates| candidates.intersection(linked))
             .into_iter();
         choices

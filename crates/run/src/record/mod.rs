@@ -298,17 +298,17 @@ impl Trace {
             .saturating_sub(self.first_message / MESSAGES_PER_CHUNK);
         trace.chunk_end_times.truncate(chunks as usize);
         // Reopen the messages that were in flight, even those resolved later in the same instant.
-        for flight in world.in_flight() {
-            let Some(message) = trace.message_mut(flight.id) else {
+        for in_flight in world.in_flight() {
+            let Some(message) = trace.message_mut(in_flight.id) else {
                 continue;
             };
-            while message.due != flight.due
+            while message.due != in_flight.due
                 && let Some((_, before)) = message.reschedules.pop()
             {
                 message.due = before;
             }
-            message.queued_at = message.queued_at.filter(|_| flight.deferred);
-            message.status = if flight.deferred {
+            message.queued_at = message.queued_at.filter(|_| in_flight.deferred);
+            message.status = if in_flight.deferred {
                 DeliveryStatus::Deferred
             } else {
                 DeliveryStatus::InFlight

@@ -21,7 +21,7 @@ use super::{
 pub(crate) struct Recorder<'a> {
     /// `None` while replaying events that are already recorded.
     pub trace: Option<&'a mut Trace>,
-    pub facts: &'a mut Vec<MonitorEvent>,
+    pub monitor_events: &'a mut Vec<MonitorEvent>,
 }
 
 impl Observer<AnyProtocol> for Recorder<'_> {
@@ -29,7 +29,7 @@ impl Observer<AnyProtocol> for Recorder<'_> {
         if let SimEvent::Action(action) = event
             && !matches!(action, Action::Request { .. })
         {
-            self.facts.push(MonitorEvent::ActionApplied);
+            self.monitor_events.push(MonitorEvent::ActionApplied);
         }
         let Some(trace) = &mut self.trace else {
             return;
@@ -139,22 +139,23 @@ impl Observer<AnyProtocol> for Recorder<'_> {
         }
     }
 
-    fn on_protocol_event(&mut self, node: NodeId, note: ProtocolEvent) {
-        self.facts.push(MonitorEvent::Protocol(node, note));
+    fn on_protocol_event(&mut self, node: NodeId, event: ProtocolEvent) {
+        self.monitor_events
+            .push(MonitorEvent::Protocol(node, event));
         if let (Some(trace), false) = (
             &mut self.trace,
-            matches!(note, ProtocolEvent::Stored { .. }),
+            matches!(event, ProtocolEvent::Stored { .. }),
         ) {
-            trace.push_marker(MarkerEvent::Protocol(node, note));
+            trace.push_marker(MarkerEvent::Protocol(node, event));
         }
     }
 
     fn on_restart(&mut self, node: NodeId) {
-        self.facts.push(MonitorEvent::Started(node));
+        self.monitor_events.push(MonitorEvent::Started(node));
     }
 
     fn on_disk_lost(&mut self, node: NodeId) {
-        self.facts.push(MonitorEvent::DiskLost(node));
+        self.monitor_events.push(MonitorEvent::DiskLost(node));
     }
 
     fn on_request(&mut self, id: RequestId, command: Command) {
@@ -175,8 +176,8 @@ impl Observer<AnyProtocol> for Recorder<'_> {
             invoke_step,
             response_step: invoke_step,
         });
-        if let Some(judge) = &mut trace.consistency {
-            judge.on_invoke(id, command);
+        if let Some(monitor) = &mut trace.consistency {
+            monitor.on_invoke(id, command);
         }
         trace.push_marker(MarkerEvent::Invoked(id, command));
     }
@@ -191,8 +192,8 @@ impl Observer<AnyProtocol> for Recorder<'_> {
             operation.answered = Some((now, response));
             operation.response_step = step;
         }
-        if let Some(judge) = &mut trace.consistency {
-            judge.on_response(id, response, step + 1, now);
+        if let Some(monitor) = &mut trace.consistency {
+            monitor.on_response(id, response, step + 1, now);
         }
         trace.push_marker(MarkerEvent::Completed(id));
     }

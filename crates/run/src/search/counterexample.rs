@@ -17,6 +17,7 @@ use quorate_sim::scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
 use crate::view_model::PropertyStatus;
+use crate::view_model::timeline::endpoint_label;
 use crate::{Run, open};
 
 /// A response still missing this long after the last step counts as a liveness violation.
@@ -102,15 +103,15 @@ fn describe_divergence(run: &Run) -> Option<(LocalizedMsg, LocalizedMsg)> {
         Some((key, (agreeing, first), (others, second)))
     });
     let (key, first_side, second_side) = differing?;
-    let describe = |(who, value): (NodeSet, Option<u32>)| match value {
+    let describe = |(nodes, value): (NodeSet, Option<u32>)| match value {
         Some(value) => msg!(
             "violation.stored_value",
-            nodes = who,
+            nodes = nodes,
             value = Command::Write { key, value }
         ),
         None => msg!(
             "violation.no_stored_value",
-            nodes = who,
+            nodes = nodes,
             key = key.letter().to_string().as_str()
         ),
     };
@@ -168,19 +169,27 @@ impl TraceStep {
     }
 
     pub fn to_message(self) -> LocalizedMsg {
-        let peer = |peer: Endpoint| match peer {
-            Endpoint::Node(node) => msg!("peer.node", node = node),
-            Endpoint::Client(client) => msg!("peer.client", client = client),
-        };
         match self {
             TraceStep::Delivered(from, to) => {
-                msg!("search.step.delivered", from = peer(from), to = peer(to))
+                msg!(
+                    "search.step.delivered",
+                    from = endpoint_label(from),
+                    to = endpoint_label(to)
+                )
             }
             TraceStep::Dropped(from, to) => {
-                msg!("search.step.lost", from = peer(from), to = peer(to))
+                msg!(
+                    "search.step.lost",
+                    from = endpoint_label(from),
+                    to = endpoint_label(to)
+                )
             }
             TraceStep::Duplicated(from, to) => {
-                msg!("search.step.duplicated", from = peer(from), to = peer(to))
+                msg!(
+                    "search.step.duplicated",
+                    from = endpoint_label(from),
+                    to = endpoint_label(to)
+                )
             }
             TraceStep::TimerFired(node) => msg!("search.step.timer_fired", node = node),
             TraceStep::Killed(node) => msg!("search.step.killed", node = node),
@@ -197,9 +206,9 @@ impl TraceStep {
             }
             TraceStep::TimePassed(None) => msg!("search.step.tick"),
             TraceStep::TimePassed(Some(node)) => msg!("search.step.tick_missed", node = node),
-            TraceStep::ClockSkewed(node, permille) => {
-                let percent = u32::from(permille.unsigned_abs()) / 10;
-                if permille > 0 {
+            TraceStep::ClockSkewed(node, skew_permille) => {
+                let percent = u32::from(skew_permille.unsigned_abs()) / 10;
+                if skew_permille > 0 {
                     msg!("search.step.clock_slow", node = node, percent = percent)
                 } else {
                     msg!("search.step.clock_fast", node = node, percent = percent)
@@ -265,24 +274,27 @@ impl ReplayContext<'_> {
     fn schedule(&self, steps: &[Step<AnyProtocol>]) -> Option<(Vec<TraceStep>, Schedule)> {
         let trimmed = (!self.clients.explicit_invocations).then(|| self.trim_clients(steps));
         let trimmed = trimmed.and_then(|trimmed| self.schedule_for_clients(&trimmed, steps));
-        let best = trimmed.or_else(|| self.schedule_for_clients(self.clients, steps))?;
-        let setup = best.setup.iter().filter_map(|setup| {
+        let chosen = trimmed.or_else(|| self.schedule_for_clients(self.clients, steps))?;
+        let setup = chosen.setup.iter().filter_map(|setup| {
             let step = match setup.action {
                 Action::Request { client, .. } => TraceStep::Requested(client),
-                Action::Skew { node, permille } => TraceStep::ClockSkewed(node, permille),
+                Action::Skew {
+                    node,
+                    permille: skew_permille,
+                } => TraceStep::ClockSkewed(node, skew_permille),
                 _ => return None,
             };
             Some((step, setup.at))
         });
-        let (notes, mut times): (Vec<TraceStep>, Vec<Micros>) = setup.unzip();
-        times.extend(best.times);
+        let (setup_steps, mut times): (Vec<TraceStep>, Vec<Micros>) = setup.unzip();
+        times.extend(chosen.times);
         let schedule = Schedule {
             times,
-            actions: best.schedule,
-            until: best.until,
-            hash: best.hash,
+            actions: chosen.schedule,
+            until: chosen.until,
+            hash: chosen.hash,
         };
-        (!schedule.actions.is_empty()).then_some((notes, schedule))
+        (!schedule.actions.is_empty()).then_some((setup_steps, schedule))
     }
 
     /// Truncates each client's script after its last delivered request. The model may issue all
@@ -318,7 +330,11 @@ impl ReplayContext<'_> {
         clients: &ScriptedClients,
         steps: &[Step<AnyProtocol>],
     ) -> Option<ConfirmedSchedule> {
-        let executed = self.scenario.schedule.iter().filter(|p| p.at <= self.from);
+        let executed = self
+            .scenario
+            .schedule
+            .iter()
+            .filter(|entry| entry.at <= self.from);
         let executed_count = executed.count();
         let last =
             |scheduled: &Scenario| scheduled.schedule.last().map_or(self.from, |last| last.at);
@@ -342,7 +358,7 @@ impl ReplayContext<'_> {
         );
         let retimed =
             retimed.and_then(|retimed| Some((self.find_violation(&retimed, last)?, retimed)));
-        let ((until, hash), best) = match retimed {
+        let ((until, hash), chosen) = match retimed {
             Some(retimed) => retimed,
             // Forced deliveries are harder to follow but give the same outcome.
             None => (forced_outcome?, scheduled.scenario),
@@ -350,7 +366,7 @@ impl ReplayContext<'_> {
         Some(ConfirmedSchedule {
             setup: scheduled.setup_actions,
             times: scheduled.step_times,
-            schedule: best.schedule[executed_count..].to_vec(),
+            schedule: chosen.schedule[executed_count..].to_vec(),
             until,
             hash,
         })

@@ -212,12 +212,12 @@ impl CounterexampleSearch {
     /// Returns why the pass has ended, or `None` if it should continue.
     fn stop_reason(&self, active: &ActivePass) -> Option<StopReason> {
         let stats = active.checker.stats();
-        let mut sought = active
+        let mut falsifiable = active
             .pass
             .properties
             .iter()
             .filter(|id| is_falsifiable(id.kind()));
-        if sought.all(|id| self.violated.contains(id)) {
+        if falsifiable.all(|id| self.violated.contains(id)) {
             return Some(StopReason::AllFound);
         }
         if !stats.done {

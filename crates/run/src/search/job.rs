@@ -90,9 +90,9 @@ impl SearchJob {
                 job.budgets = job.budgets.with(*kind, limit);
             }
         }
-        let planned_requests =
-            actions_after(scenario, from).filter(|p| matches!(p.action, Action::Request { .. }));
-        let missing = MIN_REQUESTS.saturating_sub(planned_requests.count());
+        let scheduled_requests = actions_after(scenario, from)
+            .filter(|entry| matches!(entry.action, Action::Request { .. }));
+        let missing = MIN_REQUESTS.saturating_sub(scheduled_requests.count());
         job.extra_requests = missing.div_ceil(usize::from(scenario.clients.count)) as u8;
         Ok(job)
     }
@@ -140,7 +140,9 @@ impl SearchJob {
             .filter_map(written_value)
             .max()
             .unwrap_or(0);
-        let split_index = scenario.schedule.partition_point(|p| p.at <= self.from);
+        let split_index = scenario
+            .schedule
+            .partition_point(|entry| entry.at <= self.from);
         // Append in round order. The model checker uses only the order, not the times.
         let at = scenario.schedule.last().map_or(self.from, |last| last.at);
         let mut future_actions = scenario.schedule.split_off(split_index);
@@ -240,8 +242,8 @@ mod tests {
         let mut job =
             SearchJob::for_scenario(&scenario, Micros::ZERO).expect("the scenario is valid");
         job.budgets = job.budgets.with(BudgetKind::Restart, 0);
-        let lacking = [("forget_on_restart".to_owned(), BudgetKind::Restart)];
-        assert_eq!(job.insufficient_budgets(&scenario), lacking);
+        let expected = [("forget_on_restart".to_owned(), BudgetKind::Restart)];
+        assert_eq!(job.insufficient_budgets(&scenario), expected);
     }
 
     #[test]

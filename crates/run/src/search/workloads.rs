@@ -21,6 +21,8 @@ use crate::build_protocol;
 const MAX_STATES: u32 = 200_000;
 
 const KEY: Key = Key(0);
+const CLIENT_A: u8 = 0;
+const CLIENT_B: u8 = 1;
 
 /// The parameter that makes clients retry.
 const RETRY_PARAM: &str = "retry_writes";
@@ -31,7 +33,7 @@ type Workload = [(u8, u8, Command)];
 /// Returns the search jobs for a program, fastest first.
 pub fn verification_jobs(scenario: &Scenario) -> Result<Vec<SearchJob>, LocalizedMsg> {
     let protocol = build_protocol(scenario)?;
-    let last = protocol.size() - 1;
+    let (first, last) = (0, protocol.size() - 1);
     // A node other than the first, if there is one.
     let second = last.min(1);
     let write = |value| Command::Write { key: KEY, value };
@@ -46,7 +48,7 @@ pub fn verification_jobs(scenario: &Scenario) -> Result<Vec<SearchJob>, Localize
     let filter_reads = |workload: &[(u8, u8, Command)]| {
         let supported = workload
             .iter()
-            .filter(|request| info.supports_read || request.2 != read);
+            .filter(|(.., command)| info.supports_read || *command != read);
         supported.copied().collect::<Vec<_>>()
     };
     let mut jobs = Vec::new();
@@ -61,9 +63,9 @@ pub fn verification_jobs(scenario: &Scenario) -> Result<Vec<SearchJob>, Localize
         (info.supports_append, append(4), append(7)),
     ] {
         let workload = filter_reads(&[
-            (0, 0, first_command),
-            (1, last, second_command),
-            (0, 0, read),
+            (CLIENT_A, first, first_command),
+            (CLIENT_B, last, second_command),
+            (CLIENT_A, first, read),
         ]);
         jobs.extend(is_supported.then(|| safety_job(scenario, &workload, one_timeout)));
     }
@@ -82,29 +84,41 @@ pub fn verification_jobs(scenario: &Scenario) -> Result<Vec<SearchJob>, Localize
             // A read returns the new value, and a later read the old one.
             safety_job(
                 scenario,
-                &[(0, 0, write(4)), (1, second, read), (1, last, read)],
+                &[
+                    (CLIENT_A, first, write(4)),
+                    (CLIENT_B, second, read),
+                    (CLIENT_B, last, read),
+                ],
                 one_timeout,
             ),
             // Two concurrent writers, each of which then reads.
             safety_job(
                 scenario,
                 &[
-                    (0, 0, write(7)),
-                    (1, second, write(4)),
-                    (0, 0, read),
-                    (1, last, read),
+                    (CLIENT_A, first, write(7)),
+                    (CLIENT_B, second, write(4)),
+                    (CLIENT_A, first, read),
+                    (CLIENT_B, last, read),
                 ],
                 Budgets::NONE,
             ),
             // A node misses a write or forgets it on restart.
             safety_job(
                 scenario,
-                &[(0, 0, write(4)), (0, 0, write(7)), (1, second, read)],
+                &[
+                    (CLIENT_A, first, write(4)),
+                    (CLIENT_A, first, write(7)),
+                    (CLIENT_B, second, read),
+                ],
                 restart,
             ),
         ]);
     }
-    let competing_writes = [(0, 0, write(4)), (1, last, write(7)), (1, second, read)];
+    let competing_writes = [
+        (CLIENT_A, first, write(4)),
+        (CLIENT_B, last, write(7)),
+        (CLIENT_B, second, read),
+    ];
     jobs.push(safety_job(
         scenario,
         &competing_writes[..2],
@@ -112,7 +126,7 @@ pub fn verification_jobs(scenario: &Scenario) -> Result<Vec<SearchJob>, Localize
     ));
     jobs.push(liveness_job(
         scenario,
-        &filter_reads(&[(0, 0, write(4)), (1, second, read)]),
+        &filter_reads(&[(CLIENT_A, first, write(4)), (CLIENT_B, second, read)]),
     ));
     // Catches programs that wait, however often, and then assume that all messages have arrived.
     jobs.push(beam_job(
@@ -122,10 +136,10 @@ pub fn verification_jobs(scenario: &Scenario) -> Result<Vec<SearchJob>, Localize
     ));
     // Concurrent requests at one node, whose handlers interleave.
     let same_node_writes = [
-        (0, 0, write(4)),
-        (1, 0, write(7)),
-        (0, second, read),
-        (1, last, read),
+        (CLIENT_A, first, write(4)),
+        (CLIENT_B, first, write(7)),
+        (CLIENT_A, second, read),
+        (CLIENT_B, last, read),
     ];
     let restart_and_timeouts = restart.with(BudgetKind::Timeout, 2);
     jobs.push(beam_job(
@@ -138,7 +152,11 @@ pub fn verification_jobs(scenario: &Scenario) -> Result<Vec<SearchJob>, Localize
         let failover = Budgets::NONE
             .with(BudgetKind::Kill, 1)
             .with(BudgetKind::Timeout, 4);
-        let workload = [(0, 0, write(4)), (0, second, read), (1, last, read)];
+        let workload = [
+            (CLIENT_A, first, write(4)),
+            (CLIENT_A, second, read),
+            (CLIENT_B, last, read),
+        ];
         jobs.push(beam_job(scenario, &workload[..2], failover));
         jobs.push(beam_job(scenario, &workload, many_timeouts));
     }

@@ -114,8 +114,9 @@ impl Sweep {
         let blocks = blocks.map_or(&[][..], |log| {
             &log.entries[..log.entries.len().saturating_sub(UNSETTLED_BLOCKS)]
         });
-        let last = view.nodes.len() as u32;
-        let mined = blocks.iter().filter(|block| block.term == last);
+        // A block's `term` is the one-based number of its miner.
+        let attacker = view.nodes.len() as u32;
+        let mined = blocks.iter().filter(|block| block.term == attacker);
         let reads = history.iter().filter_map(|op| is_stale_read(op, &history));
         let reads: Vec<bool> = reads.collect();
         Ok(SeedResult {

@@ -47,32 +47,32 @@ impl Totals {
     }
 
     /// Adds the result of one seed.
-    pub fn record(&mut self, outcome: &SeedResult) {
+    pub fn record(&mut self, result: &SeedResult) {
         let mut latencies = BTreeMap::new();
-        for latency in &outcome.latencies {
+        for latency in &result.latencies {
             *latencies.entry(latency.0).or_default() += 1;
         }
         let maximum = |value| Maximum {
             value,
-            seed: Reverse(outcome.seed),
+            seed: Reverse(result.seed),
         };
         self.merge(Totals {
             runs: 1,
             highest_latency: latencies.keys().next_back().copied().map(maximum),
             latencies,
-            unsuccessful_requests: outcome.unsuccessful_requests.into(),
-            reads: outcome.reads.into(),
-            stale_reads: outcome.stale_reads.into(),
-            fully_served_runs: (outcome.unsuccessful_requests == 0).into(),
-            violating_runs: outcome.safety_violated.into(),
-            reverting_runs: outcome.commit_reverted.into(),
-            split_vote_runs: outcome.split_vote.into(),
-            blocks: outcome.blocks.into(),
-            attacker_blocks: outcome.attacker_blocks.into(),
-            messages: outcome.messages.into(),
-            most_leaders: Some(maximum(outcome.leaders)),
-            first_violating_seed: outcome.safety_violated.then_some(outcome.seed),
-            first_anomalous_seed: outcome.is_anomalous().then_some(outcome.seed),
+            unsuccessful_requests: result.unsuccessful_requests.into(),
+            reads: result.reads.into(),
+            stale_reads: result.stale_reads.into(),
+            fully_served_runs: (result.unsuccessful_requests == 0).into(),
+            violating_runs: result.safety_violated.into(),
+            reverting_runs: result.commit_reverted.into(),
+            split_vote_runs: result.split_vote.into(),
+            blocks: result.blocks.into(),
+            attacker_blocks: result.attacker_blocks.into(),
+            messages: result.messages.into(),
+            most_leaders: Some(maximum(result.leaders)),
+            first_violating_seed: result.safety_violated.then_some(result.seed),
+            first_anomalous_seed: result.is_anomalous().then_some(result.seed),
         });
     }
 
@@ -119,14 +119,18 @@ impl Totals {
 
     pub fn summary(&self) -> SweepSummary {
         let answered: u64 = self.latencies.values().sum();
-        let histogram = || self.latencies.iter().map(|(&us, &count)| (us, count));
+        let histogram = || {
+            self.latencies
+                .iter()
+                .map(|(&micros, &count)| (micros, count))
+        };
         let sum: u128 = histogram()
-            .map(|(us, count)| u128::from(us) * u128::from(count))
+            .map(|(micros, count)| u128::from(micros) * u128::from(count))
             .sum();
         let mean = (sum / u128::from(answered.max(1))) as u64;
         let squared_error: f64 = histogram()
-            .map(|(us, count)| {
-                let error = us.abs_diff(mean) as f64;
+            .map(|(micros, count)| {
+                let error = micros.abs_diff(mean) as f64;
                 error * error * count as f64
             })
             .sum();
@@ -217,10 +221,10 @@ pub struct SweepSummary {
 }
 
 impl SweepSummary {
-    pub fn of<'a>(outcomes: impl IntoIterator<Item = &'a SeedResult>) -> SweepSummary {
+    pub fn of<'a>(results: impl IntoIterator<Item = &'a SeedResult>) -> SweepSummary {
         let mut totals = Totals::default();
-        for outcome in outcomes {
-            totals.record(outcome);
+        for result in results {
+            totals.record(result);
         }
         totals.summary()
     }
@@ -230,7 +234,7 @@ impl SweepSummary {
 mod tests {
     use super::*;
 
-    fn outcome(seed: u64, latencies: &[u64]) -> SeedResult {
+    fn result(seed: u64, latencies: &[u64]) -> SeedResult {
         SeedResult {
             seed,
             latencies: latencies.iter().copied().map(Micros).collect(),
@@ -240,8 +244,8 @@ mod tests {
 
     #[test]
     fn latency_statistics_count_repeated_values() {
-        let outcomes = [outcome(1, &[40, 20, 40, 90]), outcome(2, &[50, 40, 70, 50])];
-        let summary = SweepSummary::of(&outcomes);
+        let results = [result(1, &[40, 20, 40, 90]), result(2, &[50, 40, 70, 50])];
+        let summary = SweepSummary::of(&results);
         assert_eq!(summary.answered, 8);
         assert_eq!(summary.mean, Micros(50));
         assert_eq!(summary.std_dev, Micros(20));
@@ -251,13 +255,13 @@ mod tests {
 
     #[test]
     fn ties_go_to_the_lowest_seed_in_any_order() {
-        let outcomes = [3, 5, 8].map(|seed| SeedResult {
+        let results = [3, 5, 8].map(|seed| SeedResult {
             safety_violated: true,
             leaders: 2,
-            ..outcome(seed, &[10])
+            ..result(seed, &[10])
         });
-        let summary = SweepSummary::of(outcomes.iter().rev());
-        assert_eq!(summary, SweepSummary::of(&outcomes));
+        let summary = SweepSummary::of(results.iter().rev());
+        assert_eq!(summary, SweepSummary::of(&results));
         let seeds = [
             summary.slowest_seed,
             summary.violating_seed,

@@ -84,8 +84,8 @@ impl Run {
         let blocks = mined.filter(|mined| mined.block.height + VISIBLE_HEIGHTS > max_height);
         let tip_changes = history.tip_changes.iter().rev();
         let tip_changes = tip_changes
-            .skip_while(|tip_changes| tip_changes.steps > steps)
-            .take_while(|tip_changes| now.saturating_sub(tip_changes.at) < ANIMATION_DURATION);
+            .skip_while(|change| change.steps > steps)
+            .take_while(|change| now.saturating_sub(change.at) < ANIMATION_DURATION);
         Some(Blocktree {
             blocks: blocks
                 .map(|mined| VisibleBlock {
@@ -97,10 +97,10 @@ impl Run {
             mining_shares: chains.iter().map(ChainView::mining_share).collect(),
             confirmation_depth: self.protocol.capabilities().confirmation_depth,
             tip_changes: tip_changes
-                .map(|tip_changes| RecentTipChange {
-                    age: now.saturating_sub(tip_changes.at),
-                    node: tip_changes.node,
-                    previous_tip: tip_changes.previous_tip,
+                .map(|change| RecentTipChange {
+                    age: now.saturating_sub(change.at),
+                    node: change.node,
+                    previous_tip: change.previous_tip,
                 })
                 .collect(),
             components: components.to_vec(),

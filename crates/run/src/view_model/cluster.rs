@@ -40,7 +40,7 @@ impl Run {
         let world = &self.cursor.world;
         let cluster = ClusterSnapshot {
             is_decision_fresh: self.is_decision_latest(),
-            ..cluster(world, self.cursor.monitor.last_decision(world))
+            ..cluster_snapshot(world, self.cursor.monitor.last_decision(world))
         };
         let nodes = (0..self.protocol.size()).map(NodeId);
         let nodes: Vec<_> = nodes.map(|id| self.node_detail(id, &cluster)).collect();
@@ -64,7 +64,7 @@ impl Run {
                     pending: sim_client
                         .client
                         .pending
-                        .map(|asking| (asking.command, asking.node, asking.attempts)),
+                        .map(|pending| (pending.command, pending.node, pending.attempts)),
                     queued: sim_client.client.queued.len(),
                     last_seen: (0..Key::COUNT)
                         .map(|key| sim_client.client.last_seen(Key(key)))
@@ -98,8 +98,8 @@ impl Run {
     /// Returns the node that a client contacts first in the scenario. User actions are ignored so
     /// that the client's position on screen is stable.
     fn default_node(&self, id: ClientId) -> NodeId {
-        let mut entry = self.scenario.schedule.iter();
-        let requested_node = entry.find_map(|entry| match entry.action {
+        let mut schedule = self.scenario.schedule.iter();
+        let requested_node = schedule.find_map(|entry| match entry.action {
             Action::Request { client, node, .. } if client == id => Some(node),
             _ => None,
         });
@@ -131,7 +131,7 @@ impl Run {
             skew_permille: sim_node.skew_permille,
             admin_commands: node::admin_commands(&*self.protocol, id, cluster)
                 .into_iter()
-                .map(|order| (timeline::describe_command(order), order))
+                .map(|command| (timeline::describe_command(command), command))
                 .collect(),
             source_lines: self
                 .protocol
@@ -141,7 +141,7 @@ impl Run {
         }
     }
 
-    /// Returns the audience and view of each twin of a Byzantine node.
+    /// Returns the peers and view of each twin of a Byzantine node.
     fn twins(&self, id: NodeId) -> Vec<(EndpointSet, NodeViewModel)> {
         let world = &self.cursor.world;
         let sim_node = &world.nodes[id.index()];
@@ -155,22 +155,20 @@ impl Run {
             .map(|sim_client| Endpoint::Client(sim_client.client.id));
         let peers: Vec<Endpoint> = others.map(Endpoint::Node).chain(clients).collect();
         let twin_view = |twin: usize| {
-            let mut snapshot = cluster(world, None);
+            let mut snapshot = cluster_snapshot(world, None);
             let view = &mut snapshot.nodes[id.index()];
-            (view.durable, view.volatile) = (
-                &sim_client.twin(twin).durable,
-                &sim_client.twin(twin).volatile,
-            );
+            (view.durable, view.volatile) =
+                (&sim_node.twin(twin).durable, &sim_node.twin(twin).volatile);
             let to = peers
                 .iter()
                 .copied()
-                .filter(|to| sim_client.twin_for(*to) == twin);
+                .filter(|to| sim_node.twin_for(*to) == twin);
             (
                 to.collect(),
                 node::node_view(&*self.protocol, id, &snapshot),
             )
         };
-        let twins = (0..sim_client.twin_count()).map(twin_view);
+        let twins = (0..sim_node.twin_count()).map(twin_view);
         twins
             .filter(|(to, _): &(EndpointSet, _)| !to.is_empty())
             .collect()
@@ -283,7 +281,7 @@ impl Run {
 }
 
 /// Borrows the state of a world in the form that protocols use to describe it.
-pub(crate) fn cluster(
+pub(crate) fn cluster_snapshot(
     world: &World<AnyProtocol>,
     last_decision: Option<LastDecision>,
 ) -> ClusterSnapshot<'_, AnyProtocol> {
@@ -294,21 +292,21 @@ pub(crate) fn cluster(
             sim_client
                 .client
                 .pending
-                .map(|asking| (asking.id, asking.command))
+                .map(|pending| (pending.id, pending.command))
         })
         .collect();
     pending_requests.sort();
-    let flights = world.in_flight().map(|flight| InFlight {
-        from: flight.key.from,
-        to: flight.key.to,
-        payload: match &flight.body {
+    let messages = world.in_flight().map(|in_flight| InFlight {
+        from: in_flight.key.from,
+        to: in_flight.key.to,
+        payload: match &in_flight.body {
             MessageBody::Protocol(message) => Payload::Protocol(message),
             MessageBody::Request { .. } => Payload::Request,
             MessageBody::Response { response, .. } => Payload::Response(*response),
         },
     });
-    let mut in_flight: Vec<_> = flights.collect();
-    in_flight.sort_by_key(|flight| flight.to);
+    let mut in_flight: Vec<_> = messages.collect();
+    in_flight.sort_by_key(|in_flight| in_flight.to);
     ClusterSnapshot {
         nodes: world
             .nodes

@@ -1,4 +1,7 @@
 //! Queries on the trace: events, messages, client history and time ranges.
+//!
+//! The cursor is the position in the run that is currently shown. A step is one simulator event;
+//! step numbers count them from the start.
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::msg;
@@ -39,8 +42,8 @@ impl Run {
             SimEvent::Arrived(id) => match trace.message(id) {
                 Some(message) => {
                     let (from, to) = (
-                        timeline::peer(message.key.from),
-                        timeline::peer(message.key.to),
+                        timeline::endpoint_label(message.key.from),
+                        timeline::endpoint_label(message.key.to),
                     );
                     let description = self.message_view(message).label;
                     if is_delivered(message) {
@@ -113,7 +116,7 @@ impl Run {
         let operations = &self.branch().trace.operations;
         let index_of = |id| operations.iter().rposition(|operation| operation.id == id);
         waiting
-            .map(|asking| asking.id)
+            .map(|pending| pending.id)
             .min_by_key(|id| index_of(*id))
     }
 
@@ -144,7 +147,7 @@ impl Run {
         let markers = self.branch().trace.markers.iter();
         let until_now = markers.take_while(|marker| marker.step < steps);
         let events = until_now.filter_map(|marker| match marker.event {
-            MarkerEvent::Protocol(node, note) => Some((node, note)),
+            MarkerEvent::Protocol(node, event) => Some((node, event)),
             _ => None,
         });
         events.collect()

@@ -2,6 +2,9 @@
 //!
 //! Renderers, exporters and assertions use these types and never see a protocol's own state or
 //! messages. The submodules implement the [`Run`](crate::Run) methods that build them.
+//!
+//! The cursor is the position in the run that is currently shown. A step is one simulator event;
+//! step numbers count them from the start.
 
 pub mod blocktree;
 mod cluster;
@@ -59,6 +62,7 @@ pub struct InFlightMessage {
     pub lost: Option<f32>,
     /// The message is queued at a paused node.
     pub queued: bool,
+    /// The message is routine traffic, such as a heartbeat.
     pub background: bool,
 }
 
@@ -115,7 +119,8 @@ pub struct NodeDetail {
     /// For a node that runs a user's program: its current source lines, and whether it is blocked
     /// at each.
     pub source_lines: Vec<(u32, bool)>,
-    /// For a Byzantine node: the audience and state of each twin.
+    /// For a Byzantine node: the peers and state of each twin (a copy of the node that talks only
+    /// to those peers).
     pub twins: Vec<(EndpointSet, NodeViewModel)>,
 }
 
@@ -184,7 +189,7 @@ pub enum QuorumState {
 pub struct ClusterView {
     pub nodes: Vec<NodeDetail>,
     pub clients: Vec<ClientDetail>,
-    /// Sorted.
+    /// The links that are cut or degraded, in link order.
     pub faults: Vec<LinkFault>,
     /// The connected components of the network, largest first.
     pub components: Vec<NodeSet>,
@@ -313,6 +318,7 @@ pub struct Arrow {
     pub progress: f32,
     pub lost: bool,
     pub color: SemanticColor,
+    /// The message is routine traffic, such as a heartbeat.
     pub background: bool,
 }
 

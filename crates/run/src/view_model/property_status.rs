@@ -1,4 +1,7 @@
 //! Evaluates safety, liveness and reachability properties at the cursor and explains the result.
+//!
+//! The cursor is the position in the run that is currently shown. A step is one simulator event;
+//! step numbers count them from the start.
 
 use quorate_check::consistency::Consistency;
 use quorate_check::monitor::Violation;
@@ -14,6 +17,9 @@ use super::{PropertyState, PropertyStatus, RunPosition};
 use crate::cursor::Cursor;
 use crate::probe::{Probe, Prognosis};
 use crate::tree::Run;
+
+/// A status, its explanation, and the position of the violation if there is one.
+type Evaluation = (PropertyStatus, LocalizedMsg, Option<RunPosition>);
 
 impl Run {
     pub(crate) fn property_state(&self, property: PropertyInfo) -> PropertyState {
@@ -98,7 +104,7 @@ impl Run {
         }
     }
 
-    fn linearizability_status(&self) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
+    fn linearizability_status(&self) -> Evaluation {
         let Some(monitor) = &self.branch().trace.consistency else {
             return (PropertyStatus::Pending, msg!("property.not_reached"), None);
         };
@@ -127,7 +133,7 @@ impl Run {
         }
     }
 
-    fn sequential_consistency_status(&self) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
+    fn sequential_consistency_status(&self) -> Evaluation {
         let Some(monitor) = &self.branch().trace.consistency else {
             return (PropertyStatus::Pending, msg!("property.not_reached"), None);
         };
@@ -170,7 +176,7 @@ impl Run {
 
     /// Checks that the replicas agree within a deadline after the last response or fault. The
     /// deadline applies only while all nodes and links are healthy and no request is pending.
-    fn convergence_status(&self) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
+    fn convergence_status(&self) -> Evaluation {
         let Cursor { world, monitor, .. } = &self.cursor;
         let Some((key, node_a, node_b)) = monitor.find_divergence(world) else {
             return (PropertyStatus::Holds, msg!("property.converged"), None);
@@ -225,13 +231,14 @@ impl Run {
     /// Returns the liveness deadline, measured from the last fault. It grows with the client
     /// timeout and the number of nodes that a client may have to try.
     fn liveness_timeout(&self) -> Micros {
-        let attempts = 20.max(2 * u64::from(self.protocol.size()));
+        const MIN_ATTEMPTS: u64 = 20;
+        let attempts = MIN_ATTEMPTS.max(2 * u64::from(self.protocol.size()));
         let client_timeout = self.scenario.clients.timeout;
         let timeout = self.protocol.info().response_deadline;
         timeout.max(Micros(client_timeout.0 * attempts))
     }
 
-    fn response_status(&self) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
+    fn response_status(&self) -> Evaluation {
         let world = &self.cursor.world;
         let waiting = world
             .clients
@@ -285,9 +292,7 @@ impl Run {
             ),
         }
     }
-}
 
-impl Run {
     /// Returns the prognosis for the oldest pending request. Cached, because properties are
     /// evaluated after every event.
     fn prognosis(&self) -> Prognosis {
@@ -332,10 +337,7 @@ fn holds_message(commits: u64) -> LocalizedMsg {
     msg!("property.decisions_checked", count = commits)
 }
 
-fn invariant_status(
-    violation: &Option<Violation>,
-    ok_message: LocalizedMsg,
-) -> (PropertyStatus, LocalizedMsg, Option<RunPosition>) {
+fn invariant_status(violation: &Option<Violation>, ok_message: LocalizedMsg) -> Evaluation {
     match violation {
         Some(violation) => {
             let position = RunPosition {

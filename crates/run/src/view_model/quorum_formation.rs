@@ -2,6 +2,9 @@
 //!
 //! Completed quorums are read from the trace, because a node usually discards its tally as soon as
 //! it has one.
+//!
+//! A collector is a node that counts votes, such as a leader or a coordinator. A component is a set
+//! of nodes that can reach each other. A step is the sequence number of an event.
 
 use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::Command;
@@ -28,8 +31,8 @@ impl Run {
         nodes: &[NodeDetail],
         components: &[NodeSet],
     ) -> Vec<QuorumFormation> {
-        let up = |node: &&NodeDetail| node.status == NodeStatus::Up;
-        let up: NodeSet = nodes.iter().filter(up).map(|node| node.id).collect();
+        let is_up = |node: &&NodeDetail| node.status == NodeStatus::Up;
+        let running: NodeSet = nodes.iter().filter(is_up).map(|node| node.id).collect();
         // Quorums from before a partition say nothing about its components.
         let since = match components {
             [_, _, ..] => self.last_cut_step(),
@@ -37,7 +40,7 @@ impl Run {
         };
         let components = components
             .iter()
-            .map(|component| component.intersection(up));
+            .map(|component| component.intersection(running));
         let formations = components.filter_map(|component| {
             let completed = self.last_quorum(component, since);
             let pending = best_open_tally(nodes, component);
@@ -72,26 +75,24 @@ impl Run {
     /// Returns another node's quorum that decided a different value for the same slot.
     fn conflicting_quorum(&self, formation: &QuorumFormation) -> Option<QuorumFormation> {
         let decided = |vote: &Vote| match self.decision(vote) {
-            Some(ProtocolEvent::Decided {
-                slot,
-                log_command: entry,
-            }) => Some((slot, entry)),
+            Some(ProtocolEvent::Decided { slot, log_command }) => Some((slot, log_command)),
             _ => None,
         };
-        let mut own = self
+        let mut collector_votes = self
             .recent_votes()
             .filter(|vote| vote.collector == formation.collector && vote.reaches_quorum());
-        let (slot, entry) = own.find_map(decided)?;
+        let (slot, log_command) = collector_votes.find_map(decided)?;
         let others = self
             .recent_votes()
             .filter(|vote| vote.collector != formation.collector && vote.reaches_quorum());
         let mut others = others.filter(|vote| {
-            decided(vote)
-                .is_some_and(|(other_slot, other_entry)| other_slot == slot && other_entry != entry)
+            decided(vote).is_some_and(|(other_slot, other_command)| {
+                other_slot == slot && other_command != log_command
+            })
         });
         others
             .next()
-            .map(|vote| self.completed_formation(vote, true))
+            .map(|vote| self.completed_formation(vote, QuorumState::Decided))
     }
 
     /// Returns `true` if there has been a decision and no request since.
@@ -138,10 +139,15 @@ impl Run {
         if !last.yes.difference(component).is_empty() {
             return None;
         }
-        Some(self.completed_formation(last, decides))
+        let state = if decides {
+            QuorumState::Decided
+        } else {
+            QuorumState::Reached
+        };
+        Some(self.completed_formation(last, state))
     }
 
-    fn completed_formation(&self, vote: &Vote, decides: bool) -> QuorumFormation {
+    fn completed_formation(&self, vote: &Vote, state: QuorumState) -> QuorumFormation {
         QuorumFormation {
             collector: vote.collector,
             members: vote.yes,
@@ -149,11 +155,7 @@ impl Run {
             votes: vote.votes,
             quorum_size: vote.quorum_size,
             total: vote.total,
-            state: if decides {
-                QuorumState::Decided
-            } else {
-                QuorumState::Reached
-            },
+            state,
             since: vote.at,
         }
     }
@@ -208,12 +210,14 @@ impl Run {
             .take_while(|marker| marker.step == vote.step || marker.step < end)
             .take_while(|marker| !became_leader(marker));
         following.find_map(|marker| match marker.event {
-            MarkerEvent::Protocol(node, note) if node == vote.collector => match note {
-                ProtocolEvent::WriteCommitted { .. } => Some(note),
+            MarkerEvent::Protocol(node, event) if node == vote.collector => match event {
+                ProtocolEvent::WriteCommitted { .. } => Some(event),
                 // A new leader's no-op only commits earlier entries.
-                ProtocolEvent::Decided {
-                    log_command: entry, ..
-                } if entry.command != Command::Noop => Some(note),
+                ProtocolEvent::Decided { log_command, .. }
+                    if log_command.command != Command::Noop =>
+                {
+                    Some(event)
+                }
                 _ => None,
             },
             _ => None,

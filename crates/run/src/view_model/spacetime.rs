@@ -1,6 +1,9 @@
 //! The space-time diagram of a run and Lamport's happened-before relation.
 //!
 //! Each node or client has a line of events, and messages are edges between events.
+//!
+//! The cursor is the position in the run that is currently shown. A step is one simulator event;
+//! step numbers count them from the start.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Endpoint, Micros, NodeId};
@@ -291,5 +294,5 @@ impl Run {
 
 /// Returns the display name of an endpoint.
 pub fn peer_label(peer: Endpoint) -> LocalizedMsg {
-    super::timeline::peer(peer)
+    super::timeline::endpoint_label(peer)
 }

@@ -1,4 +1,7 @@
 //! Builds the status line from the protocol's summary, the probe's diagnosis and any violations.
+//!
+//! A probe simulates copies of the current state to find out whether requests would be answered,
+//! and which repairs or further failures would change that.
 
 use quorate_core::msg;
 use quorate_protocols::view_model::{ClusterSummary, StatusKind, StatusLine};

@@ -13,7 +13,7 @@ use super::{FaultInterval, LeaderTerm, MarkerKind, RunPosition, TimelineMarker};
 use crate::record::{MarkerEvent, TraceMarker};
 
 /// Returns the display name of an endpoint.
-pub(crate) fn peer(peer: Endpoint) -> LocalizedMsg {
+pub(crate) fn endpoint_label(peer: Endpoint) -> LocalizedMsg {
     match peer {
         Endpoint::Node(node) => msg!("peer.node", node = node),
         Endpoint::Client(client) => msg!("peer.client", client = client),
@@ -43,31 +43,59 @@ pub fn describe_action(action: &Action) -> LocalizedMsg {
             from,
             to,
             both: true,
-        } => msg!("action.cut", from = peer(from), to = peer(to)),
+        } => msg!(
+            "action.cut",
+            from = endpoint_label(from),
+            to = endpoint_label(to)
+        ),
         Action::Cut {
             from,
             to,
             both: false,
         } => {
-            msg!("action.cut_one_way", from = peer(from), to = peer(to))
+            msg!(
+                "action.cut_one_way",
+                from = endpoint_label(from),
+                to = endpoint_label(to)
+            )
         }
-        Action::Heal { from, to, .. } => msg!("action.heal", from = peer(from), to = peer(to)),
+        Action::Heal { from, to, .. } => msg!(
+            "action.heal",
+            from = endpoint_label(from),
+            to = endpoint_label(to)
+        ),
         Action::Partition(group) => msg!("action.partition", group = group),
         Action::Isolate(node) => msg!("action.isolate", node = node),
         Action::HealAll => msg!("action.heal_all"),
-        Action::Degrade { a, b, .. } => msg!("action.degrade_link", from = peer(a), to = peer(b)),
-        Action::Drop(key) => msg!("action.drop", from = peer(key.from), to = peer(key.to)),
+        Action::Degrade { a, b, .. } => msg!(
+            "action.degrade_link",
+            from = endpoint_label(a),
+            to = endpoint_label(b)
+        ),
+        Action::Drop(key) => msg!(
+            "action.drop",
+            from = endpoint_label(key.from),
+            to = endpoint_label(key.to)
+        ),
         Action::Duplicate(key) => {
-            msg!("action.duplicate", from = peer(key.from), to = peer(key.to))
+            msg!(
+                "action.duplicate",
+                from = endpoint_label(key.from),
+                to = endpoint_label(key.to)
+            )
         }
         Action::Delay { message, .. } => {
             msg!(
                 "action.delay",
-                from = peer(message.from),
-                to = peer(message.to)
+                from = endpoint_label(message.from),
+                to = endpoint_label(message.to)
             )
         }
-        Action::DeliverNow(key) => msg!("action.deliver", from = peer(key.from), to = peer(key.to)),
+        Action::DeliverNow(key) => msg!(
+            "action.deliver",
+            from = endpoint_label(key.from),
+            to = endpoint_label(key.to)
+        ),
         Action::Request {
             client, command, ..
         } => {
@@ -93,78 +121,76 @@ pub(crate) fn timeline_marker(
         step: marker.step + 1,
         at: marker.at,
     };
-    let node = |node: NodeId| Some(Endpoint::Node(node));
+    let at_node = |node: NodeId| Some(Endpoint::Node(node));
     let (peer, kind, description) = match marker.event {
         MarkerEvent::Action(action) => {
             let (peer, kind) = match action {
-                Action::Kill(n) | Action::LoseDisk(n) => (node(n), MarkerKind::Killed),
-                Action::Restart(n) => (node(n), MarkerKind::Restarted),
-                Action::Pause(n) => (node(n), MarkerKind::Paused),
-                Action::Resume(n) => (node(n), MarkerKind::Resumed),
-                Action::Skew { node: n, .. }
-                | Action::Isolate(n)
-                | Action::Equivocate { node: n, .. } => (node(n), MarkerKind::Fault),
+                Action::Kill(node) | Action::LoseDisk(node) => (at_node(node), MarkerKind::Killed),
+                Action::Restart(node) => (at_node(node), MarkerKind::Restarted),
+                Action::Pause(node) => (at_node(node), MarkerKind::Paused),
+                Action::Resume(node) => (at_node(node), MarkerKind::Resumed),
+                Action::Skew { node, .. }
+                | Action::Isolate(node)
+                | Action::Equivocate { node, .. } => (at_node(node), MarkerKind::Fault),
                 Action::Heal { .. } | Action::HealAll => (None, MarkerKind::Healed),
                 Action::Request { .. } => return None, // The invocation has its own marker.
-                Action::FireTimer { node: n, .. } => (node(n), MarkerKind::Fault),
-                Action::Admin { node: n, .. } => (node(n), MarkerKind::AdminCommand),
+                Action::FireTimer { node, .. } => (at_node(node), MarkerKind::Fault),
+                Action::Admin { node, .. } => (at_node(node), MarkerKind::AdminCommand),
                 _ => (None, MarkerKind::Fault),
             };
             (peer, kind, describe_action(&action))
         }
-        MarkerEvent::Protocol(
-            n,
-            ProtocolEvent::Decided {
-                slot,
-                log_command: entry,
-            },
-        ) => {
+        MarkerEvent::Protocol(node, ProtocolEvent::Decided { slot, log_command }) => {
             let description = msg!(
                 "marker.decided",
-                node = n,
-                value = protocol.labels().decision_label(entry),
+                node = node,
+                value = protocol.labels().decision_label(log_command),
                 position = protocol.labels().slot_label(slot)
             );
-            (node(n), MarkerKind::Decided, description)
+            (at_node(node), MarkerKind::Decided, description)
         }
-        MarkerEvent::Protocol(n, ProtocolEvent::WriteCommitted { command }) => (
-            node(n),
+        MarkerEvent::Protocol(node, ProtocolEvent::WriteCommitted { command }) => (
+            at_node(node),
             MarkerKind::Decided,
-            msg!("marker.wrote", node = n, command = command),
+            msg!("marker.wrote", node = node, command = command),
         ),
-        MarkerEvent::Protocol(n, ProtocolEvent::BecameLeader { term }) => (
-            node(n),
+        MarkerEvent::Protocol(node, ProtocolEvent::BecameLeader { term }) => (
+            at_node(node),
             MarkerKind::Elected,
-            msg!("marker.elected", node = n, term = term),
+            msg!("marker.elected", node = node, term = term),
         ),
         MarkerEvent::Protocol(
-            n,
+            node,
             ProtocolEvent::Reverted {
                 slot,
-                log_command: entry,
+                log_command,
                 lost,
             },
         ) if lost => (
-            node(n),
+            at_node(node),
             MarkerKind::GaveUp,
             msg!(
                 "marker.rolled_back",
-                node = n,
-                command = entry.command,
+                node = node,
+                command = log_command.command,
                 position = protocol.labels().slot_label(slot)
             ),
         ),
-        MarkerEvent::Protocol(n, ProtocolEvent::Discarded { log_command: entry }) => (
-            node(n),
+        MarkerEvent::Protocol(node, ProtocolEvent::Discarded { log_command }) => (
+            at_node(node),
             MarkerKind::GaveUp,
-            msg!("marker.discarded", node = n, command = entry.command),
+            msg!(
+                "marker.discarded",
+                node = node,
+                command = log_command.command
+            ),
         ),
-        MarkerEvent::Protocol(n, ProtocolEvent::Abandoned { slot }) => (
-            node(n),
+        MarkerEvent::Protocol(node, ProtocolEvent::Abandoned { slot }) => (
+            at_node(node),
             MarkerKind::GaveUp,
             msg!(
                 "marker.gave_up",
-                node = n,
+                node = node,
                 position = protocol.labels().slot_label(slot)
             ),
         ),
@@ -197,30 +223,30 @@ pub(crate) fn timeline_marker(
 
 /// Returns the intervals of leadership. If several nodes claim to lead, the latest claim counts.
 pub(crate) fn leader_terms<'a>(markers: impl Iterator<Item = &'a TraceMarker>) -> Vec<LeaderTerm> {
-    let mut reigns: Vec<LeaderTerm> = Vec::new();
+    let mut terms: Vec<LeaderTerm> = Vec::new();
     for marker in markers {
         let next = match marker.event {
             MarkerEvent::Protocol(leader, ProtocolEvent::BecameLeader { term }) => {
                 Some((leader, term))
             }
             MarkerEvent::Action(Action::Kill(node) | Action::LoseDisk(node))
-                if reigns.last().is_some_and(|last| last.leader == node) =>
+                if terms.last().is_some_and(|last| last.leader == node) =>
             {
                 None
             }
             _ => continue,
         };
-        if let Some(last) = reigns.last_mut() {
+        if let Some(last) = terms.last_mut() {
             last.to.get_or_insert(marker.at);
         }
-        reigns.extend(next.map(|(leader, term)| LeaderTerm {
+        terms.extend(next.map(|(leader, term)| LeaderTerm {
             leader,
             term,
             from: marker.at,
             to: None,
         }));
     }
-    reigns
+    terms
 }
 
 /// Returns the fault intervals that the actions up to `now` cause in a cluster of `nodes` nodes.
@@ -229,10 +255,10 @@ pub(crate) fn fault_intervals(
     nodes: u8,
     now: Micros,
 ) -> Vec<FaultInterval> {
-    let mut bands: Vec<(FaultKind, FaultInterval)> = Vec::new();
+    let mut intervals: Vec<(FaultKind, FaultInterval)> = Vec::new();
     for (_, at, action) in actions.take_while(|(_, at, _)| *at <= now) {
         let mut close = |ends: &dyn Fn(&mut FaultKind) -> bool| {
-            for (fault, interval) in &mut bands {
+            for (fault, interval) in &mut intervals {
                 if interval.to.is_none() && ends(fault) {
                     interval.to = Some(at);
                 }
@@ -309,7 +335,7 @@ pub(crate) fn fault_intervals(
         };
         if let Some((fault, peer)) = opened {
             let description = describe_action(&action);
-            bands.push((
+            intervals.push((
                 fault,
                 FaultInterval {
                     from: at,
@@ -320,7 +346,10 @@ pub(crate) fn fault_intervals(
             ));
         }
     }
-    bands.into_iter().map(|(_, interval)| interval).collect()
+    intervals
+        .into_iter()
+        .map(|(_, interval)| interval)
+        .collect()
 }
 
 /// The fault that an open interval tracks.
@@ -360,8 +389,8 @@ mod tests {
         let at = |index: u64| Micros::from_millis(index);
         let numbered = (0u64..).zip(actions);
         let timed = numbered.map(|(index, action)| (index, at(index), *action));
-        let bands = fault_intervals(timed, 3, at(actions.len() as u64));
-        let ends = bands
+        let intervals = fault_intervals(timed, 3, at(actions.len() as u64));
+        let ends = intervals
             .iter()
             .map(|interval| interval.to.map(|to| to.0 / 1_000));
         ends.collect()
@@ -407,17 +436,17 @@ mod tests {
     #[test]
     fn crash_or_disk_loss_ends_leader_term() {
         let node = NodeId(1);
-        let marker = |at, description| TraceMarker {
+        let marker = |at, event| TraceMarker {
             step: at,
             at: Micros(at),
-            event: description,
+            event,
         };
         for end in [Action::Kill(node), Action::LoseDisk(node)] {
-            let leads = MarkerEvent::Protocol(node, ProtocolEvent::BecameLeader { term: 1 });
-            let markers = [marker(1, leads), marker(2, MarkerEvent::Action(end))];
-            let reigns = leader_terms(markers.iter());
-            assert_eq!(reigns.len(), 1);
-            assert_eq!((reigns[0].from, reigns[0].to), (Micros(1), Some(Micros(2))));
+            let elected = MarkerEvent::Protocol(node, ProtocolEvent::BecameLeader { term: 1 });
+            let markers = [marker(1, elected), marker(2, MarkerEvent::Action(end))];
+            let terms = leader_terms(markers.iter());
+            assert_eq!(terms.len(), 1);
+            assert_eq!((terms[0].from, terms[0].to), (Micros(1), Some(Micros(2))));
         }
     }
 
