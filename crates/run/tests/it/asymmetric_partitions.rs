@@ -50,7 +50,7 @@ fn submit_write(run: &mut Run, value: u32) {
     .expect("requests are always valid");
 }
 
-fn wait(run: &mut Run, seconds: u64) {
+fn advance_secs(run: &mut Run, seconds: u64) {
     let until = run
         .position()
         .at
@@ -60,9 +60,9 @@ fn wait(run: &mut Run, seconds: u64) {
 
 /// Runs until a leader is elected and has served a write, and returns that leader.
 fn elect_leader(run: &mut Run) -> NodeId {
-    wait(run, 10);
+    advance_secs(run, 10);
     submit_write(run, 1);
-    wait(run, 10);
+    advance_secs(run, 10);
     assert_eq!(liveness(run).status, PropertyStatus::Holds);
     run.cluster_view()
         .summary
@@ -103,7 +103,7 @@ fn send_only_leader_blocks_progress() {
         }
         submit_write(&mut run, 2);
         for second in 0..90 {
-            wait(&mut run, 1);
+            advance_secs(&mut run, 1);
             let state = liveness(&run);
             assert_eq!(state.status, PropertyStatus::Blocked, "{name}, {second} s");
             assert_eq!(
@@ -129,7 +129,7 @@ fn send_only_leader_blocks_progress() {
         assert_eq!(diagnosis.repairs, expected_repairs, "{name}");
         run.act(Action::HealAll).expect("some links are cut");
         assert_eq!(liveness(&run).status, PropertyStatus::Pending, "{name}");
-        wait(&mut run, 20);
+        advance_secs(&mut run, 20);
         assert_eq!(liveness(&run).status, PropertyStatus::Holds, "{name}");
     }
 }
@@ -145,9 +145,9 @@ fn send_only_leader_is_replaced_if_one_follower_misses_heartbeats() {
         }
         cut(&mut run, leader, others[0]);
         submit_write(&mut run, 2);
-        wait(&mut run, 1);
+        advance_secs(&mut run, 1);
         assert_ne!(liveness(&run).status, PropertyStatus::Blocked, "{name}");
-        wait(&mut run, 25);
+        advance_secs(&mut run, 25);
         assert_eq!(liveness(&run).status, PropertyStatus::Holds, "{name}");
     }
 }
@@ -166,7 +166,7 @@ fn pre_vote_keeps_send_only_leader_in_place() {
     }
     cut(&mut run, leader, others[0]);
     submit_write(&mut run, 2);
-    wait(&mut run, 60);
+    advance_secs(&mut run, 60);
     assert_eq!(liveness(&run).reason.key, key!("property.one_way"));
 }
 
@@ -184,9 +184,9 @@ fn check_quorum_deposes_send_only_leader() {
         cut(&mut run, follower, leader);
     }
     submit_write(&mut run, 2);
-    wait(&mut run, 1);
+    advance_secs(&mut run, 1);
     assert_eq!(liveness(&run).status, PropertyStatus::Pending);
-    wait(&mut run, 25);
+    advance_secs(&mut run, 25);
     assert_eq!(liveness(&run).status, PropertyStatus::Holds);
 }
 
@@ -211,10 +211,10 @@ fn with_cuts(scenario: &Scenario, cuts: &[(u8, u8)]) -> (Run, NodeId) {
 #[test]
 fn hub_connected_to_leader_does_not_take_over() {
     for (name, scenario) in protocols() {
-        let hub = [(1, 0), (2, 0), (3, 0), (2, 1), (3, 1), (3, 2)];
-        let (mut run, _) = with_cuts(&scenario, &hub);
+        let hub_cuts = [(1, 0), (2, 0), (3, 0), (2, 1), (3, 1), (3, 2)];
+        let (mut run, _) = with_cuts(&scenario, &hub_cuts);
         for second in 0..60 {
-            wait(&mut run, 1);
+            advance_secs(&mut run, 1);
             let state = liveness(&run);
             assert_eq!(
                 state.reason.key,
@@ -229,11 +229,11 @@ fn hub_connected_to_leader_does_not_take_over() {
 #[test]
 fn disruptive_candidate_restores_progress() {
     for (name, scenario) in protocols() {
-        let outsider = [(2, 0), (3, 0), (0, 1), (1, 2), (1, 3)];
-        let (mut run, _) = with_cuts(&scenario, &outsider);
+        let candidate_cuts = [(2, 0), (3, 0), (0, 1), (1, 2), (1, 3)];
+        let (mut run, _) = with_cuts(&scenario, &candidate_cuts);
         for _ in 0..25 {
             assert_ne!(liveness(&run).status, PropertyStatus::Blocked, "{name}");
-            wait(&mut run, 1);
+            advance_secs(&mut run, 1);
         }
         assert_eq!(liveness(&run).status, PropertyStatus::Holds, "{name}");
     }
@@ -249,7 +249,7 @@ fn cuts_before_first_election_do_not_block() {
     submit_write(&mut run, 2);
     while run.cluster_view().summary.status.headline.key != key!("status.committed") {
         assert_ne!(liveness(&run).status, PropertyStatus::Blocked);
-        wait(&mut run, 1);
+        advance_secs(&mut run, 1);
         assert!(run.position().at < Micros::from_millis(60_000));
     }
 }
@@ -270,7 +270,7 @@ fn minority_leader_can_block_pre_vote() {
         cut(&mut run, follower, leader);
     }
     submit_write(&mut run, 2);
-    wait(&mut run, 60);
+    advance_secs(&mut run, 60);
     assert_eq!(liveness(&run).reason.key, key!("property.one_way"));
     let diagnosis = diagnose(&run);
     assert_eq!(diagnosis.blocker.map(|blocker| blocker.node), Some(leader));
@@ -288,7 +288,7 @@ fn isolated_client_is_diagnosed() {
         cut.expect("the link is not cut yet");
     }
     submit_write(&mut run, 2);
-    wait(&mut run, 60);
+    advance_secs(&mut run, 60);
     assert_eq!(liveness(&run).reason.key, key!("property.links_cut"));
     let diagnosis = diagnose(&run);
     let heal_client = Repair::Heal(ClientId(0).into());
@@ -307,7 +307,7 @@ fn dueling_candidates_have_no_single_blocker() {
         .as_slice();
     let scenario = scenario_file(file).expect("the file is valid").scenario();
     let mut run = open(&scenario).expect("the scenario is valid");
-    wait(&mut run, 60);
+    advance_secs(&mut run, 60);
     let diagnosis = diagnose(&run);
     assert!(diagnosis.blocked && diagnosis.blocker.is_none());
     assert_eq!(liveness(&run).reason.key, key!("property.links_cut"));

@@ -19,13 +19,13 @@ fn vote(mode: &str, threshold: &str) -> Scenario {
     scenario
 }
 
-fn run_until(scenario: &Scenario, millis: u64) -> Run {
+fn run_until_ms(scenario: &Scenario, millis: u64) -> Run {
     let mut run = open(scenario).expect("the scenario is valid");
     run.advance_to(Micros::from_millis(millis));
     run
 }
 
-fn wait(run: &mut Run, millis: u64) {
+fn advance_ms(run: &mut Run, millis: u64) {
     let until = run
         .position()
         .at
@@ -53,12 +53,12 @@ fn kill(run: &mut Run, node: u8) {
 fn ack_for_abandoned_proposal_is_not_shown_as_decided() {
     let mut undecided_samples = 0;
     for crash_delay in 0..40 {
-        let mut run = run_until(&vote("leaderless", "majority"), 1_000);
+        let mut run = run_until_ms(&vote("leaderless", "majority"), 1_000);
         submit_write(&mut run);
-        wait(&mut run, 2 * crash_delay);
+        advance_ms(&mut run, 2 * crash_delay);
         kill(&mut run, 0);
         for _ in 0..40 {
-            wait(&mut run, 3);
+            advance_ms(&mut run, 3);
             let ClusterSummary {
                 progress, status, ..
             } = run.cluster_view().summary;
@@ -74,20 +74,20 @@ fn ack_for_abandoned_proposal_is_not_shown_as_decided() {
 #[test]
 fn phase_chart_is_unfinished_while_request_is_pending() {
     for mode in ["coordinator", "peer", "leaderless"] {
-        let mut run = run_until(&vote(mode, "majority"), 1_000);
+        let mut run = run_until_ms(&vote(mode, "majority"), 1_000);
         submit_write(&mut run);
-        wait(&mut run, 2_000);
+        advance_ms(&mut run, 2_000);
         assert_eq!(
             run.cluster_view().summary.progress,
             PhaseChartState::END,
             "{mode}"
         );
         kill(&mut run, 0);
-        wait(&mut run, 3_000);
+        advance_ms(&mut run, 3_000);
         submit_write(&mut run);
         let mut waited = 0;
         loop {
-            wait(&mut run, 5);
+            advance_ms(&mut run, 5);
             let history = run.history(9);
             let request = history.last().expect("the request is in the history");
             if request.answered.is_some() {
@@ -106,24 +106,24 @@ fn phase_chart_is_unfinished_while_request_is_pending() {
 
 #[test]
 fn stalled_request_is_reported() {
-    let mut run = run_until(&vote("coordinator", "majority"), 1_000);
+    let mut run = run_until_ms(&vote("coordinator", "majority"), 1_000);
     submit_write(&mut run);
-    wait(&mut run, 1);
+    advance_ms(&mut run, 1);
     assert_eq!(
         run.cluster_view().summary.status.headline.key,
         key!("status.request_sent")
     );
-    wait(&mut run, 1_000);
+    advance_ms(&mut run, 1_000);
     assert_eq!(
         run.cluster_view().summary.status.kind,
         StatusKind::Committed
     );
     kill(&mut run, 0);
-    wait(&mut run, 4_000);
+    advance_ms(&mut run, 4_000);
     submit_write(&mut run);
     let mut waited = false;
     for _ in 0..300 {
-        wait(&mut run, 5);
+        advance_ms(&mut run, 5);
         let ClusterSummary { status, .. } = run.cluster_view().summary;
         waited |= status.headline.key == key!("status.waiting");
     }
@@ -140,7 +140,7 @@ fn request_in_progress_is_reported() {
     submit_write(&mut run);
     let mut status_keys = Vec::new();
     for _ in 0..100 {
-        wait(&mut run, 10);
+        advance_ms(&mut run, 10);
         status_keys.push(run.cluster_view().summary.status.body.key);
     }
     status_keys.dedup();
@@ -155,13 +155,13 @@ fn request_in_progress_is_reported() {
 #[test]
 fn replica_count_is_monotonic_with_delayed_messages() {
     for mode in ["coordinator", "leaderless"] {
-        let mut run = run_until(&vote(mode, "majority"), 1_000);
+        let mut run = run_until_ms(&vote(mode, "majority"), 1_000);
         submit_write(&mut run);
         let mut in_flight = Vec::new();
         let mut delayed = false;
         let mut previous = 0;
         for _ in 0..1_000 {
-            wait(&mut run, 1);
+            advance_ms(&mut run, 1);
             run.in_flight_messages(&mut in_flight);
             let to_third_node = in_flight.iter().find_map(|message| {
                 let key = run.message(message.message)?.key;
@@ -190,7 +190,7 @@ fn total_message_loss_is_diagnosed_as_blocked() {
     for mode in ["coordinator", "peer", "leaderless"] {
         let mut scenario = vote(mode, "majority");
         scenario.network.loss_permille = 1_000;
-        let run = run_until(&scenario, 10);
+        let run = run_until_ms(&scenario, 10);
         assert!(diagnose(&run).blocked, "{mode}");
     }
 }
@@ -207,9 +207,9 @@ fn idle_cluster(protocol: &str, mode: &str, nodes: u8) -> Run {
         let mode = ParamValue::Text(mode.to_owned());
         scenario.params.insert("mode".to_owned(), mode);
     }
-    let mut run = run_until(&scenario, 5_000);
+    let mut run = run_until_ms(&scenario, 5_000);
     submit_write(&mut run);
-    wait(&mut run, 5_000);
+    advance_ms(&mut run, 5_000);
     run
 }
 
@@ -217,7 +217,7 @@ fn idle_cluster(protocol: &str, mode: &str, nodes: u8) -> Run {
 fn diagnosis_after(run: &mut Run, actions: &[Action]) -> String {
     run.act_as_group(actions).expect("the actions are valid");
     submit_write(run);
-    wait(run, 2_000);
+    advance_ms(run, 2_000);
     render(&diagnose(run).to_message(), Lang::En)
 }
 
@@ -229,7 +229,7 @@ fn nodes(labels: std::ops::RangeInclusive<u8>) -> impl Iterator<Item = NodeId> {
 fn deposed_primary_does_not_count_as_available() {
     // The deposed primary still responds, but must not count toward fault tolerance.
     let scenario = catalog::by_id("redis-sentinel").expect("the scenario exists");
-    let text = diagnose(&run_until(&scenario, 2_600)).to_message();
+    let text = diagnose(&run_until_ms(&scenario, 2_600)).to_message();
     assert_eq!(
         render(&text, Lang::En),
         "Any 2 nodes can fail, and writes still succeed."
@@ -240,7 +240,7 @@ fn deposed_primary_does_not_count_as_available() {
 fn majority_protocols_get_the_same_diagnosis() {
     let kill = |labels| nodes(labels).map(Action::Kill).collect::<Vec<_>>();
     let pause = |labels| nodes(labels).map(Action::Pause).collect::<Vec<_>>();
-    let split = |labels| vec![Action::Partition(nodes(labels).collect())];
+    let partition = |labels| vec![Action::Partition(nodes(labels).collect())];
     let table = [
         (5, vec![], "Any 2 nodes can fail, and writes still succeed."),
         (
@@ -265,12 +265,12 @@ fn majority_protocols_get_the_same_diagnosis() {
         ),
         (
             5,
-            split(4..=5),
+            partition(4..=5),
             "Only nodes 1, 2 and 3 can go on accepting writes. If any of nodes 1, 2 and 3 fails, writes stop.",
         ),
         (
             4,
-            split(3..=4),
+            partition(3..=4),
             "For now, “x = 9” cannot be answered. To fix that, heal the links.",
         ),
         (
@@ -304,7 +304,7 @@ fn majority_protocols_get_the_same_diagnosis() {
 /// has the current leader.
 #[test]
 fn leader_is_critical_when_election_quorum_is_larger() {
-    let mut run = run_until(&vote("coordinator", "one"), 1_000);
+    let mut run = run_until_ms(&vote("coordinator", "one"), 1_000);
     let diagnosis = diagnose(&run);
     assert_eq!(
         (diagnosis.blocked, diagnosis.tolerated_failures),
@@ -325,7 +325,7 @@ fn idle_cluster_with(protocol: &str, params: &[(&str, &str)]) -> Run {
     let params = params.iter();
     let params = params.map(|(name, value)| ((*name).to_owned(), ParamValue::from_input(value)));
     scenario.params.extend(params);
-    run_until(&scenario, 5_000)
+    run_until_ms(&scenario, 5_000)
 }
 
 /// Right after a restart the primary assumes that its replicas are up and accepts one write, but no
@@ -351,13 +351,13 @@ fn diagnosis_is_refreshed_when_followers_rejoin() {
     let followers = || nodes(2..=3);
     let kill: Vec<Action> = followers().map(Action::Kill).collect();
     diagnosis_after(&mut run, &kill);
-    wait(&mut run, 5_000);
+    advance_ms(&mut run, 5_000);
     let restart: Vec<Action> = followers().map(Action::Restart).collect();
     run.act_as_group(&restart).expect("the followers are down");
     let diagnosis = |run: &Run| render(&diagnose(run).to_message(), Lang::En);
     let before = run.probe_cache_key();
     assert_eq!(diagnosis(&run), "If node 1 fails, writes stop.");
-    wait(&mut run, 2_000);
+    advance_ms(&mut run, 2_000);
     assert_eq!(diagnosis(&run), "Any single node is enough for writes.");
     assert_ne!(run.probe_cache_key(), before);
 }

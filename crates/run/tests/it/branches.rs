@@ -272,8 +272,8 @@ fn invalid_tree_errors_name_the_field() {
         }),
     ];
     fn fork_point(tree: &mut BranchTree) -> &mut ForkPoint {
-        let parting = tree.branches[1].fork.as_mut();
-        parting.expect("the second branch has a fork point")
+        let fork = tree.branches[1].fork.as_mut();
+        fork.expect("the second branch has a fork point")
     }
     let valid = branched_run().to_tree();
     assert_eq!(

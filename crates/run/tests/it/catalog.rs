@@ -92,7 +92,7 @@ fn enabling_all_rules_removes_violations() {
         .map(|entry| (entry.id, entry.scenario()));
     for (id, scenario) in scenarios
         .into_iter()
-        .filter(|(_, s)| !s.disabled_rules.is_empty())
+        .filter(|(_, scenario)| !scenario.disabled_rules.is_empty())
     {
         let scenario = Scenario {
             disabled_rules: Vec::new(),
@@ -134,14 +134,14 @@ fn tied_vote_is_retried_until_both_writes_commit() {
     run.seek_to_step(first.step);
     let view = run.cluster_view();
     let captions = view.nodes.iter().map(|node| node.view.caption.as_ref());
-    let shown: Vec<_> = captions
+    let texts: Vec<_> = captions
         .flatten()
         .map(|message| render(message, Lang::En))
         .collect();
     for value in [4, 7] {
         let voted = format!("voted x = {value}");
-        let votes = shown.iter().filter(|caption| **caption == voted);
-        assert_eq!(votes.count(), 2, "{shown:?}");
+        let votes = texts.iter().filter(|caption| **caption == voted);
+        assert_eq!(votes.count(), 2, "{texts:?}");
     }
 }
 
@@ -154,7 +154,7 @@ fn caption_shows_concurrent_versions() {
     let run = run_to_end(&entry.expect("the scenario exists").scenario());
     let view = run.cluster_view();
     let captions = view.nodes.iter().map(|node| node.view.caption.as_ref());
-    let shown = captions.map(|caption| caption.map(|message| render(message, Lang::En)));
+    let texts = captions.map(|caption| caption.map(|message| render(message, Lang::En)));
     let expected = [
         Some("x = 7 (v1.4) ∥ 4"),
         Some("x = 7 (v1.4) ∥ 4"),
@@ -163,7 +163,7 @@ fn caption_shows_concurrent_versions() {
         None,
     ];
     assert_eq!(
-        shown.collect::<Vec<_>>(),
+        texts.collect::<Vec<_>>(),
         expected.map(|text| text.map(str::to_owned))
     );
 }

@@ -57,7 +57,7 @@ fn happens_before_matches_vector_clocks() {
         };
         let stride = clocks.len() / 12 + 1;
         for (step, (endpoint, clock)) in clocks.iter().step_by(stride) {
-            let causes = run.causal_cone(*step).expect("the event is in the diagram");
+            let cone = run.causal_cone(*step).expect("the event is in the diagram");
             let (mut predecessors, mut successors) = (0, 0);
             for (other_step, (other_endpoint, other_clock)) in &clocks {
                 let expected = if other_step == step {
@@ -72,7 +72,7 @@ fn happens_before_matches_vector_clocks() {
                     CausalRelation::Concurrent
                 };
                 assert_eq!(
-                    causes.relation(*other_endpoint, *other_step),
+                    cone.relation(*other_endpoint, *other_step),
                     expected,
                     "{}: event {other_step} of {other_endpoint:?} to {step} of {endpoint:?}",
                     entry.id
@@ -80,7 +80,7 @@ fn happens_before_matches_vector_clocks() {
                 relation_counts[expected as usize] += 1;
             }
             assert_eq!(
-                (causes.past_count, causes.future_count),
+                (cone.past_count, cone.future_count),
                 (predecessors, successors),
                 "{}",
                 entry.id

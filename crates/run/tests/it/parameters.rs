@@ -94,7 +94,7 @@ fn render_properties() -> String {
     }
     let mut out = PROPERTIES_INTRODUCTION.to_owned();
     for (property, protocols) in rows {
-        let when = match property.id.kind() {
+        let kind = match property.id.kind() {
             PropertyKind::Always => "Safety",
             PropertyKind::Eventually => "Liveness",
             PropertyKind::Sometimes => "Reachability",
@@ -102,7 +102,7 @@ fn render_properties() -> String {
         let description = describe(property.name, property.hint);
         let _ = writeln!(
             out,
-            "| `{}` | {when} | {description} | {} |",
+            "| `{}` | {kind} | {description} | {} |",
             property.id,
             protocols.join(", ")
         );
@@ -139,13 +139,13 @@ fn variants(protocol: &str) -> Vec<(String, ProtocolInfo)> {
         };
         for choice in choices {
             let value = ParamValue::Text(choice.to_owned());
-            let shown = match (&param.kind, choice) {
+            let spelling = match (&param.kind, choice) {
                 (ParamKind::Switch, YES) => "true",
                 (ParamKind::Switch, _) => "false",
                 _ => choice,
             };
             if let Some(info) = info_with(&[(param.id, value)]) {
-                variants.push((format!("`{}: {shown}`", param.id), info));
+                variants.push((format!("`{}: {spelling}`", param.id), info));
             }
         }
     }

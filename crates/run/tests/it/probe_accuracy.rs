@@ -50,7 +50,7 @@ impl SplitMix64 {
     }
 }
 
-fn wait(run: &mut Run, millis: u64) {
+fn advance_ms(run: &mut Run, millis: u64) {
     let until = run
         .position()
         .at
@@ -104,7 +104,7 @@ fn fork_after(run: &Run, millis: u64, actions: &[Action]) -> Run {
     let mut copy = open(&run.scenario()).expect("the scenario is valid");
     copy.advance_to(run.position().at);
     assert_eq!(copy.hash(), run.hash());
-    wait(&mut copy, millis);
+    advance_ms(&mut copy, millis);
     copy.act_as_group(actions)
         .expect("the actions are still valid");
     copy
@@ -132,7 +132,7 @@ fn accepts_writes(make_run: impl Fn() -> Run, nodes: NodeSet) -> bool {
     nodes.iter().any(|node| {
         let mut run = make_run();
         // Let failure detection catch up. Until then, a primary may still accept writes.
-        wait(&mut run, 4_000);
+        advance_ms(&mut run, 4_000);
         submit_write(&mut run, 1, Some(node));
         matches!(await_response(&mut run, 1), Some(Response::Done { .. }))
     })
@@ -166,7 +166,8 @@ fn repair_action(repair: &Repair) -> Option<Action> {
     }
 }
 
-/// Tests one claim of the diagnosis. Returns the kind of claim and whether it was correct.
+/// Tests one prediction of the diagnosis. Returns the kind of prediction and whether it was
+/// correct.
 fn verify_diagnosis(
     run: &Run,
     diagnosis: &Diagnosis,
@@ -188,7 +189,7 @@ fn verify_diagnosis(
         };
         let heal = combined_repair.heal.then_some(Action::HealAll).into_iter();
         let actions: Vec<Action> = heal.chain(revived.iter().map(revive)).collect();
-        ("together", unblocks(&actions))
+        ("combined repair", unblocks(&actions))
     } else if diagnosis.blocked && !repairs.is_empty() {
         let target = repairs[rng.below(repairs.len() as u64) as usize];
         ("repair", unblocks(&[target]))
@@ -196,12 +197,12 @@ fn verify_diagnosis(
         ("blocked", !unblocks(&[]))
     } else if !diagnosis.accepting.is_empty() && rng.below(2) == 0 {
         let target = NodeSet::EMPTY.with(rng.pick(diagnosis.accepting));
-        ("able", accepts_writes(|| after(&[]), target))
+        ("accepting node", accepts_writes(|| after(&[]), target))
     } else if !diagnosis.critical.is_empty() {
         let target = rng.pick(diagnosis.critical);
         let rest = running.without(target);
         (
-            "vital",
+            "critical node",
             !accepts_writes(|| after(&[Action::Kill(target)]), rest),
         )
     } else {
@@ -212,7 +213,7 @@ fn verify_diagnosis(
         let crashed = rng.pick_some(fallible.collect(), diagnosis.tolerated_failures);
         let actions: Vec<Action> = crashed.iter().map(Action::Kill).collect();
         (
-            "spare",
+            "tolerated failures",
             accepts_writes(|| after(&actions), running.difference(crashed)),
         )
     }
@@ -254,7 +255,7 @@ fn assert_accurate(name: &str, seeds: u64, scenario: impl Fn(u64, &mut SplitMix6
             for _ in 0..2 {
                 apply_random_action(&mut run, &mut rng);
                 let gaps = [1, 7, 30, 150, 900];
-                wait(&mut run, gaps[rng.below(5) as usize]);
+                advance_ms(&mut run, gaps[rng.below(5) as usize]);
             }
             let diagnosis = diagnose(&run);
             let (kind, is_correct) = verify_diagnosis(&run, &diagnosis, &mut rng);

@@ -66,11 +66,11 @@ fn time_step_size_does_not_affect_result() {
     let scenario = busy_scenario("coordinator");
     let mut at_once = open_scenario(&scenario);
     at_once.advance_to(millis(5_000));
-    for frame in [1, 7, 16_667, 250_000] {
+    for frame_micros in [1, 7, 16_667, 250_000] {
         let mut in_frames = open_scenario(&scenario);
         let mut at = 0;
         while at < 5_000_000 {
-            at = (at + frame.max(997)).min(5_000_000);
+            at = (at + frame_micros.max(997)).min(5_000_000);
             in_frames.advance_to(Micros(at));
         }
         assert_eq!(snapshot(&in_frames), snapshot(&at_once));
@@ -307,7 +307,7 @@ fn acting_between_simultaneous_actions_drops_later_ones() {
         });
     assert_eq!(killed.collect::<Vec<_>>(), [1, 3]);
     run.advance_to(millis(900));
-    let mut fresh = self::open_scenario(&run.scenario());
+    let mut fresh = open_scenario(&run.scenario());
     fresh.advance_to(millis(900));
     assert_eq!(fresh.hash(), run.hash());
     run.switch_branch(BranchId(0));
@@ -368,16 +368,16 @@ fn property_is_violated_from_its_violation_time() {
         first_new_violation(&now, &now).is_none(),
         "the violation is reported only once"
     );
-    let moment = violated.violated_at.expect("the violation has a position");
+    let position = violated.violated_at.expect("the violation has a position");
     assert!(
-        moment.at > millis(30_000) && moment.at < millis(55_000),
+        position.at > millis(30_000) && position.at < millis(55_000),
         "the deadline is measured from the first request"
     );
-    run.seek_to_violation(moment);
-    assert_eq!(run.position().at, moment.at);
+    run.seek_to_violation(position);
+    assert_eq!(run.position().at, position.at);
     assert_eq!(liveness(&run).status, PropertyStatus::Violated);
-    assert_eq!(liveness(&run).violated_at, Some(moment));
-    run.seek_to_time(Micros(moment.at.0 - 1));
+    assert_eq!(liveness(&run).violated_at, Some(position));
+    run.seek_to_time(Micros(position.at.0 - 1));
     assert_eq!(liveness(&run).status, PropertyStatus::Pending);
 }
 
@@ -394,7 +394,7 @@ fn link_reproduces_run() {
     run.advance_to(millis(2_500));
     let scenario =
         permalink::decode(&permalink::encode(&run.scenario())).expect("the link decodes");
-    let mut reopened = self::open_scenario(&scenario);
+    let mut reopened = open_scenario(&scenario);
     reopened.advance_to(millis(2_500));
     assert_eq!(reopened.hash(), run.hash());
 }
@@ -420,7 +420,7 @@ proptest! {
         run.advance_to(run.position().at.saturating_add(millis(500)));
         let end = run.end().at;
         run.seek_to_time(Micros(end.0 * seek_permille / 1_000));
-        let mut fresh = self::open_scenario(&run.scenario());
+        let mut fresh = open_scenario(&run.scenario());
         fresh.advance_to(end);
         fresh.seek_to_time(run.position().at);
         prop_assert_eq!(snapshot(&run), snapshot(&fresh));
@@ -470,7 +470,7 @@ fn delaying_a_message_keeps_its_progress() {
         assert_eq!(message_progress(&run), before);
         run.advance_to(run.position().at.saturating_add(millis(50)));
     }
-    let mut fresh = self::open_scenario(&run.scenario());
+    let mut fresh = open_scenario(&run.scenario());
     fresh.advance_to(millis(300));
     fresh.seek_to_time(millis(140));
     run.seek_to_time(millis(140));

@@ -148,12 +148,12 @@ fn undone_branches_are_evicted_at_branch_limit() {
         run.advance_to(millis(320));
         let after = checkpoint(&run);
         for _ in 0..2 {
-            assert_eq!(run.undo(), Ok(()), "turn {round}");
+            assert_eq!(run.undo(), Ok(()), "round {round}");
             assert_eq!(checkpoint(&run), before);
-            assert!(run.redo(), "turn {round}");
+            assert!(run.redo(), "round {round}");
             assert_eq!(checkpoint(&run), after);
         }
-        assert_eq!(run.undo(), Ok(()), "turn {round}");
+        assert_eq!(run.undo(), Ok(()), "round {round}");
         assert_valid_tree(&run);
     }
     assert!(run.branch_summaries().len() <= MAX_BRANCHES);
@@ -317,14 +317,14 @@ fn restored_branch_is_not_evicted() {
 fn view_does_not_depend_on_later_events() {
     for entry in catalog::EMBEDDED_SCENARIOS.iter() {
         let scenario = entry.scenario();
-        let mut ahead = open(&scenario).expect("the scenario is valid");
-        ahead.advance_to(millis(3_000));
+        let mut simulated = open(&scenario).expect("the scenario is valid");
+        simulated.advance_to(millis(3_000));
         let mut fresh = open(&scenario).expect("the scenario is valid");
-        for step in 0..ahead.end().step.min(300) {
+        for step in 0..simulated.end().step.min(300) {
             fresh.seek_to_step(step);
-            ahead.seek_to_step(step);
+            simulated.seek_to_step(step);
             assert_eq!(
-                ahead.history(30),
+                simulated.history(30),
                 fresh.history(30),
                 "{} at {step}",
                 entry.id
@@ -335,7 +335,7 @@ fn view_does_not_depend_on_later_events() {
                     .filter(|state| state.reason.key == key!("property.linearizable_count"));
                 matching.map(|state| state.reason).collect::<Vec<_>>()
             };
-            let (actual, expected) = (consistency_reasons(&ahead), consistency_reasons(&fresh));
+            let (actual, expected) = (consistency_reasons(&simulated), consistency_reasons(&fresh));
             assert_eq!(actual, expected, "{} at {step}", entry.id);
             fresh.step_forward();
         }

@@ -99,7 +99,7 @@ fn every_size_commits_iff_majority_is_up() {
 
 #[test]
 fn each_threshold_requires_its_vote_count() {
-    let word = |word: &str| ParamValue::Text(word.to_owned());
+    let text = |text: &str| ParamValue::Text(text.to_owned());
     let number = ParamValue::Number;
     let table: [ThresholdCase; 7] = [
         ("majority", &[], 4),
@@ -115,7 +115,7 @@ fn each_threshold_requires_its_vote_count() {
             let scenario = with_params(
                 with_params(
                     one_write_scenario(mode, 7),
-                    &[("threshold", word(threshold))],
+                    &[("threshold", text(threshold))],
                 ),
                 params,
             );

@@ -66,9 +66,9 @@ pub fn any_vote(seed: u64) -> vote::Config {
 
 pub fn run_vote(config: vote::Config, seed: u64, faults: usize) -> Outcome {
     if config.mode == vote::Mode::Coordinator {
-        Trial::new(CoordinatorVote(config), config, seed).run(faults)
+        Trial::new(CoordinatorVote(config), config, seed).run_with_faults(faults)
     } else {
-        Trial::new(BallotlessVote(config), config, seed).run(faults)
+        Trial::new(BallotlessVote(config), config, seed).run_with_faults(faults)
     }
 }
 
@@ -147,10 +147,10 @@ pub fn raft_trial(config: raft::Config, seed: u64) -> Trial<Raft> {
 /// Draws an atomic register: R + W > N, with a query phase and write-back. All else varies.
 pub fn any_atomic_register(seed: u64) -> Register {
     let mut rng = KeyedRng::new(seed, RngPurpose::Command, 4, 0);
-    let mut below = |bound: u8| rng.between(0, u64::from(bound) - 1) as u8;
+    let mut random_below = |bound: u8| rng.between(0, u64::from(bound) - 1) as u8;
     let nodes = [1, 2, 3, 4, 5, 7][(seed % 6) as usize];
-    let replicas = nodes - below(2).min(nodes - 1);
-    let write_quorum = 1 + below(replicas);
+    let replicas = nodes - random_below(2).min(nodes - 1);
+    let write_quorum = 1 + random_below(replicas);
     let choices = [
         ReplicaSelection::All,
         ReplicaSelection::Random,
@@ -159,19 +159,19 @@ pub fn any_atomic_register(seed: u64) -> Register {
     ];
     Register {
         replicas,
-        read_quorum: replicas - write_quorum + 1 + below(write_quorum),
+        read_quorum: replicas - write_quorum + 1 + random_below(write_quorum),
         write_quorum,
-        versioning: [Versioning::Counter, Versioning::Clock][usize::from(below(2))],
-        read_repair: below(2) == 1,
-        anti_entropy: below(2) == 1,
-        selection: choices[usize::from(below(4))],
-        extra_replicas: below(2),
-        speculate: below(2) == 1,
-        timeout: Micros::from_millis([100, 250][usize::from(below(2))]),
+        versioning: [Versioning::Counter, Versioning::Clock][usize::from(random_below(2))],
+        read_repair: random_below(2) == 1,
+        anti_entropy: random_below(2) == 1,
+        selection: choices[usize::from(random_below(4))],
+        extra_replicas: random_below(2),
+        speculate: random_below(2) == 1,
+        timeout: Micros::from_millis([100, 250][usize::from(random_below(2))]),
         ..Register::atomic(nodes)
     }
 }
 
 pub fn run_register(register: Register, seed: u64, faults: usize) -> Outcome {
-    Trial::new(register, register, seed).run(faults)
+    Trial::new(register, register, seed).run_with_faults(faults)
 }

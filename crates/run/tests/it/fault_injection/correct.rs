@@ -11,17 +11,23 @@ use super::configs::{
     run_register, run_vote, single_paxos_trial,
 };
 use super::driver::{Outcome, Trial};
-use super::raft_nudges;
+use super::raft_faults;
 
 /// A family of configurations that must be safe under any faults.
 struct Target {
     protocol: &'static str,
-    /// The number of runs in the quick tier and in the soak tier.
-    runs: (u64, u64),
+
+    runs: Runs,
     run: Box<dyn Fn(u64) -> Outcome + Send>,
     liveness: Liveness,
     /// Checks that the runs did enough work for the properties to mean something.
     made_progress: fn(&Averages) -> bool,
+}
+
+/// The number of runs in ordinary tests and in the nightly soak test.
+struct Runs {
+    quick: u64,
+    soak: u64,
 }
 
 /// The liveness requirement for a cluster after it has been healed.
@@ -40,13 +46,13 @@ enum Liveness {
 struct Averages {
     commits: f64,
     writes: f64,
-    answers: f64,
+    responses: f64,
 }
 
 impl Target {
     fn new(
         protocol: &'static str,
-        runs: (u64, u64),
+        runs: Runs,
         run: impl Fn(u64) -> Outcome + Send + 'static,
     ) -> Self {
         Target {
@@ -70,14 +76,14 @@ impl Target {
     }
 
     fn check(&self, base_seed: u64) {
-        let runs = tier::scaled(self.runs.0, self.runs.1);
+        let runs = tier::scaled(self.runs.quick, self.runs.soak);
         let mut average = Averages::default();
         for seed in tier::Seeds::from(base_seed..base_seed + runs) {
             let outcome = (self.run)(seed);
             self.check_outcome(&outcome);
             average.commits += outcome.commits as f64 / runs as f64;
             average.writes += outcome.writes as f64 / runs as f64;
-            average.answers += outcome.answers as f64 / runs as f64;
+            average.responses += outcome.responses as f64 / runs as f64;
         }
         println!("{}: {runs} runs, {average:.1?}", self.protocol);
         assert!(
@@ -118,60 +124,117 @@ fn without_backoff(seed: u64) -> paxos::Config {
 fn targets() -> Vec<Target> {
     let some_commits: fn(&Averages) -> bool = |average| average.commits > 0.5;
     let mut targets = vec![
-        Target::new("vote", (21, 1_000), |seed| {
-            run_vote(any_vote(seed), seed, 1_000)
-        }),
-        Target::new("register", (30, 2_000), |seed| {
-            let outcome = run_register(any_atomic_register(seed), seed, 500);
-            let run = &outcome.description;
-            assert_eq!(outcome.consistency, Consistency::Consistent, "{run}");
-            outcome
-        })
-        .progress(|average| average.writes > 10.0 && average.answers > 25.0),
+        Target::new(
+            "vote",
+            Runs {
+                quick: 21,
+                soak: 1_000,
+            },
+            |seed| run_vote(any_vote(seed), seed, 1_000),
+        ),
+        Target::new(
+            "register",
+            Runs {
+                quick: 30,
+                soak: 2_000,
+            },
+            |seed| {
+                let outcome = run_register(any_atomic_register(seed), seed, 500);
+                let run = &outcome.description;
+                assert_eq!(outcome.consistency, Consistency::Consistent, "{run}");
+                outcome
+            },
+        )
+        .progress(|average| average.writes > 10.0 && average.responses > 25.0),
         // Each key is decided once, so many short runs cover more than a few long ones.
-        Target::new("paxos", (175, 10_000), |seed| {
-            single_paxos_trial(any_paxos(seed), seed).run(50)
-        })
+        Target::new(
+            "paxos",
+            Runs {
+                quick: 175,
+                soak: 10_000,
+            },
+            |seed| single_paxos_trial(any_paxos(seed), seed).run_with_faults(50),
+        )
         .progress(some_commits),
-        Target::new("paxos", (35, 1_250), |seed| {
-            multi_paxos_trial(any_paxos(seed), seed).keys(3).run(400)
-        })
+        Target::new(
+            "paxos",
+            Runs {
+                quick: 35,
+                soak: 1_250,
+            },
+            |seed| {
+                multi_paxos_trial(any_paxos(seed), seed)
+                    .keys(3)
+                    .run_with_faults(400)
+            },
+        )
         .progress(some_commits),
-        Target::new("paxos", (35, 300), |seed| {
-            single_paxos_trial(without_backoff(seed), seed).run(100)
-        })
+        Target::new(
+            "paxos",
+            Runs {
+                quick: 35,
+                soak: 300,
+            },
+            |seed| single_paxos_trial(without_backoff(seed), seed).run_with_faults(100),
+        )
         .liveness(Liveness::NotRequired)
         .progress(some_commits),
-        Target::new("paxos", (35, 300), |seed| {
-            let trial = multi_paxos_trial(without_backoff(seed), seed);
-            trial.keys(3).run(100)
-        })
+        Target::new(
+            "paxos",
+            Runs {
+                quick: 35,
+                soak: 300,
+            },
+            |seed| {
+                let trial = multi_paxos_trial(without_backoff(seed), seed);
+                trial.keys(3).run_with_faults(100)
+            },
+        )
         .liveness(Liveness::NotRequired)
         .progress(some_commits),
-        Target::new("raft", (15, 500), |seed| {
-            raft_trial(any_raft(seed), seed).run(1_000)
-        }),
-        Target::new("raft", (15, 500), |seed| {
-            // Covers other configurations than the row above.
-            let seed = seed + 500_000;
-            let trial = raft_trial(any_raft(seed), seed);
-            trial.nudge(raft_nudges::administer).run(1_000)
-        }),
+        Target::new(
+            "raft",
+            Runs {
+                quick: 15,
+                soak: 500,
+            },
+            |seed| raft_trial(any_raft(seed), seed).run_with_faults(1_000),
+        ),
+        Target::new(
+            "raft",
+            Runs {
+                quick: 15,
+                soak: 500,
+            },
+            |seed| {
+                // Covers other configurations than the row above.
+                let seed = seed + 500_000;
+                let trial = raft_trial(any_raft(seed), seed);
+                trial
+                    .fault_sequence(raft_faults::administer)
+                    .run_with_faults(1_000)
+            },
+        ),
     ];
     for &(protocol, params) in VARIANTS {
         let scenario = scenario_with(protocol, params);
-        targets.push(Target::new(protocol, (3, 300), move |seed| {
-            Trial::from_scenario(&scenario, seed).run(1_000)
-        }));
+        targets.push(Target::new(
+            protocol,
+            Runs {
+                quick: 3,
+                soak: 300,
+            },
+            move |seed| Trial::from_scenario(&scenario, seed).run_with_faults(1_000),
+        ));
     }
     for &(protocol, ..) in PROTOCOLS {
         // Random parameters can make these unsafe by design, such as with disjoint quorums.
         if matches!(protocol, "vote" | "register" | "python") {
             continue;
         }
-        let target = Target::new(protocol, (8, 60), move |seed| {
+        let target = Target::new(protocol, Runs { quick: 8, soak: 60 }, move |seed| {
             let trial = Trial::from_scenario(&random_scenario(protocol, seed, &[]), seed);
-            trial.keys(2).appends(true).run(300)
+            trial.keys(2).appends(true).run_with_faults(300)
         });
         let target = target.liveness(Liveness::IfGuaranteed);
         targets.push(target.progress(some_commits));

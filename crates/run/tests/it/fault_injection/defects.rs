@@ -18,8 +18,8 @@ use super::configs::{
     VARIANTS, multi_paxos_trial, paxos_config, raft_trial, run_register, run_vote,
     single_paxos_trial, vote_config,
 };
-use super::driver::{Nudge, Outcome, Trial};
-use super::raft_nudges;
+use super::driver::{FaultSequence, Outcome, Trial};
+use super::raft_faults;
 
 type Properties = BTreeSet<PropertyId>;
 
@@ -36,9 +36,11 @@ struct Defect {
     soak_runs: u64,
 }
 
+/// Lists the defects. The last argument of each row is its pinned seeds. For Paxos and Raft, the
+/// one before is the number of soak runs.
 #[rustfmt::skip]
 fn defects() -> Vec<Defect> {
-    use raft_nudges::{competing_candidates, early_membership_change, slow_leader_clock, unstable_leader, unstable_or_outvoted};
+    use raft_faults::{competing_candidates, early_membership_change, slow_leader_clock, unstable_leader, unstable_leader_or_removed_nodes};
     use vote::Mode::{Coordinator, Leaderless, Peer};
 
     const ALL: &[PropertyId] = &[PropertyId::Agreement, PropertyId::Survival, PropertyId::Linearizable];
@@ -87,7 +89,7 @@ fn defects() -> Vec<Defect> {
         // Clients observe this one only once in several thousand runs.
         raft("commit_old_terms", &[3, 5], unstable_leader, 300, &[4_686]),
         raft("forget_vote", &[3], competing_candidates, 300, &[5, 33, 54, 187]),
-        raft("no_log_check", &[5], unstable_or_outvoted, 100, &[0]),
+        raft("no_log_check", &[5], unstable_leader_or_removed_nodes, 100, &[0]),
         raft("early_membership_change", &[4], early_membership_change, 300, &[2, 13, 16]),
         raft("ignore_clock_drift", &[3], slow_leader_clock, 300, &[53]),
 
@@ -148,10 +150,15 @@ impl Defect {
             }
         }
         assert!(!self.expected.is_empty(), "{} expects nothing", self.name);
-        if self.cover(self.pinned.iter().copied()).1.is_empty() {
+        if self
+            .find_violating_seeds(self.pinned.iter().copied())
+            .1
+            .is_empty()
+        {
             return Ok(());
         }
-        let (seeds, missing) = self.cover(self.pinned.iter().copied().chain(0..self.soak_runs));
+        let (seeds, missing) =
+            self.find_violating_seeds(self.pinned.iter().copied().chain(0..self.soak_runs));
         if missing.is_empty() {
             Err(format!("{}: pin the seeds {seeds:?}", self.name))
         } else {
@@ -161,20 +168,20 @@ impl Defect {
 
     /// Runs seeds until all expected properties have been violated. Returns the seeds that
     /// contributed and the properties that were never violated.
-    fn cover(&self, seeds: impl Iterator<Item = u64>) -> (Vec<u64>, Properties) {
+    fn find_violating_seeds(&self, seeds: impl Iterator<Item = u64>) -> (Vec<u64>, Properties) {
         let mut missing = self.expected.clone();
-        let mut useful = Vec::new();
+        let mut violating = Vec::new();
         for seed in seeds {
             let violated = (self.run)(seed).violated;
             if !missing.is_disjoint(&violated) {
                 missing = &missing - &violated;
-                useful.push(seed);
+                violating.push(seed);
             }
             if missing.is_empty() {
                 break;
             }
         }
-        (useful, missing)
+        (violating, missing)
     }
 }
 
@@ -292,8 +299,8 @@ fn paxos(
     };
     let run = move |seed| {
         assert_answered(match decrees {
-            Decrees::Single => single_paxos_trial(config, seed).run(60),
-            Decrees::Multi => multi_paxos_trial(config, seed).run(FAULTS),
+            Decrees::Single => single_paxos_trial(config, seed).run_with_faults(60),
+            Decrees::Multi => multi_paxos_trial(config, seed).run_with_faults(FAULTS),
         })
     };
     Defect {
@@ -309,7 +316,7 @@ fn paxos(
 fn raft(
     rule: &str,
     sizes: &'static [u8],
-    nudge: Nudge<Raft>,
+    fault_sequence: FaultSequence<Raft>,
     soak_runs: u64,
     pinned: &'static [u64],
 ) -> Defect {
@@ -334,7 +341,12 @@ fn raft(
             read_mode,
             ..raft::Config::with_nodes(sizes[seed as usize % sizes.len()])
         };
-        assert_violates_only(&allowed, raft_trial(config, seed).nudge(nudge).run(FAULTS))
+        assert_violates_only(
+            &allowed,
+            raft_trial(config, seed)
+                .fault_sequence(fault_sequence)
+                .run_with_faults(FAULTS),
+        )
     };
     Defect {
         name: format!("raft, {rule}"),
@@ -364,7 +376,7 @@ fn variants(protocol: &str, rule: &str, pinned: &'static [u64]) -> Defect {
         expected: expected.collect(),
         run: Box::new(move |seed| {
             let (scenario, allowed) = &variants[(seed % count) as usize];
-            let outcome = Trial::from_scenario(scenario, seed / count).run(FAULTS);
+            let outcome = Trial::from_scenario(scenario, seed / count).run_with_faults(FAULTS);
             assert_violates_only(allowed, outcome)
         }),
         pinned,

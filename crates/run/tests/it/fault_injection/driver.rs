@@ -15,10 +15,10 @@ use quorate_sim::scenario::Scenario;
 use quorate_test_support::chaos::{self, Chaos, MessageSubject};
 
 /// A protocol-specific sequence of faults that makes a rare interleaving likely.
-pub type Nudge<P> = fn(&mut Chaos<P>, &mut KeyedRng);
+pub type FaultSequence<P> = fn(&mut Chaos<P>, &mut KeyedRng);
 
-/// The probability of a nudge after each random fault.
-const NUDGE_PERMILLE: u16 = 50;
+/// The probability of running the fault sequence after each random fault.
+const FAULT_SEQUENCE_PERMILLE: u16 = 50;
 
 /// Byzantine nodes choose new targets after this many faults.
 const BYZANTINE_RETARGET_INTERVAL: usize = 100;
@@ -27,7 +27,7 @@ const BYZANTINE_RETARGET_INTERVAL: usize = 100;
 pub struct Trial<P: Inspect> {
     chaos: Chaos<P>,
     seed: u64,
-    nudge: Option<Nudge<P>>,
+    fault_sequence: Option<FaultSequence<P>>,
     description: String,
 }
 
@@ -51,7 +51,7 @@ pub struct Outcome {
     pub consistency: Consistency,
     pub commits: u64,
     pub writes: u64,
-    pub answers: u64,
+    pub responses: u64,
 }
 
 impl<P: Inspect> Trial<P> {
@@ -64,7 +64,7 @@ impl<P: Inspect> Trial<P> {
         Trial {
             chaos,
             seed,
-            nudge: None,
+            fault_sequence: None,
             description: format!("seed {seed}, {config:?}"),
         }
     }
@@ -80,13 +80,13 @@ impl<P: Inspect> Trial<P> {
         self
     }
 
-    pub fn nudge(mut self, nudge: Nudge<P>) -> Self {
-        self.nudge = Some(nudge);
+    pub fn fault_sequence(mut self, fault_sequence: FaultSequence<P>) -> Self {
+        self.fault_sequence = Some(fault_sequence);
         self
     }
 
     /// Injects `faults` faults, heals the cluster and waits for it to recover.
-    pub fn run(mut self, faults: usize) -> Outcome {
+    pub fn run_with_faults(mut self, faults: usize) -> Outcome {
         let mut rng = KeyedRng::new(self.seed, RngPurpose::Command, 3, 0);
         while self.chaos.actions.len() < faults {
             if self
@@ -98,10 +98,10 @@ impl<P: Inspect> Trial<P> {
                 self.assign_byzantine_nodes();
             }
             self.chaos.inject_random_action();
-            if let Some(nudge) = self.nudge
-                && rng.bernoulli_permille(NUDGE_PERMILLE)
+            if let Some(fault_sequence) = self.fault_sequence
+                && rng.bernoulli_permille(FAULT_SEQUENCE_PERMILLE)
             {
-                nudge(&mut self.chaos, &mut rng);
+                fault_sequence(&mut self.chaos, &mut rng);
             }
         }
         self.recover()
@@ -201,7 +201,7 @@ impl<P: Inspect> Trial<P> {
             consistency: consistency.verdict(),
             commits: monitor.commits,
             writes: monitor.writes,
-            answers: consistency.response_count,
+            responses: consistency.response_count,
         }
     }
 }

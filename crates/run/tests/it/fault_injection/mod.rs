@@ -8,5 +8,5 @@ mod configs;
 mod correct;
 mod defects;
 mod driver;
-mod raft_nudges;
+mod raft_faults;
 mod targeted;

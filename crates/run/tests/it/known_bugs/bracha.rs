@@ -4,21 +4,22 @@
 use crate::known_bugs::harness::CheckCase;
 
 fn equivocating_sender() -> CheckCase {
-    CheckCase::from_catalog("broadcast-two-stories", 20)
+    CheckCase::from_catalog_at_ms("broadcast-two-stories", 20)
 }
 
 #[test]
 fn quorums_sharing_only_a_byzantine_node_violate_agreement() {
     let correct = equivocating_sender().properties(&["agreement"]);
     let buggy = correct.clone().disable_rule("too_few_nodes");
-    buggy.assert_counterexample("agreement", 6, &correct);
+    buggy.assert_counterexample_length("agreement", 6, &correct);
 }
 
 #[test]
 fn delivering_on_f_plus_one_messages_violates_agreement() {
-    let buggy = CheckCase::from_catalog("broadcast-one-honest", 20).properties(&["agreement"]);
+    let buggy =
+        CheckCase::from_catalog_at_ms("broadcast-one-honest", 20).properties(&["agreement"]);
     let correct = buggy.clone().enable_all_rules();
-    buggy.assert_counterexample("agreement", 6, &correct);
+    buggy.assert_counterexample_length("agreement", 6, &correct);
 }
 
 /// No two nodes deliver different values, but some deliver nothing.

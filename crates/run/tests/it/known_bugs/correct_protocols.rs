@@ -3,7 +3,7 @@
 //! `tests/mutants.txt` refers to these tests by name: each must detect the mutants of its protocol.
 
 use quorate_check::cluster::budgets::BudgetKind;
-use quorate_core::ids::{Micros, NodeId};
+use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_sim::action::{Action, TimedAction};
 
 use crate::known_bugs::harness::{CheckCase, small_cluster};
@@ -11,8 +11,8 @@ use crate::known_bugs::harness::{CheckCase, small_cluster};
 /// Two clients write, one at the first of three nodes and one at the last.
 fn two_writers(protocol: &str, params: &[(&str, &str)]) -> CheckCase {
     small_cluster(protocol, 3, params)
-        .write(0, 0, 4)
-        .write(1, 2, 9)
+        .write(ClientId(0), NodeId(0), 4)
+        .write(ClientId(1), NodeId(2), 9)
 }
 
 const SAFETY_PROPERTIES: &[&str] = &["agreement", "survival"];
@@ -20,28 +20,31 @@ const SAFETY_PROPERTIES: &[&str] = &["agreement", "survival"];
 #[test]
 fn coordinator() {
     let case = two_writers("vote", &[("mode", "coordinator")]).properties(SAFETY_PROPERTIES);
-    case.budget(BudgetKind::Timeout, 2).assert_holds(10);
+    case.budget(BudgetKind::Timeout, 2)
+        .assert_holds_to_depth(10);
 }
 
 #[test]
 fn leaderless() {
     let case = two_writers("vote", &[("mode", "leaderless")]).properties(SAFETY_PROPERTIES);
-    case.budget(BudgetKind::Timeout, 1).assert_holds(14);
+    case.budget(BudgetKind::Timeout, 1)
+        .assert_holds_to_depth(14);
 }
 
 #[test]
 fn peers() {
     let case = two_writers("vote", &[("mode", "peer")]).properties(SAFETY_PROPERTIES);
-    case.budget(BudgetKind::Timeout, 1).assert_holds(10);
+    case.budget(BudgetKind::Timeout, 1)
+        .assert_holds_to_depth(10);
 }
 
 #[test]
 fn register() {
     let case = small_cluster("register", 3, &[])
-        .write(0, 0, 4)
-        .read(1, 1)
-        .read(1, 2);
-    case.properties(&["linearizable"]).assert_holds(18);
+        .write(ClientId(0), NodeId(0), 4)
+        .read(ClientId(1), NodeId(1))
+        .read(ClientId(1), NodeId(2));
+    case.properties(&["linearizable"]).assert_holds_to_depth(18);
 }
 
 /// One client writes twice and then reads. One message may be duplicated.
@@ -49,46 +52,50 @@ fn register() {
 fn register_in_order() {
     let params = [("read", "1"), ("write", "2"), ("read_before_write", "no")];
     let case = small_cluster("register", 2, &params)
-        .write(0, 0, 4)
-        .write(0, 0, 7)
-        .read(0, 1);
+        .write(ClientId(0), NodeId(0), 4)
+        .write(ClientId(0), NodeId(0), 7)
+        .read(ClientId(0), NodeId(1));
     let case = case.properties(&["linearizable"]);
-    case.budget(BudgetKind::Duplicate, 1).assert_holds(19);
+    case.budget(BudgetKind::Duplicate, 1)
+        .assert_holds_to_depth(19);
 }
 
 #[test]
 fn single_paxos() {
     let case = two_writers("paxos", &[("mode", "single")]).properties(SAFETY_PROPERTIES);
-    case.assert_holds(15);
+    case.assert_holds_to_depth(15);
 }
 
 #[test]
 fn multi_paxos() {
     let case = two_writers("paxos", &[("mode", "multi")]).properties(SAFETY_PROPERTIES);
-    case.budget(BudgetKind::Timeout, 2).assert_holds(11);
+    case.budget(BudgetKind::Timeout, 2)
+        .assert_holds_to_depth(11);
 }
 
 #[test]
 fn raft() {
     let case = two_writers("raft", &[("timers", "staggered")]);
     let case = case.properties(&["one_leader", "survival"]);
-    case.budget(BudgetKind::Timeout, 2).assert_holds(13);
+    case.budget(BudgetKind::Timeout, 2)
+        .assert_holds_to_depth(13);
 }
 
 /// The sender equivocates to node 3. The depth covers the whole state space.
 #[test]
 fn broadcast() {
-    let case = CheckCase::from_catalog("broadcast-two-stories", 20);
+    let case = CheckCase::from_catalog_at_ms("broadcast-two-stories", 20);
     case.properties(&["agreement", "converges"])
         .check_liveness()
-        .assert_holds(30);
+        .assert_holds_to_depth(30);
 }
 
 /// Server 3 is the leader, and a client writes at server 1.
 #[test]
 fn zab() {
-    let case = CheckCase::from_catalog("zab-highest-zxid", 900).properties(SAFETY_PROPERTIES);
-    case.budget(BudgetKind::Timeout, 2).assert_holds(12);
+    let case = CheckCase::from_catalog_at_ms("zab-highest-zxid", 900).properties(SAFETY_PROPERTIES);
+    case.budget(BudgetKind::Timeout, 2)
+        .assert_holds_to_depth(12);
 }
 
 /// Starts from three states: a partition in which neither side has enough votes; five of seven
@@ -96,20 +103,20 @@ fn zab() {
 /// finalized a payment.
 #[test]
 fn finality() {
-    let even_split = CheckCase::from_catalog("chain-half", 2_150).enable_all_rules();
+    let even_split = CheckCase::from_catalog_at_ms("chain-half", 2_150).enable_all_rules();
     even_split
         .properties(SAFETY_PROPERTIES)
         .budget(BudgetKind::Timeout, 2)
-        .assert_holds(4);
-    let voted = CheckCase::from_catalog("ethereum-partition", 3_390);
+        .assert_holds_to_depth(4);
+    let voted = CheckCase::from_catalog_at_ms("ethereum-partition", 3_390);
     voted
         .properties(SAFETY_PROPERTIES)
         .budget(BudgetKind::Timeout, 2)
-        .assert_holds(5);
+        .assert_holds_to_depth(5);
 
     // Node 2 is isolated just before it mines the block that justifies a checkpoint. The other
     // nodes never see that block and can adopt the minority's longer fork.
-    let mut justified = CheckCase::from_catalog("ethereum-partition", 3_510);
+    let mut justified = CheckCase::from_catalog_at_ms("ethereum-partition", 3_510);
     let at = Micros::from_millis(3_390);
     let schedule = &mut justified.scenario.schedule;
     schedule.push(TimedAction {
@@ -124,12 +131,12 @@ fn finality() {
     justified
         .properties(SAFETY_PROPERTIES)
         .budget(BudgetKind::Timeout, 2)
-        .assert_holds(4);
+        .assert_holds_to_depth(4);
 
     // After healing, the finalized chain competes with the minority's longer fork.
-    let finalized = CheckCase::from_catalog("ethereum-partition", 4_990);
+    let finalized = CheckCase::from_catalog_at_ms("ethereum-partition", 4_990);
     finalized
         .properties(SAFETY_PROPERTIES)
         .budget(BudgetKind::Timeout, 2)
-        .assert_holds(5);
+        .assert_holds_to_depth(5);
 }

@@ -1,6 +1,7 @@
 //! Known bugs of a lease-based lock whose store ignores fencing tokens.
 
 use quorate_check::cluster::budgets::BudgetKind;
+use quorate_core::ids::{ClientId, NodeId};
 
 use crate::known_bugs::harness::small_cluster;
 
@@ -8,10 +9,10 @@ use crate::known_bugs::harness::small_cluster;
 #[test]
 fn store_without_fencing_accepts_stale_holder() {
     let correct = small_cluster("lock", 2, &[])
-        .write(0, 0, 4)
-        .write(1, 1, 7)
+        .write(ClientId(0), NodeId(0), 4)
+        .write(ClientId(1), NodeId(1), 7)
         .properties(&["fenced"])
         .budget(BudgetKind::Timeout, 3);
     let buggy = correct.clone().disable_rule("no_fencing");
-    buggy.assert_counterexample("fenced", 11, &correct);
+    buggy.assert_counterexample_length("fenced", 11, &correct);
 }

@@ -1,4 +1,8 @@
 //! A builder for model checker test cases.
+//!
+//! A step is one transition of the model, such as a delivery or a timeout. A budget limits how
+//! often one kind of fault may occur. Comments number nodes from 1, as the app does, so node 1 is
+//! `NodeId(0)`.
 
 use quorate_check::cluster::budgets::{BudgetKind, Budgets};
 use quorate_check::cluster::schedule::schedule_trace_with;
@@ -38,7 +42,7 @@ pub struct CheckCase {
 /// A finished search.
 pub struct CheckResult {
     checker: ModelChecker<Cluster<AnyProtocol, ScriptedClients>>,
-    pub covered: Option<SearchCoverage>,
+    pub coverage: Option<SearchCoverage>,
 }
 
 /// Returns a case with no requests, no disabled rules and empty fault budgets.
@@ -67,7 +71,7 @@ pub fn small_cluster(protocol: &str, nodes: u32, params: &[(&str, &str)]) -> Che
 
 impl CheckCase {
     /// Starts from the state of a bundled scenario at `from_ms`.
-    pub fn from_catalog(id: &str, from_ms: u64) -> CheckCase {
+    pub fn from_catalog_at_ms(id: &str, from_ms: u64) -> CheckCase {
         let mut entries = catalog::EMBEDDED_SCENARIOS.iter();
         let entry = entries.find(|entry| entry.id == id);
         CheckCase {
@@ -96,23 +100,23 @@ impl CheckCase {
         self
     }
 
-    pub fn write(self, client: u8, node: u8, value: u32) -> CheckCase {
+    pub fn write(self, client: ClientId, node: NodeId, value: u32) -> CheckCase {
         let key = Key(0);
         self.request(client, node, Command::Write { key, value })
     }
 
-    pub fn read(self, client: u8, node: u8) -> CheckCase {
+    pub fn read(self, client: ClientId, node: NodeId) -> CheckCase {
         self.request(client, node, Command::Read { key: Key(0) })
     }
 
-    fn request(mut self, client: u8, node: u8, command: Command) -> CheckCase {
+    fn request(mut self, client: ClientId, node: NodeId, command: Command) -> CheckCase {
         let clients = &mut self.scenario.clients.count;
-        *clients = (*clients).max(client + 1);
+        *clients = (*clients).max(client.0 + 1);
         self.scenario.schedule.push(TimedAction {
             at: Micros::from_millis(100),
             action: Action::Request {
-                client: ClientId(client),
-                node: Some(NodeId(node)),
+                client,
+                node: Some(node),
                 command,
             },
         });
@@ -137,7 +141,7 @@ impl CheckCase {
     }
 
     /// Starts from the state of the scenario's run at the given time.
-    pub fn start(mut self, millis: u64) -> CheckCase {
+    pub fn start_at_ms(mut self, millis: u64) -> CheckCase {
         self.start = Some(Micros::from_millis(millis));
         self
     }
@@ -172,7 +176,7 @@ impl CheckCase {
         let mut checker = ModelChecker::new(model, self.strategy, self.limits);
         checker.run(u64::MAX);
         CheckResult {
-            covered: checker.coverage(),
+            coverage: checker.coverage(),
             checker,
         }
     }
@@ -220,7 +224,7 @@ impl CheckCase {
 
     /// Asserts that the shortest counterexample to the property has `steps` steps and replays in
     /// the simulator, and that `correct` has no counterexample up to a slightly greater depth.
-    pub fn assert_counterexample(&self, property: &str, steps: usize, correct: &CheckCase) {
+    pub fn assert_counterexample_length(&self, property: &str, steps: usize, correct: &CheckCase) {
         let mut result = self.search_until_violation();
         assert_eq!(result.violations(), [(property.to_owned(), steps)]);
         let counterexample = result.checker.violations()[0];
@@ -228,7 +232,7 @@ impl CheckCase {
             self.replays(&mut result, counterexample),
             "the counterexample replays in the simulator"
         );
-        correct.assert_holds(steps as u32 + 2);
+        correct.assert_holds_to_depth(steps as u32 + 2);
     }
 
     /// Like [`Self::assert_counterexample`] for a liveness property, but without the replay.
@@ -242,12 +246,12 @@ impl CheckCase {
         let mut result = self.search_until_violation();
         assert_eq!(result.violations(), [(property.to_owned(), steps)]);
         let period = result.checker.model().livelock_period();
-        correct.assert_holds(steps as u32 + 2);
+        correct.assert_holds_to_depth(steps as u32 + 2);
         period
     }
 
     /// Asserts that no property is violated within `depth` steps.
-    pub fn assert_holds(&self, depth: u32) {
+    pub fn assert_holds_to_depth(&self, depth: u32) {
         let max_states = self.limits.states;
         let max_states = tier::scaled(max_states.min(QUICK_MAX_STATES), max_states);
         let case = self.clone().max_depth(depth).max_states(max_states);
@@ -258,12 +262,12 @@ impl CheckCase {
             .map(|(id, steps)| format!("{id} after {steps} steps"))
             .collect();
         assert!(violations.is_empty(), "found: {}", violations.join(", "));
-        let covered = result.covered.expect("the search has finished");
+        let coverage = result.coverage.expect("the search has finished");
         let is_exhaustive = matches!(
-            covered,
+            coverage,
             SearchCoverage::Exhaustive | SearchCoverage::DepthLimit
         );
-        assert!(is_exhaustive || !tier::is_soak(), "{covered:?}");
+        assert!(is_exhaustive || !tier::is_soak(), "{coverage:?}");
     }
 }
 

@@ -1,6 +1,7 @@
 //! Known bugs of Kafka's in-sync replica (ISR) protocol.
 
 use quorate_check::cluster::budgets::BudgetKind;
+use quorate_core::ids::{ClientId, NodeId};
 
 use crate::known_bugs::harness::{CheckCase, small_cluster};
 
@@ -9,22 +10,22 @@ use crate::known_bugs::harness::{CheckCase, small_cluster};
 #[test]
 fn unclean_election_loses_committed_write() {
     let correct = small_cluster("kafka_isr", 2, &[])
-        .write(0, 0, 4)
+        .write(ClientId(0), NodeId(0), 4)
         .properties(&["survival"])
         .budget(BudgetKind::Timeout, 4);
     let buggy = correct.clone().disable_rule("unclean_election");
-    buggy.assert_counterexample("survival", 9, &correct);
+    buggy.assert_counterexample_length("survival", 9, &correct);
 }
 
 /// With four replicas, node 3 has just become leader and does not know that x = 7 is committed.
 /// Node 1 lacks that write.
 #[test]
 fn rejoining_isr_too_early_violates_agreement() {
-    let buggy = CheckCase::from_catalog("insync-rejoin", 2_200)
+    let buggy = CheckCase::from_catalog_at_ms("insync-rejoin", 2_200)
         .properties(&["agreement"])
         .budget(BudgetKind::Timeout, 3);
     let correct = buggy.clone().enable_all_rules();
-    buggy.assert_counterexample("agreement", 15, &correct);
+    buggy.assert_counterexample_length("agreement", 15, &correct);
 }
 
 /// Two replicas have a write but do not know yet that it is committed. After the leader fails, one
@@ -32,11 +33,11 @@ fn rejoining_isr_too_early_violates_agreement() {
 #[test]
 fn truncating_to_high_watermark_violates_agreement() {
     let correct = small_cluster("kafka_isr", 3, &[])
-        .write(0, 0, 4)
-        .write(1, 2, 9)
-        .start(99)
+        .write(ClientId(0), NodeId(0), 4)
+        .write(ClientId(1), NodeId(2), 9)
+        .start_at_ms(99)
         .properties(&["agreement"])
         .budget(BudgetKind::Timeout, 2);
     let buggy = correct.clone().disable_rule("truncate_to_high_watermark");
-    buggy.assert_counterexample("agreement", 10, &correct);
+    buggy.assert_counterexample_length("agreement", 10, &correct);
 }

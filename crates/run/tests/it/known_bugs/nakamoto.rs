@@ -1,6 +1,7 @@
 //! Known bugs of Nakamoto consensus and of its finality gadget.
 
 use quorate_check::cluster::budgets::BudgetKind;
+use quorate_core::ids::{ClientId, NodeId};
 
 use crate::known_bugs::harness::{CheckCase, small_cluster};
 
@@ -8,19 +9,19 @@ use crate::known_bugs::harness::{CheckCase, small_cluster};
 #[test]
 fn unvalidated_payment_is_spent_twice() {
     let correct = small_cluster("blockchain", 2, &[])
-        .write(0, 0, 4)
+        .write(ClientId(0), NodeId(0), 4)
         .properties(&["spent_once"])
         .budget(BudgetKind::Timeout, 3);
     let buggy = correct.clone().disable_rule("skip_validation");
-    buggy.assert_counterexample("spent_once", 3, &correct);
+    buggy.assert_counterexample_length("spent_once", 3, &correct);
 }
 
 /// In a 2-2 partition each side mines one more block, and then has half of the votes in its chain.
 #[test]
 fn finalizing_with_half_of_the_votes_violates_agreement() {
-    let buggy = CheckCase::from_catalog("chain-half", 2_150)
+    let buggy = CheckCase::from_catalog_at_ms("chain-half", 2_150)
         .properties(&["agreement"])
         .budget(BudgetKind::Timeout, 2);
     let correct = buggy.clone().enable_all_rules();
-    buggy.assert_counterexample("agreement", 2, &correct);
+    buggy.assert_counterexample_length("agreement", 2, &correct);
 }

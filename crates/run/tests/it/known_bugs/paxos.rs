@@ -1,6 +1,7 @@
 //! Known bugs of single-decree Paxos.
 
 use quorate_check::cluster::budgets::BudgetKind;
+use quorate_core::ids::{ClientId, NodeId};
 
 use crate::known_bugs::harness::{CheckCase, small_cluster};
 
@@ -10,8 +11,8 @@ const SAFETY_PROPERTIES: &[&str] = &["agreement", "survival"];
 fn two_writers(nodes: u32, params: &[(&str, &str)]) -> CheckCase {
     small_cluster("paxos", nodes, params)
         .with_param("mode", "single")
-        .write(0, 0, 4)
-        .write(1, nodes as u8 - 1, 9)
+        .write(ClientId(0), NodeId(0), 4)
+        .write(ClientId(1), NodeId(nodes as u8 - 1), 9)
         .properties(SAFETY_PROPERTIES)
 }
 
@@ -21,14 +22,14 @@ fn forgetful_acceptor_loses_chosen_value() {
         .budget(BudgetKind::Kill, 1)
         .budget(BudgetKind::Restart, 1);
     let buggy = correct.clone().disable_rule("forget_promise");
-    buggy.assert_counterexample("survival", 7, &correct);
+    buggy.assert_counterexample_length("survival", 7, &correct);
 }
 
 #[test]
 fn ignoring_accepted_values_loses_chosen_value() {
     let correct = two_writers(3, &[]);
     let buggy = correct.clone().disable_rule("ignore_accepted_values");
-    buggy.assert_counterexample("survival", 8, &correct);
+    buggy.assert_counterexample_length("survival", 8, &correct);
 }
 
 /// Among four nodes, quorums of 2 and 2 can be disjoint, but quorums of 3 and 2 always intersect.
@@ -36,7 +37,7 @@ fn ignoring_accepted_values_loses_chosen_value() {
 fn disjoint_quorums_lose_chosen_value() {
     let sizes = |q1, q2| two_writers(4, &[("quorums", "flexible"), ("q1", q1), ("q2", q2)]);
     let buggy = sizes("2", "2").disable_rule("disjoint_quorums");
-    buggy.assert_counterexample("survival", 5, &sizes("3", "2"));
+    buggy.assert_counterexample_length("survival", 5, &sizes("3", "2"));
 }
 
 /// No value is ever chosen, although no message is lost and no node crashes.

@@ -1,6 +1,7 @@
 //! Known bugs of primary-backup replication.
 
 use quorate_check::cluster::budgets::BudgetKind;
+use quorate_core::ids::{ClientId, NodeId};
 
 use crate::known_bugs::harness::small_cluster;
 
@@ -11,30 +12,30 @@ fn voting_twice_elects_two_leaders() {
         .properties(&["one_leader"])
         .budget(BudgetKind::Timeout, 4);
     let buggy = correct.clone().disable_rule("vote_twice");
-    buggy.assert_counterexample("one_leader", 10, &correct);
+    buggy.assert_counterexample_length("one_leader", 10, &correct);
 }
 
 /// Node 2 has an acknowledged write, but votes for node 3, which lacks it.
 #[test]
 fn voting_for_stale_replica_loses_write() {
     let correct = small_cluster("primary_backup", 3, &[("required_acks", "1")])
-        .write(0, 0, 4)
+        .write(ClientId(0), NodeId(0), 4)
         .properties(&["survival"])
-        .start(99)
+        .start_at_ms(99)
         .budget(BudgetKind::Timeout, 3);
     let buggy = correct.clone().disable_rule("vote_for_anyone");
-    buggy.assert_counterexample("survival", 12, &correct);
+    buggy.assert_counterexample_length("survival", 12, &correct);
 }
 
 /// Every node has x = 4. One loses its disk and restarts before its failure is detected.
 #[test]
 fn fully_replicated_write_survives_disk_loss() {
     small_cluster("primary_backup", 3, &[("required_acks", "2")])
-        .write(0, 0, 4)
-        .start(400)
+        .write(ClientId(0), NodeId(0), 4)
+        .start_at_ms(400)
         .properties(&["survival"])
         .budget(BudgetKind::LoseDisk, 1)
         .budget(BudgetKind::Restart, 1)
         .budget(BudgetKind::Timeout, 3)
-        .assert_holds(14);
+        .assert_holds_to_depth(14);
 }

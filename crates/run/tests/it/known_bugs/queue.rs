@@ -1,6 +1,7 @@
 //! Known bugs of an at-least-once queue whose store does not deduplicate.
 
 use quorate_check::cluster::budgets::BudgetKind;
+use quorate_core::ids::{ClientId, NodeId};
 
 use crate::known_bugs::harness::small_cluster;
 
@@ -8,9 +9,9 @@ use crate::known_bugs::harness::small_cluster;
 #[test]
 fn redelivery_without_deduplication_runs_job_twice() {
     let correct = small_cluster("queue", 2, &[])
-        .write(0, 2, 4)
+        .write(ClientId(0), NodeId(2), 4)
         .properties(&["once"])
         .budget(BudgetKind::Timeout, 3);
     let buggy = correct.clone().disable_rule("no_deduplication");
-    buggy.assert_counterexample("once", 6, &correct);
+    buggy.assert_counterexample_length("once", 6, &correct);
 }

@@ -1,13 +1,14 @@
 //! Known safety and liveness bugs of Raft.
 
 use quorate_check::cluster::budgets::BudgetKind;
+use quorate_core::ids::{ClientId, NodeId};
 
 use crate::known_bugs::harness::{CheckCase, small_cluster};
 
 /// Three nodes, and client A writes at node 1.
 fn one_writer(params: &[(&str, &str)]) -> CheckCase {
     small_cluster("raft", 3, &[("timers", "staggered")])
-        .write(0, 0, 4)
+        .write(ClientId(0), NodeId(0), 4)
         .with_params(params)
 }
 
@@ -27,7 +28,7 @@ fn forgetting_vote_elects_two_leaders() {
         .budget(BudgetKind::Kill, 1)
         .budget(BudgetKind::Restart, 1);
     let buggy = correct.clone().disable_rule("forget_vote");
-    buggy.assert_counterexample("one_leader", 8, &correct);
+    buggy.assert_counterexample_length("one_leader", 8, &correct);
 }
 
 #[test]
@@ -36,37 +37,37 @@ fn voting_without_log_check_loses_committed_entry() {
         .properties(&["survival"])
         .budget(BudgetKind::Timeout, 2);
     let buggy = correct.clone().disable_rule("no_log_check");
-    buggy.assert_counterexample("survival", 12, &correct);
+    buggy.assert_counterexample_length("survival", 12, &correct);
 }
 
 /// Starts at panel (c) of figure 8 in the Raft paper. Node 1 has an entry from term 1 and campaigns
 /// in term 3, node 2 has an entry from term 2 and is down, and node 3 has an empty log.
 #[test]
 fn committing_old_term_entry_by_count_loses_it() {
-    let buggy = CheckCase::from_catalog("raft-figure-8", 1_010)
+    let buggy = CheckCase::from_catalog_at_ms("raft-figure-8", 1_010)
         .properties(&["survival"])
         .budget(BudgetKind::Timeout, 2)
         .budget(BudgetKind::Restart, 1);
     let correct = buggy.clone().enable_all_rules();
-    buggy.assert_counterexample("survival", 14, &correct);
+    buggy.assert_counterexample_length("survival", 14, &correct);
 }
 
 /// Node 1 appended the removal of node 2 but was partitioned before replicating it. Node 2 is now
 /// the leader.
 #[test]
 fn membership_change_before_first_commit_loses_entry() {
-    let buggy = CheckCase::from_catalog("raft-early-change", 490)
+    let buggy = CheckCase::from_catalog_at_ms("raft-early-change", 490)
         .properties(&["survival"])
         .budget(BudgetKind::Timeout, 2)
         .budget(BudgetKind::Admin, 1);
     let correct = buggy.clone().enable_all_rules();
-    buggy.assert_counterexample("survival", 14, &correct);
+    buggy.assert_counterexample_length("survival", 14, &correct);
 }
 
 #[test]
 fn rejoining_node_disrupts_leader_without_pre_vote() {
     let buggy = one_writer(&[])
-        .start(5_000)
+        .start_at_ms(5_000)
         .properties(&["undisturbed"])
         .check_liveness()
         .budget(BudgetKind::Timeout, 1);
@@ -77,7 +78,7 @@ fn rejoining_node_disrupts_leader_without_pre_vote() {
 #[test]
 fn asymmetric_partition_repeats_elections_without_check_quorum() {
     let buggy = one_writer(&[])
-        .start(5_000)
+        .start_at_ms(5_000)
         .properties(&["steady"])
         .check_liveness()
         .budget(BudgetKind::Cut, 2);
@@ -100,7 +101,8 @@ fn identical_timeouts_split_votes_forever() {
 /// Node 1 is a partitioned former leader whose clock runs at half speed. Node 2 is now the leader.
 #[test]
 fn slow_clock_lease_serves_stale_read() {
-    let buggy = CheckCase::from_catalog("raft-slow-clock", 2_040).properties(&["linearizable"]);
+    let buggy =
+        CheckCase::from_catalog_at_ms("raft-slow-clock", 2_040).properties(&["linearizable"]);
     let correct = buggy.clone().enable_all_rules();
-    buggy.assert_counterexample("linearizable", 8, &correct);
+    buggy.assert_counterexample_length("linearizable", 8, &correct);
 }

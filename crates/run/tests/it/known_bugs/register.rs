@@ -1,6 +1,7 @@
 //! Known linearizability violations of the leaderless quorum register.
 
 use quorate_check::cluster::budgets::BudgetKind;
+use quorate_core::ids::{ClientId, NodeId};
 
 use crate::known_bugs::harness::{CheckCase, small_cluster};
 
@@ -9,8 +10,8 @@ const LINEARIZABLE: &[&str] = &["linearizable"];
 /// One client writes at node 1 and another reads at node 2.
 fn write_then_read(nodes: u32, params: &[(&str, &str)]) -> CheckCase {
     small_cluster("register", nodes, params)
-        .write(0, 0, 4)
-        .read(1, 1)
+        .write(ClientId(0), NodeId(0), 4)
+        .read(ClientId(1), NodeId(1))
         .properties(LINEARIZABLE)
 }
 
@@ -18,26 +19,26 @@ fn write_then_read(nodes: u32, params: &[(&str, &str)]) -> CheckCase {
 fn disjoint_quorums_allow_stale_read() {
     let buggy = write_then_read(2, &[("read", "1"), ("write", "1")]);
     let correct = buggy.clone().with_param("write", "2");
-    buggy.assert_counterexample("linearizable", 6, &correct);
+    buggy.assert_counterexample_length("linearizable", 6, &correct);
 }
 
 #[test]
 fn missing_write_back_allows_new_old_inversion() {
-    let buggy =
-        write_then_read(3, &[("read", "2"), ("write", "2"), ("write_back", "no")]).read(1, 2);
+    let buggy = write_then_read(3, &[("read", "2"), ("write", "2"), ("write_back", "no")])
+        .read(ClientId(1), NodeId(2));
     let correct = buggy.clone().with_param("write_back", "yes");
-    buggy.assert_counterexample("linearizable", 14, &correct);
+    buggy.assert_counterexample_length("linearizable", 14, &correct);
 }
 
 #[test]
 fn partial_write_reported_as_failed_becomes_visible() {
     let correct = small_cluster("register", 2, &[])
-        .write(0, 0, 4)
-        .read(0, 1)
+        .write(ClientId(0), NodeId(0), 4)
+        .read(ClientId(0), NodeId(1))
         .budget(BudgetKind::Timeout, 4)
         .properties(LINEARIZABLE);
     let buggy = correct.clone().disable_rule("partial_write_fails");
-    buggy.assert_counterexample("linearizable", 14, &correct);
+    buggy.assert_counterexample_length("linearizable", 14, &correct);
 }
 
 #[test]
@@ -47,44 +48,44 @@ fn last_write_wins_loses_update() {
         2,
         &[("versions", "clock"), ("read_before_write", "no")],
     )
-    .write(0, 1, 4)
-    .write(1, 0, 7)
-    .read(1, 0)
+    .write(ClientId(0), NodeId(1), 4)
+    .write(ClientId(1), NodeId(0), 7)
+    .read(ClientId(1), NodeId(0))
     .properties(LINEARIZABLE);
     let correct = buggy.clone().with_param("read_before_write", "yes");
-    buggy.assert_counterexample("linearizable", 15, &correct);
+    buggy.assert_counterexample_length("linearizable", 15, &correct);
 }
 
 #[test]
 fn sloppy_quorum_allows_stale_read() {
     let buggy = small_cluster("register", 2, &[("replicas", "1"), ("sloppy", "yes")])
-        .write(0, 1, 4)
-        .read(1, 0)
+        .write(ClientId(0), NodeId(1), 4)
+        .read(ClientId(1), NodeId(0))
         .budget(BudgetKind::Timeout, 2)
         .properties(LINEARIZABLE);
     let correct = buggy.clone().with_param("sloppy", "no");
-    buggy.assert_counterexample("linearizable", 8, &correct);
+    buggy.assert_counterexample_length("linearizable", 8, &correct);
 }
 
 #[test]
 fn acknowledging_write_early_allows_stale_read() {
     let correct = write_then_read(3, &[]);
     let buggy = correct.clone().disable_rule("write_quorum_minus_one");
-    buggy.assert_counterexample("linearizable", 10, &correct);
+    buggy.assert_counterexample_length("linearizable", 10, &correct);
 }
 
 #[test]
 fn returning_first_reply_allows_stale_read() {
     let correct = write_then_read(3, &[]).max_states(1_000_000);
     let buggy = correct.clone().disable_rule("first_reply");
-    buggy.assert_counterexample("linearizable", 10, &correct);
+    buggy.assert_counterexample_length("linearizable", 10, &correct);
 }
 
 #[test]
 fn ignoring_versions_on_read_allows_stale_read() {
     let correct = write_then_read(3, &[]);
     let buggy = correct.clone().disable_rule("no_version_comparison");
-    buggy.assert_counterexample("linearizable", 12, &correct);
+    buggy.assert_counterexample_length("linearizable", 12, &correct);
 }
 
 #[test]
@@ -94,11 +95,11 @@ fn missing_version_check_lets_old_write_win() {
         2,
         &[("read", "1"), ("write", "2"), ("read_before_write", "no")],
     )
-    .write(0, 0, 4)
-    .write(0, 0, 7)
-    .read(0, 1)
+    .write(ClientId(0), NodeId(0), 4)
+    .write(ClientId(0), NodeId(0), 7)
+    .read(ClientId(0), NodeId(1))
     .budget(BudgetKind::Duplicate, 1)
     .properties(LINEARIZABLE);
     let buggy = correct.clone().disable_rule("no_version_check");
-    buggy.assert_counterexample("linearizable", 17, &correct);
+    buggy.assert_counterexample_length("linearizable", 17, &correct);
 }

@@ -4,7 +4,7 @@
 mod counts;
 mod differential;
 mod disabled_rules;
-mod orders;
 mod replay;
 mod stateright_adapter;
+mod strategies;
 mod symmetry;

@@ -39,7 +39,8 @@ fn reachable_states(mut model: TwoPhase) -> BTreeSet<Vec<u8>> {
     visited
 }
 
-/// Moves resource manager `i` to position `permutation[i]`.
+/// Moves resource manager `i` to position `permutation[i]`. A state consists of two four-byte bit
+/// sets indexed by manager, one byte for the coordinator, and one byte per manager.
 fn permute(state: &[u8], permutation: &[usize]) -> Vec<u8> {
     let mut permuted = state.to_vec();
     permuted[..8].fill(0);
@@ -79,7 +80,7 @@ fn reduced_search_visits_one_state_per_orbit() {
         let canonical = |state: &Vec<u8>| {
             permutations
                 .iter()
-                .map(|permutations| permute(state, permutations))
+                .map(|permutation| permute(state, permutation))
                 .min()
         };
         let states = reachable_states(TwoPhase::new(managers));

@@ -1,6 +1,6 @@
 //! Tests of each option of the quorum register in isolation.
 
-mod asking;
+mod coordinator;
 mod repair;
 mod versions;
 
@@ -41,7 +41,7 @@ impl TestCluster {
         }
     }
 
-    fn run(&mut self, millis: u64) {
+    fn run_ms(&mut self, millis: u64) {
         let end = self
             .chaos
             .world
@@ -62,18 +62,17 @@ impl TestCluster {
         assert!(self.chaos.act(action), "{action:?} is invalid");
     }
 
-    /// Sends a request to the node with the given 1-based label.
-    fn request(&mut self, client: u8, node: u8, command: Command) {
+    fn request(&mut self, client: ClientId, node: NodeId, command: Command) {
         self.act(Action::Request {
-            client: ClientId(client),
-            node: Some(NodeId(node - 1)),
+            client,
+            node: Some(node),
             command,
         });
     }
 
-    fn write(&mut self, node: u8, value: u32) {
-        self.request(0, node, Command::Write { key: X, value });
-        self.run(2_000);
+    fn write(&mut self, node: NodeId, value: u32) {
+        self.request(ClientId(0), node, Command::Write { key: X, value });
+        self.run_ms(2_000);
     }
 
     /// Returns each node's stored value of `X`, or 0 if it has none.
@@ -90,10 +89,10 @@ impl TestCluster {
 
     /// Reads `X` at a node as client 1. Returns the value and the latency in milliseconds, which
     /// includes 10 ms each way between client and node.
-    fn read(&mut self, node: u8) -> (u32, u64) {
+    fn read(&mut self, node: NodeId) -> (u32, u64) {
         let start = self.chaos.world.now();
-        self.request(1, node, Command::Read { key: X });
-        while self.is_pending(1) {
+        self.request(ClientId(1), node, Command::Read { key: X });
+        while self.is_pending(ClientId(1)) {
             assert!(self.chaos.step(), "the read was never answered");
         }
         let latency_ms = self.chaos.world.now().saturating_sub(start).0 / 1_000;
@@ -101,8 +100,11 @@ impl TestCluster {
         (value.unwrap_or_default(), latency_ms)
     }
 
-    fn is_pending(&self, client: usize) -> bool {
-        self.chaos.world.clients[client].client.pending.is_some()
+    fn is_pending(&self, client: ClientId) -> bool {
+        self.chaos.world.clients[client.index()]
+            .client
+            .pending
+            .is_some()
     }
 
     /// Returns the sorted labels of the recipients of the matching in-flight messages.

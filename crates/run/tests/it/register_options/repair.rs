@@ -6,16 +6,16 @@ use super::*;
 #[test]
 fn read_writes_back_before_returning() {
     let mut cluster = TestCluster::new(Register::atomic(5));
-    cluster.write(1, 4);
+    cluster.write(NodeId(0), 4);
     cluster.act(Action::Partition(
         [NodeId(3), NodeId(4)].into_iter().collect(),
     ));
-    cluster.write(1, 7);
+    cluster.write(NodeId(0), 7);
     cluster.act(Action::HealAll);
     cluster.act(Action::Kill(NodeId(1)));
     cluster.act(Action::Kill(NodeId(2)));
     assert_eq!(cluster.stored_values(), [7, 7, 7, 4, 4]);
-    assert_eq!(cluster.read(4), (7, 60), "one more round trip");
+    assert_eq!(cluster.read(NodeId(3)), (7, 60), "one more round trip");
     assert_eq!(cluster.stored_values(), [7; 5]);
 }
 
@@ -23,9 +23,9 @@ fn read_writes_back_before_returning() {
 fn stale_replica_needs_read_repair_or_anti_entropy() {
     let with_stale_replica = |config: Register| {
         let mut cluster = TestCluster::new(config);
-        cluster.write(1, 4);
+        cluster.write(NodeId(0), 4);
         cluster.act(Action::Isolate(NodeId(2)));
-        cluster.write(1, 7);
+        cluster.write(NodeId(0), 7);
         cluster.act(Action::HealAll);
         cluster
     };
@@ -34,16 +34,20 @@ fn stale_replica_needs_read_repair_or_anti_entropy() {
         ..Register::atomic(3)
     };
     let mut cluster = with_stale_replica(no_repair);
-    assert_eq!(cluster.read(1).0, 7);
-    cluster.run(20_000);
+    assert_eq!(cluster.read(NodeId(0)).0, 7);
+    cluster.run_ms(20_000);
     assert_eq!(cluster.stored_values(), [7, 7, 4], "node 3 stays stale");
 
     let mut cluster = with_stale_replica(Register {
         read_repair: true,
         ..no_repair
     });
-    assert_eq!(cluster.read(1), (7, 40), "read repair adds no latency");
-    cluster.run(100);
+    assert_eq!(
+        cluster.read(NodeId(0)),
+        (7, 40),
+        "read repair adds no latency"
+    );
+    cluster.run_ms(100);
     assert_eq!(
         cluster.stored_values(),
         [7, 7, 7],
@@ -54,7 +58,7 @@ fn stale_replica_needs_read_repair_or_anti_entropy() {
         anti_entropy: true,
         ..no_repair
     });
-    cluster.run(10_000);
+    cluster.run_ms(10_000);
     assert_eq!(
         cluster.stored_values(),
         [7, 7, 7],
@@ -76,9 +80,9 @@ fn hinted_handoff_delivers_sloppy_writes() {
     cluster.act(Action::Partition(
         [NodeId(3), NodeId(4)].into_iter().collect(),
     ));
-    cluster.request(0, 4, Command::Write { key: X, value: 7 });
-    cluster.run(1_000);
-    assert!(!cluster.is_pending(0), "the write has completed");
+    cluster.request(ClientId(0), NodeId(3), Command::Write { key: X, value: 7 });
+    cluster.run_ms(1_000);
+    assert!(!cluster.is_pending(ClientId(0)), "the write has completed");
     assert_eq!(
         cluster.stored_values(),
         [0; 5],
@@ -92,7 +96,7 @@ fn hinted_handoff_delivers_sloppy_writes() {
     };
     assert_eq!(hints(&cluster), 2);
     cluster.act(Action::HealAll);
-    cluster.run(2_000);
+    cluster.run_ms(2_000);
     assert_eq!(
         cluster.stored_values(),
         [7, 7, 0, 0, 0],

@@ -6,9 +6,9 @@ use super::*;
 #[test]
 fn concurrent_writes_become_siblings() {
     let mut cluster = TestCluster::new(Register::atomic(3));
-    cluster.request(0, 1, Command::Write { key: X, value: 4 });
-    cluster.request(1, 2, Command::Write { key: X, value: 7 });
-    cluster.run(300);
+    cluster.request(ClientId(0), NodeId(0), Command::Write { key: X, value: 4 });
+    cluster.request(ClientId(1), NodeId(1), Command::Write { key: X, value: 7 });
+    cluster.run_ms(300);
     for sim_node in &cluster.chaos.world.nodes {
         let stored = &sim_node.durable.values[0];
         let version = stored.version().expect("the key was written");
@@ -17,7 +17,7 @@ fn concurrent_writes_become_siblings() {
         let lost: Vec<u32> = stored.siblings().iter().map(|item| item.value).collect();
         assert_eq!(lost, [4]);
     }
-    cluster.write(3, 9);
+    cluster.write(NodeId(2), 9);
     let has_no_siblings = |sim_node: &quorate_sim::world::SimNode<Register>| {
         sim_node.durable.values[0].siblings().is_empty()
     };
@@ -38,13 +38,16 @@ fn fast_clock_loses_update_without_query_phase() {
             node,
             permille: -500,
         });
-        cluster.run(1_000);
-        cluster.request(0, 1, Command::Write { key: X, value: 4 });
-        cluster.run(100);
-        cluster.request(0, 2, Command::Write { key: X, value: 7 });
-        cluster.run(100);
-        assert!(!cluster.is_pending(0), "both writes have completed");
-        cluster.read(3).0
+        cluster.run_ms(1_000);
+        cluster.request(ClientId(0), NodeId(0), Command::Write { key: X, value: 4 });
+        cluster.run_ms(100);
+        cluster.request(ClientId(0), NodeId(1), Command::Write { key: X, value: 7 });
+        cluster.run_ms(100);
+        assert!(
+            !cluster.is_pending(ClientId(0)),
+            "both writes have completed"
+        );
+        cluster.read(NodeId(2)).0
     };
     assert_eq!(final_value(false), 4, "the update is lost");
     assert_eq!(

@@ -63,7 +63,7 @@ fn run_search(job: &SearchJob) -> (Vec<Counterexample>, Coverage) {
 }
 
 fn branch_name() -> String {
-    "Counterexample: somehow".to_owned()
+    "Counterexample".to_owned()
 }
 
 /// Asserts that the counterexample replays as a branch of the searched run, survives a permalink,

@@ -7,8 +7,17 @@ use quorate_sim::action::Action;
 use quorate_sim::rng::KeyedRng;
 use quorate_test_support::chaos::Chaos;
 
+/// Written values start here, above those of the random workload, so that every value is unique.
+const FIRST_VALUE: u32 = 1_000_000;
+
 fn any_node(chaos: &Chaos<Raft>, rng: &mut KeyedRng) -> NodeId {
     NodeId(rng.between(0, u64::from(chaos.world.protocol.0.nodes) - 1) as u8)
+}
+
+fn run_events(chaos: &mut Chaos<Raft>, count: u64) {
+    for _ in 0..count {
+        chaos.step();
+    }
 }
 
 /// Returns the leader with the highest term.
@@ -52,15 +61,13 @@ pub fn unstable_leader(chaos: &mut Chaos<Raft>, rng: &mut KeyedRng) {
         if rng.bernoulli_permille(700) {
             chaos.act(Action::Isolate(node));
         }
-        let value = 1_000_000 + chaos.world.steps() as u32;
+        let value = FIRST_VALUE + chaos.world.steps() as u32;
         chaos.act(Action::Request {
             client: ClientId(rng.between(0, 2) as u8),
             node: Some(node),
             command: Command::Write { key: Key(0), value },
         });
-        for _ in 0..rng.between(0, 15) {
-            chaos.step();
-        }
+        run_events(chaos, rng.between(0, 15));
         chaos.act(Action::Kill(node));
     }
     chaos.act(Action::HealAll);
@@ -70,14 +77,12 @@ pub fn unstable_leader(chaos: &mut Chaos<Raft>, rng: &mut KeyedRng) {
         node: candidate,
         timer: 0,
     });
-    for _ in 0..rng.between(0, 30) {
-        chaos.step();
-    }
+    run_events(chaos, rng.between(0, 30));
 }
 
 /// Two of five nodes are partitioned away and removed without learning of it. One of them then
 /// campaigns in the same term as a remaining node.
-fn outvoted(chaos: &mut Chaos<Raft>, rng: &mut KeyedRng) {
+fn removed_nodes_campaign(chaos: &mut Chaos<Raft>, rng: &mut KeyedRng) {
     let nodes = shuffled(chaos, rng);
     let [first, second, third, fourth, fifth] = nodes[..] else {
         return;
@@ -90,25 +95,21 @@ fn outvoted(chaos: &mut Chaos<Raft>, rng: &mut KeyedRng) {
         node: first,
         command,
     });
-    for _ in 0..60 {
-        chaos.step();
-    }
+    run_events(chaos, 60);
     chaos.act(Action::HealAll);
     for node in [fourth, second] {
         chaos.act(Action::FireTimer { node, timer: 0 });
     }
-    for _ in 0..rng.between(10, 40) {
-        chaos.step();
-    }
+    run_events(chaos, rng.between(10, 40));
     write(chaos, 0, fourth);
     write(chaos, 1, second);
 }
 
-pub fn unstable_or_outvoted(chaos: &mut Chaos<Raft>, rng: &mut KeyedRng) {
+pub fn unstable_leader_or_removed_nodes(chaos: &mut Chaos<Raft>, rng: &mut KeyedRng) {
     if rng.bernoulli_permille(500) {
         unstable_leader(chaos, rng);
     } else {
-        outvoted(chaos, rng);
+        removed_nodes_campaign(chaos, rng);
     }
 }
 
@@ -122,7 +123,7 @@ fn shuffled(chaos: &Chaos<Raft>, rng: &mut KeyedRng) -> Vec<NodeId> {
 }
 
 fn write(chaos: &mut Chaos<Raft>, client: u8, node: NodeId) {
-    let value = 1_000_000 + chaos.world.steps() as u32 * 4 + u32::from(client);
+    let value = FIRST_VALUE + chaos.world.steps() as u32 * 4 + u32::from(client);
     chaos.act(Action::Request {
         client: ClientId(client),
         node: Some(node),
@@ -158,9 +159,7 @@ pub fn competing_candidates(chaos: &mut Chaos<Raft>, rng: &mut KeyedRng) {
         }
         chaos.step();
     }
-    for _ in 0..rng.between(0, 10) {
-        chaos.step();
-    }
+    run_events(chaos, rng.between(0, 10));
     write(chaos, 0, nodes[0]);
     write(chaos, 1, nodes[1]);
 }
@@ -175,11 +174,9 @@ pub fn slow_leader_clock(chaos: &mut Chaos<Raft>, rng: &mut KeyedRng) {
     chaos.act(Action::Isolate(leader));
     let key = Key(0);
     for value in 0..4 {
-        for _ in 0..rng.between(5, 60) {
-            chaos.step();
-        }
+        run_events(chaos, rng.between(5, 60));
         let other = any_node(chaos, rng);
-        let value = 1_000_000 + value + chaos.world.steps() as u32 * 8;
+        let value = FIRST_VALUE + value + chaos.world.steps() as u32 * 8;
         for (client, node, command) in [
             (0, other, Command::Write { key, value }),
             (1, leader, Command::Read { key }),
@@ -219,10 +216,8 @@ pub fn early_membership_change(chaos: &mut Chaos<Raft>, rng: &mut KeyedRng) {
         node: second,
         command,
     });
-    for _ in 0..rng.between(0, 60) {
-        chaos.step();
-    }
-    let rival = if rng.bernoulli_permille(500) {
+    run_events(chaos, rng.between(0, 60));
+    let other_candidate = if rng.bernoulli_permille(500) {
         second
     } else {
         third
@@ -232,12 +227,10 @@ pub fn early_membership_change(chaos: &mut Chaos<Raft>, rng: &mut KeyedRng) {
         timer: 0,
     });
     chaos.act(Action::FireTimer {
-        node: rival,
+        node: other_candidate,
         timer: 0,
     });
-    for _ in 0..rng.between(20, 60) {
-        chaos.step();
-    }
+    run_events(chaos, rng.between(20, 60));
     write(chaos, 0, first);
     write(chaos, 1, second);
 }

@@ -37,7 +37,7 @@ fn dfs_and_bfs_visit_the_same_states() {
     assert_bfs_matches_dfs(|| TwoPhase::new(4));
     assert_bfs_matches_dfs(|| register::model(Paxos { servers: 3 }, 1, Budgets::NONE));
     let kinds = BudgetKind::ALL.iter();
-    let one_of_each = kinds.fold(Budgets::NONE, |budgets, &cost| budgets.with(cost, 1));
+    let one_of_each = kinds.fold(Budgets::NONE, |budgets, &kind| budgets.with(kind, 1));
     assert_bfs_matches_dfs(|| register::model(SingleCopy { servers: 2 }, 1, one_of_each));
 }
 
@@ -170,29 +170,29 @@ fn traces_stay_within_budgets() {
     for state in (0..20_000).step_by(37) {
         let trace = checker.trace_to(state);
         let mut spent = [0u8; BudgetKind::ALL.len()];
-        for cost in trace
+        for kind in trace
             .iter()
-            .filter_map(|&transition| cost(&checker.model().step(transition)))
+            .filter_map(|&transition| budget_kind(&checker.model().step(transition)))
         {
-            spent[cost as usize] += 1;
+            spent[kind as usize] += 1;
         }
         for (max_spent, spent) in max_spent.iter_mut().zip(spent) {
             *max_spent = spent.max(*max_spent);
         }
     }
-    for cost in BudgetKind::ALL {
+    for kind in BudgetKind::ALL {
         assert_eq!(
-            max_spent[cost as usize],
-            budgets.get(cost),
+            max_spent[kind as usize],
+            budgets.get(kind),
             "{}",
-            cost.name()
+            kind.name()
         );
     }
     let exhausted: Vec<BudgetKind> = checker.model().exhausted_budgets().collect();
     assert!(exhausted.contains(&BudgetKind::Timeout) && exhausted.contains(&BudgetKind::Kill));
 }
 
-fn cost<P: quorate_protocols::Protocol>(step: &Step<P>) -> Option<BudgetKind> {
+fn budget_kind<P: quorate_protocols::Protocol>(step: &Step<P>) -> Option<BudgetKind> {
     match step {
         Step::Deliver(_) | Step::Resume(_) | Step::Invoke(_) => None,
         Step::Drop(_) => Some(BudgetKind::Drop),

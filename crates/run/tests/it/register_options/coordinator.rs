@@ -37,11 +37,14 @@ fn latency_matches_round_trip_count() {
     ];
     for (config, write, read) in table {
         let mut cluster = TestCluster::new(config);
-        cluster.request(0, 1, Command::Write { key: X, value: 7 });
-        cluster.run(write);
-        assert!(!cluster.is_pending(0), "written in {write} ms: {config:?}");
-        cluster.run(200);
-        assert_eq!(cluster.read(2), (7, read), "{config:?}");
+        cluster.request(ClientId(0), NodeId(0), Command::Write { key: X, value: 7 });
+        cluster.run_ms(write);
+        assert!(
+            !cluster.is_pending(ClientId(0)),
+            "written in {write} ms: {config:?}"
+        );
+        cluster.run_ms(200);
+        assert_eq!(cluster.read(NodeId(1)), (7, read), "{config:?}");
     }
 }
 
@@ -61,8 +64,8 @@ fn coordinator_contacts_only_needed_replicas() {
             extra_replicas,
             ..base
         });
-        cluster.request(1, 1, Command::Read { key: X });
-        cluster.run(15);
+        cluster.request(ClientId(1), NodeId(0), Command::Read { key: X });
+        cluster.run_ms(15);
         assert_eq!(
             cluster.recipients(is_query).len(),
             contacted,
@@ -74,10 +77,10 @@ fn coordinator_contacts_only_needed_replicas() {
         let mut cluster = TestCluster::new(Register { selection, ..base });
         let mut sets = Vec::new();
         for _ in 0..8 {
-            cluster.request(1, 1, Command::Read { key: X });
-            cluster.run(15);
+            cluster.request(ClientId(1), NodeId(0), Command::Read { key: X });
+            cluster.run_ms(15);
             sets.push(cluster.recipients(is_query));
-            cluster.run(500);
+            cluster.run_ms(500);
         }
         sets.sort();
         sets.dedup();
@@ -96,9 +99,12 @@ fn speculative_retry_precedes_timeout() {
             ..Register::atomic(5)
         });
         cluster.act(Action::Kill(NodeId(1)));
-        let latency = cluster.read(1).1;
+        let latency = cluster.read(NodeId(0)).1;
         // A replica that timed out is ranked last from then on.
-        assert_eq!(cluster.read(1).1, if speculate { latency } else { 40 });
+        assert_eq!(
+            cluster.read(NodeId(0)).1,
+            if speculate { latency } else { 40 }
+        );
         latency
     };
     assert_eq!(latency(false), 10 + 250 + 20 + 10);
@@ -109,7 +115,7 @@ fn speculative_retry_precedes_timeout() {
 #[test]
 fn duplicate_write_is_executed_once() {
     let mut cluster = TestCluster::new(Register::atomic(3));
-    cluster.request(0, 1, Command::Write { key: X, value: 4 });
+    cluster.request(ClientId(0), NodeId(0), Command::Write { key: X, value: 4 });
     let key = cluster
         .chaos
         .world
@@ -122,13 +128,13 @@ fn duplicate_write_is_executed_once() {
         message: quorate_sim::action::MessageKey { copy: 1, ..key },
         by: Micros::from_millis(3_000),
     });
-    cluster.run(500);
-    cluster.request(1, 2, Command::Write { key: X, value: 7 });
-    cluster.run(500);
+    cluster.run_ms(500);
+    cluster.request(ClientId(1), NodeId(1), Command::Write { key: X, value: 7 });
+    cluster.run_ms(500);
     // Deduplication survives a restart.
     cluster.act(Action::Kill(NodeId(0)));
     cluster.act(Action::Restart(NodeId(0)));
-    cluster.run(5_000);
+    cluster.run_ms(5_000);
     assert_eq!(cluster.stored_values(), [7, 7, 7]);
 }
 
@@ -138,8 +144,8 @@ fn timeout_distinguishes_failed_from_indeterminate() {
         let mut config = Register::atomic(3);
         config.disabled.report_partial_as_failed = partial_failed;
         let mut cluster = TestCluster::new(config);
-        cluster.request(0, 1, Command::Write { key: X, value: 7 });
-        cluster.run(isolate_at);
+        cluster.request(ClientId(0), NodeId(0), Command::Write { key: X, value: 7 });
+        cluster.run_ms(isolate_at);
         cluster.act(Action::Isolate(NodeId(0)));
         let response_in_flight = |cluster: &TestCluster| {
             let mut in_flight = cluster.chaos.world.in_flight();
@@ -169,7 +175,7 @@ fn stale_write_back_acks_are_ignored() {
     let register = Register::atomic(5);
     let mut durable = register.initial_durable();
     let mut volatile = register.start(NodeId(0), &mut durable, false, &mut Outbox::default());
-    let mut answers = |input: Input<Register>| {
+    let mut responses_to = |input: Input<Register>| {
         let mut out = Outbox::default();
         let state = State {
             durable: &mut durable,
@@ -178,11 +184,11 @@ fn stale_write_back_acks_are_ignored() {
         };
         register.step(NodeId(0), state, input, &mut out);
         let outputs = out.outputs.into_iter();
-        let answers = outputs.filter_map(|output| match output {
+        let responses = outputs.filter_map(|output| match output {
             Output::Respond { response, .. } => Some(response),
             _ => None,
         });
-        answers.collect::<Vec<_>>()
+        responses.collect::<Vec<_>>()
     };
     let client = ClientId(0);
     let id = RequestId { client, number: 1 };
@@ -194,38 +200,41 @@ fn stale_write_back_acks_are_ignored() {
         timestamp,
         node: NodeId(4),
     };
-    let query_reply = |from, stamp: Option<u64>| Input::Message {
+    let query_reply = |from, timestamp: Option<u64>| Input::Message {
         from: NodeId(from),
         message: Message::QueryReply {
             id,
-            versioned: stamp.map(|stamp| VersionedValue {
-                version: version(stamp),
-                value: stamp as u32,
+            versioned: timestamp.map(|timestamp| VersionedValue {
+                version: version(timestamp),
+                value: timestamp as u32,
             }),
         },
     };
-    let stored = |from, stamp| Input::Message {
+    let store_ack = |from, timestamp| Input::Message {
         from: NodeId(from),
         message: Message::StoreAck {
             id,
-            version: version(stamp),
+            version: version(timestamp),
         },
     };
     for input in [read(), query_reply(1, Some(1)), query_reply(2, None)] {
-        assert_eq!(answers(input), [], "two of three nodes hold version 1");
+        assert_eq!(responses_to(input), [], "two of three nodes hold version 1");
     }
     let timeout = || Input::Timeout(Timer::Timeout(client));
-    let responses: Vec<_> = (0..4).flat_map(|_| answers(timeout())).collect();
+    let responses: Vec<_> = (0..4).flat_map(|_| responses_to(timeout())).collect();
     assert_eq!(responses, [Response::Busy]);
     for input in [
         read(),
         query_reply(3, Some(2)),
         query_reply(4, None),
-        stored(2, 1),
+        store_ack(2, 1),
     ] {
-        assert_eq!(answers(input), [], "two of three nodes hold version 2");
+        assert_eq!(responses_to(input), [], "two of three nodes hold version 2");
     }
-    assert_eq!(answers(stored(2, 2)), [Response::Done { value: Some(2) }]);
+    assert_eq!(
+        responses_to(store_ack(2, 2)),
+        [Response::Done { value: Some(2) }]
+    );
 }
 
 #[test]
