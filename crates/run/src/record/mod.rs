@@ -5,23 +5,21 @@
 //! `Trace::first_step` increases.
 
 mod blocks;
+mod entries;
 mod recorder;
 
-use std::cell::Cell;
 use std::collections::VecDeque;
 
 use quorate_check::consistency::ConsistencyMonitor;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocols::any::AnyProtocol;
 use quorate_protocols::inspect::VoteCount;
-use quorate_protocols::view_model::SemanticColor;
-use quorate_protocols::{MessageBody, ProtocolEvent};
-use quorate_sim::action::{Action, MessageKey};
-use quorate_sim::observer::{DeliveryStatus, SimEvent};
+use quorate_sim::observer::DeliveryStatus;
 use quorate_sim::world::World;
 
 pub(crate) use blocks::BlockHistory;
+pub use entries::Operation;
+pub(crate) use entries::{MarkerEvent, RecordedEvent, RecordedMessage, TraceMarker, Vote};
 pub(crate) use recorder::Recorder;
 
 /// Limit on the events retained per branch. A tenth is discarded when it is reached.
@@ -32,138 +30,6 @@ const MAX_AUXILIARY_ENTRIES: usize = 40_000;
 
 /// Messages per entry of the end-time index.
 const MESSAGES_PER_CHUNK: u32 = 256;
-
-/// A recorded simulator event.
-#[derive(Clone, Debug)]
-pub(crate) struct RecordedEvent {
-    pub at: Micros,
-    pub kind: SimEvent<AnyProtocol>,
-    /// The number of the first message sent during or after this event.
-    pub first_message: u32,
-}
-
-/// A recorded message.
-#[derive(Clone, Debug)]
-pub(crate) struct RecordedMessage {
-    pub key: MessageKey,
-    pub body: MessageBody<AnyProtocol>,
-    pub sent_at: Micros,
-    pub due: Micros,
-    /// Manual changes to the arrival time, as (time of change, previous arrival time).
-    pub reschedules: Vec<(Micros, Micros)>,
-    pub status: DeliveryStatus,
-    /// Lost when sent, either at random or because the link was cut.
-    pub lost_on_send: bool,
-    /// When the message was queued at a paused node.
-    pub queued_at: Option<Micros>,
-    /// The step number of the event that sent the message.
-    pub send_step: u64,
-    /// Cached reference into the run's label table, valid for one generation of that table.
-    pub label: Cell<(u16, u16)>,
-    /// Cached color and whether this is background traffic.
-    pub color: Cell<Option<(SemanticColor, bool)>>,
-}
-
-impl RecordedMessage {
-    /// Returns when the message is delivered or lost, or the maximum time while it is queued at a
-    /// paused node.
-    pub(crate) fn end(&self) -> Micros {
-        match self.status {
-            DeliveryStatus::InFlight => self.due,
-            DeliveryStatus::Deferred => Micros(u64::MAX),
-            DeliveryStatus::Delivered(at) | DeliveryStatus::Lost(at, _) => at,
-        }
-    }
-
-    /// Returns the fraction of its path that the message has covered at `at`, allowing for
-    /// rescheduling.
-    pub(crate) fn progress(&self, at: Micros) -> f32 {
-        let fraction = |from: Micros, to: Micros, at: Micros| {
-            if to <= from {
-                1.0
-            } else {
-                at.saturating_sub(from).0 as f32 / to.saturating_sub(from).0 as f32
-            }
-        };
-        let (mut since, mut progress) = (self.sent_at, 0.0);
-        let last = (Micros(u64::MAX), self.due);
-        for &(changed_at, due) in self.reschedules.iter().chain([&last]) {
-            progress += (1.0 - progress) * fraction(since, due, changed_at.min(at)).clamp(0.0, 1.0);
-            if at < changed_at {
-                break;
-            }
-            since = changed_at;
-        }
-        progress
-    }
-}
-
-/// A client operation and its response.
-#[derive(Clone, Copy, Debug)]
-pub struct Operation {
-    pub id: RequestId,
-    pub command: Command,
-    pub invoked_at: Micros,
-    pub answered: Option<(Micros, Response)>,
-    /// The step number of the invocation.
-    invoke_step: u64,
-    /// The step number of the response; meaningful only once answered.
-    response_step: u64,
-}
-
-impl Operation {
-    /// Returns `true` if the operation was invoked within the first `steps` events. Timestamps
-    /// cannot decide this, since events may share one.
-    pub(crate) fn is_invoked_by(&self, steps: u64) -> bool {
-        self.invoke_step < steps
-    }
-
-    /// Returns the response if it arrived within the first `steps` events.
-    pub(crate) fn answered_by(&self, steps: u64) -> Option<(Micros, Response)> {
-        self.answered.filter(|_| self.response_step < steps)
-    }
-}
-
-/// A notable event, indexed separately for the timeline and narration.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct TraceMarker {
-    pub step: u64,
-    pub at: Micros,
-    pub event: MarkerEvent,
-}
-
-#[derive(Clone, Copy, Debug)]
-pub(crate) enum MarkerEvent {
-    Protocol(NodeId, ProtocolEvent),
-    Action(Action),
-    Invoked(RequestId, Command),
-    Completed(RequestId),
-}
-
-/// An affirmative vote counted by a node.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct Vote {
-    pub step: u64,
-    pub at: Micros,
-    /// The node that counts the votes.
-    pub collector: NodeId,
-    pub voter: NodeId,
-    /// All affirmative voters so far, including this one.
-    pub yes: NodeSet,
-    /// The total weight of `yes`.
-    pub votes: u8,
-    /// The weight required for a quorum.
-    pub quorum_size: u8,
-    /// The total weight of all members.
-    pub total: u8,
-}
-
-impl Vote {
-    /// Returns `true` if a quorum exists once this vote is counted.
-    pub(crate) fn reaches_quorum(&self) -> bool {
-        self.votes >= self.quorum_size
-    }
-}
 
 /// The trace of one branch.
 #[derive(Clone, Debug)]

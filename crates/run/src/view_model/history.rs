@@ -10,6 +10,7 @@ use quorate_protocols::inspect::Inspect;
 use quorate_protocols::{MessageBody, Protocol, ProtocolEvent};
 use quorate_sim::observer::SimEvent;
 
+use super::fault_intervals::fault_intervals;
 use super::{
     Arrow, ClientOp, DeliveryStatus, EventKind, EventSummary, MessageDetail, MessageId, Timeline,
     timeline,
@@ -191,14 +192,10 @@ impl Run {
             markers: markers
                 .filter_map(|marker| timeline::timeline_marker(marker, &self.protocol))
                 .collect(),
-            faults: timeline::fault_intervals(
-                branch.actions(),
-                self.protocol.size(),
-                branch.end.at,
-            )
-            .into_iter()
-            .filter(|fault| fault.from <= to && fault.to.is_none_or(|end| end >= from))
-            .collect(),
+            faults: fault_intervals(branch.actions(), self.protocol.size(), branch.end.at)
+                .into_iter()
+                .filter(|fault| fault.from <= to && fault.to.is_none_or(|end| end >= from))
+                .collect(),
             leader_terms: timeline::leader_terms(branch.trace.markers.iter())
                 .into_iter()
                 .filter(|term| term.from <= to && term.to.is_none_or(|end| end >= from))

@@ -8,6 +8,7 @@
 
 pub mod blocktree;
 mod cluster;
+mod fault_intervals;
 pub mod history;
 pub(crate) mod property_status;
 mod quorum_formation;
