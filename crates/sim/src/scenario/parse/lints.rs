@@ -54,6 +54,8 @@ fn lint_value(
     match value {
         Value::Unsigned(number) => {
             let time = TIME_FIELDS.iter().find(|(field, _)| path.ends_with(field));
+            // The `from` of a compare-and-swap is a value, not a time.
+            let time = time.filter(|_| !path.ends_with("/swap/from"));
             if time.is_some_and(|(_, min)| (1..*min).contains(number)) {
                 let number = number.to_string();
                 warnings.push(msg!(
@@ -112,6 +114,13 @@ mod tests {
             "{warnings:?}"
         );
         assert!(warnings[1].starts_with("/steps/0/prompt "), "{warnings:?}");
+    }
+
+    #[test]
+    fn expected_value_of_swap_is_not_a_time() {
+        let file = br#"{"command": {"swap": {"key": "x", "from": 4, "to": 7}}}"#;
+        assert_eq!(lint(file), []);
+        assert_eq!(lint(br#"{"from": 4}"#).len(), 1);
     }
 
     #[test]
