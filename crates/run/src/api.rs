@@ -185,6 +185,7 @@ impl Run {
         let stable_since = self.cursor.monitor.last_action_at;
         ProbeCacheKey {
             branch: self.current_branch_id(),
+            renumberings: self.renumberings,
             next_action_index: self.cursor.next_action_index,
             stable_since,
             oldest_pending: self.oldest_pending_request(),

@@ -43,6 +43,8 @@ pub struct Run {
     pub(crate) current: usize,
     pub(crate) cursor: Cursor,
     pub(crate) revision: u64,
+    /// How often branch indices have shifted because a branch was removed or restored.
+    pub(crate) renumberings: u32,
     /// The branch index and position from which each undo started.
     pub(crate) redo_stack: Vec<(usize, RunPosition)>,
     /// The most recently deleted branch and its former index.
@@ -69,6 +71,7 @@ impl Run {
             branches: vec![trunk],
             current: 0,
             revision: 1,
+            renumberings: 0,
             redo_stack: Vec::new(),
             last_deleted: None,
             monitor_events: Vec::new(),

@@ -55,7 +55,51 @@ impl Run {
             shift_up(branch);
         }
         self.branches.insert(index, branch);
+        self.renumberings += 1;
         self.revision += 1;
         true
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate_core::ids::{Micros, NodeId};
+    use quorate_protocols::PropertyId;
+    use quorate_sim::action::Action;
+    use quorate_sim::scenario::catalog;
+
+    use super::*;
+    use crate::view_model::PropertyStatus;
+
+    fn liveness(run: &Run) -> PropertyStatus {
+        let mut properties = run.properties().into_iter();
+        let answered = properties.find(|state| state.property.id == PropertyId::Answered);
+        answered
+            .expect("the vote protocol has this property")
+            .status
+    }
+
+    #[test]
+    fn restored_branch_does_not_inherit_cached_diagnosis() {
+        let mut scenario = catalog::vote("coordinator", 2);
+        scenario.schedule = vec![catalog::write_at(200, 7)];
+        let mut run = crate::open(&scenario).expect("the scenario is valid");
+        let while_pending = Micros::from_millis(201);
+        run.advance_to(while_pending);
+        // The branches differ only in their action, and only the first loses its quorum.
+        let node = NodeId(1);
+        for action in [Action::Kill(node), Action::Skew { node, permille: 1 }] {
+            run.switch_branch(BranchId(0));
+            run.seek_to_time(Micros::from_millis(100));
+            run.act(action).expect("the node is up");
+            run.advance_to(while_pending);
+        }
+        run.delete_branch(BranchId(1))
+            .expect("the branch is a leaf");
+        assert_eq!(liveness(&run), PropertyStatus::Pending);
+
+        assert!(run.restore_branch());
+        run.switch_branch(BranchId(1));
+        assert_eq!(liveness(&run), PropertyStatus::Blocked);
     }
 }

@@ -68,8 +68,7 @@ impl Run {
             }
         }
         shift_down(&mut self.current);
-        // The cache key contains a branch index.
-        self.prognosis_cache.set(None);
+        self.renumberings += 1;
         self.redo_stack.retain(|(branch, _)| *branch != index);
         for (branch, _) in &mut self.redo_stack {
             shift_down(branch);

@@ -42,6 +42,8 @@ pub fn diagnose(run: &Run) -> Diagnosis {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ProbeCacheKey {
     pub branch: BranchId,
+    /// How often branch ids have shifted. Equal ids name the same branch only while this is unchanged.
+    pub renumberings: u32,
     /// The number of scheduled actions executed.
     pub next_action_index: usize,
     /// The time of the last fault or repair.
@@ -73,7 +75,14 @@ impl ProbeCacheKey {
 
     /// Returns `true` if no action or branch switch separates the two keys.
     pub fn has_same_actions(self, other: ProbeCacheKey) -> bool {
-        let actions = |key: ProbeCacheKey| (key.branch, key.next_action_index, key.stable_since);
+        let actions = |key: ProbeCacheKey| {
+            (
+                key.branch,
+                key.renumberings,
+                key.next_action_index,
+                key.stable_since,
+            )
+        };
         actions(self) == actions(other)
     }
 }
