@@ -1,4 +1,4 @@
-//! The user interface of the counterexample search ("Can this break?"), which runs the model
+//! The user interface of the counterexample search, which runs the model
 //! checker in a web worker.
 //!
 //! `worker_handle` is the page's end of the connection, and [`crate::worker`] the worker's.

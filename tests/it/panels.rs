@@ -126,7 +126,7 @@ fn node_panel_shows_state_and_actions() {
         crashed.contains("Restart") && !crashed.contains("Kill"),
         "{crashed}"
     );
-    assert!(crashed.contains("only what is on disk"), "{crashed}");
+    assert!(crashed.contains("persistent state only"), "{crashed}");
     let leader = inspector(Selection::Node(NodeId(0)), &run, Lang::Zh);
     assert!(leader.starts_with("节点 1 协调者 "), "{leader}");
 }
@@ -155,11 +155,11 @@ fn client_panel_offers_only_supported_requests() {
 }
 
 #[test]
-fn history_distinguishes_pending_from_committed() {
+fn history_distinguishes_pending_from_acknowledged() {
     let early = history(&default_run(&[], 100), Lang::En);
-    assert!(early.ends_with("write x = 7 waiting"), "{early}");
+    assert!(early.ends_with("write x = 7 pending"), "{early}");
     let late = history(&default_run(&[], 400), Lang::Zh);
-    assert!(late.ends_with("写入 x = 7 153 毫秒 查看 已提交"), "{late}");
+    assert!(late.ends_with("写入 x = 7 153 毫秒 查看 已确认"), "{late}");
 }
 
 #[test]
@@ -167,7 +167,7 @@ fn property_list_shows_each_status() {
     let run = default_run(&[], 400);
     let text = properties_text(&run);
     assert!(text.contains("All nodes agree holds"), "{text}");
-    assert!(text.contains("Something is committed seen"), "{text}");
+    assert!(text.contains("Something is committed observed"), "{text}");
 }
 
 #[test]
@@ -188,7 +188,7 @@ fn status_line_leads_with_violation() {
     let mut run = quorate_run::open(&scenario).expect("the scenario is valid");
     run.advance_to(Micros::from_millis(5_000));
     let text = status_text(&run, Lang::En);
-    assert!(text.contains("A guarantee is broken."), "{text}");
+    assert!(text.contains("Guarantee violated."), "{text}");
     assert!(text.contains("Meanwhile:"), "{text}");
 }
 

@@ -19,6 +19,8 @@ pub enum MsgArg {
     Number(i64),
     Node(NodeId),
     Nodes(NodeSet),
+    /// A choice of one node from a set, rendered as "1, 2 or 4".
+    AnyNode(NodeSet),
     /// A set of nodes rendered as letters, for views in which numbers denote values.
     NodeLetters(NodeSet),
     Client(ClientId),

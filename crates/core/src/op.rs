@@ -6,6 +6,8 @@
 use serde::{Deserialize, Serialize};
 
 use crate::ids::{ClientId, NodeId, NodeSet};
+use crate::localized::MsgArg;
+use crate::msg;
 
 /// A key of the replicated store. Key 0 is shown as `x`, key 1 as `y`, and so on.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -96,6 +98,14 @@ impl Command {
                     .collect(),
             ),
             _ => None,
+        }
+    }
+
+    /// Returns the command as a message argument that spells out a write: "write x = 7".
+    pub fn with_verb(self) -> MsgArg {
+        match self {
+            Command::Write { .. } => msg!("op.write", command = self).into(),
+            _ => self.into(),
         }
     }
 

@@ -20,12 +20,12 @@ test("a branch can be renamed, deleted and restored", async ({ page }) => {
   await page.emulateMedia({ colorScheme: "dark" });
   const row = page.getByTestId("branch-1");
   const original = await readRun(page);
-  await expectText(row, /node 2 killed/i);
+  await expectText(row, /node 2 crashed/i);
   await branchButton(page, 1, "rename").click();
   await page.getByTestId("branch-name-field").fill("What if <b>2</b> dies?");
   await page.getByTestId("branch-name-field").press("Enter");
   await expectText(row, "What if <b>2</b> dies?");
-  await expectText(page.getByTestId("branches-retention"), /\d+ of at most 360,000 events/);
+  await expectText(page.getByTestId("branches-retention"), /\d+ events are stored \(limit 360,000\)/);
   await expectAccessible(page);
 
   await expect(branchButton(page, 0, "delete")).toHaveAttribute("aria-disabled", "true");
@@ -47,9 +47,9 @@ test("a branch can be renamed, deleted and restored", async ({ page }) => {
 test("two branches can be compared side by side", SOAK, async ({ page }) => {
   const [first, second] = [page.getByTestId("side-first"), page.getByTestId("side-second")];
   await branchButton(page, 0, "compare").click();
-  await expectText(page.getByTestId("fork-summary"), /They part at \d+ ms. Different now: nodes? 2/);
-  await expectText(first, "Node 2 killed");
-  await expectText(second, "As planned");
+  await expectText(page.getByTestId("fork-summary"), /They diverge at \d+ ms. Current differences: nodes? 2/);
+  await expectText(first, "Node 2 crashed");
+  await expectText(second, "Original");
   await expectNodeState(first, 2, "down");
   await expectNodeState(second, 2, "up");
 

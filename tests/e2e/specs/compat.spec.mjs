@@ -152,7 +152,7 @@ test.describe("reload state", () => {
     const { run } = await restore("reload-scenario-question");
     await expectRun(page, run);
     await expectText(page.getByTestId("lesson-title"), "One of five is gone");
-    await expectText(page.getByTestId("lesson-answer"), /Yes\s*Right/);
+    await expectText(page.getByTestId("lesson-answer"), /Yes\s*Correct/);
   });
 
   test("restores a built-in task with its hint and draft", async ({ page, restore }) => {
@@ -187,7 +187,7 @@ test.describe("a link", () => {
     await expectText(page.getByTestId("lesson-question"), "Is x = 7 written?");
     await page.getByTestId("option-1").click();
     await skipAnimation(page);
-    await expectText(page.getByTestId("lesson-answer"), /Yes\s*Right/);
+    await expectText(page.getByTestId("lesson-answer"), /Yes\s*Correct/);
     await expectText(page.getByTestId("card"), "Three of five are enough.");
   });
 

@@ -25,10 +25,10 @@ test("arrow keys select events and show their causes", async ({ page }) => {
   await page.getByTestId("diagram-axis").focus();
   // The first event is the client's request.
   await press(page, "ArrowRight");
-  await expect(causes.getByText(/^0 events may have led to it$/)).toBeVisible();
+  await expect(causes.getByText(/^0 events in its causal past$/)).toBeVisible();
   const firstDescription = await readText(description);
   await press(page, "ArrowDown", "ArrowRight");
-  await expect(causes.getByText(/^[1-9]\d* events? may have led to it$/)).toBeVisible();
+  await expect(causes.getByText(/^[1-9]\d* events? in its causal past$/)).toBeVisible();
   expect(await readText(description)).not.toBe(firstDescription);
 
   const before = await readRun(page);

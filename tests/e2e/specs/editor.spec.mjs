@@ -30,7 +30,7 @@ test("a program is edited, checked for counterexamples and shared", async ({ pag
   await expect(editor).not.toBeFocused();
 
   await page.getByTestId("program-verify").click();
-  await expectText(status, "Found a way to break it");
+  await expectText(status, "Counterexample found");
   await expectText(page.getByTestId("search-caption"), /Step \d+ of \d+/);
 
   // At the violation, a link selects the responsible line.

@@ -13,7 +13,7 @@ test("simulated results agree with the formula, and the stage follows the slider
   await expect(currentValue).toContainText("±");
   await expect(page.getByTestId("experiment-progress")).toHaveCount(0, { timeout: 180_000 });
 
-  await page.getByText("As a table").click();
+  await page.getByText("Show as a table").click();
   const csv = await download(page, () => page.getByTestId("experiment-csv").click());
   const rows = csv.text.trim().split("\n");
   expect(rows).toHaveLength(12);

@@ -152,7 +152,7 @@ test("lessons and scenarios hosted next to the app open by URL", async ({ page, 
   await expectText(page.getByTestId("about-title"), scenario.title.en);
 
   await page.goto("?open=missing.json");
-  await expectText(page.getByTestId("file-error"), "no file");
+  await expectText(page.getByTestId("file-error"), "was not found");
   await page.goto("?lesson=split&step=3");
   await expectLessonStep(page, "split", 3);
   expect(pageErrors.splice(0).filter((error) => !error.includes("404"))).toEqual([]);

@@ -61,7 +61,7 @@ test("a link can be degraded, cut in each direction and healed", async ({ page }
 test("shortcuts pause, resume, isolate and reconnect a node", async ({ page }) => {
   await openPaused(page);
   await press(page, "p");
-  await expectText(page.getByTestId("notice"), "Choose a node first");
+  await expectText(page.getByTestId("notice"), "Select a node first");
   await press(page, "3", "p");
   await expectNodeState(page, 3, "paused");
   await expectStatus(page.getByTestId("inspector"), "paused");

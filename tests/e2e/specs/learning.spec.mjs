@@ -11,7 +11,7 @@ test("the introduction leads from crashes and a partition to the first lesson", 
   await page.goto("./");
   const prompt = page.getByTestId("intro-caption");
   await expectText(prompt, "Switch one off.");
-  for (const [node, text] of [[1, "Another one?"], [2, "One more?"], [3, "Now it waits."], [1, "Nothing was lost."]]) {
+  for (const [node, text] of [[1, "Another one?"], [2, "One more?"], [3, "Now it's stuck."], [1, "Nothing was lost."]]) {
     await page.getByTestId(`node-${node}`).click();
     await expectText(prompt, text);
   }
@@ -23,7 +23,7 @@ test("the introduction leads from crashes and a partition to the first lesson", 
   await page.mouse.down();
   await page.mouse.move(x + width * 0.55, y + height * 0.8, { steps: 5 });
   await page.mouse.up();
-  await expectText(prompt, "3 go on.");
+  await expectText(prompt, "3 keep counting.");
   await page.getByTestId("intro-explain").click();
   await page.getByTestId("intersection-two").click();
   await press(page, "1", "2", "4", "5");
@@ -53,7 +53,7 @@ test("a lesson waits at each question, reveals the answer and records completion
   expect((await readRun(page)).at).toBe(question.at);
 
   await page.getByTestId("option-1").click();
-  await expectText(page.getByTestId("lesson-answer"), /The side with three nodes\s*Right/);
+  await expectText(page.getByTestId("lesson-answer"), /The side with three nodes\s*Correct/);
   expect((await readRun(page)).at).toBeGreaterThan(question.at);
   await next.click();
 

@@ -94,13 +94,13 @@ test("the speaker window mirrors and controls the presentation", async ({ page }
   await openBuiltInLecture(page);
   const speaker = await openSpeakerWindow(page);
   const slideNumber = speaker.getByTestId("speaker-slide");
-  await expectText(slideNumber, "Moment 2 of 18");
+  await expectText(slideNumber, "Slide 2 of 18");
   await expectNodeState(speaker, 3, "down");
   await speaker.getByTestId("speaker-PageDown").click();
   await waitForRun(page, ({ at }) => at > 700_000);
   await press(speaker, "PageDown", "PageDown");
   await expectSlideQuestion(page, "What is x on the remaining nodes?");
-  await expectText(slideNumber, "Moment 3 of 18");
+  await expectText(slideNumber, "Slide 3 of 18");
 
   // Only navigation keys are forwarded.
   await press(speaker, "Control+f", "?", "r", "PageUp");
@@ -124,7 +124,7 @@ test("the speaker window mirrors and controls the presentation", async ({ page }
   await press(page, "Shift+Escape");
   await openScenario(page, QUIZ_SCENARIO);
   await press(page, "f");
-  await expectText(slideNumber, "Moment 1 of 1");
+  await expectText(slideNumber, "Slide 1 of 1");
   await expect(speaker.getByText(QUIZ_SCENARIO.question.outcome.en)).toBeVisible();
 });
 

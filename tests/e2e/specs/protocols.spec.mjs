@@ -43,7 +43,7 @@ test("Raft handles a forced timeout, a leadership transfer and client requests",
 
   await pause(page);
   await page.getByTestId("admin-commands").locator("summary").click();
-  await page.getByTestId("admin-commands").getByRole("button", { name: /hand the lead to node 3/i }).click();
+  await page.getByTestId("admin-commands").getByRole("button", { name: /transfer leadership to node 3/i }).click();
   await page.getByTestId("play").click();
   await press(page, "3");
   await expectText(selectedNodeRole, /leader/i);

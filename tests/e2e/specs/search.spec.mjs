@@ -92,7 +92,7 @@ test("a search can be paused, resumed, and retried with lower limits after a cra
   await expectText(progress, "333,333");
   await page.getByTestId("search-stop").click();
   await expectSearchStatus(page, "finished");
-  await expectText(page.getByTestId("search-not-found"), "before the search was stopped");
+  await expectText(page.getByTestId("search-not-found"), "before you stopped the search");
   pageErrors.splice(0);
 });
 
@@ -109,7 +109,7 @@ test.describe("on a phone in Chinese", () => {
     for (const limit of ["kills", "restarts", "timeouts", "requests"]) await submitField(page, `search-${limit}`, "0");
     await page.getByTestId("search-start").press("Enter");
     await expectSearchStatus(page, "finished");
-    await expectText(page.getByTestId("search-not-found"), "在这些限度内不会出错");
+    await expectText(page.getByTestId("search-not-found"), "在这些限度内不会违反任何保证");
     await expectNoHorizontalScroll(page);
     await expectAccessible(page);
 

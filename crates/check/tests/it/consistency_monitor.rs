@@ -177,7 +177,7 @@ fn lost_append_is_detected() {
     assert_eq!(monitor.verdict(), Consistency::Violated);
     assert_eq!(
         explanation(&monitor),
-        "No order of the operations explains the answer to A."
+        "No order of the operations explains the response to A."
     );
 }
 

@@ -38,9 +38,7 @@ fn lesson_with_wrong_answer_exits_with_1() {
         .assert()
         .code(1)
         .stdout(contains("<stdin>: FAILED"))
-        .stdout(contains(
-            "Beat 1: Answer 1 is marked as right, but is wrong",
-        ));
+        .stdout(contains("Step 1: Answer 1 is marked correct, but is wrong"));
 }
 
 #[test]
@@ -71,7 +69,7 @@ fn invalid_file_exits_with_2_and_others_are_still_checked() {
     let without_version = lesson().replacen("\"version\": 2,", "", 1);
     check_directory(&[("bad.json", &without_version), ("good.json", &lesson())])
         .code(2)
-        .stdout(contains("/version: This is missing"))
+        .stdout(contains("/version: This is required"))
         .stdout(contains("good.json: ok"));
 }
 
@@ -84,11 +82,13 @@ fn duplicate_ids_and_likely_mistakes_are_reported() {
         .replacen("Node 1 got", "[Node 1](https://a.example) got", 1)
         .replacen("\"number\"", "\"next\": \"c.json\", \"number\"", 1);
     check_directory(&[("a.json", &modified), ("b.json", &lesson)])
-        .stdout(contains("/steps/0/ask_at: a bare number is microseconds"))
+        .stdout(contains(
+            "/steps/0/ask_at: a number without a unit means microseconds",
+        ))
         .stdout(contains("'split' is also used by built-in content"))
         .stdout(contains("'split' is also used by ./a.json"))
         .stdout(contains("links and HTML are not supported"))
-        .stdout(contains("/next: There is no file c.json here"));
+        .stdout(contains("/next: The file c.json was not found"));
 }
 
 #[test]

@@ -15,6 +15,9 @@ use crate::{key, msg};
 pub use catalog::TextKey;
 use format::Segment;
 
+/// The largest node set that is listed without ranges.
+const MAX_LISTED_NODES: u8 = 6;
+
 /// A supported UI language.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum Lang {
@@ -130,7 +133,10 @@ fn plural_count(arg: &MsgArg) -> i64 {
     match arg {
         MsgArg::Number(number) => *number,
         MsgArg::Nodes(nodes) | MsgArg::NodeLetters(nodes) => i64::from(nodes.len()),
-        MsgArg::Node(_)
+        // "node 1 or 2" is singular, but "any of nodes 1–7" is plural.
+        MsgArg::AnyNode(nodes) if nodes.len() > MAX_LISTED_NODES => i64::from(nodes.len()),
+        MsgArg::AnyNode(_)
+        | MsgArg::Node(_)
         | MsgArg::Client(_)
         | MsgArg::Command(_)
         | MsgArg::Duration(_)
@@ -144,9 +150,24 @@ fn push_arg(out: &mut String, arg: &MsgArg, lang: Lang) {
         MsgArg::Number(number) => out.push_str(&number.to_string()),
         MsgArg::Node(node) => out.push_str(&node.label().to_string()),
         MsgArg::Nodes(nodes) => out.push_str(&format_node_list(*nodes, lang)),
+        MsgArg::AnyNode(nodes) if nodes.len() > MAX_LISTED_NODES => {
+            out.push_str(&format_node_list(*nodes, lang))
+        }
+        MsgArg::AnyNode(nodes) => {
+            let labels = nodes.iter().map(|node| node.label().to_string());
+            out.push_str(&join_list(
+                &labels.collect::<Vec<_>>(),
+                key!("common.or"),
+                lang,
+            ));
+        }
         MsgArg::NodeLetters(nodes) => {
             let letters = nodes.iter().map(|node| node.letter().to_string());
-            out.push_str(&join_list(&letters.collect::<Vec<_>>(), lang));
+            out.push_str(&join_list(
+                &letters.collect::<Vec<_>>(),
+                key!("common.and"),
+                lang,
+            ));
         }
         MsgArg::Client(client) => out.push(client.letter()),
         MsgArg::Command(command) => out.push_str(&format_command(*command, lang)),
@@ -213,26 +234,27 @@ pub fn format_duration(duration: Micros, lang: Lang) -> String {
     }
 }
 
-/// Formats a node set as "1, 2 and 4". Sets of more than six nodes use ranges: "1–16 and 20".
+/// Formats a node set as "1, 2 and 4". Larger sets use ranges: "1–16 and 20".
 pub(crate) fn format_node_list(nodes: NodeSet, lang: Lang) -> String {
     let labels: Vec<u32> = nodes.iter().map(|node| node.label()).collect();
-    let items = if labels.len() > 6 {
+    let items = if nodes.len() > MAX_LISTED_NODES {
         collapse_ranges(&labels)
     } else {
         labels.iter().map(u32::to_string).collect()
     };
-    join_list(&items, lang)
+    join_list(&items, key!("common.and"), lang)
 }
 
-fn join_list(items: &[String], lang: Lang) -> String {
-    let (comma, and) = match lang {
-        Lang::En => (", ", " and "),
-        Lang::Zh => ("、", " 和 "),
+fn join_list(items: &[String], conjunction: TextKey, lang: Lang) -> String {
+    let conjunction = t(lang, conjunction);
+    let comma = match lang {
+        Lang::En => ", ",
+        Lang::Zh => "、",
     };
     match items.split_last() {
         None => t(lang, key!("common.none")).to_owned(),
         Some((only, [])) => only.clone(),
-        Some((last, first)) => format!("{}{and}{last}", first.join(comma)),
+        Some((last, first)) => format!("{} {conjunction} {last}", first.join(comma)),
     }
 }
 
@@ -263,6 +285,19 @@ mod tests {
         assert_eq!(render(&message, Lang::Zh), "节点 4 和 5 宕机。");
         let message = msg!("faults.down", nodes = node_set(&[4]));
         assert_eq!(render(&message, Lang::En), "Node 4 is down.");
+    }
+
+    #[test]
+    fn choice_of_nodes_is_joined_with_or_unless_it_needs_ranges() {
+        let restart = |labels: &[u8], lang| {
+            let nodes = MsgArg::AnyNode(node_set(labels));
+            render(&msg!("diagnosis.restart", nodes = nodes), lang)
+        };
+        assert_eq!(restart(&[2], Lang::En), "restart node 2");
+        assert_eq!(restart(&[1, 2, 4], Lang::En), "restart node 1, 2 or 4");
+        assert_eq!(restart(&[1, 2], Lang::Zh), "重启节点 1 或 2");
+        let many = [1, 2, 3, 4, 5, 6, 7];
+        assert_eq!(restart(&many, Lang::En), "restart one of nodes 1–7");
     }
 
     #[test]

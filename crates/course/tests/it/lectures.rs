@@ -70,15 +70,15 @@ fn invalid_lecture_errors_name_the_field() {
         (lecture(""), "/slides: "),
         (
             lecture(r#"{"content":"split/99"}"#),
-            "/slides/0/content: This lesson has fewer beats",
+            "/slides/0/content: The lesson has no such step",
         ),
         (
             lecture(r#"{"content":"splitt/1"}"#),
-            "/slides/0/content: Needs a beat",
+            "/slides/0/content: Expected a step",
         ),
         (
             lecture(r#"{"content":7}"#),
-            "/slides/0/content: Needs a beat",
+            "/slides/0/content: Expected a step",
         ),
         (
             lecture(r#"{"content":"split/1","colour":1}"#),
@@ -86,7 +86,7 @@ fn invalid_lecture_errors_name_the_field() {
         ),
         (
             lecture(&[r#"{"content":"split/1"}"#; lecture::MAX_SLIDES + 1].join(",")),
-            "/slides: At most 100",
+            "/slides: The limit is 100",
         ),
         (
             with_inline_step(r#","colour":1"#),

@@ -125,11 +125,8 @@ fn incorrect_programs_get_an_explanation() {
     for (body, expected_prefix) in [
         ("retrun True", "Line 3: "),
         ("return self.x", "Line 3: "),
-        ("return True", "The program has to say what it decides."),
-        (
-            "decide(key, 4)",
-            "At 2000 ms: A has never been told “done”.",
-        ),
+        ("return True", "The program must report its decision."),
+        ("decide(key, 4)", "At 2000 ms: A has never received “done”."),
         (
             "decide(key, value)\n        return True",
             "Node 1 decided 4 about “x”, and node 1 decided 7.",

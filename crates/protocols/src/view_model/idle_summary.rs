@@ -224,7 +224,7 @@ pub(super) fn with_pending_requests<P: Inspect>(
             let (headline, body) = match in_transit {
                 Some(_) => (
                     msg!("status.request_sent"),
-                    msg!("status.request_sent.body", command = *command),
+                    msg!("status.request_sent.body", command = command.with_verb()),
                 ),
                 None => {
                     let is_processing = |node: &NodeId| {
@@ -232,9 +232,13 @@ pub(super) fn with_pending_requests<P: Inspect>(
                     };
                     let body = match cluster.running_nodes().iter().find(is_processing) {
                         Some(node) => {
-                            msg!("status.waiting.on_node", node = node, command = *command)
+                            msg!(
+                                "status.waiting.on_node",
+                                node = node,
+                                command = command.with_verb()
+                            )
                         }
-                        None => msg!("status.waiting.body", command = *command),
+                        None => msg!("status.waiting.body", command = command.with_verb()),
                     };
                     (msg!("status.waiting"), body)
                 }

@@ -226,7 +226,7 @@ fn stage_export_shows_property_violation() {
         3_000,
     );
     let text = export(&run, ExportFormat::Stage, default_options(&run));
-    for expected in ["✕ A guarantee is broken.", "Meanwhile: Committed."] {
+    for expected in ["✕ Guarantee violated.", "Meanwhile: Committed."] {
         assert!(text.contains(expected), "{expected} is not in\n{text}");
     }
 }

@@ -47,7 +47,7 @@ impl Run {
         Ok(())
     }
 
-    /// Returns the user's name for a branch, or a default such as "node 2 killed at 318 ms".
+    /// Returns the user's name for a branch, or a default such as "node 2 crashed at 318 ms".
     fn branch_name(&self, branch: &Branch) -> Option<LocalizedMsg> {
         if let Some(name) = &branch.name {
             return Some(msg!("branch.custom_name", name = name.as_str()));

@@ -4,7 +4,7 @@
 //! and which repairs or further failures would change that.
 
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
-use quorate_core::localized::LocalizedMsg;
+use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_core::msg;
 use quorate_core::op::Command;
 use serde::Serialize;
@@ -114,7 +114,10 @@ impl Diagnosis {
             true if self.all_up => msg!("diagnosis.tolerates", count = self.tolerated_failures),
             true if self.tolerated_failures == 1 => msg!("diagnosis.tolerates_one_more"),
             true => msg!("diagnosis.tolerates_more", count = self.tolerated_failures),
-            false => msg!("diagnosis.critical_nodes", nodes = self.critical),
+            false => msg!(
+                "diagnosis.critical_nodes",
+                nodes = MsgArg::AnyNode(self.critical)
+            ),
         };
         if self.accepting.is_empty() {
             tolerance
@@ -140,6 +143,7 @@ impl Diagnosis {
 
     fn describe_repairs(&self) -> LocalizedMsg {
         let subject = match self.request {
+            Some(write @ Command::Write { .. }) => msg!("diagnosis.write", command = write),
             Some(request) => msg!("diagnosis.request", command = request),
             None => msg!("diagnosis.any_request"),
         };
@@ -149,7 +153,7 @@ impl Diagnosis {
         let advice = advice.or(self.combined_repair.map(CombinedRepair::to_message));
         let blocked = match advice {
             Some(advice) => msg!("diagnosis.blocked", request = subject, repairs = advice),
-            None => msg!("diagnosis.no_repair", request = subject),
+            None => subject,
         };
         match self.blocker {
             Some(Blocker { node, recipients }) => {
@@ -188,14 +192,16 @@ impl Diagnosis {
         let heals_all = self.repairs.contains(&Repair::HealAll);
         let names_links = (1..=MAX_NAMED_NODES).contains(&healed.len());
         let phrases = [
-            (!restarted.is_empty()).then(|| msg!("diagnosis.restart", nodes = restarted)),
-            (!resumed.is_empty()).then(|| msg!("diagnosis.resume", nodes = resumed)),
-            (!killed.is_empty()).then(|| msg!("diagnosis.kill", nodes = killed)),
+            (!restarted.is_empty())
+                .then(|| msg!("diagnosis.restart", nodes = MsgArg::AnyNode(restarted))),
+            (!resumed.is_empty())
+                .then(|| msg!("diagnosis.resume", nodes = MsgArg::AnyNode(resumed))),
+            (!killed.is_empty()).then(|| msg!("diagnosis.kill", nodes = MsgArg::AnyNode(killed))),
             names_links.then(|| {
                 if healed == killed {
                     msg!("diagnosis.heal_its_links")
                 } else {
-                    msg!("diagnosis.heal", nodes = healed)
+                    msg!("diagnosis.heal", nodes = MsgArg::AnyNode(healed))
                 }
             }),
             (heals_all && !names_links).then(|| msg!("diagnosis.heal_all")),

@@ -161,17 +161,20 @@ impl Run {
 
     fn consistent_responses_message(&self) -> LocalizedMsg {
         let trace = &self.branch().trace;
-        if let (true, Some(monitor)) = (self.is_at_tip(), &trace.consistency) {
-            return msg!(
-                "property.linearizable_count",
-                count = monitor.response_count()
-            );
+        let count = match &trace.consistency {
+            Some(monitor) if self.is_at_tip() => monitor.response_count(),
+            _ => {
+                let steps = self.cursor.world.steps();
+                let operations = trace.operations.iter();
+                operations
+                    .filter(|operation| operation.answered_by(steps).is_some())
+                    .count() as u64
+            }
+        };
+        match count {
+            0 => msg!("property.no_operations"),
+            _ => msg!("property.linearizable_count", count = count),
         }
-        let steps = self.cursor.world.steps();
-        let operations = trace.operations.iter();
-        let answered = operations.filter(|operation| operation.answered_by(steps).is_some());
-        let count = answered.count() as u32;
-        msg!("property.linearizable_count", count = count)
     }
 
     /// Checks that the replicas agree within a deadline after the last response or fault. The

@@ -232,7 +232,7 @@ fn deposed_primary_does_not_count_as_available() {
     let text = diagnose(&run_until_ms(&scenario, 2_600)).to_message();
     assert_eq!(
         render(&text, Lang::En),
-        "Any 2 nodes can fail, and writes still succeed."
+        "The cluster can survive 2 failures."
     );
 }
 
@@ -242,46 +242,38 @@ fn majority_protocols_get_the_same_diagnosis() {
     let pause = |labels| nodes(labels).map(Action::Pause).collect::<Vec<_>>();
     let partition = |labels| vec![Action::Partition(nodes(labels).collect())];
     let table = [
-        (5, vec![], "Any 2 nodes can fail, and writes still succeed."),
-        (
-            5,
-            kill(4..=5),
-            "If any of nodes 1, 2 and 3 fails, writes stop.",
-        ),
+        (5, vec![], "The cluster can survive 2 failures."),
+        (5, kill(4..=5), "If node 1, 2 or 3 fails, writes stop."),
         (
             5,
             kill(3..=5),
-            "For now, “x = 9” cannot be answered. To fix that, restart one of nodes 3, 4 and 5.",
+            "The write x = 9 can't commit yet. To fix this, restart node 3, 4 or 5.",
         ),
         (
             5,
             kill(2..=5),
-            "For now, “x = 9” cannot be answered. To fix that, restart any 2 of nodes 2, 3, 4 and 5.",
+            "The write x = 9 can't commit yet. To fix this, restart any 2 of nodes 2, 3, 4 and 5.",
         ),
         (
             5,
             pause(3..=5),
-            "For now, “x = 9” cannot be answered. To fix that, resume one of nodes 3, 4 and 5.",
+            "The write x = 9 can't commit yet. To fix this, resume node 3, 4 or 5.",
         ),
         (
             5,
             partition(4..=5),
-            "Only nodes 1, 2 and 3 can go on accepting writes. If any of nodes 1, 2 and 3 fails, writes stop.",
+            "Only nodes 1, 2 and 3 can still accept writes. If node 1, 2 or 3 fails, writes stop.",
         ),
         (
             4,
             partition(3..=4),
-            "For now, “x = 9” cannot be answered. To fix that, heal the links.",
+            "The write x = 9 can't commit yet. To fix this, heal the network.",
         ),
-        (
-            31,
-            vec![],
-            "Any 15 nodes can fail, and writes still succeed.",
-        ),
+        (31, vec![], "The cluster can survive 15 failures."),
         (
             31,
             kill(12..=31),
-            "For now, “x = 9” cannot be answered. To fix that, restart any 5 of nodes 12–31.",
+            "The write x = 9 can't commit yet. To fix this, restart any 5 of nodes 12–31.",
         ),
     ];
     let protocols = [
@@ -339,7 +331,7 @@ fn repair_includes_replicas_that_primary_requires() {
     let kill_all: Vec<Action> = nodes(1..=3).map(Action::Kill).collect();
     assert_eq!(
         diagnosis_after(&mut run, &kill_all),
-        "For now, “x = 9” cannot be answered. To fix that, restart nodes 1 and 2."
+        "The write x = 9 can't commit yet. To fix this, restart nodes 1 and 2."
     );
 }
 
@@ -358,6 +350,6 @@ fn diagnosis_is_refreshed_when_followers_rejoin() {
     let before = run.probe_cache_key();
     assert_eq!(diagnosis(&run), "If node 1 fails, writes stop.");
     advance_ms(&mut run, 2_000);
-    assert_eq!(diagnosis(&run), "Any single node is enough for writes.");
+    assert_eq!(diagnosis(&run), "Any single node can accept writes.");
     assert_ne!(run.probe_cache_key(), before);
 }

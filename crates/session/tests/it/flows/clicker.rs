@@ -109,7 +109,7 @@ fn action_during_presentation_starts_reversible_detour() {
             .caption()
             .expect("the crash is captioned immediately")
             .en;
-        assert!(caption.contains("Node 3 goes down"), "{caption}");
+        assert!(caption.contains("Node 3 crashes"), "{caption}");
         user.press_keys(&["PageDown"]);
         user.wait_for("the next stop", |session| !session.active_run().playing);
         assert!(user.now() > start_time);

@@ -75,7 +75,7 @@ fn tutorial_explains_picked_quorums() {
             .detail
             .map(|detail| render(&detail, Lang::En))
             .as_deref(),
-        Some("6 nodes can do without 2. So can 5.")
+        Some("6 nodes tolerate 2 failures, the same as 5.")
     );
     user.press_keys(&["Escape"]);
     assert!(user.session.active_run().intersection.is_none());

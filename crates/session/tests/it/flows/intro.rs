@@ -50,13 +50,13 @@ fn intro_counter_advances_only_with_majority() {
     assert_eq!(prompt(&user.session), "Still counting.");
     user.press_keys(&["3"]);
     assert!(!is_counting(&mut user));
-    assert_eq!(prompt(&user.session), "Now it waits.");
+    assert_eq!(prompt(&user.session), "Now it's stuck.");
     user.press_keys(&["1"]);
     assert!(is_counting(&mut user));
     assert_eq!(prompt(&user.session), "Nothing was lost.");
     user.press_keys(&["2", "3", "s"]);
     assert!(is_counting(&mut user));
-    assert_eq!(prompt(&user.session), "3 go on.");
+    assert_eq!(prompt(&user.session), "3 keep counting.");
 
     user.press_keys(&["o"]);
     assert!(user.session.active_run().intersection.is_some());

@@ -99,10 +99,10 @@ fn exports_hide_answer_to_open_question() {
         export(run, ExportFormat::Stage, options)
     };
     let hidden = picture(&user, user.session.lesson().question_time());
-    assert!(hidden.contains("Your guess first."), "{hidden}");
-    assert!(!hidden.contains("cannot"), "{hidden}");
+    assert!(hidden.contains("Make your guess first."), "{hidden}");
+    assert!(!hidden.contains("can't"), "{hidden}");
     assert!(
-        picture(&user, None).contains("cannot"),
+        picture(&user, None).contains("can't"),
         "the unrestricted export should show the answer"
     );
     // An animation has its stops, but their captions are blank until the question is answered.

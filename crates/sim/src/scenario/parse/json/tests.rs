@@ -36,11 +36,11 @@ fn parses_every_value_type() {
 fn errors_report_path_and_position() {
     assert_eq!(
         error_text("{\"params\": {\"nodes\":\n NaN}}"),
-        "/params/nodes: Not valid JSON: line 2, column 2: NaN is not expected here."
+        "/params/nodes: Invalid JSON at line 2, column 2: Unexpected NaN."
     );
     assert_eq!(
         error_text("{\"plan\": [1, {\"at\": }]}"),
-        "/plan/1/at: Not valid JSON: line 1, column 21: } is not expected here."
+        "/plan/1/at: Invalid JSON at line 1, column 21: Unexpected }."
     );
     assert_eq!(error_text("{\"a\":1,\"a\":2}"), "/a: This appears twice.");
 }
@@ -54,11 +54,19 @@ fn common_mistakes_get_hints() {
             "line 1, column 8",
             "comma is missing",
         ),
-        ("{\"a\": [1, 2],\n}", "line 1, column 13", "no comma after"),
+        (
+            "{\"a\": [1, 2],\n}",
+            "line 1, column 13",
+            "Remove the comma",
+        ),
         ("{\"a\": “b”}", "line 1, column 7", "Write \" instead of “"),
         ("{\"a\": 1， \"b\": 2}", "column 8", "Write , instead of ，"),
-        ("{\"a\": \"say \"no\" now\"}", "column 13", "within a text"),
-        ("{\"a\": 1 // one\n}", "column 9", "no comments"),
+        (
+            "{\"a\": \"say \"no\" now\"}",
+            "column 13",
+            "Inside a string",
+        ),
+        ("{\"a\": 1 // one\n}", "column 9", "allow comments"),
         ("{\"a\": \"b\n\"}", "line 1, column 9", "line break"),
         ("{\"a\": \"\tb\"}", "line 1, column 8", "a tab"),
     ] {
