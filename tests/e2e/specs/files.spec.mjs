@@ -89,7 +89,7 @@ test("a saved file reopens and is checked against its expectations", async ({ pa
   saved.expect.answered = 99;
   await dragFile(page, JSON.stringify(saved));
   const unmet = page.locator("[data-testid=assertion-results][data-passed=false]");
-  await expectText(unmet, /agreement: expected violated, found holds.*answered, not 99/);
+  await expectText(unmet, /agreement: expected violated, found holds.*completed, expected 99/);
 });
 
 test("Ctrl+O opens, Ctrl+S saves, and a file can be dropped anywhere", async ({ page }) => {

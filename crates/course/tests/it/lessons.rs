@@ -109,7 +109,7 @@ fn errors_identify_the_field_or_answer() {
         .collect();
     assert_eq!(mismatches.len(), 2, "{mismatches:?}");
     assert!(
-        mismatches[0].starts_with("Beat 1: Answer 1 is right"),
+        mismatches[0].starts_with("Step 1: Answer 1 is correct"),
         "{mismatches:?}"
     );
     assert!(
