@@ -113,7 +113,7 @@ fn errors_identify_the_field_or_answer() {
         "{mismatches:?}"
     );
     assert!(
-        mismatches[1].starts_with("Beat 1: Answer 3 is marked"),
+        mismatches[1].starts_with("Step 1: Answer 3 is marked"),
         "{mismatches:?}"
     );
 }
