@@ -11,6 +11,8 @@ pub struct Viewport {
     pub width: f64,
     pub height: f64,
     pub scale: f64,
+    /// The height, in units, that each client's box reserves for buttons, or 0 for no buttons.
+    pub client_button_height: f64,
 }
 
 /// The area, in square pixels, at which one unit is one pixel.
@@ -48,6 +50,7 @@ impl Viewport {
             width: width / scale,
             height: height / scale,
             scale,
+            client_button_height: 0.0,
         }
     }
 
@@ -66,6 +69,7 @@ impl Viewport {
             width: width / scale,
             height: height / scale,
             scale,
+            client_button_height: 0.0,
         }
     }
 

@@ -72,7 +72,7 @@ pub(crate) fn block_tree_layout(
     // A stricter test than `is_portrait`, so that a small change in height does not flip the
     // orientation.
     let is_vertical = viewport.width < viewport.height * 0.85;
-    let clients = place_clients(bounds, is_vertical, clients);
+    let clients = place_clients(viewport, bounds, is_vertical, clients);
     let dimensions = Dimensions::new(viewport, is_vertical, &clients, tree);
     let ages = keyframe_ages(tree, skip_transitions);
     let mut keyframes: Vec<(f64, Keyframe)> = Vec::new();
@@ -180,13 +180,13 @@ fn keyframe_ages(tree: &Blocktree, skip_transitions: bool) -> Vec<Micros> {
 }
 
 /// Places the clients at the end of the main axis, next to the nodes.
-fn place_clients(bounds: Rect, is_vertical: bool, count: usize) -> Vec<Rect> {
+fn place_clients(viewport: Viewport, bounds: Rect, is_vertical: bool, count: usize) -> Vec<Rect> {
     let is_narrow = !is_vertical && bounds.w < NARROW_WIDTH;
-    let (w, h) = if is_narrow {
+    let (w, h) = viewport.client_size(if is_narrow {
         SMALL_CLIENT_SIZE
     } else {
         CLIENT_SIZE
-    };
+    });
     let (box_extent, available) = if is_vertical {
         (w, bounds.w)
     } else {

@@ -27,6 +27,7 @@ pub const STAGE_VIEWPORT: Viewport = Viewport {
     width: WIDTH,
     height: HEIGHT,
     scale: 1.0,
+    client_button_height: 0.0,
 };
 
 #[derive(Clone, Copy, PartialEq, Debug)]

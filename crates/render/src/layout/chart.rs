@@ -34,7 +34,7 @@ pub(crate) fn chart_layout(
 ) -> StageLayout {
     let bounds = viewport.bounds().inflate(-MARGIN);
     let center_x = bounds.center().x;
-    let (clients, clients_bottom) = place_clients(bounds, clients);
+    let (clients, clients_bottom) = place_clients(viewport, bounds, clients);
 
     // On a short stage, the coordinator shrinks before the voters do.
     let coordinator_radius = (bounds.h * 0.055).clamp(14.0, MAX_RADIUS);
@@ -131,20 +131,22 @@ pub(crate) fn chart_layout(
 
 /// Places the clients in rows at the top. Returns their boxes and the y coordinate of their bottom
 /// edge.
-fn place_clients(bounds: Rect, count: usize) -> (Vec<Rect>, f64) {
+fn place_clients(viewport: Viewport, bounds: Rect, count: usize) -> (Vec<Rect>, f64) {
     if count == 0 {
         return (Vec::new(), bounds.y);
     }
     let gap = 8.0;
-    let max_per_row = (((bounds.w + gap) / (76.0 + gap)) as usize).max(1);
+    let (buttons_width, buttons_height) = viewport.client_buttons_size();
+    let max_per_row = (((bounds.w + gap) / (76.0 + buttons_width + gap)) as usize).max(1);
     let rows = count.div_ceil(max_per_row);
     let per_row = count.div_ceil(rows);
-    let w = ((bounds.w + gap) / per_row as f64 - gap).min(if count <= 4 { 98.0 } else { 86.0 });
-    let h = match rows {
+    let label_width = if count <= 4 { 98.0 } else { 86.0 };
+    let w = ((bounds.w + gap) / per_row as f64 - gap).min(label_width + buttons_width);
+    let h = buttons_height.max(match rows {
         1 => 42.0,
         2 => 30.0,
         _ => 22.0,
-    };
+    });
     let boxes = (0..count)
         .map(|i| {
             let row = i / per_row;

@@ -19,7 +19,7 @@ pub(crate) fn compact_layout(viewport: Viewport, nodes: usize) -> Option<StageLa
         return None;
     }
     let area = viewport.bounds().inflate(-MARGIN);
-    let (w, h) = CLIENT_SIZE;
+    let (w, h) = viewport.client_size(CLIENT_SIZE);
     let client = Rect::from_center(point(area.right() - w / 2.0, area.y + h / 2.0), w, h);
     let (nodes, center) = place_nodes(area, nodes, CaptionMode::Below);
     let captions = caption_slots(&nodes, center, CaptionMode::Below);

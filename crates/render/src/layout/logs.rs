@@ -80,7 +80,7 @@ pub(crate) fn log_layout(
     }
     let clearance = (row_height * 0.12).min(MAX_CLEARANCE);
     let r = (row_height / 2.0 - clearance - 0.4).min(MAX_RADIUS);
-    let clients = place_clients(bounds, clients);
+    let clients = place_clients(bounds, viewport.client_size(CLIENT_SIZE), clients);
     let clients_right = clients
         .iter()
         .map(|client_rect| client_rect.right())
@@ -135,8 +135,7 @@ pub(crate) fn log_layout(
 }
 
 /// Places the clients in columns at the left edge.
-fn place_clients(bounds: Rect, count: usize) -> Vec<Rect> {
-    let (w, h) = CLIENT_SIZE;
+fn place_clients(bounds: Rect, (w, h): (f64, f64), count: usize) -> Vec<Rect> {
     let max_per_column = ((bounds.h / (h + 8.0)) as usize).max(1);
     let columns = count.div_ceil(max_per_column).max(1);
     let per_column = count.div_ceil(columns).max(1);

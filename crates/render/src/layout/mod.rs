@@ -3,6 +3,7 @@
 
 pub mod caption;
 mod chart;
+mod client_buttons;
 mod compact;
 pub(crate) mod labels;
 mod link;

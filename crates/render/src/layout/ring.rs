@@ -99,11 +99,11 @@ fn place_clients(viewport: Viewport, count: usize) -> (Vec<Rect>, Rect) {
     if count == 0 {
         return (Vec::new(), bounds);
     }
-    let (w, h) = if count <= 4 {
+    let (w, h) = viewport.client_size(if count <= 4 {
         (98.0, 46.0)
     } else {
         (86.0, 36.0)
-    };
+    });
     if viewport.is_portrait() {
         let gap = 8.0;
         let per_row = (((bounds.w + gap) / (w + gap)) as usize).clamp(1, count);
@@ -136,7 +136,12 @@ fn place_clients(viewport: Viewport, count: usize) -> (Vec<Rect>, Rect) {
             let column_length = per_column.min(count - column * per_column);
             let y = bounds.center().y + (row as f64 - (column_length - 1) as f64 / 2.0) * spacing;
             // Put one or two clients near node 1, which they contact first.
-            let y = if count <= 2 { y - bounds.h * 0.24 } else { y };
+            let headroom = (bounds.h - column_length as f64 * spacing) / 2.0;
+            let y = if count <= 2 {
+                y - (bounds.h * 0.24).min(headroom)
+            } else {
+                y
+            };
             let x = if column == 0 {
                 bounds.right() - w / 2.0
             } else {

@@ -56,6 +56,7 @@ mod tests {
             width: 900.0,
             height: 560.0,
             scale: 1.0,
+            client_button_height: 0.0,
         };
         StageLayout::new(viewport, arrangement, 5, 1)
     }

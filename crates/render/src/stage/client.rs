@@ -27,7 +27,9 @@ pub(crate) fn draw(client: &ClientDetail, layout: &StageLayout, lang: Lang) -> V
     let paint = Paint::fill(ColorToken::Panel).with_stroke(ColorToken::Client, border_width);
     let mut body =
         ShapeGroup::new(owner, GroupKind::Body).with_shape(Outline::Rect(bounds, 9.0), paint);
-    draw_text(&mut body, client, bounds, lang);
+    if let Some((label_area, _)) = layout.client_areas(client.id) {
+        draw_text(&mut body, client, label_area, lang);
+    }
     let queue = (client.queued > 0).then(|| queue_badge(owner, client.queued, bounds));
     [body].into_iter().chain(queue).collect()
 }
