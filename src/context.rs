@@ -52,6 +52,9 @@ pub(crate) struct ButtonProps {
     pub class: Classes,
     #[prop_or_default]
     pub pressed: Option<bool>,
+    /// For a button that opens a menu: whether the menu is open.
+    #[prop_or_default]
+    pub expanded: Option<bool>,
     /// Sets `aria-disabled` rather than `disabled`, so that a focused button keeps the focus.
     #[prop_or_default]
     pub disabled: bool,
@@ -68,6 +71,7 @@ pub(crate) fn Button(props: &ButtonProps) -> Html {
         <button type="button" class={props.class.clone()} data-testid={&props.id}
             title={props.hint.clone().or_else(|| props.label.clone())} aria-label={props.label.clone()}
             aria-pressed={props.pressed.map(|pressed| pressed.to_string())}
+            aria-expanded={props.expanded.map(|expanded| expanded.to_string())}
             aria-disabled={props.disabled.then_some("true")} {onclick}>
             { props.icon.map(filled_icon) }
             { props.children.clone() }

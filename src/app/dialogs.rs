@@ -60,7 +60,7 @@ impl App {
         let protocol = session.active_run().focused().panels.protocol.clone();
         html! {
             <SideScope {side}>
-                <Settings scenario={session.active_run().focused().base.clone()} {protocol} error={session.active_run().param_error.clone()} has_manual_actions={session.active_run().is_modified()} />
+                <Settings scenario={session.active_run().focused().base.clone()} {protocol} error={session.active_run().param_error.clone()} />
             </SideScope>
         }
     }

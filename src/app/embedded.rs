@@ -288,15 +288,13 @@ impl App {
         let link = UrlFragment::without_query(&crash::recovery_link());
         let (run, session) = (self.run_attributes(), &self.session);
         let has_quiz = session.view() != View::Explore && session.lesson().is_run_unchanged();
+        let quiz = has_quiz.then(|| embedded_quiz(&session.active_run().position, &self.context()));
         html! {
             <div class="app embedded" data-testid="run" data-hash={run.hash} data-step={run.step} data-time-us={run.time_us}
                 data-end-step={run.end_step} data-in-flight={run.in_flight} data-playing={session.active_run().playing.to_string()}>
                 <header class="sr-only"><h1>{ "Quorate" }</h1></header>
                 <main class="workspace" id="stage-area" tabindex="-1">
-                    <div class="captions">
-                        if has_quiz { { embedded_quiz(&session.active_run().position, &self.context()) } }
-                        { self.caption() }
-                    </div>
+                    { self.caption_area(quiz.unwrap_or_default()) }
                     { self.stages() }
                 </main>
                 { self.status_lines() }

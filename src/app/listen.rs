@@ -65,10 +65,15 @@ pub(super) fn global_listeners(scope: &Scope<App>, focus: &FocusTracker) -> Vec<
     let visibility_change = save_on(&document(), "visibilitychange");
     // Leaving an already hidden page does not fire `visibilitychange`.
     let page_hide = save_on(&window(), "pagehide");
-    let media_queries = [prefs::DARK_SCHEME_QUERY, prefs::REDUCED_MOTION_QUERY].into_iter();
+    let media_queries = [
+        prefs::DARK_SCHEME_QUERY,
+        prefs::REDUCED_MOTION_QUERY,
+        prefs::WIDE_SCREEN_QUERY,
+    ]
+    .into_iter();
     let media_queries = media_queries.filter_map(prefs::media_query);
     let media_queries =
-        media_queries.map(|query| forward(&query, "change", || Msg::SystemPreferenceChanged));
+        media_queries.map(|query| forward(&query, "change", || Msg::MediaQueryChanged));
     // In full screen the browser consumes Escape, so this event is the only signal.
     let fullscreen_change = forward(&document(), "fullscreenchange", || Msg::FullscreenChanged);
     let listeners = [

@@ -12,6 +12,8 @@ mod frame;
 mod listen;
 mod presentation;
 mod reload;
+mod side_panel;
+mod status_bar;
 mod view;
 
 use gloo::events::EventListener;
@@ -48,8 +50,8 @@ pub enum Msg {
     /// An animation frame, with its timestamp in milliseconds.
     Frame(f64),
     UrlChanged,
-    /// The system's color scheme or reduced-motion preference changed.
-    SystemPreferenceChanged,
+    /// The system's color scheme, the reduced-motion preference or the screen size changed.
+    MediaQueryChanged,
     /// A command from the parent window, when embedded.
     EmbedCommand(JsValue),
     Speaker(SpeakerMessage),
@@ -81,6 +83,9 @@ pub struct App {
     diagram: DiagramHandle,
     clock: NodeRef,
     clock_updated_ms: f64,
+
+    /// There is room for the side panel beside the stage.
+    is_wide_screen: bool,
 
     live_status: LiveStatus,
     /// Screen reader text for the latest selection or action.
@@ -148,6 +153,7 @@ impl Component for App {
             diagram: DiagramHandle::default(),
             clock: NodeRef::default(),
             clock_updated_ms: f64::NEG_INFINITY,
+            is_wide_screen: prefs::media_matches(prefs::WIDE_SCREEN_QUERY),
             live_status: LiveStatus::default(),
             announcement: String::new(),
             link_is_stale: false,
@@ -233,9 +239,10 @@ impl App {
             Msg::Repaint => false,
             Msg::PointerActivity(active) => return self.on_pointer_activity(active),
             Msg::EmbedCommand(command) => self.on_embed_command(&command),
-            Msg::SystemPreferenceChanged => {
+            Msg::MediaQueryChanged => {
                 self.session
                     .set_reduced_motion(prefs::media_matches(prefs::REDUCED_MOTION_QUERY));
+                self.is_wide_screen = prefs::media_matches(prefs::WIDE_SCREEN_QUERY);
                 self.reload_colors();
                 true
             }

@@ -1,26 +1,21 @@
-//! The page layout: top bar, stage, floating panels, status line and timeline.
+//! The page layout: top bar, toolbar, stage and the panels beside it.
 
-use quorate_core::i18n::{render, render_capitalized, t};
-use quorate_core::{key, msg};
-use quorate_protocols::view_model::{NodeStatus, StatusKind};
+use quorate_core::i18n::t;
+use quorate_core::key;
 use quorate_session::active_run::presets::localized_text;
-use quorate_session::{Intent, Panel, PanelData, Selection, Side, View};
+use quorate_session::cluster_controls::ClusterSizes;
+use quorate_session::input::commands::heal_all;
+use quorate_session::{Intent, Menu, Panel, PanelData, Selection, Side, View};
 use yew::prelude::*;
 
 use super::App;
 use super::compare::describe_differences;
 use crate::context::{AppContext, Button};
 use crate::course::{closing_slide, lettered_options, presentation_header};
-use crate::diagram::TimelineView;
-use crate::dialogs::experiments::experiments_panel;
 use crate::editor::ProgramPanel;
-use crate::inspector::received_matrix::ReceivedMatrix;
-use crate::inspector::{Inspector, InspectorProps, properties};
-use crate::shell::{
-    FaultSummary, PlaybackControls, StatusLineView, Toolbar, TopBar, intro, layout_switcher,
-};
+use crate::shell::{ClusterControls, FaultSummary, Toolbar, TopBar, intro, layout_switcher};
 use crate::stage::compare::SideScope;
-use crate::stage::{StageHandle, StageView};
+use crate::stage::{ClientRequests, StageHandle, StageView};
 use crate::widgets::icons::{Icon, outline_icon};
 
 /// Values of the root element's `data-*` attributes, for tests and benchmarks.
@@ -55,7 +50,8 @@ impl App {
         let intro_prompt = session.intro_prompt();
         let class = classes!(
             "app",
-            self.is_timeline_expanded().then_some("timeline-expanded"),
+            session.timeline_expanded().then_some("timeline-expanded"),
+            self.is_panel_docked().then_some("with-panel"),
             session
                 .active_run()
                 .comparison
@@ -94,14 +90,24 @@ impl App {
                 } else {
                     <header hidden={true} />
                 }
-                <TopBar {view} theme={session.theme()} properties={session.active_run().panels.properties.clone()} hide_spoilers={session.lesson().is_answer_hidden()} panel={session.panel()} run_name={session.run_name()} is_intro={intro_prompt.is_some()} />
+                <TopBar {view} theme={session.theme()} properties={session.active_run().panels.properties.clone()} hide_spoilers={session.lesson().is_answer_hidden()}
+                    is_menu_open={session.menu() == Some(Menu::Main)} shows_properties={session.panel() == Some(Panel::Properties)} is_intro={intro_prompt.is_some()}>
+                    { self.cluster_controls() }
+                </TopBar>
                 <main class="workspace" id="stage-area" tabindex="-1">
-                    <div class="captions">{ self.caption() }</div>
+                    if view == View::Explore { { self.toolbar() } }
+                    { self.caption_area(Html::default()) }
                     { self.stages() }
                     { if self.has_diagram() { self.diagram() } else { Html::default() } }
                     if intro_prompt.is_none() {
                         { self.left_panel() }
-                        { self.right_panel() }
+                        { match view {
+                            View::Learn => self.received_values_card(),
+                            View::Explore => self.stage_footer(),
+                            View::Present if session.lesson().is_run_unchanged() => lettered_options(&session.active_run().position, session.lang()),
+                            View::Present => Html::default(),
+                        } }
+                        { self.side_panel() }
                     }
                 </main>
                 if let Some(prompt) = intro_prompt {
@@ -188,8 +194,13 @@ impl App {
             .filter(|_| !session.lesson().is_answer_hidden());
         let live_nodes =
             diagnosis.map(|diagnosis| diagnosis.serving_nodes(panels.cluster.running_nodes()));
+        let has_buttons = session.view() == View::Explore && self.parent.is_none();
+        let requests = has_buttons.then(|| ClientRequests {
+            next_value: session.active_run().next_value(),
+            supports_read: panels.protocol.supports_read,
+        });
         html! {
-            <StageView {live_nodes} cluster={panels.cluster.clone()} handle={handle.clone()} layout={session.active_run().layout} is_intro={session.active_run().mode.intro().is_some()}
+            <StageView {live_nodes} {requests} cluster={panels.cluster.clone()} handle={handle.clone()} layout={session.active_run().layout} is_intro={session.active_run().mode.intro().is_some()}
                 selection={session.active_run().selection} partitioning={session.active_run().pointer.is_partitioning()} reduced_motion={session.reduced_motion()}
                 paused={!session.active_run().playing} />
         }
@@ -206,7 +217,6 @@ impl App {
                     if is_mounted { { self.lesson_card() } }
                 </aside>
                 { self.editor().unwrap_or_default() }
-                { self.tools() }
             </>
         }
     }
@@ -239,221 +249,48 @@ impl App {
         })
     }
 
-    fn tools(&self) -> Html {
-        let session = &self.session;
-        match session.view() {
-            View::Learn => Html::default(),
-            View::Explore => {
-                let active = session.active_run();
-                let selected_node = match active.selection {
-                    Selection::Node(node) => active.panels.cluster.nodes.get(node.index()),
-                    _ => None,
-                };
-                let selected_node_down =
-                    selected_node.is_some_and(|node| node.status == NodeStatus::Down);
-                html! {
-                    <>
-                        <Toolbar pointer={active.pointer} {selected_node_down} comparing={active.comparison.second().is_some()}
-                            settings_open={session.panel() == Some(Panel::Settings)} />
-                        if session.active_run().panels.cluster.blocktree.is_none() {
-                            { layout_switcher(session.active_run().layout, session.active_run().panels.cluster.has_logs(), session.lang()) }
-                        }
-                        <div class="fault-area" data-testid="fault-area">
-                            <FaultSummary cluster={active.panels.cluster.clone()} pointer={active.pointer} selected_nodes={active.selection.nodes()} />
-                        </div>
-                    </>
+    /// Renders the protocol picker and the sizes of the cluster, in the Explore view.
+    fn cluster_controls(&self) -> Html {
+        if self.session.view() != View::Explore {
+            return Html::default();
+        }
+        let panels = &self.session.active_run().panels;
+        let sizes = ClusterSizes::new(&panels.protocol, panels.cluster.nodes.len());
+        html! { <ClusterControls protocol_id={panels.protocol.id} {sizes} scenario={self.session.active_run().base.clone()} /> }
+    }
+
+    fn toolbar(&self) -> Html {
+        let active = self.session.active_run();
+        html! {
+            <Toolbar pointer={active.pointer} repairs={heal_all(&active.panels.cluster)}
+                is_comparing={active.comparison.second().is_some()} is_menu_open={self.session.menu() == Some(Menu::Tools)} />
+        }
+    }
+
+    /// Renders the row below the stage. Its height is fixed, so that its prompts do not move the
+    /// stage.
+    fn stage_footer(&self) -> Html {
+        let (active, lang) = (self.session.active_run(), self.session.lang());
+        let cluster = &active.panels.cluster;
+        html! {
+            <div class="stage-footer" data-testid="stage-footer">
+                if cluster.blocktree.is_none() {
+                    { layout_switcher(active.layout, cluster.has_logs(), lang) }
                 }
-            }
-            View::Present if session.lesson().is_run_unchanged() => {
-                lettered_options(&session.active_run().position, session.lang())
-            }
-            View::Present => Html::default(),
-        }
-    }
-
-    fn is_timeline_expanded(&self) -> bool {
-        // A phone in landscape is too short for the expanded timeline.
-        const MIN_HEIGHT_PX: f64 = 500.0;
-        let session = &self.session;
-        let height = gloo::utils::window().inner_height().ok();
-        let height = height.and_then(|height| height.as_f64());
-        let is_short = height.is_some_and(|height| height < MIN_HEIGHT_PX);
-        // The experiments panel and the editor also need the space.
-        let has_experiments = matches!(session.panel(), Some(Panel::Experiments(_)));
-        let has_editor = session.active_run().program().is_some();
-        let by_default =
-            session.view() == View::Explore && !is_short && !has_experiments && !has_editor;
-        session.timeline_expanded().unwrap_or(by_default)
-    }
-
-    /// Renders the open panel, the inspector for the selection, or the received-values matrix.
-    fn right_panel(&self) -> Html {
-        let session = &self.session;
-        let lang = session.lang();
-        let is_side_panel = |panel: &Panel| *panel != Panel::Menu;
-        let panel = session.panel().filter(is_side_panel);
-        if panel.is_none()
-            && (session.active_run().selection == Selection::Nothing
-                || session.active_run().pointer.is_partitioning())
-        {
-            let received = &session.active_run().panels.cluster.received_values;
-            if received.is_empty() || session.view() == View::Present {
-                return html! { <aside hidden={true} /> };
-            }
-            return html! {
-                <aside class="panel floating right" data-panel="received-values" aria-label={t(lang, key!("received.title"))}>
-                    <ReceivedMatrix rows={received.clone()} />
-                </aside>
-            };
-        }
-        let (content, id) = match panel {
-            None => (self.inspector(), "inspector"),
-            Some(Panel::Settings) => (self.settings(), "settings"),
-            Some(Panel::About) => (self.about(), "about"),
-            Some(Panel::Experiments(index)) => (
-                experiments_panel(index, self.is_dark(), self.context()),
-                "experiments",
-            ),
-            Some(_) => (self.properties_panel(), "properties"),
-        };
-        let close = match panel {
-            None => Intent::Select(Selection::Nothing),
-            Some(_) => Intent::Panel(None),
-        };
-        html! {
-            <aside class="panel floating right" data-panel={id} data-testid="panel" aria-label={t(lang, key!("panel.right"))}>
-                <Button id="panel-close" class="quiet square close" intent={close} label={t(lang, key!("dialog.close"))}>
-                    { outline_icon(Icon::Close) }
-                </Button>
-                { content }
-            </aside>
-        }
-    }
-
-    fn inspector(&self) -> Html {
-        let session = &self.session;
-        let focused = session.active_run().focused();
-        let panels = &focused.panels;
-        let message = match session.active_run().selection {
-            Selection::Message(number) => focused.run().message(number),
-            _ => None,
-        };
-        let props = InspectorProps {
-            selection: session.active_run().selection,
-            cluster: panels.cluster.clone(),
-            protocol: panels.protocol.clone(),
-            message,
-            now: session.active_run().inspector_time,
-            partitioning: session.active_run().pointer.is_partitioning(),
-            next_value: session.active_run().next_value(),
-        };
-        html! { <Inspector ..props /> }
-    }
-
-    fn properties_panel(&self) -> Html {
-        let session = &self.session;
-        let panels = &session.active_run().focused().panels;
-        html! {
-            <>
-                { properties::property_list(&panels.properties, session.lang()) }
-                { properties::history(&panels.history, panels.cluster.clients.len() > 1, session.lang()) }
-            </>
-        }
-    }
-
-    /// Renders a status line for each run, and the playback controls.
-    pub(super) fn status_lines(&self) -> Html {
-        let session = &self.session;
-        let audience_prompt =
-            (session.view() == View::Present).then(|| match session.lesson().option_count() {
-                0 => key!("presentation.quiz_prompt"),
-                _ => key!("presentation.show_of_hands"),
-            });
-        let line = |panels: &PanelData, toast, controls: Html| {
-            // A blocked or violated status would give away the answer to most questions.
-            let kind = panels.cluster.summary.status.kind;
-            let reveals_answer = matches!(kind, StatusKind::Blocked | StatusKind::Violated);
-            let guessed = session.active_run().position.answer.is_some();
-            let awaiting_answer = session.lesson().is_asking()
-                || session.lesson().is_answer_hidden() && !guessed && reveals_answer;
-            html! {
-                <StatusLineView summary={panels.cluster.summary.clone()} protocol={panels.protocol.clone()} {awaiting_answer}
-                    exploring={session.view() == View::Explore} {audience_prompt} hide_spoilers={session.lesson().is_answer_hidden()} {toast}>
-                    { controls }
-                </StatusLineView>
-            }
-        };
-        let controls = html! {
-            <PlaybackControls playing={session.active_run().playing} awaiting_answer={session.lesson().is_asking()} view={session.view()}
-                speed={session.speed_control().speed} auto_speed={session.speed_control().automatic} />
-        };
-        let toast = session.toasts().latest().cloned();
-        let lines = match session.active_run().comparison.second() {
-            None => line(&session.active_run().panels, toast, controls),
-            Some(second) => html! {
-                <>
-                    { line(&session.active_run().panels, toast, Html::default()) }
-                    { controls }
-                    { line(&second.active.panels, None, Html::default()) }
-                </>
-            },
-        };
-        let class = classes!(
-            "status-bar",
-            session
-                .active_run()
-                .comparison
-                .second()
-                .is_some()
-                .then_some("side-by-side")
-        );
-        html! { <section {class} aria-label={t(session.lang(), key!("status.label"))}>{ lines }</section> }
-    }
-
-    fn timeline_footer(&self) -> Html {
-        let session = &self.session;
-        let lang = session.lang();
-        let expanded = self.is_timeline_expanded();
-        let (icon, label) = if expanded {
-            (Icon::Down, key!("timeline.hide"))
-        } else {
-            (Icon::Up, key!("timeline.show"))
-        };
-        html! {
-            <footer class="timeline-bar" aria-label={t(lang, key!("panel.time"))}>
-                <span class="clock" data-testid="clock" ref={self.clock.clone()} />
-                { if expanded { self.timeline_header() } else { html! { <div hidden={true} /> } } }
-                <TimelineView handle={self.timeline.clone()} nodes={session.active_run().panels.cluster.nodes.len()}
-                    clients={session.active_run().panels.cluster.clients.len()} now={session.active_run().panels.position.at} end={session.active_run().panels.end.at}
-                    collapsed={!expanded} />
-                <Button id="timeline-toggle" class="quiet square" intent={Intent::ExpandTimeline(!expanded)} label={t(lang, label)} pressed={expanded}>
-                    { outline_icon(icon) }
-                </Button>
-            </footer>
-        }
-    }
-
-    /// Renders the event counter, the last event, and the undo and redo buttons.
-    fn timeline_header(&self) -> Html {
-        let session = &self.session;
-        let lang = session.lang();
-        let panels = &session.active_run().panels;
-        let count = msg!(
-            "playback.event",
-            n = panels.position.step,
-            total = panels.end.step
-        );
-        let last = panels
-            .last_event
-            .as_ref()
-            .map(|event| render_capitalized(&event.description, lang));
-        html! {
-            <div class="timeline-header">
-                <span class="event-count" data-testid="event-count">{ render(&count, lang) }</span>
-                <span class="last-event" data-testid="last-event">{ last }</span>
-                <Button id="undo" class="quiet small" intent={Intent::Undo}>{ outline_icon(Icon::Undo) }{ t(lang, key!("playback.undo")) }</Button>
-                <Button id="redo" class="quiet small" intent={Intent::Redo}>{ t(lang, key!("playback.redo")) }</Button>
+                <FaultSummary cluster={cluster.clone()} pointer={active.pointer} selected_nodes={active.selection.nodes()} />
+                <span class="run-title" data-testid="run-title" dir="auto">{ self.session.run_name() }</span>
+                if !self.panel_view().is_some_and(|panel| panel.is_docked) {
+                    <Button id="panel-open" class="quiet small panel-open" intent={Intent::Panel(Some(Panel::Sequence))}>
+                        { outline_icon(Icon::SidePanel) }<span>{ t(lang, key!("panel.label")) }</span>
+                    </Button>
+                }
             </div>
         }
+    }
+
+    /// Renders the captions above the stage. They can scroll, so they must be focusable.
+    pub(super) fn caption_area(&self, quiz: Html) -> Html {
+        let label = t(self.session.lang(), key!("panel.captions"));
+        html! { <div class="captions" role="group" tabindex="0" aria-label={label}>{ quiz }{ self.caption() }</div> }
     }
 }

@@ -55,6 +55,11 @@ pub(crate) fn apply(lang: Lang, theme: Theme) {
 pub(crate) const REDUCED_MOTION_QUERY: &str = "(prefers-reduced-motion: reduce)";
 pub(crate) const DARK_SCHEME_QUERY: &str = "(prefers-color-scheme: dark)";
 
+pub(crate) const TOUCH_QUERY: &str = "(pointer: coarse)";
+
+/// Matches if there is room for the side panel beside the stage.
+pub(crate) const WIDE_SCREEN_QUERY: &str = "(min-width: 1100.1px)";
+
 pub(crate) fn media_query(query: &str) -> Option<MediaQueryList> {
     window().match_media(query).ok().flatten()
 }

@@ -76,7 +76,7 @@ pub fn Inspector(props: &InspectorProps) -> Html {
         Selection::Nothing | Selection::Nodes(_) => empty(),
     };
     html! {
-        <section class="card inspector" data-panel="inspector" data-testid="inspector"
+        <section class="card inspector" data-testid="inspector"
             aria-label={t(lang, key!("inspect.label"))} data-selected={title(props.selection, lang)}>
             { content }
         </section>

@@ -11,7 +11,7 @@ use crate::context::Button;
 
 pub fn property_list(properties: &[PropertyState], lang: Lang) -> Html {
     html! {
-        <section class="card" data-panel="properties" data-testid="properties">
+        <section class="card" data-testid="properties">
             <div class="card-head">
                 <h2 class="eyebrow">{ t(lang, key!("properties.title")) }</h2>
                 <Button id="search-open" intent={Intent::OpenTool(Tool::Search)} class="small"
@@ -69,7 +69,7 @@ fn property_row(state: &PropertyState, lang: Lang) -> Html {
 pub fn history(history: &[ClientOp], show_client_names: bool, lang: Lang) -> Html {
     let newest_first = history.iter().rev();
     html! {
-        <section class="card" data-panel="properties" data-testid="history">
+        <section class="card" data-testid="history">
             <h2 class="eyebrow">{ t(lang, key!("history.title")) }</h2>
             <p class="muted" hidden={!history.is_empty()}>{ t(lang, key!("history.empty")) }</p>
             <ul class="rows">

@@ -17,7 +17,7 @@ use quorate_session::Intent;
 use quorate_sim::scenario::{ClientSettings, Scenario};
 use yew::prelude::*;
 
-use crate::context::{AppContext, Button, use_app_context};
+use crate::context::{AppContext, use_app_context};
 use crate::widgets::number_field::NumberField;
 use crate::widgets::{filled_icon, filled_icons, inline_markup};
 
@@ -27,8 +27,6 @@ pub(crate) struct SettingsProps {
     pub protocol: Rc<ProtocolInfo>,
     /// Why the last change was rejected.
     pub error: Option<ParamError>,
-    /// The user has applied manual actions since the run was opened.
-    pub has_manual_actions: bool,
 }
 
 /// State shared by the sections of the panel.
@@ -62,7 +60,7 @@ pub(crate) fn Settings(props: &SettingsProps) -> Html {
         error: props.error.clone(),
     };
     html! {
-        <div class="settings" data-panel="settings" data-testid="settings">
+        <div class="settings" data-testid="settings">
             { params::params(&form) }
             { rules::rules(&form) }
             <details class="collapsible">
@@ -74,12 +72,6 @@ pub(crate) fn Settings(props: &SettingsProps) -> Html {
                 { clients(&form) }
             </details>
             { seed(&form) }
-            <div class="actions">
-                <Button id="reset" intent={Intent::ResetRun} hint={t(lang, key!("settings.reset_hint"))}
-                    disabled={!props.has_manual_actions}>
-                    { t(lang, key!("settings.reset")) }
-                </Button>
-            </div>
             { about(&props.protocol, lang) }
         </div>
     }

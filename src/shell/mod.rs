@@ -1,16 +1,23 @@
 //! The frame around the stage: top bar, toolbar, status line and playback controls.
 
+mod cluster_controls;
 mod controls;
 pub(crate) mod intro;
 mod logo;
+mod menu;
 pub mod skeleton;
+mod stage_footer;
 pub mod status_line;
-mod tools;
+mod tab_list;
+mod toolbar;
 mod top_bar;
 
+pub(crate) use cluster_controls::ClusterControls;
 pub(crate) use controls::{PlaybackControls, clock_text};
 pub(crate) use logo::{logo, mini_gauge};
+pub(crate) use stage_footer::{FaultSummary, layout_switcher};
 pub use status_line::StatusLineView;
 pub(crate) use status_line::{status_announcement, toast_view};
-pub(crate) use tools::{FaultSummary, Toolbar, layout_switcher};
+pub(crate) use tab_list::{TabList, tab_id};
+pub(crate) use toolbar::Toolbar;
 pub(crate) use top_bar::TopBar;

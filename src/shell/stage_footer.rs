@@ -1,72 +1,18 @@
-//! The fault injection toolbar, the layout switcher and the summary of current faults.
+//! The row below the stage: the layout switcher, and the active tool's prompt or the current faults.
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, TextKey, render, render_capitalized, t};
+use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocols::view_model::NodeStatus;
 use quorate_run::view_model::{ClusterView, cut_off_components};
-use quorate_session::input::commands::heal_all;
-use quorate_session::intersection::IntersectionIntent;
-use quorate_session::{Intent, Panel, PendingTool, PointerMode, Tool};
+use quorate_session::{Intent, PendingTool, PointerMode};
 use quorate_sim::scenario::file::LayoutName;
 use yew::prelude::*;
 
 use crate::context::{Button, use_app_context};
-use crate::widgets::icons::{Icon, outline_icon};
-
-#[derive(Properties, PartialEq)]
-pub(crate) struct ToolbarProps {
-    pub pointer: PointerMode,
-    /// The selected node is down, so the kill tool restarts it.
-    pub selected_node_down: bool,
-    pub comparing: bool,
-    pub settings_open: bool,
-}
-
-#[component]
-pub(crate) fn Toolbar(props: &ToolbarProps) -> Html {
-    let context = use_app_context();
-    let tool = |id: &'static str,
-                icon: Icon,
-                key: TextKey,
-                hint: TextKey,
-                intent: Intent,
-                pressed: bool| {
-        let wide_only = matches!(icon, Icon::Chart).then_some("wide-only");
-        html! {
-            <Button {id} class={classes!("tool", wide_only)} {intent} pressed={pressed} hint={context.t(hint)}>
-                { outline_icon(icon) }<span>{ context.t(key) }</span>
-            </Button>
-        }
-    };
-    let kill = if props.selected_node_down {
-        key!("stage.restart")
-    } else {
-        key!("stage.kill")
-    };
-    let settings = props.settings_open;
-    let open = Intent::Panel((!settings).then_some(Panel::Settings));
-    let open_experiments = Intent::Panel(Some(Panel::Experiments(0)));
-    html! {
-        <nav class="tools floating left" aria-label={context.t(key!("tools.label"))} data-testid="tools">
-            { tool("tool-kill", Icon::Kill, kill, key!("tools.kill_hint"), Intent::ArmTool(PendingTool::Kill), props.pointer.armed() == Some(PendingTool::Kill)) }
-            { tool("tool-partition", Icon::Partition, key!("tools.partition"), key!("tools.partition_hint"), Intent::PartitionMode(!props.pointer.is_partitioning()), props.pointer.is_partitioning()) }
-            { tool("tool-cut", Icon::Cut, key!("tools.cut"), key!("tools.cut_hint"), Intent::ArmTool(PendingTool::Cut), props.pointer.armed() == Some(PendingTool::Cut)) }
-            { tool("request", Icon::Request, key!("tools.request"), key!("tools.request_hint"), Intent::WriteNextValue, false) }
-            <hr />
-            { tool("compare", Icon::Compare, key!("tools.compare"), key!("tools.compare_hint"), Intent::OpenTool(Tool::Compare), props.comparing) }
-            { tool("branches", Icon::Branches, key!("tools.branches"), key!("playback.branches"), Intent::OpenTool(Tool::Branches), false) }
-            <hr />
-            { tool("search-open", Icon::BrokenShield, key!("tools.search"), key!("tools.search_hint"), Intent::OpenTool(Tool::Search), false) }
-            { tool("intersection-open", Icon::Intersection, key!("intersection.tool"), key!("intersection.tool_hint"), Intent::Intersection(IntersectionIntent::OpenForRun(0)), false) }
-            { tool("experiments-open", Icon::Chart, key!("experiment.title"), key!("experiment.hint"), open_experiments, false) }
-            { tool("settings-open", Icon::Settings, key!("tools.settings"), key!("tools.settings_hint"), open, settings) }
-        </nav>
-    }
-}
 
 pub(crate) fn layout_switcher(current: LayoutName, has_logs: bool, lang: Lang) -> Html {
     let offered = LayoutName::ALL
@@ -95,7 +41,7 @@ pub(crate) struct FaultSummaryProps {
     pub selected_nodes: NodeSet,
 }
 
-/// Lists the current faults with a button that heals them, or prompts for a tool's target.
+/// Lists the current faults, or prompts for a tool's target.
 #[component]
 pub(crate) fn FaultSummary(props: &FaultSummaryProps) -> Html {
     let (cluster, lang) = (&props.cluster, use_app_context().lang);
@@ -111,7 +57,7 @@ pub(crate) fn FaultSummary(props: &FaultSummaryProps) -> Html {
         return html! {
             <div class="faults prompt" data-testid="partition-prompt">
                 <span>{ prompt }</span>
-                <Button id="partition-confirm" intent={Intent::PartitionSelection} disabled={!is_proper_subset}>{ t(lang, key!("tools.apply_partition")) }</Button>
+                <Button id="partition-confirm" class="primary" intent={Intent::PartitionSelection} disabled={!is_proper_subset}>{ t(lang, key!("tools.apply_partition")) }</Button>
                 <Button id="partition-cancel" class="quiet" intent={Intent::PartitionMode(false)}>{ t(lang, key!("tools.cancel")) }</Button>
             </div>
         };
@@ -135,9 +81,6 @@ pub(crate) fn FaultSummary(props: &FaultSummaryProps) -> Html {
     html! {
         <div class="faults" data-testid="faults" hidden={descriptions.is_empty()}>
             <span>{ descriptions.join(" ") }</span>
-            <Button id="heal" intent={Intent::ApplyActions(heal_all(cluster))} hint={t(lang, key!("tools.heal_hint"))}>
-                { t(lang, key!("tools.heal")) }
-            </Button>
         </div>
     }
 }

@@ -52,7 +52,7 @@ impl StageHandlers {
     }
 
     pub(crate) fn press(&self, event: &PointerEvent) {
-        if !event.is_primary() || event.button() != 0 || is_on_toolbar(event) {
+        if !event.is_primary() || event.button() != 0 || is_on_button(event) {
             return;
         }
         let Some(p) = self.pointer_position(event) else {
@@ -261,11 +261,11 @@ fn peer_of(element: &Element) -> Option<Endpoint> {
     })
 }
 
-/// Returns whether the event targets the node toolbar.
-fn is_on_toolbar(event: &PointerEvent) -> bool {
+/// Returns whether the event targets the node toolbar or a client's buttons.
+fn is_on_button(event: &PointerEvent) -> bool {
     event
         .target()
         .and_then(|target| target.dyn_into::<Element>().ok())
-        .and_then(|target| target.closest(".node-bar").ok().flatten())
+        .and_then(|target| target.closest(".node-bar, .client-buttons").ok().flatten())
         .is_some()
 }

@@ -7,6 +7,7 @@
 
 mod action_bar;
 mod aria_labels;
+mod client_buttons;
 pub(crate) mod compare;
 mod gesture;
 pub mod handle;
@@ -19,6 +20,7 @@ mod svg;
 mod view;
 
 pub(crate) use aria_labels::{client_aria_label, node_aria_label};
+pub(crate) use client_buttons::ClientRequests;
 pub(crate) use handle::StageHandle;
 pub(crate) use quorum_gauge::QuorumGaugeView;
 pub(crate) use svg::format_coord;

@@ -21,6 +21,7 @@ use yew::prelude::*;
 
 use super::action_bar::ActionBar;
 use super::aria_labels::{client_aria_label, drawn_node_aria_label};
+use super::client_buttons::{ClientButtons, ClientRequests, button_height_px};
 use super::gesture::Drag;
 use super::handle::StageHandle;
 use super::handlers::StageHandlers;
@@ -53,6 +54,9 @@ pub(crate) struct StageViewProps {
     /// Playback is paused, so transitions are shown in their final state.
     #[prop_or_default]
     pub paused: bool,
+    /// Puts Write and Read buttons on the clients.
+    #[prop_or_default]
+    pub requests: Option<ClientRequests>,
 }
 
 #[component]
@@ -74,7 +78,16 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
     let (nodes, clients) = (cluster.nodes.len(), cluster.default_nodes());
     let settled = props.reduced_motion || props.paused;
     let tree = cluster.blocktree.clone();
-    let layout_deps = (size, layout_kind, nodes, clients, tree, settled);
+    let has_buttons = props.requests.is_some();
+    let layout_deps = (
+        has_buttons,
+        size,
+        layout_kind,
+        nodes,
+        clients,
+        tree,
+        settled,
+    );
     let stage_layout = use_memo(layout_deps, |_| {
         let default_size = match layout_kind {
             Arrangement::Intro => DEFAULT_INTRO_SIZE,
@@ -84,8 +97,11 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
         // Use a default that scales to any size.
         let size = size.filter(|(width, height)| *width > 0.0 && *height > 0.0);
         let (width, height) = size.unwrap_or(default_size);
-        let viewport = Viewport::from_pixels(width, height)
+        let mut viewport = Viewport::from_pixels(width, height)
             .with_font_scale(font_scale(wrapper.cast().as_ref()));
+        if has_buttons {
+            viewport = viewport.with_client_buttons(button_height_px(), cluster.clients.len());
+        }
         StageLayout::for_cluster(viewport, layout_kind, cluster, settled)
     });
 
@@ -246,6 +262,10 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
             toolbar_placement::place_toolbar(&stage_layout, node.id)?,
         ))
     });
+    let client_buttons = cluster.clients.iter().filter_map(|client| {
+        let (requests, bounds) = (props.requests?, stage_layout.client_buttons_px(client.id)?);
+        Some(html! { <ClientButtons key={client.id.0} client={client.id} {requests} {bounds} /> })
+    });
     let label = msg!("stage.label", nodes = cluster.nodes.len() as u32);
     let components = &cluster.components;
     html! {
@@ -266,7 +286,8 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
                 <path key="line" class="preview-line" ref={line} />
             </svg>
             <canvas key="messages" class="messages" aria-hidden="true" ref={canvas} />
-            <div key="bars" class="bars">
+            <div key="client-buttons">{ for client_buttons }</div>
+            <div key="node-bar">
                 if let Some((node, bounds)) = bar {
                     <ActionBar node={node.id} status={node.status} {bounds} />
                 }

@@ -11,6 +11,7 @@
 //! is the drawing of the cluster at the cursor.
 
 pub mod active_run;
+pub mod cluster_controls;
 pub mod course;
 mod effect;
 pub mod files;
@@ -24,6 +25,7 @@ pub mod program;
 pub mod search;
 mod session;
 pub mod share;
+mod side_panel;
 pub mod startup;
 pub mod storage;
 pub mod toast;
@@ -33,10 +35,11 @@ pub use active_run::mode::{PointerMode, RunMode};
 pub use active_run::{ActiveRun, PanelData};
 pub use effect::{Announcement, BrowserEffect};
 pub use input::intent::{
-    BranchIntent, Intent, LearnIntent, Panel, PendingTool, Selection, Side, Theme, Tool, View,
+    BranchIntent, Intent, LearnIntent, Menu, Panel, PendingTool, Selection, Side, Theme, Tool, View,
 };
 pub use modal::Modal;
 pub use session::Session;
+pub use side_panel::PanelView;
 pub use startup::StartupParams;
 pub use startup::saved_state::SavedState;
 pub use storage::Storage;

@@ -116,18 +116,28 @@ impl View {
     }
 }
 
-/// A side panel or the toolbar menu.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+/// A tab of the side panel.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Panel {
+    /// The sequence diagram.
+    Sequence,
+    /// The details of the selection.
+    State,
+    Settings,
+    Properties,
     /// The description of the run.
     About,
-    #[serde(rename = "Promises")]
-    Properties,
-    Settings,
     /// Formulas compared with Monte Carlo runs, starting at the experiment with this index.
-    #[serde(rename = "Numbers")]
     Experiments(usize),
-    Menu,
+}
+
+/// A drop-down menu. The next intent closes it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Menu {
+    /// The menu in the top bar.
+    Main,
+    /// The less common tools of the toolbar.
+    Tools,
 }
 
 /// A tool that is applied to the next node or link the user selects.
@@ -218,7 +228,9 @@ pub enum Intent {
     Theme(Theme),
     View(View),
     /// Opens a panel, or closes the open one with `None`.
+    /// Opens the side panel on a tab, or closes it.
     Panel(Option<Panel>),
+    Menu(Option<Menu>),
     ExpandTimeline(bool),
     /// Blacks out the presentation, or shows it again.
     Blackout(bool),

@@ -5,17 +5,13 @@ use quorate_sim::action::Action;
 
 use super::Session;
 use crate::input::commands;
-use crate::{
-    Announcement, BrowserEffect, Panel, PendingTool, PointerMode, Selection, ToastKind, View,
-};
+use crate::{Announcement, BrowserEffect, PendingTool, PointerMode, Selection, ToastKind, View};
 
 impl Session {
     pub(super) fn select(&mut self, selection: Selection) {
         self.active_run.selection = selection;
-        // The inspector replaces the open panel, except for experiments, whose runs are there to inspect.
-        if selection != Selection::Nothing && !matches!(self.panel, Some(Panel::Experiments(_))) {
-            self.panel = None;
-        }
+        let is_inspecting = self.active_run.pointer == PointerMode::Select;
+        self.side_panel.follow_selection(is_inspecting);
         self.effects
             .push(BrowserEffect::Announce(Announcement::Selection));
         if let Some(tool) = self.active_run.pointer.armed() {

@@ -40,8 +40,8 @@ impl Session {
             self.active_run.intersection = None;
         }
         self.enter_view(view);
-        self.timeline_expanded = None;
-        self.panel = None;
+        self.timeline_expanded = false;
+        self.side_panel.reset();
         self.active_run.pointer.stop_partitioning();
         if view == View::Present {
             // A run that was only just opened is presented from its start.
@@ -239,7 +239,7 @@ impl Session {
             self.enter_view(View::Learn);
         }
         self.modal.close(Modal::Library);
-        self.panel = None;
+        self.side_panel.reset();
         if self.embedded.is_none() {
             progress::save_step(&position, &*self.storage);
         }
@@ -298,7 +298,7 @@ impl Session {
     pub(super) fn start_task(&mut self, attempt: TaskAttempt) {
         self.load(attempt.open(self.active_run.position.clone(), &*self.storage));
         self.modal.close(Modal::Library);
-        self.panel = None;
+        self.side_panel.reset();
         if self.view != View::Explore {
             self.enter_view(View::Explore);
         }

@@ -32,10 +32,11 @@ use crate::search::SearchController;
 use crate::share::embed::{self, EmbedConfig};
 use crate::share::links::{self, PageUrls};
 use crate::share::url::UrlFragment;
+use crate::side_panel::{PanelView, SidePanel};
 use crate::toast::{ToastKind, Toasts};
 use crate::{
-    ActiveRun, BrowserEffect, Clock, Intent, Modal, Panel, RunMode, SavedState, Storage, Theme,
-    View, intro,
+    ActiveRun, BrowserEffect, Clock, Intent, Menu, Modal, Panel, RunMode, SavedState, Storage,
+    Theme, View, intro,
 };
 
 /// The state of the application.
@@ -44,11 +45,11 @@ pub struct Session {
     history: RunHistory,
 
     view: View,
-    panel: Option<Panel>,
+    side_panel: SidePanel,
+    menu: Option<Menu>,
     modal: Modal,
     is_diagram_open: bool,
-    /// Whether the user has expanded or collapsed the timeline.
-    timeline_expanded: Option<bool>,
+    timeline_expanded: bool,
     toasts: Toasts,
 
     playback: Playback,
@@ -197,14 +198,20 @@ impl Session {
         {
             return Some(intent);
         }
-        if let Some(intent) = self.preferences.key_binding(key) {
+        if key == "escape" && self.menu.is_some() {
+            Some(Intent::Menu(None))
+        } else if let Some(intent) = self.preferences.key_binding(key) {
             Some(intent)
         } else if let Some(overlay) = &self.active_run.intersection {
             overlay.key_binding(key).map(Intent::Intersection)
         } else if self.active_run.mode.intro().is_some() {
-            intro::key_binding(key, self.panel.is_some())
+            intro::key_binding(key, self.panel().is_some())
         } else if key == "escape" {
-            keys::escape_binding(&self.active_run, self.is_diagram_open, self.panel.is_some())
+            keys::escape_binding(
+                &self.active_run,
+                self.is_diagram_open,
+                self.panel().is_some(),
+            )
         } else {
             keys::default_binding(key, shift, self.lesson(), self.speed_control())
         }
@@ -285,8 +292,25 @@ impl Session {
         self.view
     }
 
+    /// Returns the side panel's tab if it was opened explicitly.
     pub fn panel(&self) -> Option<Panel> {
-        self.panel
+        self.side_panel.chosen_tab(self.active_run.selection)
+    }
+
+    /// Returns the side panel as it is shown. On a wide screen it is open by default in the Explore
+    /// view, unless an editor, a second stage or the space-time diagram needs the room.
+    pub fn panel_view(&self, is_wide_screen: bool) -> Option<PanelView> {
+        let active = &self.active_run;
+        let has_room = is_wide_screen
+            && active.program().is_none()
+            && active.comparison.second().is_none()
+            && !self.is_diagram_open;
+        let is_open_by_default = self.view == View::Explore && has_room;
+        self.side_panel.view(active.selection, is_open_by_default)
+    }
+
+    pub fn menu(&self) -> Option<Menu> {
+        self.menu
     }
 
     pub fn modal(&self) -> &Modal {
@@ -297,7 +321,7 @@ impl Session {
         self.is_diagram_open
     }
 
-    pub fn timeline_expanded(&self) -> Option<bool> {
+    pub fn timeline_expanded(&self) -> bool {
         self.timeline_expanded
     }
 

@@ -23,6 +23,7 @@ use crate::search::SearchController;
 use crate::share::links::PageUrls;
 use crate::share::url::UrlFragment;
 use crate::share::{ShareIntent, ShareState};
+use crate::side_panel::SidePanel;
 use crate::startup::{self, InitialState, LinkInfo, Query, QueryRequest};
 use crate::toast::{ToastKind, Toasts};
 use crate::{BrowserEffect, Modal, Panel, RunMode, SavedState, StartupParams, View};
@@ -36,10 +37,11 @@ impl Session {
             active_run: active,
             history: RunHistory::default(),
             view,
-            panel: None,
+            side_panel: SidePanel::default(),
+            menu: None,
             modal: Modal::None,
             is_diagram_open: false,
-            timeline_expanded: None,
+            timeline_expanded: false,
             toasts: Toasts::default(),
             playback: Playback::default(),
             presentation: Presentation::default(),
@@ -249,7 +251,7 @@ impl Session {
                 }
                 self.compare_as_in(&opened.file);
                 if opened.has_warnings() {
-                    self.panel = Some(Panel::About);
+                    self.side_panel.open(Panel::About);
                 }
                 self.active_run.source_file = Some(opened);
                 self.toasts.clear();

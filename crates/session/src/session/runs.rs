@@ -115,7 +115,10 @@ impl Session {
 
     /// Shows the run's description. For a program it appears under the editor instead of in a panel.
     pub(super) fn show_description(&mut self) {
-        self.panel = self.active_run.program().is_none().then_some(Panel::About);
+        match self.active_run.program() {
+            Some(_) => self.side_panel.reset(),
+            None => self.side_panel.open(Panel::About),
+        }
         self.active_run.selection = Selection::Nothing;
     }
 

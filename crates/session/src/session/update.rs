@@ -17,7 +17,7 @@ use crate::search::SearchIntent;
 use crate::share::embed::{self, EmbedCommand};
 use crate::{
     Announcement, BranchDialogState, BranchIntent, BrowserEffect, Intent, LearnIntent, Modal,
-    Panel, RunMode, Selection, ToastKind, Tool, View, course, program,
+    RunMode, Selection, ToastKind, Tool, View, course, program,
 };
 
 impl Session {
@@ -89,8 +89,8 @@ impl Session {
         if advances_run && self.lesson().is_asking() {
             return self.apply(Intent::ShowError(msg!("learn.guess_first")));
         }
-        if self.panel == Some(Panel::Menu) && !matches!(intent, Intent::CloseToast(_)) {
-            self.panel = None;
+        if !matches!(intent, Intent::CloseToast(_)) {
+            self.menu = None;
         }
         if let Err(error) = self.route(intent) {
             self.toasts.error(error);
@@ -172,8 +172,15 @@ impl Session {
             }
             Intent::Layout(layout) => active.layout = layout,
             Intent::View(view) => self.switch_view(view),
-            Intent::Panel(panel) => self.panel = panel,
-            Intent::ExpandTimeline(expanded) => self.timeline_expanded = Some(expanded),
+            Intent::Panel(Some(tab)) => self.side_panel.open(tab),
+            Intent::Panel(None) => {
+                if self.side_panel.shows(active.selection) {
+                    active.selection = Selection::Nothing;
+                }
+                self.side_panel.close();
+            }
+            Intent::Menu(menu) => self.menu = menu,
+            Intent::ExpandTimeline(expanded) => self.timeline_expanded = expanded,
             Intent::Blackout(blacked_out) => self.presentation.set_blacked_out(blacked_out),
             Intent::CloseHelp => self.modal.close(Modal::Help),
             Intent::CloseLibrary => self.modal.close(Modal::Library),
@@ -208,7 +215,7 @@ impl Session {
             Intent::EditProgram(text) => self.edit_program(text),
             Intent::ShowIntro => {
                 self.enter_view(View::Learn);
-                self.panel = None;
+                self.side_panel.reset();
                 self.load(intro::open(course::progress::resume(&*self.storage)));
                 self.active_run.playing = true;
             }

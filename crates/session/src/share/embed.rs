@@ -168,6 +168,7 @@ fn is_allowed_when_embedded(intent: &Intent) -> bool {
             Intent::OpenTool(_)
                 | Intent::View(_)
                 | Intent::Panel(_)
+                | Intent::Menu(_)
                 | Intent::Learn(_)
                 | Intent::Lecture(_)
                 | Intent::PartitionMode(_)

@@ -19,7 +19,8 @@ use quorate_session::playback::speed::Speed;
 use quorate_session::search::SearchIntent;
 use quorate_session::share::ShareIntent;
 use quorate_session::{
-    BranchIntent, Intent, LearnIntent, Modal, Panel, PendingTool, Session, Side, Theme, Tool, View,
+    BranchIntent, Intent, LearnIntent, Menu, Modal, Panel, PendingTool, Session, Side, Theme, Tool,
+    View,
 };
 use quorate_sim::scenario::file::LayoutName;
 
@@ -66,6 +67,7 @@ impl Generator<'_> {
             2 => Theme(*self.pick(&Theme::ALL)),
             8 => View(*self.pick(&View::ALL)),
             4 => Panel(self.bool().then(|| self.panel())),
+            1 => Menu(*self.pick(&[None, Some(Menu::Main), Some(Menu::Tools)])),
             2 => ExpandTimeline(self.bool()),
             2 => Blackout(self.bool()),
             2 => CloseHelp,
@@ -101,11 +103,12 @@ impl Generator<'_> {
 
     fn panel(&mut self) -> Panel {
         any_variant!(self, Panel {
+            1 => Sequence,
+            1 => State,
             1 => About,
             1 => Properties,
             1 => Settings,
             1 => Experiments(self.below(EXPERIMENTS.len())),
-            1 => Menu,
         })
     }
 

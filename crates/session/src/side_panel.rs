@@ -1,0 +1,130 @@
+//! The state of the tabbed side panel.
+//!
+//! The panel is *docked* when it has a column of its own, which makes the stage smaller. Selecting
+//! something must never move the stage, so a panel that opens only for a selection floats above it.
+
+use crate::{Panel, Selection};
+
+/// The tab and placement of the open side panel.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct PanelView {
+    pub tab: Panel,
+    pub is_docked: bool,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+enum Choice {
+    /// The panel is open on the sequence diagram if there is room for it.
+    #[default]
+    Default,
+    Open(Panel),
+    Closed,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct SidePanel {
+    choice: Choice,
+    /// The State tab covers the chosen one for as long as something is selected.
+    follows_selection: bool,
+}
+
+impl SidePanel {
+    pub(crate) fn open(&mut self, tab: Panel) {
+        self.choice = Choice::Open(tab);
+        self.follows_selection = false;
+    }
+
+    pub(crate) fn close(&mut self) {
+        self.choice = Choice::Closed;
+        self.follows_selection = false;
+    }
+
+    /// Forgets the user's choice.
+    pub(crate) fn reset(&mut self) {
+        *self = SidePanel::default();
+    }
+
+    /// Sets whether a new selection brings up the State tab. Experiments are never covered, because
+    /// their runs are opened in order to be inspected.
+    pub(crate) fn follow_selection(&mut self, follows: bool) {
+        let has_experiments = matches!(self.choice, Choice::Open(Panel::Experiments(_)));
+        self.follows_selection = follows && !has_experiments;
+    }
+
+    /// Returns `true` if the State tab is up because of `selection`.
+    pub(crate) fn shows(self, selection: Selection) -> bool {
+        self.follows_selection && !matches!(selection, Selection::Nothing | Selection::Nodes(_))
+    }
+
+    /// Returns the tab that was opened explicitly, unless the selection covers it.
+    pub(crate) fn chosen_tab(self, selection: Selection) -> Option<Panel> {
+        match self.choice {
+            Choice::Open(tab) if !self.shows(selection) => Some(tab),
+            _ => None,
+        }
+    }
+
+    /// Returns `None` if the panel is closed.
+    pub(crate) fn view(self, selection: Selection, is_open_by_default: bool) -> Option<PanelView> {
+        let docked_tab = match self.choice {
+            Choice::Default => is_open_by_default.then_some(Panel::Sequence),
+            Choice::Open(tab) => Some(tab),
+            Choice::Closed => None,
+        };
+        let selection_tab = self.shows(selection).then_some(Panel::State);
+        Some(PanelView {
+            tab: selection_tab.or(docked_tab)?,
+            is_docked: docked_tab.is_some(),
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate_core::ids::{NodeId, NodeSet};
+
+    use super::*;
+
+    const NODE: Selection = Selection::Node(NodeId(1));
+    const WIDE_SCREEN: bool = true;
+    const NARROW_SCREEN: bool = false;
+
+    fn docked(tab: Panel) -> Option<PanelView> {
+        let is_docked = true;
+        Some(PanelView { tab, is_docked })
+    }
+
+    #[test]
+    fn default_panel_is_open_only_on_wide_screens() {
+        let mut panel = SidePanel::default();
+        assert_eq!(panel.view(NODE, WIDE_SCREEN), docked(Panel::Sequence));
+        assert_eq!(panel.view(NODE, NARROW_SCREEN), None);
+        panel.close();
+        assert_eq!(panel.view(NODE, WIDE_SCREEN), None);
+    }
+
+    #[test]
+    fn selection_covers_chosen_tab_until_it_is_cleared() {
+        let mut panel = SidePanel::default();
+        panel.open(Panel::Settings);
+        panel.follow_selection(true);
+        assert_eq!(panel.view(NODE, WIDE_SCREEN), docked(Panel::State));
+        for selection in [Selection::Nothing, Selection::Nodes(NodeSet::all(2))] {
+            assert_eq!(panel.view(selection, WIDE_SCREEN), docked(Panel::Settings));
+        }
+        panel.open(Panel::Sequence);
+        assert_eq!(panel.view(NODE, WIDE_SCREEN), docked(Panel::Sequence));
+    }
+
+    #[test]
+    fn selection_does_not_dock_closed_panel() {
+        let mut panel = SidePanel::default();
+        panel.close();
+        panel.follow_selection(true);
+        let floating = PanelView {
+            tab: Panel::State,
+            is_docked: false,
+        };
+        assert_eq!(panel.view(NODE, WIDE_SCREEN), Some(floating));
+    }
+}

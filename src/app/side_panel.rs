@@ -1,0 +1,125 @@
+//! The tabbed side panel and the contents of its tabs.
+
+use quorate_core::i18n::t;
+use quorate_core::key;
+use quorate_session::{Intent, Panel, PanelView, Selection, View};
+use yew::prelude::*;
+
+use super::App;
+use crate::context::Button;
+use crate::dialogs::experiments::experiments_panel;
+use crate::inspector::received_matrix::ReceivedMatrix;
+use crate::inspector::{Inspector, InspectorProps, properties};
+use crate::shell::{TabList, tab_id};
+use crate::widgets::icons::{Icon, outline_icon};
+
+impl App {
+    pub(super) fn panel_view(&self) -> Option<PanelView> {
+        self.session.panel_view(self.is_wide_screen)
+    }
+
+    /// Returns whether the panel has a column of its own. There is no room for one beside a lesson
+    /// card or the editor.
+    pub(super) fn is_panel_docked(&self) -> bool {
+        self.session.view() == View::Explore
+            && self.session.active_run().program().is_none()
+            && self.panel_view().is_some_and(|panel| panel.is_docked)
+    }
+
+    pub(super) fn side_panel(&self) -> Html {
+        let Some(PanelView { tab, .. }) = self.panel_view() else {
+            return html! { <aside hidden={true} /> };
+        };
+        let lang = self.session.lang();
+        let content = match tab {
+            Panel::Sequence => self.sequence_tab(),
+            Panel::State => self.state_tab(),
+            Panel::Settings => self.settings(),
+            Panel::Properties => self.properties_panel(),
+            Panel::About => self.about(),
+            Panel::Experiments(index) => experiments_panel(index, self.is_dark(), self.context()),
+        };
+        // Experiments take over the whole panel, and other views show only what was asked for.
+        let has_tabs =
+            self.session.view() == View::Explore && !matches!(tab, Panel::Experiments(_));
+        let id = tab_id(tab);
+        html! {
+            <aside class="side-panel" data-panel={id} data-testid="panel" aria-label={t(lang, key!("panel.label"))}>
+                <div key="head" class="side-panel-head">
+                    if has_tabs { <TabList selected={tab} /> }
+                    <Button id="panel-close" class="quiet square" intent={Intent::Panel(None)} label={t(lang, key!("dialog.close"))}>
+                        { outline_icon(Icon::Close) }
+                    </Button>
+                </div>
+                // The key resets the scroll position when the tab changes.
+                <div key={id} id="panel-body" class="side-panel-body" tabindex="0" role={has_tabs.then_some("tabpanel")}
+                    aria-labelledby={has_tabs.then(|| format!("tab-{id}"))}>
+                    { content }
+                </div>
+            </aside>
+        }
+    }
+
+    /// Renders the values that nodes have received in a Byzantine run, beside a lesson's stage.
+    pub(super) fn received_values_card(&self) -> Html {
+        let received = &self.session.active_run().panels.cluster.received_values;
+        if received.is_empty() {
+            return Html::default();
+        }
+        html! {
+            <aside class="received-card floating right" aria-label={t(self.session.lang(), key!("received.title"))}>
+                <ReceivedMatrix rows={received.clone()} />
+            </aside>
+        }
+    }
+
+    fn sequence_tab(&self) -> Html {
+        let panels = &self.session.active_run().focused().panels;
+        properties::history(
+            &panels.history,
+            panels.cluster.clients.len() > 1,
+            self.session.lang(),
+        )
+    }
+
+    /// Renders the details of the selection or, without one, an overview of a Byzantine run.
+    fn state_tab(&self) -> Html {
+        let active = self.session.active_run();
+        let received = &active.focused().panels.cluster.received_values;
+        if active.selection == Selection::Nothing && !received.is_empty() {
+            return html! { <ReceivedMatrix rows={received.clone()} /> };
+        }
+        self.inspector()
+    }
+
+    fn inspector(&self) -> Html {
+        let session = &self.session;
+        let focused = session.active_run().focused();
+        let panels = &focused.panels;
+        let message = match session.active_run().selection {
+            Selection::Message(number) => focused.run().message(number),
+            _ => None,
+        };
+        let props = InspectorProps {
+            selection: session.active_run().selection,
+            cluster: panels.cluster.clone(),
+            protocol: panels.protocol.clone(),
+            message,
+            now: session.active_run().inspector_time,
+            partitioning: session.active_run().pointer.is_partitioning(),
+            next_value: session.active_run().next_value(),
+        };
+        html! { <Inspector ..props /> }
+    }
+
+    fn properties_panel(&self) -> Html {
+        let session = &self.session;
+        let panels = &session.active_run().focused().panels;
+        html! {
+            <>
+                { properties::property_list(&panels.properties, session.lang()) }
+                { properties::history(&panels.history, panels.cluster.clients.len() > 1, session.lang()) }
+            </>
+        }
+    }
+}

@@ -1,0 +1,87 @@
+//! The top bar's controls for the protocol, the cluster size and the quorum sizes.
+
+use std::rc::Rc;
+
+use quorate_core::i18n::render;
+use quorate_core::{key, msg};
+use quorate_protocols::params::ParamValue;
+use quorate_run::PROTOCOLS;
+use quorate_session::Intent;
+use quorate_session::cluster_controls::{ClusterSizes, SizeStepper};
+use quorate_sim::scenario::Scenario;
+use yew::prelude::*;
+
+use crate::context::{Button, use_app_context};
+use crate::widgets::number_field::NumberField;
+use crate::widgets::selected_index;
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct ClusterControlsProps {
+    pub protocol_id: &'static str,
+    pub sizes: ClusterSizes,
+    pub scenario: Rc<Scenario>,
+}
+
+#[component]
+pub(crate) fn ClusterControls(props: &ClusterControlsProps) -> Html {
+    let context = use_app_context();
+    let sizes = &props.sizes;
+    let scenario = props.scenario.clone();
+    let on_protocol = context.on_intent.reform(move |event: Event| {
+        let (id, ..) = PROTOCOLS[selected_index(&event)];
+        let mut scenario = (*scenario).clone();
+        scenario.change_protocol(id);
+        Intent::OpenScenario(Rc::new(scenario))
+    });
+    let selected = PROTOCOLS
+        .iter()
+        .position(|(id, ..)| *id == props.protocol_id);
+    let stepper = |stepper: &SizeStepper| {
+        let SizeStepper {
+            param,
+            symbol,
+            name,
+            min,
+            max,
+            value,
+        } = *stepper;
+        let scenario = props.scenario.clone();
+        let on_change = context.on_intent.reform(move |value| {
+            let mut scenario = (*scenario).clone();
+            scenario
+                .params
+                .insert(param.to_owned(), ParamValue::Number(value));
+            Intent::OpenScenario(Rc::new(scenario))
+        });
+        html! {
+            <NumberField key={param} id={format!("cluster-{param}")} label={symbol} hint={context.t(name)}
+                {min} {max} {value} {on_change} />
+        }
+    };
+    let quorum = sizes
+        .derived_quorum
+        .map(|size| render(&msg!("bar.quorum", size = u32::from(size)), context.lang));
+    let protocol_label = context.t(key!("settings.protocol"));
+    html! {
+        <>
+            <select class="protocol-picker" data-testid="cluster-protocol" aria-label={protocol_label} title={protocol_label}
+                data-selected-index={selected.unwrap_or_default().to_string()} onchange={on_protocol}>
+                for (id, name, _) in PROTOCOLS {
+                    <option key={*id} value={*id} selected={*id == props.protocol_id}>{ context.t(*name) }</option>
+                }
+            </select>
+            <div class="size-controls">
+                <>{ for sizes.steppers.iter().map(stepper) }</>
+                if let Some(nodes) = sizes.derived_nodes {
+                    <span class="derived-size">{ format!("N = {nodes}") }</span>
+                }
+                if let Some(quorum) = quorum {
+                    <span class="derived-size" data-testid="cluster-quorum">{ quorum }</span>
+                }
+            </div>
+            <Button id="reset" class="reset" intent={Intent::ResetRun} hint={context.t(key!("settings.reset_hint"))}>
+                { context.t(key!("bar.reset")) }
+            </Button>
+        </>
+    }
+}

@@ -1,0 +1,77 @@
+//! The tabs of the side panel, which follow the WAI-ARIA tabs pattern.
+
+use quorate_core::i18n::TextKey;
+use quorate_core::key;
+use quorate_session::{Intent, Panel};
+use wasm_bindgen::JsCast;
+use web_sys::HtmlElement;
+use yew::prelude::*;
+
+use crate::context::use_app_context;
+
+const TABS: [(Panel, TextKey); 5] = [
+    (Panel::Sequence, key!("panel.sequence")),
+    (Panel::State, key!("panel.state")),
+    (Panel::Settings, key!("tools.settings")),
+    (Panel::Properties, key!("properties.title")),
+    (Panel::About, key!("panel.about")),
+];
+
+/// Returns the name of a tab in element ids and attributes.
+pub(crate) fn tab_id(tab: Panel) -> &'static str {
+    match tab {
+        Panel::Sequence => "sequence",
+        Panel::State => "state",
+        Panel::Settings => "settings",
+        Panel::Properties => "properties",
+        Panel::About => "about",
+        Panel::Experiments(_) => "experiments",
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub(crate) struct TabListProps {
+    pub selected: Panel,
+}
+
+#[component]
+pub(crate) fn TabList(props: &TabListProps) -> Html {
+    let context = use_app_context();
+    let tab = |(index, (panel, label)): (usize, (Panel, TextKey))| {
+        let is_selected = panel == props.selected;
+        let id = format!("tab-{}", tab_id(panel));
+        let onclick = context.callback::<MouseEvent>(Intent::Panel(Some(panel)));
+        html! {
+            <button type="button" role="tab" key={index} id={id.clone()} data-testid={id} aria-controls="panel-body"
+                aria-selected={is_selected.to_string()} tabindex={if is_selected { "0" } else { "-1" }}
+                {onclick} onkeydown={move |event: KeyboardEvent| move_selection(&event, index)}>
+                { context.t(label) }
+            </button>
+        }
+    };
+    html! {
+        <div class="tab-list" role="tablist" aria-label={context.t(key!("panel.label"))}>
+            { for TABS.into_iter().enumerate().map(tab) }
+        </div>
+    }
+}
+
+/// Handles the arrow, Home and End keys on the tab at `index`.
+fn move_selection(event: &KeyboardEvent, index: usize) {
+    let last = TABS.len() - 1;
+    let next = match event.key().as_str() {
+        "ArrowRight" => (index + 1) % TABS.len(),
+        "ArrowLeft" => index.checked_sub(1).unwrap_or(last),
+        "Home" => 0,
+        "End" => last,
+        _ => return,
+    };
+    // Otherwise the global handler would also step through the run.
+    event.prevent_default();
+    let (panel, _) = TABS[next];
+    let tab = gloo::utils::document().get_element_by_id(&format!("tab-{}", tab_id(panel)));
+    if let Some(tab) = tab.and_then(|tab| tab.dyn_into::<HtmlElement>().ok()) {
+        tab.focus().unwrap_or_default();
+        tab.click();
+    }
+}
