@@ -31,12 +31,12 @@ impl VolatileState {
     pub fn coroutine_views<'a>(
         &self,
         program: &'a Program,
-        disk: &DurableState,
+        durable: &DurableState,
     ) -> Vec<CoroutineView<'a>> {
-        let heap = self.combined_heap(disk);
-        let tasks = self.coroutines.iter();
-        tasks
-            .filter_map(|task| coroutine_view(task, program, &heap))
+        let heap = self.combined_heap(durable);
+        let coroutines = self.coroutines.iter();
+        coroutines
+            .filter_map(|coroutine| coroutine_view(coroutine, program, &heap))
             .collect()
     }
 
@@ -44,16 +44,18 @@ impl VolatileState {
     pub fn pending_rpcs(
         &self,
         program: &Program,
-        disk: &DurableState,
+        durable: &DurableState,
         me: u8,
         node_count: u8,
     ) -> Vec<PendingRpc<'_>> {
-        let heap = self.combined_heap(disk);
+        let heap = self.combined_heap(durable);
         let waiting = self
             .coroutines
             .iter()
-            .filter(|task| task.wait == WaitState::Replies);
-        let frames: Vec<&CallFrame> = waiting.filter_map(|task| task.frames.last()).collect();
+            .filter(|coroutine| coroutine.wait == WaitState::Replies);
+        let frames: Vec<&CallFrame> = waiting
+            .filter_map(|coroutine| coroutine.frames.last())
+            .collect();
         let replies = self
             .heap
             .iter()
@@ -63,7 +65,7 @@ impl VolatileState {
                 _ => None,
             });
         let pending = replies.map(|(address, replies)| {
-            let address = (disk.heap.len() + address) as u32;
+            let address = (durable.heap.len() + address) as u32;
             let requirement = |frame: &&CallFrame| {
                 reply_requirement(program, &heap, frame, address, me, node_count)
             };
@@ -81,23 +83,23 @@ impl VolatileState {
     }
 
     /// Returns the durable and volatile heaps concatenated, which is what [`Val::Ref`] indexes.
-    pub fn combined_heap(&self, disk: &DurableState) -> Vec<Obj> {
-        disk.heap.iter().chain(&self.heap).cloned().collect()
+    pub fn combined_heap(&self, durable: &DurableState) -> Vec<Obj> {
+        durable.heap.iter().chain(&self.heap).cloned().collect()
     }
 }
 
 fn coroutine_view<'a>(
-    task: &Coroutine,
+    coroutine: &Coroutine,
     program: &'a Program,
     heap: &[Obj],
 ) -> Option<CoroutineView<'a>> {
-    let (outer, inner) = (task.frames.first()?, task.frames.last()?);
+    let (outer, inner) = (coroutine.frames.first()?, coroutine.frames.last()?);
     // A sleeping coroutine is already past its `sleep` instruction, while one that waits for
     // replies has yet to execute the blocking instruction.
-    let asleep = u32::from(matches!(task.wait, WaitState::Sleep(_)));
+    let asleep = u32::from(matches!(coroutine.wait, WaitState::Sleep(_)));
     let offset = program.code(inner.code).offsets[(inner.pc - asleep) as usize];
     let mut locals: Vec<(&str, String)> = Vec::new();
-    for frame in task.frames.iter().rev() {
+    for frame in coroutine.frames.iter().rev() {
         for (name, val) in program.code(frame.code).slots.iter().zip(&frame.vals) {
             let Some(name) = name.map(|name| program.resolve(name)) else {
                 continue;
@@ -111,7 +113,7 @@ fn coroutine_view<'a>(
     Some(CoroutineView {
         method: program.resolve(program.code(outer.code).name?),
         line: program.line_column(offset.0).0,
-        wait: task.wait,
+        wait: coroutine.wait,
         locals,
     })
 }
@@ -136,18 +138,15 @@ fn reply_requirement(
             is_target(&frame.top(1)[0]).then_some((ReplyFilter::TruthyOrNone, Some(1)))
         }
         Instruction::NextItem(_) if is_target(&frame.top(2)[0]) => {
-            let loop_info = code
-                .loops
-                .iter()
-                .find(|candidate| candidate.pc == frame.pc)?;
+            let loop_info = code.loops.iter().find(|info| info.pc == frame.pc)?;
             let read_variable = |variable: TrackedVariable| match variable {
                 TrackedVariable::Value(slot) => as_int(&frame.vals[usize::from(slot)]),
                 TrackedVariable::Length(slot) => length(heap, &frame.vals[usize::from(slot)]),
             };
             let outstanding = replies.pending.count_ones();
             let quorum = loop_info.quorum.as_ref();
-            let missing = quorum
-                .and_then(|candidate| candidate.missing(outstanding, node_count, read_variable));
+            let missing =
+                quorum.and_then(|info| info.missing(outstanding, node_count, read_variable));
             Some((loop_info.filter, missing))
         }
         Instruction::NextItem(_) => None,

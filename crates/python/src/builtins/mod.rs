@@ -111,10 +111,8 @@ static FUNCTIONS: [Builtin; 31] = [
 pub struct BuiltinId(u8);
 
 impl BuiltinId {
-    pub(crate) fn from_name(name_str: &str) -> Option<BuiltinId> {
-        let index = FUNCTIONS
-            .iter()
-            .position(|builtin| builtin.name == name_str)?;
+    pub(crate) fn from_name(name: &str) -> Option<BuiltinId> {
+        let index = FUNCTIONS.iter().position(|builtin| builtin.name == name)?;
         Some(BuiltinId(index as u8))
     }
 }

@@ -3,7 +3,7 @@
 use quorate_core::msg;
 
 use super::Compiler;
-use super::body::CodeBuilder;
+use super::builder::CodeBuilder;
 use super::names::collect_names;
 use super::suggest::with_suggestion;
 use crate::ast::{CompareOp, CompileResult, Expr, ExprKind, SourceOffset, compile_error};
@@ -105,7 +105,7 @@ impl Compiler {
         self.builder.emit(offset, Instruction::LoadConst(index));
     }
 
-    /// Compiles `of`, then emits `op`.
+    /// Compiles `operand`, then emits `op`.
     fn compile_then_emit(
         &mut self,
         offset: SourceOffset,

@@ -3,7 +3,7 @@
 use quorate_core::msg;
 
 use super::Compiler;
-use super::body::LoopContext;
+use super::builder::LoopContext;
 use crate::ast::{
     BinaryOp, CompileResult, Expr, ExprKind, ForLoop, SourceOffset, Stmt, StmtKind, compile_error,
 };

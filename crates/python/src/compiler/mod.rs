@@ -1,7 +1,7 @@
 //! Compiles the AST to bytecode. All names are resolved at compile time, so typos are reported
 //! before the program runs.
 
-mod body;
+mod builder;
 mod call;
 mod comprehension;
 mod expression;
@@ -19,7 +19,7 @@ use crate::builtins;
 use crate::bytecode::{BUILTIN_ATTRIBUTES, CodeObject, Program};
 use crate::parser::parse;
 use crate::value::Val;
-use body::CodeBuilder;
+use builder::CodeBuilder;
 use names::{for_each_leaf, for_each_target};
 
 /// The maximum length of a program, in characters.

@@ -11,7 +11,7 @@ use crate::bytecode::CodeObject;
 use crate::value::Val;
 
 impl Vm<'_> {
-    /// Calls a function value. `names` are the keywords of the trailing arguments.
+    /// Calls a function value. `keywords` names the trailing arguments.
     pub(super) fn call_value(
         &mut self,
         function: Val,

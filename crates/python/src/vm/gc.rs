@@ -21,7 +21,7 @@ impl Vm<'_> {
         copier.forward(0);
         copier.scan_from(0);
         self.durable_len = copier.new.len();
-        self.memory.for_each_root(&mut |val| copier.relocate(val));
+        self.volatile.for_each_root(&mut |val| copier.relocate(val));
         copier.scan_from(self.durable_len);
         self.heap = copier.new;
         self.cancel_timers(&call_ids);

@@ -93,7 +93,7 @@ impl Vm<'_> {
 
     /// Returns an object for modification, marking the disk as changed if the object is durable.
     pub(crate) fn object_mut(&mut self, address: u32) -> &mut Obj {
-        self.disk_changed |= (address as usize) < self.durable_len;
+        self.durable_changed |= (address as usize) < self.durable_len;
         &mut self.heap[address as usize]
     }
 
@@ -141,12 +141,12 @@ impl Vm<'_> {
 
     /// Emits a client response, decision or leadership claim, and records its source position.
     pub(crate) fn emit_observable(&mut self, output: VmOutput) {
-        self.memory.last_output_offset = Some(self.offset);
+        self.volatile.last_output_offset = Some(self.offset);
         self.outputs.push(output);
     }
 
     pub(crate) fn print(&mut self, line: String) {
-        self.memory.last_printed = Some(line.as_str().into());
+        self.volatile.last_printed = Some(line.as_str().into());
         self.outputs.push(VmOutput::Print(line));
     }
 
@@ -158,7 +158,7 @@ impl Vm<'_> {
         self.heap
             .iter_mut()
             .for_each(|obj| obj.for_each_mut(&mut count));
-        self.memory.for_each_root(&mut count);
+        self.volatile.for_each_root(&mut count);
         remaining.saturating_sub(self.heap.len()) == 0
     }
 
@@ -166,8 +166,8 @@ impl Vm<'_> {
     /// large to simulate.
     pub(super) fn abort_out_of_memory(&mut self) {
         self.record_error(msg!("python.memory_limit"));
-        self.memory.attributes.clear();
-        self.memory.globals.fill(Val::Unbound);
+        self.volatile.attributes.clear();
+        self.volatile.globals.fill(Val::Unbound);
         self.heap[0] = Obj::Dict(Vec::new());
     }
 }

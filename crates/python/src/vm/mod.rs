@@ -9,6 +9,7 @@
 
 mod arguments;
 mod compare;
+mod coroutines;
 mod gc;
 mod loops;
 mod memory;
@@ -17,7 +18,6 @@ mod rpc;
 mod run;
 mod state;
 mod step;
-mod tasks;
 
 use std::cell::Cell;
 
@@ -40,14 +40,14 @@ pub struct Vm<'a> {
     pub(crate) program: &'a Program,
     pub(crate) me: u8,
     pub(crate) node_count: u8,
-    /// All objects, durable ones first. They are moved here out of `disk` and `memory` while the VM
+    /// All objects, durable ones first. They are moved here out of `durable` and `volatile` while the VM
     /// runs.
     pub(crate) heap: Vec<Obj>,
     /// The number of durable objects at the start of `heap`.
     durable_len: usize,
-    disk_changed: bool,
-    disk: DurableState,
-    memory: VolatileState,
+    durable_changed: bool,
+    durable: DurableState,
+    volatile: VolatileState,
     outputs: Vec<VmOutput>,
     /// The work units spent on the current input. See `memory` for the costs.
     work_done: Cell<u32>,
@@ -61,50 +61,55 @@ pub struct Vm<'a> {
 
 impl<'a> Vm<'a> {
     /// Boots a node from its durable state, running the top-level code and then the start method.
-    pub fn start(program: &'a Program, me: u8, node_count: u8, disk: &mut DurableState) -> Vm<'a> {
-        if disk.heap.is_empty() {
-            disk.heap.push(Obj::Dict(Vec::new()));
+    pub fn start(
+        program: &'a Program,
+        me: u8,
+        node_count: u8,
+        durable: &mut DurableState,
+    ) -> Vm<'a> {
+        if durable.heap.is_empty() {
+            durable.heap.push(Obj::Dict(Vec::new()));
         }
         // RPCs that were pending before the restart will never complete.
-        for obj in &mut disk.heap {
+        for obj in &mut durable.heap {
             if let Obj::Replies(replies) = obj {
                 *obj = Obj::List(std::mem::take(&mut replies.received));
             }
         }
-        disk.start_count += 1;
-        let memory = VolatileState {
+        durable.start_count += 1;
+        let volatile = VolatileState {
             globals: vec![Val::Unbound; program.globals.len()],
             ..VolatileState::default()
         };
-        let mut vm = Vm::resume(program, me, node_count, disk, memory);
-        vm.disk_changed = true;
+        let mut vm = Vm::resume(program, me, node_count, durable, volatile);
+        vm.durable_changed = true;
         for code in [program.module, program.start].into_iter().flatten() {
             vm.spawn_and_run(code, Vec::new(), Caller::Startup);
         }
         vm
     }
 
-    /// Resumes a running node. Takes the contents of `disk`, which [`Self::finish`] restores.
+    /// Resumes a running node. Takes the contents of `durable`, which [`Self::finish`] restores.
     pub fn resume(
         program: &'a Program,
         me: u8,
         node_count: u8,
-        disk: &mut DurableState,
-        mut memory: VolatileState,
+        durable: &mut DurableState,
+        mut volatile: VolatileState,
     ) -> Vm<'a> {
-        let mut disk = std::mem::take(disk);
-        let mut heap = std::mem::take(&mut disk.heap);
+        let mut durable = std::mem::take(durable);
+        let mut heap = std::mem::take(&mut durable.heap);
         let durable_len = heap.len();
-        heap.append(&mut memory.heap);
+        heap.append(&mut volatile.heap);
         Vm {
             program,
             me,
             node_count,
             heap,
             durable_len,
-            disk_changed: false,
-            disk,
-            memory,
+            durable_changed: false,
+            durable,
+            volatile,
             outputs: Vec::new(),
             work_done: Cell::new(0),
             callback_depth: 0,
@@ -122,11 +127,11 @@ impl<'a> Vm<'a> {
     }
 
     fn spawn_and_run(&mut self, code: u16, args: Vec<Val>, caller: Caller) {
-        if self.disk.stopped {
+        if self.durable.stopped {
             return;
         }
         if matches!(caller, Caller::Client(..)) {
-            self.memory.messages_sent = 0;
+            self.volatile.messages_sent = 0;
         }
         self.offset = self.program.code(code).offset;
         self.spawn(code, args, caller);
@@ -144,7 +149,11 @@ impl<'a> Vm<'a> {
 
     /// Handles an expired timer.
     pub fn fire_timer(&mut self, timer: Timer) {
-        let armed = self.memory.timers.iter().find(|entry| entry.timer == timer);
+        let armed = self
+            .volatile
+            .timers
+            .iter()
+            .find(|entry| entry.timer == timer);
         // The model checker may fire timers in any order, but a node's timers share one clock. If
         // another timer must expire first, re-arm this one instead of firing it.
         if let Some(armed) = armed.filter(|entry| !entry.fires_after.is_empty()) {
@@ -152,7 +161,7 @@ impl<'a> Vm<'a> {
             return self.outputs.push(rearm);
         }
         self.remove_timer(timer);
-        self.memory.messages_sent = 0;
+        self.volatile.messages_sent = 0;
         match timer {
             Timer::Sleep(id) => self.wake(WaitState::Sleep(id)),
             Timer::Call(call_id) => self.time_out_call(call_id),
@@ -161,7 +170,7 @@ impl<'a> Vm<'a> {
     }
 
     fn set_timer(&mut self, timer: Timer, min_ms: i64, max_ms: i64) {
-        let timers = &mut self.memory.timers;
+        let timers = &mut self.volatile.timers;
         let shorter = timers.iter().filter(|entry| entry.max_ms < min_ms);
         let fires_after = shorter.map(|entry| entry.timer).collect();
         let index = timers.partition_point(|entry| entry.timer < timer);
@@ -181,30 +190,30 @@ impl<'a> Vm<'a> {
     }
 
     fn remove_timer(&mut self, timer: Timer) {
-        let timers = &mut self.memory.timers;
+        let timers = &mut self.volatile.timers;
         timers.retain(|entry| entry.timer != timer);
         for other in timers {
             other.fires_after.retain(|entry| *entry != timer);
         }
     }
 
-    /// Collects garbage, writes the durable state back to `disk`, and returns the volatile state
+    /// Collects garbage, writes the durable state back to `durable`, and returns the volatile state
     /// and the outputs.
-    pub fn finish(mut self, disk: &mut DurableState) -> (VolatileState, Vec<VmOutput>) {
+    pub fn finish(mut self, durable: &mut DurableState) -> (VolatileState, Vec<VmOutput>) {
         self.collect_garbage();
         if self.is_out_of_memory() {
             self.abort_out_of_memory();
         }
-        if self.disk.stopped {
+        if self.durable.stopped {
             self.drop_coroutines();
             self.collect_garbage();
         }
-        self.memory.heap = self.heap.split_off(self.durable_len);
-        self.disk.heap = self.heap;
-        if self.disk_changed {
+        self.volatile.heap = self.heap.split_off(self.durable_len);
+        self.durable.heap = self.heap;
+        if self.durable_changed {
             self.outputs.insert(0, VmOutput::Persist);
         }
-        *disk = self.disk;
-        (self.memory, self.outputs)
+        *durable = self.durable;
+        (self.volatile, self.outputs)
     }
 }

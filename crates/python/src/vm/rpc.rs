@@ -33,9 +33,9 @@ impl Vm<'_> {
         timeout: Option<(i64, i64)>,
         is_single: bool,
     ) -> RuntimeResult<Flow> {
-        self.memory.call_count = (self.memory.call_count + 1) & 0xffff;
+        self.volatile.call_count = (self.volatile.call_count + 1) & 0xffff;
         // Including the start count keeps ids distinct across restarts.
-        let call_id = self.disk.start_count << 16 | self.memory.call_count;
+        let call_id = self.durable.start_count << 16 | self.volatile.call_count;
         self.send(targets, call_id, method, args)?;
         if let Some((min_ms, max_ms)) = timeout {
             self.set_timer(Timer::Call(call_id), min_ms, max_ms);
@@ -62,8 +62,8 @@ impl Vm<'_> {
         method: Symbol,
         args: Vec<Val>,
     ) -> RuntimeResult<()> {
-        self.memory.messages_sent += targets.len() as u32;
-        if self.memory.messages_sent > MAX_MESSAGES {
+        self.volatile.messages_sent += targets.len() as u32;
+        if self.volatile.messages_sent > MAX_MESSAGES {
             return Err(msg!("python.many_messages", max = MAX_MESSAGES));
         }
         let payload = self.pack(args, targets.len())?;

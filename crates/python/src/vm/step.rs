@@ -21,10 +21,10 @@ impl Vm<'_> {
             Instruction::Load(slot) => frame.push(read_variable(&frame.vals[usize::from(slot)])?),
             Instruction::Store(slot) => frame.vals[usize::from(slot)] = frame.pop(),
             Instruction::LoadGlobal(index) => {
-                frame.push(read_variable(&self.memory.globals[usize::from(index)])?);
+                frame.push(read_variable(&self.volatile.globals[usize::from(index)])?);
             }
             Instruction::StoreGlobal(index) => {
-                self.memory.globals[usize::from(index)] = frame.pop();
+                self.volatile.globals[usize::from(index)] = frame.pop();
             }
             Instruction::LoadNodes => {
                 frame.push(Val::Tuple((0..self.node_count).map(Val::Node).collect()));
@@ -186,7 +186,7 @@ impl Vm<'_> {
             }
             Val::Node(_) if name == DISK => Ok(Val::Ref(0)),
             Val::Node(_) => {
-                let attributes = &self.memory.attributes;
+                let attributes = &self.volatile.attributes;
                 if let Ok(index) = attributes.binary_search_by_key(&name, |(name, _)| *name) {
                     return Ok(attributes[index].1.clone());
                 }
@@ -217,7 +217,7 @@ impl Vm<'_> {
                 _ => msg!("python.no_attributes", type_name = self.type_name(object)),
             });
         }
-        let attributes = &mut self.memory.attributes;
+        let attributes = &mut self.volatile.attributes;
         match attributes.binary_search_by_key(&name, |(name, _)| *name) {
             Ok(index) => attributes[index].1 = val,
             Err(index) => attributes.insert(index, (name, val)),
@@ -227,7 +227,7 @@ impl Vm<'_> {
 
     fn sleep(&mut self, frame: &mut CallFrame) -> RuntimeResult<Flow> {
         let (min_ms, max_ms) = nodes::delay_range(self, &frame.pop())?;
-        let coroutines = &self.memory.coroutines;
+        let coroutines = &self.volatile.coroutines;
         let is_free = |id: &u16| {
             coroutines
                 .iter()

@@ -4,7 +4,7 @@
 use quorate_core::i18n::{Lang, render};
 
 use super::Cluster;
-use super::faults::first_error;
+use super::errors::first_error;
 
 const DOCS: &str = include_str!("../../../../docs/python-protocols.md");
 

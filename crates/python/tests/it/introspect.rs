@@ -13,26 +13,26 @@ const NODES: u8 = 5;
 const QUORUM_CASES: &[(&str, Option<u32>)] = &[
     (
         "
-for count, answer in enumerate(ask(others).ok(), start=1):
+for count, reply in enumerate(ask(others).ok(), start=1):
     if count == majority:
         return True",
         Some(3),
     ),
     (
         "
-have = []
-for place, answer in enumerate(ask(others).ok()):
-    have.append(answer)
-    if place >= 1:
-        return have",
+acks = []
+for index, reply in enumerate(ask(others).ok()):
+    acks.append(reply)
+    if index >= 1:
+        return acks",
         Some(2),
     ),
     (
         "
-have = 0
-for answer in ask(others).ok():
-    have += 1
-    if have > len(nodes) / 2:
+acks = 0
+for reply in ask(others).ok():
+    acks += 1
+    if acks > len(nodes) / 2:
         return True",
         Some(3),
     ),
@@ -48,52 +48,52 @@ for yes in ask(others, within=200).ok():
     ),
     (
         "
-have = []
-for answer in ask(nodes).ok():
-    if answer is not None:
-        have.append(answer)
-        if len(have) >= len(nodes) // 2 + 1:
+acks = []
+for reply in ask(nodes).ok():
+    if reply is not None:
+        acks.append(reply)
+        if len(acks) >= len(nodes) // 2 + 1:
             break",
         Some(2),
     ),
     (
         "
-have = 1
-for answer in ask(others).ok():
-    have += 1
-    if have == len(nodes):
+acks = 1
+for reply in ask(others).ok():
+    acks += 1
+    if acks == len(nodes):
         return True",
         Some(4),
     ),
     (
         "
-for answer in ask(others).ok():
-    if not answer:
+for reply in ask(others).ok():
+    if not reply:
         return False
 return True",
         Some(4),
     ),
     (
         "
-have = []
-for answer in ask(others).ok():
-    if answer is False:
+acks = []
+for reply in ask(others).ok():
+    if reply is False:
         return False
-    have.append(answer)
-    if len(have) >= 2:
-        return have",
+    acks.append(reply)
+    if len(acks) >= 2:
+        return acks",
         Some(2),
     ),
     (
         "
-for answer in ask(others).ok():
-    if answer:
+for reply in ask(others).ok():
+    if reply:
         return True",
         Some(1),
     ),
     ("return all(ask(others).ok())", Some(4)),
     ("return any(yes for yes in ask(others).ok())", Some(1)),
-    ("return [answer for answer in ask(others).ok()]", Some(4)),
+    ("return [reply for reply in ask(others).ok()]", Some(4)),
     (
         "
 votes = ask(others).ok()
@@ -104,78 +104,78 @@ return max(votes)",
     ("return others[0].ok()", Some(1)),
     (
         "
-have = 0
-for answer in ask(others).ok():
-    if have >= 2:
+acks = 0
+for reply in ask(others).ok():
+    if acks >= 2:
         return True
-    have += 1",
+    acks += 1",
         None,
     ),
     (
         "
-have = 0
-for answer in ask(others).ok():
-    have += 2
-    if have > len(nodes) / 2:
+acks = 0
+for reply in ask(others).ok():
+    acks += 2
+    if acks > len(nodes) / 2:
         return True",
         None,
     ),
     (
         "
-have = []
-for answer in ask(others).ok():
-    have.append(answer)
-    have.extend([1])
-    if len(have) > 3:
+acks = []
+for reply in ask(others).ok():
+    acks.append(reply)
+    acks.extend([1])
+    if len(acks) > 3:
         return True",
         None,
     ),
     (
         "
-have = 0
-for answer in ask(others).ok():
-    have += 1
-    if have > self.id:
+acks = 0
+for reply in ask(others).ok():
+    acks += 1
+    if acks > self.id:
         return True",
         None,
     ),
     (
         "
 majority = 2
-have = 0
-for answer in ask(others).ok():
-    have += 1
-    if have >= majority:
+acks = 0
+for reply in ask(others).ok():
+    acks += 1
+    if acks >= majority:
         return True",
         Some(2),
     ),
     (
         "
 servers = list(others)
-have = 0
-for answer in ask(servers).ok():
-    have += 1
-    if have > len(servers) // 2:
+acks = 0
+for reply in ask(servers).ok():
+    acks += 1
+    if acks > len(servers) // 2:
         return True",
         Some(3),
     ),
     (
         "
-have = 3
-for answer in ask(others).ok():
-    have += 1
-    if have > 2 and answer == 'never':
+acks = 3
+for reply in ask(others).ok():
+    acks += 1
+    if acks > 2 and reply == 'never':
         return True",
         None,
     ),
     (
         "
-need = 1
-have = 0
-for answer in ask(others).ok():
-    have += 1
-    need += 1
-    if have > need:
+needed = 1
+acks = 0
+for reply in ask(others).ok():
+    acks += 1
+    needed += 1
+    if acks > needed:
         return True",
         None,
     ),
@@ -275,7 +275,7 @@ fn coroutine_view_shows_line_and_locals() {
     let node = waiting_node(
         "
 votes = 1
-for answer in ask(others).ok():
+for reply in ask(others).ok():
     votes += 1
 sleep(100)
 print(key, votes)",

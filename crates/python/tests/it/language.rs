@@ -7,10 +7,10 @@ use super::Cluster;
 pub const MAJORITY_WRITE: &str = "
 class Node:
     def write(self, key, value):
-        have = 0
-        for answer in ask(nodes).store(key, value):
-            have += 1
-            if have >= majority:
+        acks = 0
+        for reply in ask(nodes).store(key, value):
+            acks += 1
+            if acks >= majority:
                 return True
 
     def read(self, key):

@@ -3,7 +3,7 @@
 mod cluster;
 mod cpython;
 mod docs;
-mod faults;
+mod errors;
 mod fuzz;
 mod introspect;
 mod language;

@@ -13,11 +13,11 @@ const MAX_COROUTINES: usize = 200;
 
 impl Vm<'_> {
     pub(super) fn spawn(&mut self, code: u16, args: Vec<Val>, caller: Caller) {
-        if self.memory.coroutines.len() >= MAX_COROUTINES {
+        if self.volatile.coroutines.len() >= MAX_COROUTINES {
             return self.record_error(msg!("python.many_tasks", max = MAX_COROUTINES as u32));
         }
         match self.bind_arguments(self.program.code(code), args, &[]) {
-            Ok(args) => self.memory.coroutines.push(Coroutine {
+            Ok(args) => self.volatile.coroutines.push(Coroutine {
                 caller,
                 frames: vec![self.new_frame(code, args, &[])],
                 wait: WaitState::Ready,
@@ -31,18 +31,18 @@ impl Vm<'_> {
     pub(super) fn record_error(&mut self, message: LocalizedMsg) {
         let is_assertion = std::mem::take(&mut self.assertion_failed);
         let offset = self.offset;
-        self.disk.stopped |= !is_assertion;
-        self.disk.error.get_or_insert(RuntimeError {
+        self.durable.stopped |= !is_assertion;
+        self.durable.error.get_or_insert(RuntimeError {
             offset,
             message,
             is_assertion,
         });
-        self.disk_changed = true;
+        self.durable_changed = true;
     }
 
     /// Drops all coroutines and cancels their sleep timers.
     pub(super) fn drop_coroutines(&mut self) {
-        for coroutine in std::mem::take(&mut self.memory.coroutines) {
+        for coroutine in std::mem::take(&mut self.volatile.coroutines) {
             if let WaitState::Sleep(id) = coroutine.wait {
                 self.cancel_timer(Timer::Sleep(id));
             }
@@ -50,7 +50,7 @@ impl Vm<'_> {
     }
 
     pub(super) fn wake(&mut self, wait: WaitState) {
-        for coroutine in &mut self.memory.coroutines {
+        for coroutine in &mut self.volatile.coroutines {
             if coroutine.wait == wait {
                 coroutine.wait = WaitState::Ready;
             }
@@ -60,23 +60,23 @@ impl Vm<'_> {
     /// Runs ready coroutines, oldest first, until all have finished or blocked.
     pub(super) fn run_until_blocked(&mut self) {
         let is_ready = |coroutine: &Coroutine| coroutine.wait == WaitState::Ready;
-        while let Some(index) = self.memory.coroutines.iter().position(is_ready)
-            && !self.disk.stopped
+        while let Some(index) = self.volatile.coroutines.iter().position(is_ready)
+            && !self.durable.stopped
         {
-            let mut frames = std::mem::take(&mut self.memory.coroutines[index].frames);
+            let mut frames = std::mem::take(&mut self.volatile.coroutines[index].frames);
             match self.run(&mut frames) {
                 Ok(RunOutcome::Blocked(wait)) => {
                     self.clear_dead_slots(&mut frames);
-                    let coroutine = &mut self.memory.coroutines[index];
+                    let coroutine = &mut self.volatile.coroutines[index];
                     coroutine.frames = frames;
                     coroutine.wait = wait;
                 }
                 Ok(RunOutcome::Returned(val)) => {
-                    let caller = self.memory.coroutines.remove(index).caller;
+                    let caller = self.volatile.coroutines.remove(index).caller;
                     self.deliver_result(caller, val);
                 }
                 Err(message) => {
-                    self.memory.coroutines.remove(index);
+                    self.volatile.coroutines.remove(index);
                     self.record_error(message);
                 }
             }
