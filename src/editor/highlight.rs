@@ -13,10 +13,10 @@ pub(crate) enum TokenClass {
     Comment,
 }
 
-const KEYWORDS: [&str; 24] = [
+const KEYWORDS: [&str; 31] = [
     "class", "def", "return", "if", "elif", "else", "for", "while", "in", "not", "and", "or", "is",
     "True", "False", "None", "break", "continue", "pass", "assert", "lambda", "del", "import",
-    "global",
+    "global", "nonlocal", "from", "as", "try", "except", "finally", "raise",
 ];
 
 pub(crate) const BUILTINS: [&str; 10] = [

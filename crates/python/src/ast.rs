@@ -3,8 +3,13 @@
 //! Chains such as `a + b + c` and `if … elif …` are stored as flat lists, not nested nodes, because
 //! the tree is traversed recursively and the WebAssembly stack is small.
 
-use quorate_core::localized::LocalizedMsg;
+use std::fmt;
 
+use quorate_core::i18n::{Lang, render};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+
+use crate::error::ErrorCategory;
 use crate::value::Val;
 
 /// An interned identifier: an index into the program's symbol table.
@@ -20,13 +25,35 @@ pub struct SourceOffset(pub u32);
 pub struct CompileError {
     pub offset: SourceOffset,
     pub message: LocalizedMsg,
+    pub category: ErrorCategory,
 }
+
+impl fmt::Display for CompileError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&render(&self.message, Lang::En))
+    }
+}
+
+impl std::error::Error for CompileError {}
 
 pub type CompileResult<T> = Result<T, CompileError>;
 
 /// Returns a [`CompileError`] as an `Err`.
 pub(crate) fn compile_error<T>(offset: SourceOffset, message: LocalizedMsg) -> CompileResult<T> {
-    Err(CompileError { offset, message })
+    Err(CompileError {
+        offset,
+        message,
+        category: ErrorCategory::Program,
+    })
+}
+
+/// Returns the error for a use of the named Python feature, which the interpreter lacks.
+pub(crate) fn unsupported_feature<T>(offset: SourceOffset, feature: &str) -> CompileResult<T> {
+    Err(CompileError {
+        offset,
+        message: msg!("python.unsupported", word = feature),
+        category: ErrorCategory::Unsupported,
+    })
 }
 
 /// An arithmetic or bitwise binary operator.
@@ -42,6 +69,8 @@ pub enum BinaryOp {
     BitOr,
     BitAnd,
     BitXor,
+    ShiftLeft,
+    ShiftRight,
 }
 
 impl BinaryOp {
@@ -58,6 +87,8 @@ impl BinaryOp {
             BinaryOp::BitOr => "|",
             BinaryOp::BitAnd => "&",
             BinaryOp::BitXor => "^",
+            BinaryOp::ShiftLeft => "<<",
+            BinaryOp::ShiftRight => ">>",
         }
     }
 }
@@ -80,6 +111,51 @@ pub enum CompareOp {
 pub(crate) struct Expr {
     pub offset: SourceOffset,
     pub kind: ExprKind,
+}
+
+impl Expr {
+    pub(crate) fn literal(offset: SourceOffset, value: Val) -> Expr {
+        Expr {
+            offset,
+            kind: ExprKind::Literal(value),
+        }
+    }
+
+    pub(crate) fn identifier(offset: SourceOffset, name: &str) -> Expr {
+        Expr {
+            offset,
+            kind: ExprKind::Identifier(name.to_owned()),
+        }
+    }
+
+    /// Builds the expression `self(args…)`.
+    pub(crate) fn call(self, args: Vec<Expr>) -> Expr {
+        let offset = self.offset;
+        let call = Call {
+            function: self,
+            args,
+            keyword_args: Vec::new(),
+        };
+        Expr {
+            offset,
+            kind: ExprKind::Call(Box::new(call)),
+        }
+    }
+
+    /// Builds the expression `self.name`.
+    pub(crate) fn attribute(self, name: &str) -> Expr {
+        Expr {
+            offset: self.offset,
+            kind: ExprKind::Attribute(Box::new(self), name.to_owned()),
+        }
+    }
+
+    pub(crate) fn as_identifier(&self) -> Option<&str> {
+        match &self.kind {
+            ExprKind::Identifier(name) => Some(name),
+            _ => None,
+        }
+    }
 }
 
 #[derive(Clone, Debug)]
@@ -115,6 +191,10 @@ pub(crate) enum ExprKind {
     /// The parameters and the body.
     Lambda(Vec<String>, Box<Expr>),
     Comprehension(Box<Comprehension>),
+    /// `target := value`.
+    Named(Box<Expr>, Box<Expr>),
+    /// `*items`, in a collection, an argument list or an assignment target.
+    Starred(Box<Expr>),
 }
 
 #[derive(Clone, Debug)]
@@ -162,6 +242,8 @@ pub(crate) enum StmtKind {
     Expr(Expr),
     /// `a = b = value`.
     Assign(Vec<Expr>, Expr),
+    /// `a: type` or `a: type = value`. The type is discarded.
+    AnnAssign(Expr, Option<Expr>),
     /// `a += value`.
     AugAssign(Expr, BinaryOp, Expr),
     /// The `if` and `elif` branches, and the `else` block.
@@ -177,7 +259,44 @@ pub(crate) enum StmtKind {
     Continue,
     Pass,
     FunctionDef(FunctionDef),
-    Class(String, Vec<Stmt>),
+    Class(ClassDef),
+    Try(Box<Try>),
+    /// Raises an exception, or re-raises the one being handled.
+    Raise(Option<Expr>),
+    Import(Vec<ImportedName>),
+    Global(Vec<String>),
+    Nonlocal(Vec<String>),
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct ClassDef {
+    pub name: String,
+    pub bases: Vec<Expr>,
+    pub decorators: Vec<Expr>,
+    pub body: Vec<Stmt>,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) struct Try {
+    pub body: Vec<Stmt>,
+    pub handlers: Vec<ExceptClause>,
+    pub else_block: Vec<Stmt>,
+    pub finally_block: Vec<Stmt>,
+}
+
+/// `except class as target:`, where both parts are optional.
+#[derive(Clone, Debug)]
+pub(crate) struct ExceptClause {
+    pub class: Option<Expr>,
+    pub target: Option<Expr>,
+    pub body: Vec<Stmt>,
+}
+
+/// A name bound by `import`. For `from math import floor as f`, these are `f` and `math.floor`.
+#[derive(Clone, Debug)]
+pub(crate) struct ImportedName {
+    pub local: String,
+    pub qualified: String,
 }
 
 #[derive(Clone, Debug)]
@@ -195,5 +314,6 @@ pub(crate) struct FunctionDef {
     pub offset: SourceOffset,
     /// Parameter names with their default values.
     pub params: Vec<(String, Option<Expr>)>,
+    pub decorators: Vec<Expr>,
     pub body: Vec<Stmt>,
 }

@@ -1,9 +1,11 @@
 //! The bytecode of the stack-based VM, and the compiled form of functions and programs.
 
+use std::ops::Range;
 use std::rc::Rc;
 
 use crate::ast::{BinaryOp, CompareOp, SourceOffset, Symbol};
 use crate::builtins::BuiltinId;
+use crate::class::{Class, MethodKind};
 use crate::quorum_inference::LoopInfo;
 use crate::value::Val;
 
@@ -11,6 +13,9 @@ use crate::value::Val;
 pub(crate) const BUILTIN_ATTRIBUTES: [&str; 2] = ["disk", "id"];
 pub(crate) const DISK: Symbol = Symbol(0);
 pub(crate) const ID: Symbol = Symbol(1);
+
+/// The keyword under which a call passes its positional arguments as one list, as for `f(*args)`.
+pub(crate) const SPREAD_KEYWORD: &str = "*";
 
 /// A bytecode instruction. Instructions pop their operands from the stack and push their result.
 /// Jump targets are instruction indices.
@@ -20,8 +25,15 @@ pub enum Instruction {
     LoadConst(u16),
     Load(u16),
     Store(u16),
+    /// Moves a local variable into a cell on the heap, so that nested functions can share it.
+    MakeCell(u16),
+    /// Pushes the contents of the cell that a local slot refers to.
+    LoadCell(u16),
+    StoreCell(u16),
     LoadGlobal(u16),
     StoreGlobal(u16),
+    /// Pushes this node.
+    LoadSelf,
     /// Pushes a tuple of all nodes.
     LoadNodes,
     /// Pushes a tuple of all nodes except this one.
@@ -66,7 +78,14 @@ pub enum Instruction {
     },
     /// Pushes the loop's next item. At the end, pops the loop's two values and jumps.
     NextItem(u32),
+    /// Implements `next`: pops an iterator and pushes its next item, or jumps if it is exhausted.
+    Advance(u32),
     Unpack(u16),
+    /// Unpacks for a target such as `a, *rest, b`, given the number of names around the star.
+    UnpackStarred {
+        before: u16,
+        after: u16,
+    },
     /// Duplicates this many values at the top of the stack.
     Duplicate(u16),
     Pop(u16),
@@ -84,6 +103,8 @@ pub enum Instruction {
     Await,
     Sleep,
     Return,
+    /// Pops an exception, or an exception class, and raises it.
+    Raise,
     /// Raises an assertion failure. The operand is true if a message is on the stack.
     AssertFailed(bool),
     /// Formats a value with the format specifier at this index of the constant pool.
@@ -94,17 +115,37 @@ pub enum Instruction {
     MakeClosure(u16, u16),
 }
 
+/// The default value of a parameter.
+#[derive(Clone, PartialEq, Debug)]
+pub enum DefaultValue {
+    Constant(Val),
+    /// The index of a hidden global, which is assigned when the definition is executed.
+    Global(u16),
+}
+
+/// An entry of a function's exception table.
+#[derive(Clone, PartialEq, Debug)]
+pub struct ExceptionHandler {
+    /// The instructions that the handler protects.
+    pub range: Range<u32>,
+    /// The handler's first instruction, which finds the exception on the stack.
+    pub target: u32,
+    /// The number of operands that enclosing loops keep on the stack. Any others are discarded.
+    pub stack_size: u16,
+}
+
 /// A compiled function, method, lambda or module body.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct CodeObject {
     pub name: Option<Symbol>,
     pub offset: SourceOffset,
-    /// The parameters, excluding `self`.
+    /// The parameters, excluding an implicit `self`.
     pub params: Vec<Symbol>,
     /// Default values of the trailing parameters.
-    pub defaults: Vec<Val>,
-    /// Whether slot 0 holds an implicit `self`.
-    pub is_method: bool,
+    pub defaults: Vec<DefaultValue>,
+    /// Whether this is a method of the node class, whose slot 0 holds the node as an implicit `self`.
+    pub is_node_method: bool,
+    pub kind: MethodKind,
     /// The name of each local variable slot; `None` for compiler temporaries.
     pub slots: Vec<Option<Symbol>>,
     pub ops: Vec<Instruction>,
@@ -115,6 +156,8 @@ pub struct CodeObject {
     pub live_slots: Vec<u64>,
     /// The results of quorum inference for each loop.
     pub loops: Vec<LoopInfo>,
+    /// The exception table, with inner handlers before the ones that enclose them.
+    pub handlers: Vec<ExceptionHandler>,
 }
 
 impl CodeObject {
@@ -125,24 +168,37 @@ impl CodeObject {
         while changed {
             changed = false;
             for pc in (0..self.ops.len()).rev() {
-                let live = self.live_at(pc);
+                let handler = self.handler_at(pc as u32);
+                let live = self.live_at(pc)
+                    | handler.map_or(0, |handler| self.live_slots[handler.target as usize]);
                 changed |= live != self.live_slots[pc];
                 self.live_slots[pc] = live;
             }
         }
     }
 
+    /// Returns the innermost handler that protects the instruction at `pc`.
+    pub(crate) fn handler_at(&self, pc: u32) -> Option<&ExceptionHandler> {
+        self.handlers
+            .iter()
+            .find(|handler| handler.range.contains(&pc))
+    }
+
     fn live_at(&self, pc: usize) -> u64 {
         let bit = |slot: u16| 1u64.checked_shl(slot.into()).unwrap_or(0);
         let next = self.live_slots[pc + 1];
         match self.ops[pc] {
-            Instruction::Load(slot) => next | bit(slot),
+            Instruction::Load(slot)
+            | Instruction::MakeCell(slot)
+            | Instruction::LoadCell(slot)
+            | Instruction::StoreCell(slot) => next | bit(slot),
             Instruction::Store(slot) => next & !bit(slot),
             Instruction::Jump(target) => self.live_slots[target as usize],
             Instruction::JumpIfFalse(target)
             | Instruction::JumpOrPop { target, .. }
+            | Instruction::Advance(target)
             | Instruction::NextItem(target) => next | self.live_slots[target as usize],
-            Instruction::Return => 0,
+            Instruction::Return | Instruction::Raise => 0,
             _ => next,
         }
     }
@@ -158,12 +214,13 @@ pub struct Program {
     pub consts: Vec<Val>,
     /// The keyword argument names used by call sites. Entry 0 is the empty list.
     pub keywords: Vec<Vec<Symbol>>,
+    pub classes: Vec<Class>,
+    /// The methods of the node class, including inherited ones.
     pub methods: Vec<(Symbol, u16)>,
     pub globals: Vec<Symbol>,
-    /// The top-level statements, if any. They run before `start`.
+    /// The top-level statements, if any. They run before `__init__` and `start`.
     pub module: Option<u16>,
-    /// The `start` method, or else `__init__`.
-    pub start: Option<u16>,
+
     /// The length of the first tuple expression that contains the value parameter of `write`, and
     /// the parameter's position in it. Used to find the client's value in stored tuples.
     pub value_position: Option<(usize, usize)>,
@@ -219,6 +276,12 @@ impl Program {
     pub fn uses_builtin(&self, function: &str) -> bool {
         let function = BuiltinId::from_name(function).map(Val::Builtin);
         function.is_some_and(|function| self.consts.contains(&function))
+    }
+
+    /// Returns whether the program refers to `random` or to a function of the `random` module.
+    pub fn uses_randomness(&self) -> bool {
+        let is_random = |val: &Val| matches!(val, Val::Builtin(function) if function.name().starts_with("random"));
+        self.consts.iter().any(is_random)
     }
 
     /// Returns the 1-based line and column of a byte offset.

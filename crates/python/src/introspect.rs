@@ -152,7 +152,7 @@ fn reply_requirement(
         Instruction::NextItem(_) => None,
         op => {
             let operand_count =
-                inspected_operands(op, frame, me).max(usize::from(op == Instruction::Return));
+                inspected_operands(op, frame, heap, me).max(usize::from(op == Instruction::Return));
             let waiting = frame.top(operand_count).iter().any(is_target);
             waiting.then(|| {
                 (

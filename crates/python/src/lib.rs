@@ -17,7 +17,9 @@
 pub mod ast;
 pub mod builtins;
 pub mod bytecode;
+pub mod class;
 pub mod compiler;
+pub mod error;
 pub mod introspect;
 mod lexer;
 mod parser;

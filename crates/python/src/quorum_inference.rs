@@ -15,7 +15,7 @@
 use crate::ast::{
     BinaryOp, Call, CompareOp, Expr, ExprKind, ForLoop, SourceOffset, Stmt, StmtKind,
 };
-use crate::compiler::names::{collect_names, for_each_leaf};
+use crate::compiler::names::{collect_names, for_each_leaf, nested_blocks};
 use crate::value::Val;
 
 /// The exit condition of a loop over replies.
@@ -229,7 +229,9 @@ fn find_exits<'a>(body: &'a [Stmt], reply: &Expr, exits: &mut Vec<&'a Expr>) -> 
                 }
                 find_exits(else_block, reply, exits)?;
             }
-            StmtKind::While(..) | StmtKind::For(_) if may_exit(std::slice::from_ref(stmt)) => {
+            StmtKind::While(..) | StmtKind::For(_) | StmtKind::Try(_)
+                if may_exit(std::slice::from_ref(stmt)) =>
+            {
                 return None;
             }
             _ => {}
@@ -240,22 +242,19 @@ fn find_exits<'a>(body: &'a [Stmt], reply: &Expr, exits: &mut Vec<&'a Expr>) -> 
 
 /// Returns whether `block` unconditionally exits the enclosing loop.
 fn always_exits(block: &[Stmt]) -> bool {
-    let is_exit = |stmt: &Stmt| matches!(stmt.kind, StmtKind::Break | StmtKind::Return(_));
+    let is_exit = |stmt: &Stmt| {
+        matches!(
+            stmt.kind,
+            StmtKind::Break | StmtKind::Return(_) | StmtKind::Raise(_)
+        )
+    };
     block.iter().any(is_exit)
 }
 
 /// Returns whether `block` contains a `break` or `return` at any depth. Conservatively includes a
 /// `break` that only exits an inner loop.
 fn may_exit(block: &[Stmt]) -> bool {
-    let nested_may_exit = |stmt: &Stmt| match &stmt.kind {
-        StmtKind::If(branches, else_block) => {
-            branches.iter().any(|(_, block)| may_exit(block)) || may_exit(else_block)
-        }
-        StmtKind::While(_, block, else_block) => may_exit(block) || may_exit(else_block),
-        StmtKind::For(inner) => may_exit(&inner.body) || may_exit(&inner.else_block),
-        _ => false,
-    };
-    always_exits(block) || block.iter().any(nested_may_exit)
+    always_exits(block) || block.iter().flat_map(nested_blocks).any(may_exit)
 }
 
 /// Matches `not reply`, and tests of the reply against `None` or `False`.
@@ -372,7 +371,8 @@ fn find_increments(body: &[Stmt], name: &str, increments: &mut Vec<SourceOffset>
             StmtKind::Assign(targets, _) if targets.iter().any(|target| uses(target, name)) => {
                 return None;
             }
-            StmtKind::While(..) | StmtKind::For(_) => return None,
+            StmtKind::AnnAssign(target, _) if uses(target, name) => return None,
+            StmtKind::While(..) | StmtKind::For(_) | StmtKind::Try(_) => return None,
             _ => {}
         }
     }

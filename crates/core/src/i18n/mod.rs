@@ -151,7 +151,7 @@ fn push_arg(out: &mut String, arg: &MsgArg, lang: Lang) {
         MsgArg::Node(node) => out.push_str(&node.label().to_string()),
         MsgArg::Nodes(nodes) => out.push_str(&format_node_list(*nodes, lang)),
         MsgArg::AnyNode(nodes) if nodes.len() > MAX_LISTED_NODES => {
-            out.push_str(&format_node_list(*nodes, lang))
+            out.push_str(&format_node_list(*nodes, lang));
         }
         MsgArg::AnyNode(nodes) => {
             let labels = nodes.iter().map(|node| node.label().to_string());

@@ -125,9 +125,7 @@ impl Task {
         }
         // Randomized protocols are exempt from the slow network check, because they may need many
         // rounds.
-        if unmet_expectation.is_some()
-            || !self.tolerates_slow_network
-            || compiled.uses_builtin("random")
+        if unmet_expectation.is_some() || !self.tolerates_slow_network || compiled.uses_randomness()
         {
             return unmet_expectation.map(scenario_failed);
         }

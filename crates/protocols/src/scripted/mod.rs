@@ -17,6 +17,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_python::ast::{SourceOffset, Symbol};
+use quorate_python::error::ErrorCategory;
 use quorate_python::value::{Obj, Packet, Val, display_string, str_value};
 use quorate_python::vm::{
     Caller as RemoteCaller, DurableState, RuntimeError, Timer, Vm, VmOutput, VolatileState,
@@ -182,7 +183,7 @@ impl Protocol for ScriptedProtocol {
     }
 
     fn local_value(&self, durable: &DurableState, _: &Volatile, key: Key) -> Option<u32> {
-        let Some(Obj::Dict(pairs)) = durable.heap.first() else {
+        let Some(Obj::Dict(pairs, _)) = durable.heap.first() else {
             return None;
         };
         let letter = key.letter().to_string();
@@ -211,7 +212,7 @@ impl Protocol for ScriptedProtocol {
         let (line, _) = self.program.line_column(error.offset.0);
         let line = line as u32;
         let reason = error.message.clone();
-        Some(if error.is_assertion {
+        Some(if error.category == ErrorCategory::Assertion {
             msg!("editor.assertion_failed", line = line, reason = reason)
         } else {
             msg!("editor.runtime_error", line = line, reason = reason)
@@ -361,7 +362,7 @@ impl StepContext<'_, ScriptedProtocol> {
                 "editor.invalid_read",
                 value = &*display_string(&[], returned)
             ),
-            is_assertion: false,
+            category: ErrorCategory::Program,
         });
         self.out.persist();
         self.out.emit(ProtocolEvent::Compacted { below: 0 });

@@ -1,10 +1,9 @@
 //! The `dict` constructor and dict methods.
 
-use quorate_core::msg;
-
 use super::index::{self, find, key_error, pairs};
 use super::{Builtin, CallArgs, builtin};
-use crate::value::{Obj, Val};
+use crate::error::vm_error;
+use crate::value::{DictKind, Obj, Val};
 use crate::vm::{RuntimeResult, Vm};
 
 pub(crate) const METHODS: &[Builtin] = &[
@@ -17,11 +16,11 @@ pub(crate) const METHODS: &[Builtin] = &[
     builtin("setdefault", 1, 2, &[], setdefault),
     builtin("update", 1, 1, &[], update),
     builtin("clear", 0, 0, &[], clear),
-    builtin("copy", 0, 0, &[], copy),
+    builtin("copy", 0, 0, &[], super::reflection::copy),
 ];
 
 pub(crate) fn dict(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let dict = vm.allocate(Obj::Dict(Vec::new()));
+    let dict = vm.allocate(Obj::Dict(Vec::new(), DictKind::Plain));
     if let Some(source) = args.positional.first() {
         insert_all(vm, &dict, source)?;
     }
@@ -31,7 +30,7 @@ pub(crate) fn dict(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 /// Inserts every entry of `source`, which is a dict or an iterable of pairs.
 pub(crate) fn insert_all(vm: &mut Vm<'_>, dict: &Val, source: &Val) -> RuntimeResult<()> {
     if let Val::Ref(address) = source
-        && let Obj::Dict(pairs) = &vm.heap[*address as usize]
+        && let Obj::Dict(pairs, _) = &vm.heap[*address as usize]
     {
         for (key, val) in pairs.clone() {
             index::set(vm, dict, key, val)?;
@@ -40,7 +39,7 @@ pub(crate) fn insert_all(vm: &mut Vm<'_>, dict: &Val, source: &Val) -> RuntimeRe
     }
     for pair in vm.items(source)? {
         let [key, val] = &vm.items(&pair)?[..] else {
-            return Err(msg!("python.expected_pairs"));
+            return Err(vm_error!(ValueError, "python.expected_pairs"));
         };
         index::set(vm, dict, key.clone(), val.clone())?;
     }
@@ -53,7 +52,7 @@ fn entries_mut<'a>(vm: &'a mut Vm<'_>, args: &CallArgs) -> &'a mut Vec<(Val, Val
         unreachable!("the receiver of a dict method is a dict");
     };
     match vm.object_mut(*address) {
-        Obj::Dict(pairs) => pairs,
+        Obj::Dict(pairs, _) => pairs,
         _ => unreachable!("the receiver of a dict method is a dict"),
     }
 }
@@ -100,7 +99,11 @@ fn pop(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 fn popitem(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     match entries_mut(vm, args).pop() {
         Some((key, val)) => vm.new_tuple(vec![key, val]),
-        None => Err(msg!("python.empty_sequence", name = "popitem")),
+        None => Err(vm_error!(
+            KeyError,
+            "python.empty_sequence",
+            name = "popitem"
+        )),
     }
 }
 
@@ -121,10 +124,4 @@ fn update(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 fn clear(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     entries_mut(vm, args).clear();
     Ok(Val::None)
-}
-
-fn copy(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let pairs = pairs(vm, args.first()).to_vec();
-    vm.charge_copies(pairs.len())?;
-    Ok(vm.allocate(Obj::Dict(pairs)))
 }

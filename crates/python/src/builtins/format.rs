@@ -1,8 +1,8 @@
-//! Format specifiers in f-strings, such as `f"{share:.1f}"`.
+//! String formatting: specifiers as in `f"{share:.1f}"`, the `%` operator and `str.format`.
 
-use quorate_core::msg;
-
-use crate::value::{Val, as_float, as_int};
+use super::CallArgs;
+use crate::error::vm_error;
+use crate::value::{Val, as_float, as_int, str_value};
 use crate::vm::{RuntimeResult, Vm};
 
 /// The maximum field width.
@@ -18,7 +18,8 @@ pub(crate) fn format_value(vm: &mut Vm<'_>, val: &Val, spec: &Val) -> RuntimeRes
             let text = match (format.precision, as_float(val)) {
                 (Some(precision), Some(number)) => format!("{number:.precision$}"),
                 (Some(_), None) => {
-                    return Err(msg!(
+                    return Err(vm_error!(
+                        TypeError,
                         "python.expected_number",
                         type_name = vm.type_name(val)
                     ));
@@ -27,8 +28,62 @@ pub(crate) fn format_value(vm: &mut Vm<'_>, val: &Val, spec: &Val) -> RuntimeRes
             };
             vm.new_str(&format.pad(&text))
         }
-        None => Err(msg!("python.format", format = &**spec)),
+        None => Err(vm_error!(Unsupported, "python.format", format = &**spec)),
     }
+}
+
+/// Implements `template % operand` for `%s`, `%r`, `%d` and `%%`.
+pub(super) fn percent_format(vm: &Vm<'_>, template: &str, operand: &Val) -> RuntimeResult<Val> {
+    let mut values = match operand {
+        Val::Tuple(values) => values.iter(),
+        value => std::slice::from_ref(value).iter(),
+    };
+    let mut output = String::new();
+    let mut chars = template.chars();
+    while let Some(ch) = chars.next() {
+        if ch != '%' {
+            output.push(ch);
+            continue;
+        }
+        let conversion = chars.next();
+        if conversion == Some('%') {
+            output.push('%');
+            continue;
+        }
+        output += &match (conversion, values.next()) {
+            (Some('s' | 'r'), Some(val)) => vm.stringify(val, conversion == Some('r'))?,
+            (Some('d'), Some(Val::Float(number))) => (number.get() as i64).to_string(),
+            (Some('d'), Some(val)) => vm.expect_int(val)?.to_string(),
+            _ => return Err(vm_error!(Unsupported, "python.use_f_string")),
+        };
+    }
+    vm.new_str(&output)
+}
+
+/// Implements `str.format` for the fields `{}` and `{0}`, each with an optional specifier.
+pub(super) fn format_method(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let template = vm.stringify(args.first(), false)?;
+    let unsupported = || vm_error!(Unsupported, "python.use_f_string");
+    let mut output = String::new();
+    let mut rest = template.as_str();
+    let mut automatic_indices = 0..;
+    while let Some((literal, field_and_rest)) = rest.split_once('{') {
+        let (field, after_field) = field_and_rest.split_once('}').ok_or_else(unsupported)?;
+        let (index, spec) = field.split_once(':').unwrap_or((field, ""));
+        let index: Option<usize> = if index.is_empty() {
+            automatic_indices.next()
+        } else {
+            index.parse().ok()
+        };
+        let val = index
+            .and_then(|index| args.positional[1..].get(index))
+            .ok_or_else(unsupported)?;
+        let formatted = format_value(vm, val, &str_value(spec))?;
+        output += literal;
+        output += &vm.stringify(&formatted, false)?;
+        rest = after_field;
+    }
+    vm.new_str(&(output + rest))
 }
 
 struct FormatSpec {

@@ -1,10 +1,9 @@
 //! General-purpose built-in functions: `print`, conversions and iteration helpers. Functions that
 //! are lazy in Python, such as `map` and `zip`, return lists.
 
-use quorate_core::msg;
-
 use super::{CallArgs, operators};
 use crate::ast::BinaryOp;
+use crate::error::vm_error;
 use crate::value::{Val, is_truthy, length, str_value};
 use crate::vm::{RuntimeResult, Vm};
 
@@ -23,7 +22,11 @@ pub(crate) fn len(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let value = args.first();
     match length(&vm.heap, value) {
         Some(length) => Ok(Val::Int(length)),
-        None => Err(msg!("python.not_iterable", type_name = vm.type_name(value))),
+        None => Err(vm_error!(
+            TypeError,
+            "python.not_iterable",
+            type_name = vm.type_name(value)
+        )),
     }
 }
 
@@ -32,7 +35,7 @@ pub(crate) fn range(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let numbers: Vec<i64> = numbers.collect::<RuntimeResult<_>>()?;
     match numbers[..] {
         [start, stop, step] if step != 0 => Ok(Val::Range(start, stop, step)),
-        [_, _, _] => Err(msg!("python.zero_step")),
+        [_, _, _] => Err(vm_error!(ValueError, "python.zero_step")),
         [start, stop] => Ok(Val::Range(start, stop, 1)),
         _ => Ok(Val::Range(0, numbers[0], 1)),
     }
@@ -140,4 +143,8 @@ pub(crate) fn filter(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
         }
     }
     vm.new_list(kept)
+}
+
+pub(crate) fn iter(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    vm.new_iterator(args.first().clone())
 }

@@ -1,9 +1,8 @@
 //! Subscripts (`container[key]`): reading, assigning, deleting and slicing.
 
-use quorate_core::msg;
-
 use super::sets::check_hashable;
-use crate::value::{Obj, Val, str_value};
+use crate::error::vm_error;
+use crate::value::{DictKind, Obj, Val, str_value};
 use crate::vm::{RuntimeResult, Vm};
 
 /// Converts a Python index, which counts from the end if negative, to a bounds-checked position.
@@ -16,7 +15,8 @@ pub(crate) fn resolve_index(vm: &Vm<'_>, subscript: &Val, length: usize) -> Runt
     };
     match usize::try_from(position) {
         Ok(position) if position < length => Ok(position),
-        _ => Err(msg!(
+        _ => Err(vm_error!(
+            IndexError,
             "python.index_out_of_range",
             length = length as u32,
             index = number
@@ -35,7 +35,7 @@ pub(crate) fn find(vm: &Vm<'_>, pairs: &[(Val, Val)], key: &Val) -> Option<usize
 pub(crate) fn pairs<'a>(vm: &'a Vm<'_>, container: &Val) -> &'a [(Val, Val)] {
     match container {
         Val::Ref(address) => match &vm.heap[*address as usize] {
-            Obj::Dict(pairs) => pairs,
+            Obj::Dict(pairs, _) => pairs,
             _ => &[],
         },
         _ => &[],
@@ -45,7 +45,7 @@ pub(crate) fn pairs<'a>(vm: &'a Vm<'_>, container: &Val) -> &'a [(Val, Val)] {
 /// Returns the equivalent of Python's `KeyError`.
 pub(crate) fn key_error<T>(vm: &Vm<'_>, key: &Val) -> RuntimeResult<T> {
     let key = vm.stringify(key, true)?;
-    Err(msg!("python.missing_key", key = key))
+    Err(vm_error!(KeyError, "python.missing_key", key = key))
 }
 
 pub(crate) fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResult<Val> {
@@ -61,11 +61,18 @@ pub(crate) fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeR
             Ok(items[resolve_index(vm, subscript, items.len())?].clone())
         }
         Val::Ref(address) => match &vm.heap[*address as usize] {
-            Obj::Dict(pairs) => match find(vm, pairs, subscript) {
-                Some(position) => Ok(pairs[position].1.clone()),
-                None => key_error(vm, subscript),
+            Obj::Dict(pairs, kind) => match (find(vm, pairs, subscript), kind.clone()) {
+                (Some(position), _) => Ok(pairs[position].1.clone()),
+                (None, DictKind::Plain) => key_error(vm, subscript),
+                (None, DictKind::Counter) => Ok(Val::Int(0)),
+                (None, DictKind::Default(factory)) => {
+                    let val = vm.call_sync(&factory, Vec::new())?;
+                    set(vm, container, subscript.clone(), val.clone())?;
+                    Ok(val)
+                }
             },
-            Obj::Set(_) => Err(msg!(
+            obj if matches!(obj, Obj::Set(_)) || obj.items().is_none() => Err(vm_error!(
+                TypeError,
                 "python.not_subscriptable",
                 type_name = vm.type_name(container)
             )),
@@ -74,7 +81,8 @@ pub(crate) fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeR
                 Ok(items[resolve_index(vm, subscript, items.len())?].clone())
             }
         },
-        _ => Err(msg!(
+        _ => Err(vm_error!(
+            TypeError,
             "python.not_subscriptable",
             type_name = vm.type_name(container)
         )),
@@ -83,7 +91,8 @@ pub(crate) fn get(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeR
 
 pub(crate) fn set(vm: &mut Vm<'_>, container: &Val, subscript: Val, val: Val) -> RuntimeResult<()> {
     let Val::Ref(address) = container else {
-        return Err(msg!(
+        return Err(vm_error!(
+            TypeError,
             "python.immutable",
             type_name = vm.type_name(container)
         ));
@@ -95,14 +104,14 @@ pub(crate) fn set(vm: &mut Vm<'_>, container: &Val, subscript: Val, val: Val) ->
                 items[position] = val;
             }
         }
-        Obj::Dict(pairs) => {
+        Obj::Dict(pairs, _) => {
             let position = find(vm, pairs, &subscript);
             let length = pairs.len();
             if position.is_none() {
                 check_hashable(vm, &subscript)?;
                 vm.check_size(length + 1)?;
             }
-            if let Obj::Dict(pairs) = vm.object_mut(*address) {
+            if let Obj::Dict(pairs, _) = vm.object_mut(*address) {
                 match position {
                     Some(position) => pairs[position].1 = val,
                     None => pairs.push((subscript, val)),
@@ -110,7 +119,8 @@ pub(crate) fn set(vm: &mut Vm<'_>, container: &Val, subscript: Val, val: Val) ->
             }
         }
         _ => {
-            return Err(msg!(
+            return Err(vm_error!(
+                TypeError,
                 "python.immutable",
                 type_name = vm.type_name(container)
             ));
@@ -121,19 +131,21 @@ pub(crate) fn set(vm: &mut Vm<'_>, container: &Val, subscript: Val, val: Val) ->
 
 pub(crate) fn delete(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> RuntimeResult<()> {
     let Val::Ref(address) = container else {
-        return Err(msg!(
+        return Err(vm_error!(
+            TypeError,
             "python.immutable",
             type_name = vm.type_name(container)
         ));
     };
     let position = match &vm.heap[*address as usize] {
         Obj::List(items) => resolve_index(vm, subscript, items.len())?,
-        Obj::Dict(pairs) => match find(vm, pairs, subscript) {
+        Obj::Dict(pairs, _) => match find(vm, pairs, subscript) {
             Some(position) => position,
             None => return key_error(vm, subscript),
         },
         _ => {
-            return Err(msg!(
+            return Err(vm_error!(
+                TypeError,
                 "python.immutable",
                 type_name = vm.type_name(container)
             ));
@@ -141,7 +153,7 @@ pub(crate) fn delete(vm: &mut Vm<'_>, container: &Val, subscript: &Val) -> Runti
     };
     match vm.object_mut(*address) {
         Obj::List(items) => drop(items.remove(position)),
-        Obj::Dict(pairs) => drop(pairs.remove(position)),
+        Obj::Dict(pairs, _) => drop(pairs.remove(position)),
         _ => {}
     }
     Ok(())
@@ -157,7 +169,7 @@ pub(crate) fn slice(vm: &mut Vm<'_>, container: &Val, parts: &[Val]) -> RuntimeR
     };
     let (start, stop, step) = (part(0)?, part(1)?, part(2)?.unwrap_or(1));
     if step == 0 {
-        return Err(msg!("python.zero_step"));
+        return Err(vm_error!(ValueError, "python.zero_step"));
     }
     // A negative step starts at the last item and stops before the first.
     let (low, high) = if step > 0 {

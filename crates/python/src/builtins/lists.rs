@@ -1,15 +1,16 @@
-//! Methods of lists and of immutable sequences.
-
-use quorate_core::msg;
+//! Methods of lists, which also serve as deques, and of immutable sequences.
 
 use super::index::resolve_index;
 use super::sorting::sort;
 use super::{Builtin, CallArgs, builtin};
+use crate::error::vm_error;
 use crate::value::{Obj, Val};
 use crate::vm::{RuntimeResult, Vm};
 
 pub(crate) const METHODS: &[Builtin] = &[
     builtin("append", 1, 1, &[], append),
+    builtin("appendleft", 1, 1, &[], appendleft),
+    builtin("popleft", 0, 0, &[], popleft),
     builtin("extend", 1, 1, &[], extend),
     builtin("insert", 2, 2, &[], insert),
     builtin("pop", 0, 1, &[], pop),
@@ -45,6 +46,18 @@ fn append(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     vm.check_size(length + 1)?;
     items_mut(vm, args.first()).push(args.second().clone());
     Ok(Val::None)
+}
+
+fn appendleft(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    append(vm, args)?;
+    items_mut(vm, args.first()).rotate_right(1);
+    Ok(Val::None)
+}
+
+fn popleft(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let length = items_mut(vm, args.first()).len();
+    let position = resolve_index(vm, &Val::Int(0), length)?;
+    Ok(items_mut(vm, args.first()).remove(position))
 }
 
 pub(crate) fn extend(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
@@ -83,7 +96,7 @@ fn remove(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 /// Returns the position of the method's argument in the receiver, or an error if it is absent.
-pub(crate) fn position_of(vm: &Vm<'_>, args: &CallArgs) -> RuntimeResult<usize> {
+fn position_of(vm: &Vm<'_>, args: &CallArgs) -> RuntimeResult<usize> {
     let items = vm.items(args.first())?;
     let position = items
         .iter()
@@ -92,7 +105,7 @@ pub(crate) fn position_of(vm: &Vm<'_>, args: &CallArgs) -> RuntimeResult<usize> 
         Some(position) => Ok(position),
         None => {
             let repr = vm.stringify(args.second(), true)?;
-            Err(msg!("python.not_in", value = repr))
+            Err(vm_error!(ValueError, "python.not_in", value = repr))
         }
     }
 }

@@ -2,14 +2,18 @@
 //!
 //! A built-in method is a function that takes its receiver as the first argument.
 
+mod collections;
 mod dicts;
 pub(crate) mod format;
 mod general;
 pub(crate) mod index;
+pub(crate) mod library;
 mod lists;
 pub(crate) mod nodes;
 mod number;
 pub(crate) mod operators;
+pub(crate) mod random;
+mod reflection;
 pub(crate) mod sets;
 mod sorting;
 mod strings;
@@ -17,7 +21,8 @@ mod strings;
 use quorate_core::msg;
 
 use crate::ast::Symbol;
-use crate::value::{Obj, Val};
+use crate::error::{unsupported, vm_error};
+use crate::value::{DictKind, Obj, Val, as_object};
 use crate::vm::{RuntimeResult, Vm};
 
 /// The signature and implementation of a built-in function or method.
@@ -72,9 +77,10 @@ const fn builtin(
 
 const UNLIMITED: usize = usize::MAX;
 
-static FUNCTIONS: [Builtin; 31] = [
+/// The built-in functions, followed by the library functions under their qualified names.
+static FUNCTIONS: &[Builtin] = &[
     builtin("ask", 1, 1, &["within"], nodes::ask),
-    builtin("random", 2, 2, &[], nodes::random),
+    builtin("random", 2, 2, &[], random::between),
     builtin("decide", 1, 2, &[], nodes::decide),
     builtin("lead", 1, 1, &[], nodes::lead),
     builtin("print", 0, UNLIMITED, &["sep", "end"], general::print),
@@ -104,6 +110,32 @@ static FUNCTIONS: [Builtin; 31] = [
     builtin("sorted", 1, 1, &["key", "reverse"], sorting::sorted),
     builtin("divmod", 2, 2, &[], number::divmod),
     builtin("pow", 2, 2, &[], number::pow),
+    builtin("iter", 1, 1, &[], general::iter),
+    builtin("isinstance", 2, 2, &[], reflection::isinstance),
+    builtin("type", 1, 1, &[], reflection::type_of),
+    builtin("getattr", 2, 3, &[], reflection::getattr),
+    builtin("hasattr", 2, 2, &[], reflection::hasattr),
+    builtin("collections.Counter", 0, 1, &[], collections::counter),
+    builtin(
+        "collections.defaultdict",
+        0,
+        2,
+        &[],
+        collections::defaultdict,
+    ),
+    builtin("copy.copy", 1, 1, &[], reflection::copy),
+    builtin("copy.deepcopy", 1, 1, &[], reflection::deepcopy),
+    builtin("math.ceil", 1, 1, &[], number::ceil),
+    builtin("math.floor", 1, 1, &[], number::floor),
+    builtin("math.isinf", 1, 1, &[], number::isinf),
+    builtin("math.log", 1, 2, &[], number::log),
+    builtin("math.log2", 1, 1, &[], number::log2),
+    builtin("math.pow", 2, 2, &[], number::float_pow),
+    builtin("math.sqrt", 1, 1, &[], number::sqrt),
+    builtin("random.randint", 2, 2, &[], random::between),
+    builtin("random.random", 0, 0, &[], random::fraction),
+    builtin("random.randrange", 1, 2, &[], random::randrange),
+    builtin("random.uniform", 2, 2, &[], random::between),
 ];
 
 /// A built-in function, identified by its index in the table of functions.
@@ -115,15 +147,28 @@ impl BuiltinId {
         let index = FUNCTIONS.iter().position(|builtin| builtin.name == name)?;
         Some(BuiltinId(index as u8))
     }
+
+    pub(crate) fn name(self) -> &'static str {
+        FUNCTIONS[usize::from(self.0)].name
+    }
+
+    /// Returns whether a call has to wait until any replies among its arguments are complete.
+    pub(crate) fn reads_its_arguments(self) -> bool {
+        !matches!(self.name(), "iter" | "isinstance" | "type")
+    }
 }
 
-/// Returns the names of all built-in functions, including `sleep`, which compiles to an
-/// instruction.
+/// Returns a built-in that generated code uses, even if the program redefines its name.
+pub(crate) fn builtin_value(name: &str) -> Val {
+    library::lookup(name).expect("the built-in exists")
+}
+
+/// Returns the names of all built-in functions, including those that compile to instructions.
 pub(crate) fn function_names<'a>() -> impl Iterator<Item = &'a str> {
     FUNCTIONS
         .iter()
         .map(|builtin| builtin.name)
-        .chain(["sleep"])
+        .chain(["sleep", "next"])
 }
 
 /// Returns the names of all built-in methods.
@@ -132,6 +177,7 @@ pub(crate) fn method_names<'a>() -> impl Iterator<Item = &'a str> {
         lists::METHODS,
         lists::IMMUTABLE_METHODS,
         dicts::METHODS,
+        collections::COUNTER_METHODS,
         sets::METHODS,
         strings::METHODS,
     ];
@@ -156,14 +202,14 @@ pub(crate) fn call_method(
     mut args: Vec<Val>,
     names: &[Symbol],
 ) -> RuntimeResult<Val> {
-    let table = methods_of(vm, &receiver);
     let name_str = vm.program.resolve(name);
-    let Some(method) = table.iter().find(|builtin| builtin.name == name_str) else {
+    let Some(method) = find_method(vm, &receiver, name_str) else {
         let is_collection = matches!(receiver, Val::Tuple(_) | Val::Ref(_));
         return Err(if is_collection && vm.program.method(name).is_some() {
-            msg!("python.ask_several", name = name_str)
+            vm_error!(AttributeError, "python.ask_several", name = name_str)
         } else {
-            msg!(
+            vm_error!(
+                AttributeError,
                 "python.no_attribute",
                 type_name = vm.type_name(&receiver),
                 name = name_str
@@ -176,25 +222,28 @@ pub(crate) fn call_method(
 
 /// Returns whether the value has a built-in method with this name.
 pub(crate) fn has_method(vm: &Vm<'_>, receiver: &Val, name: Symbol) -> bool {
-    let name_str = vm.program.resolve(name);
-    methods_of(vm, receiver)
-        .iter()
-        .any(|builtin| builtin.name == name_str)
+    find_method(vm, receiver, vm.program.resolve(name)).is_some()
 }
 
-fn methods_of(vm: &Vm<'_>, receiver: &Val) -> &'static [Builtin] {
-    match receiver {
-        Val::Str(_) => strings::METHODS,
-        Val::Tuple(_) | Val::Range(..) => lists::IMMUTABLE_METHODS,
-        Val::Ref(address) => match &vm.heap[*address as usize] {
-            Obj::List(_) => lists::METHODS,
-            Obj::Replies(_) => lists::IMMUTABLE_METHODS,
-            Obj::Dict(_) => dicts::METHODS,
-            Obj::Set(_) => sets::METHODS,
-            Obj::Free => &[],
-        },
+fn find_method(vm: &Vm<'_>, receiver: &Val, name: &str) -> Option<&'static Builtin> {
+    let tables: &[&[Builtin]] = match (receiver, as_object(&vm.heap, receiver)) {
+        (Val::Str(_), _) => &[strings::METHODS],
+        (Val::Tuple(_) | Val::Range(..), _) | (_, Some(Obj::Replies(_))) => {
+            &[lists::IMMUTABLE_METHODS]
+        }
+        (_, Some(Obj::List(_))) => &[lists::METHODS],
+        (_, Some(Obj::Dict(_, DictKind::Counter))) => {
+            &[collections::COUNTER_METHODS, dicts::METHODS]
+        }
+        (_, Some(Obj::Dict(..))) => &[dicts::METHODS],
+        (_, Some(Obj::Set(_))) => &[sets::METHODS],
         _ => &[],
-    }
+    };
+    tables
+        .iter()
+        .copied()
+        .flatten()
+        .find(|builtin| builtin.name == name)
 }
 
 /// Checks the arguments against the signature and runs the built-in. The first `implicit_args` arguments are
@@ -215,22 +264,31 @@ fn run(
             .iter()
             .find(|keyword| **keyword == name_str)
         else {
-            let message = msg!(
+            let mut error = vm_error!(
+                TypeError,
                 "python.no_such_argument",
                 name = builtin.name,
                 argument = name_str
             );
-            return Err(match builtin.keywords {
-                [only] => msg!("python.did_you_mean", reason = message, suggestion = *only),
-                _ => message,
-            });
+            if let [only] = builtin.keywords {
+                error.message = msg!(
+                    "python.did_you_mean",
+                    reason = error.message,
+                    suggestion = *only
+                );
+            }
+            if library::is_unsupported_keyword(builtin.name, name_str) {
+                error = unsupported(&format!("{}({name_str}=…)", builtin.name));
+            }
+            return Err(error);
         };
         keyword_args.push((*keyword, val));
     }
     let arg_count = positional.len() - implicit_args;
     if arg_count < builtin.min_args {
         let (name, min_args) = (builtin.name, builtin.min_args as u32);
-        return Err(msg!(
+        return Err(vm_error!(
+            TypeError,
             "python.too_few",
             name = name,
             min = min_args,
@@ -239,7 +297,8 @@ fn run(
     }
     if arg_count > builtin.max_args {
         let (name, max_args) = (builtin.name, builtin.max_args as u32);
-        return Err(msg!(
+        return Err(vm_error!(
+            TypeError,
             "python.too_many",
             name = name,
             max = max_args,

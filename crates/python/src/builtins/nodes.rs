@@ -1,12 +1,10 @@
-//! Built-ins for distributed programs, which standard Python does not have: `ask` for RPCs,
-//! `random` for randomized timeouts, and `decide` and `lead` for reporting events that safety
-//! properties are checked against.
+//! Built-ins for distributed programs, which standard Python does not have: `ask` for RPCs, and
+//! `decide` and `lead` for reporting events that safety properties are checked against.
 
 use std::ops::RangeInclusive;
 
-use quorate_core::msg;
-
 use super::CallArgs;
+use crate::error::vm_error;
 use crate::value::{Obj, Val};
 use crate::vm::{RuntimeResult, Vm, VmOutput};
 
@@ -24,7 +22,11 @@ pub(crate) fn ask(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let mut nodes = Vec::new();
     for target in targets {
         let Val::Node(node) = target else {
-            return Err(msg!("python.ask_nodes", type_name = vm.type_name(&target)));
+            return Err(vm_error!(
+                TypeError,
+                "python.ask_nodes",
+                type_name = vm.type_name(&target)
+            ));
         };
         if !nodes.contains(&node) {
             nodes.push(node);
@@ -40,7 +42,7 @@ pub(crate) fn ask(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 /// Converts a delay or a `random(…)` range to its minimum and maximum in milliseconds.
 pub(crate) fn delay_range(vm: &Vm<'_>, delay: &Val) -> RuntimeResult<(i64, i64)> {
     let (min, max) = match delay {
-        Val::RandomRange(min, max) => (*min, *max),
+        Val::RandomRange(min, max) => (min.get().round() as i64, max.get().round() as i64),
         Val::Float(delay) => (delay.get().round() as i64, delay.get().round() as i64),
         _ => (vm.expect_int(delay)?, vm.expect_int(delay)?),
     };
@@ -48,28 +50,22 @@ pub(crate) fn delay_range(vm: &Vm<'_>, delay: &Val) -> RuntimeResult<(i64, i64)>
         // A zero delay could let a loop spin without advancing simulated time.
         Ok((min.max(1), max))
     } else {
-        Err(msg!("python.invalid_duration"))
-    }
-}
-
-pub(crate) fn random(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let (min, max) = (vm.expect_int(args.first())?, vm.expect_int(args.second())?);
-    if min <= max {
-        Ok(Val::RandomRange(min, max))
-    } else {
-        Err(msg!("python.random"))
+        Err(vm_error!(ValueError, "python.invalid_duration"))
     }
 }
 
 /// Implements `decide(subject, value)`, and `decide(value)` for programs with a single decision.
 pub(crate) fn decide(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    args.positional
+        .iter()
+        .try_for_each(super::random::reject_random)?;
     let (subject, value) = match &args.positional[..] {
         [subject, value] => (vm.stringify(subject, false)?, value),
         _ => (String::new(), args.first()),
     };
     let value = match value {
         Val::Ref(address) => match &vm.heap[*address as usize] {
-            Obj::Dict(pairs) => canonical_dict_repr(vm, pairs)?,
+            Obj::Dict(pairs, _) => canonical_dict_repr(vm, pairs)?,
             _ => vm.stringify(value, false)?,
         },
         _ => vm.stringify(value, false)?,
@@ -98,7 +94,7 @@ fn canonical_dict_repr(vm: &Vm<'_>, pairs: &[(Val, Val)]) -> RuntimeResult<Strin
 
 pub(crate) fn lead(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let term = vm.expect_int(args.first())?;
-    let term = u32::try_from(term).map_err(|_| msg!("python.invalid_term"))?;
+    let term = u32::try_from(term).map_err(|_| vm_error!(ValueError, "python.invalid_term"))?;
     vm.emit_observable(VmOutput::Lead(term));
     Ok(Val::None)
 }

@@ -1,20 +1,18 @@
-//! Numeric built-in functions.
-
-use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
+//! Numeric built-in functions, and those of the `math` module.
 
 use super::{CallArgs, operators};
 use crate::ast::BinaryOp;
-use crate::value::{FiniteFloat, Val, as_float};
+use crate::error::{VmError, vm_error};
+use crate::value::{OrderedFloat, Val};
 use crate::vm::{RuntimeResult, Vm};
 
-pub(crate) fn overflow_error() -> LocalizedMsg {
-    msg!("python.number")
+pub(crate) fn overflow_error() -> VmError {
+    vm_error!(Unsupported, "python.number")
 }
 
-/// Wraps a float, or returns an overflow error if it is infinite or NaN.
+/// Wraps a float, or returns an error if it is NaN.
 pub(crate) fn float_value(number: f64) -> RuntimeResult<Val> {
-    FiniteFloat::new(number)
+    OrderedFloat::new(number)
         .map(Val::Float)
         .ok_or_else(overflow_error)
 }
@@ -43,11 +41,17 @@ pub(crate) fn abs(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 pub(crate) fn int(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     match args.positional.first() {
         None => Ok(Val::Int(0)),
+        // Durations are rounded to whole milliseconds anyway.
+        Some(range @ Val::RandomRange(..)) => Ok(range.clone()),
         Some(Val::Float(value)) => truncate(value.get()),
         Some(Val::Node(node)) => Ok(Val::Int(i64::from(*node) + 1)),
         Some(Val::Str(text)) => match text.trim().parse() {
             Ok(number) => Ok(Val::Int(number)),
-            Err(_) => Err(msg!("python.invalid_number", text = &**text)),
+            Err(_) => Err(vm_error!(
+                ValueError,
+                "python.invalid_number",
+                text = &**text
+            )),
         },
         Some(value) => vm.expect_int(value).map(Val::Int),
     }
@@ -58,19 +62,20 @@ pub(crate) fn float(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
         None => float_value(0.0),
         Some(Val::Str(text)) => match text.trim().parse() {
             Ok(number) => float_value(number),
-            Err(_) => Err(msg!("python.invalid_number", text = &**text)),
-        },
-        Some(value) => match as_float(value) {
-            Some(number) => float_value(number),
-            None => Err(msg!(
-                "python.expected_number",
-                type_name = vm.type_name(value)
+            Err(_) => Err(vm_error!(
+                ValueError,
+                "python.invalid_number",
+                text = &**text
             )),
         },
+        Some(value) => float_value(vm.expect_number(value)?),
     }
 }
 
 pub(crate) fn round(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    if let Val::RandomRange(..) = args.first() {
+        return Ok(args.first().clone());
+    }
     let Val::Float(value) = args.first() else {
         let integer = vm.expect_int(args.first())?;
         let digits = args
@@ -109,4 +114,54 @@ pub(crate) fn divmod(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 
 pub(crate) fn pow(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     operators::binary_op(vm, BinaryOp::Power, args.first(), args.second())
+}
+
+pub(crate) fn floor(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    round_with(vm, args.first(), f64::floor)
+}
+
+pub(crate) fn ceil(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    round_with(vm, args.first(), f64::ceil)
+}
+
+fn round_with(vm: &Vm<'_>, val: &Val, round: fn(f64) -> f64) -> RuntimeResult<Val> {
+    match val {
+        Val::Int(_) | Val::RandomRange(..) => Ok(val.clone()),
+        _ => truncate(round(vm.expect_number(val)?)),
+    }
+}
+
+pub(crate) fn isinf(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    Ok(Val::Bool(vm.expect_number(args.first())?.is_infinite()))
+}
+
+pub(crate) fn float_pow(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    float_value(libm::pow(
+        vm.expect_number(args.first())?,
+        vm.expect_number(args.second())?,
+    ))
+}
+
+pub(crate) fn sqrt(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let root = OrderedFloat::new(libm::sqrt(vm.expect_number(args.first())?));
+    root.map(Val::Float)
+        .ok_or_else(|| vm_error!(ValueError, "python.math_domain", name = "sqrt"))
+}
+
+pub(crate) fn log(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let divisor = match args.positional.get(1) {
+        Some(base) => libm::log(log_argument(vm, base)?),
+        None => 1.0,
+    };
+    let logarithm = float_value(libm::log(log_argument(vm, args.first())?))?;
+    operators::binary_op(vm, BinaryOp::Divide, &logarithm, &float_value(divisor)?)
+}
+
+pub(crate) fn log2(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    float_value(libm::log2(log_argument(vm, args.first())?))
+}
+
+fn log_argument(vm: &Vm<'_>, val: &Val) -> RuntimeResult<f64> {
+    let number = Some(vm.expect_number(val)?).filter(|number| *number > 0.0);
+    number.ok_or_else(|| vm_error!(ValueError, "python.math_domain", name = "log"))
 }

@@ -1,13 +1,11 @@
 //! Unary, binary and comparison operators, with Python's semantics. Integers are 64 bits wide, and
 //! overflow is an error.
 
-use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
-
 use super::number::{float_value, overflow_error};
-use super::{CallArgs, dicts, lists, sets};
+use super::{CallArgs, dicts, format, lists, random, sets};
 use crate::ast::{BinaryOp, CompareOp};
-use crate::value::{Obj, Val, as_float, as_int};
+use crate::error::{VmError, unsupported, vm_error};
+use crate::value::{DictKind, Obj, Val, as_float, as_int};
 use crate::vm::{RuntimeResult, Vm};
 
 pub(crate) fn negate(vm: &Vm<'_>, operand: &Val) -> RuntimeResult<Val> {
@@ -38,11 +36,16 @@ pub(crate) fn binary_op(
     }
     if let (Some(x), Some(y)) = (as_float(a), as_float(b)) {
         return match operator {
-            BinaryOp::BitOr | BinaryOp::BitAnd | BinaryOp::BitXor => {
-                Err(unsupported_operands(vm, operator, a, b))
-            }
+            BinaryOp::BitOr
+            | BinaryOp::BitAnd
+            | BinaryOp::BitXor
+            | BinaryOp::ShiftLeft
+            | BinaryOp::ShiftRight => Err(unsupported_operands(vm, operator, a, b)),
             _ => float_op(operator, x, y),
         };
+    }
+    if let Some(result) = random::range_op(operator, a, b) {
+        return result;
     }
     if operator == BinaryOp::Multiply
         && let Some((sequence, times)) = as_int(b).map(|n| (a, n)).or(as_int(a).map(|n| (b, n)))
@@ -51,11 +54,14 @@ pub(crate) fn binary_op(
     }
     match (a, b) {
         (Val::Str(x), Val::Str(y)) if operator == BinaryOp::Add => vm.new_str(&format!("{x}{y}")),
-        (Val::Str(_), other) | (other, Val::Str(_)) if operator == BinaryOp::Add => Err(msg!(
+        (Val::Str(_), other) | (other, Val::Str(_)) if operator == BinaryOp::Add => Err(vm_error!(
+            TypeError,
             "python.string_concatenation",
             type_name = vm.type_name(other)
         )),
-        (Val::Str(_), _) if operator == BinaryOp::Remainder => Err(msg!("python.use_f_string")),
+        (Val::Str(template), _) if operator == BinaryOp::Remainder => {
+            format::percent_format(vm, template, b)
+        }
         (Val::Tuple(x), Val::Tuple(y)) if operator == BinaryOp::Add => {
             vm.new_tuple(x.iter().chain(&**y).cloned().collect())
         }
@@ -64,9 +70,10 @@ pub(crate) fn binary_op(
     }
 }
 
-fn unsupported_operands(vm: &Vm<'_>, operator: BinaryOp, a: &Val, b: &Val) -> LocalizedMsg {
+fn unsupported_operands(vm: &Vm<'_>, operator: BinaryOp, a: &Val, b: &Val) -> VmError {
     let (a, b) = (vm.type_name(a), vm.type_name(b));
-    msg!(
+    vm_error!(
+        TypeError,
         "python.no_operator",
         symbol = operator.symbol(),
         a = a,
@@ -80,7 +87,7 @@ fn int_op(operator: BinaryOp, a: i64, b: i64) -> RuntimeResult<Val> {
         BinaryOp::Divide | BinaryOp::FloorDivide | BinaryOp::Remainder
     );
     if divides && b == 0 {
-        return Err(msg!("python.division_by_zero"));
+        return Err(vm_error!(ZeroDivisionError, "python.division_by_zero"));
     }
     let number = match operator {
         BinaryOp::Add => a.checked_add(b),
@@ -101,6 +108,15 @@ fn int_op(operator: BinaryOp, a: i64, b: i64) -> RuntimeResult<Val> {
         BinaryOp::BitOr => Some(a | b),
         BinaryOp::BitAnd => Some(a & b),
         BinaryOp::BitXor => Some(a ^ b),
+        BinaryOp::ShiftLeft | BinaryOp::ShiftRight if b < 0 => {
+            return Err(vm_error!(
+                ValueError,
+                "python.math_domain",
+                name = operator.symbol()
+            ));
+        }
+        BinaryOp::ShiftLeft => i64::try_from(i128::from(a) << b.min(64)).ok(),
+        BinaryOp::ShiftRight => Some(a >> b.min(63)),
     };
     number.map(Val::Int).ok_or_else(overflow_error)
 }
@@ -119,7 +135,7 @@ fn float_op(operator: BinaryOp, a: f64, b: f64) -> RuntimeResult<Val> {
         BinaryOp::Add | BinaryOp::Subtract | BinaryOp::Multiply | BinaryOp::Power
     );
     if (divides && b == 0.0) || (operator == BinaryOp::Power && a == 0.0 && b < 0.0) {
-        return Err(msg!("python.division_by_zero"));
+        return Err(vm_error!(ZeroDivisionError, "python.division_by_zero"));
     }
     float_value(match operator {
         BinaryOp::Add => a + b,
@@ -171,8 +187,11 @@ fn object_op(vm: &mut Vm<'_>, operator: BinaryOp, a: &Val, b: &Val) -> RuntimeRe
     };
     match (&vm.heap[*x as usize], &vm.heap[*y as usize], operator) {
         (Obj::Set(_), Obj::Set(_), _) => set_op(vm, operator, a, b),
-        (Obj::Dict(pairs), Obj::Dict(_), BinaryOp::BitOr) => {
-            let merged = Obj::Dict(pairs.clone());
+        (Obj::Dict(_, DictKind::Counter), Obj::Dict(..), _) => {
+            Err(unsupported(&format!("Counter {} …", operator.symbol())))
+        }
+        (dict @ Obj::Dict(..), Obj::Dict(..), BinaryOp::BitOr) => {
+            let merged = dict.clone();
             let merged = vm.allocate(merged);
             dicts::insert_all(vm, &merged, b)?;
             Ok(merged)
@@ -231,7 +250,19 @@ pub(crate) fn in_place_op(
     Ok(a)
 }
 
-pub(crate) fn compare(vm: &Vm<'_>, comparison: CompareOp, a: &Val, b: &Val) -> RuntimeResult<bool> {
+pub(crate) fn compare(
+    vm: &mut Vm<'_>,
+    comparison: CompareOp,
+    a: &Val,
+    b: &Val,
+) -> RuntimeResult<bool> {
+    if !matches!(comparison, CompareOp::Is | CompareOp::IsNot) {
+        random::reject_random(a)?;
+        random::reject_random(b)?;
+    }
+    if let Some(result) = vm.overloaded_comparison(comparison, a, b)? {
+        return Ok(result);
+    }
     Ok(match comparison {
         CompareOp::Equal => vm.values_equal(a, b),
         CompareOp::NotEqual => !vm.values_equal(a, b),
@@ -257,7 +288,8 @@ pub(crate) fn compare(vm: &Vm<'_>, comparison: CompareOp, a: &Val, b: &Val) -> R
 fn contains(vm: &Vm<'_>, val: &Val, container: &Val) -> RuntimeResult<bool> {
     match (val, container) {
         (Val::Str(part), Val::Str(container)) => Ok(container.contains(&**part)),
-        (_, Val::Str(_)) => Err(msg!(
+        (_, Val::Str(_)) => Err(vm_error!(
+            TypeError,
             "python.expected_string",
             type_name = vm.type_name(val)
         )),

@@ -3,18 +3,18 @@
 
 use std::cmp::Ordering;
 
-use quorate_core::msg;
-
-use super::lists::{clear, items_mut, position_of};
+use super::lists::{clear, items_mut};
 use super::{Builtin, CallArgs, builtin, general, operators};
 use crate::ast::{BinaryOp, CompareOp};
-use crate::value::{Obj, Val, display_string};
+use crate::error::vm_error;
+use crate::value::{Obj, Val, as_instance, display_string};
 use crate::vm::{RuntimeResult, Vm};
 
 pub(crate) const METHODS: &[Builtin] = &[
     builtin("add", 1, 1, &[], add),
     builtin("discard", 1, 1, &[], discard),
     builtin("remove", 1, 1, &[], remove),
+    builtin("pop", 0, 0, &[], pop),
     builtin("update", 1, 1, &[], update),
     builtin("clear", 0, 0, &[], clear),
     builtin("copy", 0, 0, &[], set),
@@ -38,10 +38,14 @@ pub(crate) fn new(vm: &mut Vm<'_>, items: Vec<Val>) -> RuntimeResult<Val> {
     Ok(vm.allocate(Obj::Set(set)))
 }
 
-/// Returns an error unless `val` is immutable and can therefore be a dict key or set element.
+/// Returns an error unless `val` is immutable or an instance, and can therefore be a dict key or set element.
 pub(crate) fn check_hashable(vm: &Vm<'_>, val: &Val) -> RuntimeResult<()> {
     match val {
-        Val::Ref(_) => Err(msg!("python.unhashable", type_name = vm.type_name(val))),
+        Val::Ref(_) if as_instance(&vm.heap, val).is_none() => Err(vm_error!(
+            TypeError,
+            "python.unhashable",
+            type_name = vm.type_name(val)
+        )),
         Val::Tuple(items) => items.iter().try_for_each(|item| check_hashable(vm, item)),
         _ => Ok(()),
     }
@@ -91,9 +95,28 @@ fn discard(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 }
 
 fn remove(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    let position = position_of(vm, args)?;
+    let items = vm.items(args.first())?;
+    let Some(position) = items
+        .iter()
+        .position(|item| vm.values_equal(item, args.second()))
+    else {
+        return Err(vm_error!(
+            KeyError,
+            "python.not_in",
+            value = vm.stringify(args.second(), true)?
+        ));
+    };
     items_mut(vm, args.first()).remove(position);
     Ok(Val::None)
+}
+
+/// Removes and returns the smallest element.
+fn pop(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let items = items_mut(vm, args.first());
+    if items.is_empty() {
+        return Err(vm_error!(KeyError, "python.empty_sequence", name = "pop"));
+    }
+    Ok(items.remove(0))
 }
 
 fn update(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {

@@ -1,10 +1,8 @@
 //! `min`, `max` and `sorted`.
 
-use std::cmp::Ordering;
-
-use quorate_core::msg;
-
-use super::CallArgs;
+use super::{CallArgs, operators};
+use crate::ast::CompareOp;
+use crate::error::vm_error;
 use crate::value::{Val, is_truthy};
 use crate::vm::{RuntimeResult, Vm};
 
@@ -21,11 +19,11 @@ fn with_keys(vm: &mut Vm<'_>, items: Vec<Val>, key: Option<&Val>) -> RuntimeResu
 }
 
 pub(crate) fn max(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    extremum(vm, args, "max", Ordering::Greater)
+    extremum(vm, args, "max", CompareOp::Greater)
 }
 
 pub(crate) fn min(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
-    extremum(vm, args, "min", Ordering::Less)
+    extremum(vm, args, "min", CompareOp::Less)
 }
 
 /// Implements `min` and `max`. Ties go to the first item.
@@ -33,7 +31,7 @@ fn extremum(
     vm: &mut Vm<'_>,
     args: &CallArgs,
     name: &str,
-    preferred: Ordering,
+    preferred: CompareOp,
 ) -> RuntimeResult<Val> {
     let items = match &args.positional[..] {
         [items] => vm.items(items)?,
@@ -42,10 +40,10 @@ fn extremum(
     let mut items = with_keys(vm, items, args.keyword("key"))?.into_iter();
     let Some(mut best) = items.next() else {
         let default = args.keyword("default").cloned();
-        return default.ok_or_else(|| msg!("python.empty_sequence", name = name));
+        return default.ok_or_else(|| vm_error!(ValueError, "python.empty_sequence", name = name));
     };
     for candidate in items {
-        if vm.compare_values(&candidate.0, &best.0)? == preferred {
+        if operators::compare(vm, preferred, &candidate.0, &best.0)? {
             best = candidate;
         }
     }
@@ -74,7 +72,7 @@ pub(crate) fn sort(vm: &mut Vm<'_>, items: Vec<Val>, args: &CallArgs) -> Runtime
 }
 
 /// A stable merge sort. The standard library's sort cannot be used because comparisons can fail.
-fn merge_sort(vm: &Vm<'_>, mut first: Vec<Keyed>) -> RuntimeResult<Vec<Keyed>> {
+pub(super) fn merge_sort(vm: &mut Vm<'_>, mut first: Vec<Keyed>) -> RuntimeResult<Vec<Keyed>> {
     if first.len() < 2 {
         return Ok(first);
     }
@@ -83,9 +81,10 @@ fn merge_sort(vm: &Vm<'_>, mut first: Vec<Keyed>) -> RuntimeResult<Vec<Keyed>> {
     let mut second = merge_sort(vm, second)?.into_iter().peekable();
     let mut sorted = Vec::new();
     while let (Some((a, _)), Some((b, _))) = (first.peek(), second.peek()) {
-        let next = match vm.compare_values(b, a)? {
-            Ordering::Less => second.next(),
-            _ => first.next(),
+        let next = if operators::compare(vm, CompareOp::Less, b, a)? {
+            second.next()
+        } else {
+            first.next()
         };
         sorted.extend(next);
     }

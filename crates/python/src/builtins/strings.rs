@@ -1,8 +1,8 @@
 //! String methods.
 
-use quorate_core::msg;
-
-use super::{Builtin, CallArgs, builtin};
+use super::format::format_method;
+use super::{Builtin, CallArgs, UNLIMITED, builtin};
+use crate::error::vm_error;
 use crate::value::{MAX_COLLECTION_LEN, Val, str_value};
 use crate::vm::{RuntimeResult, Vm};
 
@@ -19,13 +19,15 @@ pub(crate) const METHODS: &[Builtin] = &[
     builtin("isdigit", 0, 0, &[], isdigit),
     builtin("find", 1, 1, &[], find),
     builtin("count", 1, 1, &[], count),
+    builtin("format", 0, UNLIMITED, &[], format_method),
 ];
 
 /// Returns the contents of a string argument, or a type error.
 fn expect_str<'a>(vm: &Vm<'_>, val: &'a Val) -> RuntimeResult<&'a str> {
     match val {
         Val::Str(text) => Ok(text),
-        _ => Err(msg!(
+        _ => Err(vm_error!(
+            TypeError,
             "python.expected_string",
             type_name = vm.type_name(val)
         )),
@@ -63,7 +65,7 @@ fn split(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let parts: Vec<Val> = match args.positional.get(1) {
         None => string.split_whitespace().map(str_value).collect(),
         Some(separator) => match expect_str(vm, separator)? {
-            "" => return Err(msg!("python.empty_separator")),
+            "" => return Err(vm_error!(ValueError, "python.empty_separator")),
             separator => string.split(separator).map(str_value).collect(),
         },
     };
@@ -87,6 +89,7 @@ fn replace(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
         expect_str(vm, args.second())?,
     );
     let new = expect_str(vm, &args.positional[2])?;
+    // Check a lower bound on the result's length first, so that a huge string is never built.
     let length = string.len() + string.matches(old).take(MAX_COLLECTION_LEN).count() * new.len();
     vm.check_size(length.saturating_sub(old.len()))?;
     vm.new_str(&string.replace(old, new))

@@ -3,30 +3,51 @@
 use quorate_core::msg;
 
 use super::Compiler;
+use super::expression::has_star;
 use super::suggest::with_suggestion;
-use crate::ast::{Call, CompileResult, Expr, ExprKind, SourceOffset, Symbol, compile_error};
-use crate::bytecode::Instruction;
+use crate::ast::{
+    Call, CompileResult, Expr, ExprKind, SourceOffset, Symbol, compile_error, unsupported_feature,
+};
+use crate::builtins::library;
+use crate::bytecode::{Instruction, SPREAD_KEYWORD};
 use crate::quorum_inference::NameScope;
+use crate::value::str_value;
 
 impl Compiler {
     pub(super) fn compile_call(&mut self, offset: SourceOffset, call: &Call) -> CompileResult<()> {
         match &call.function.kind {
             ExprKind::Identifier(name) if !self.is_user_defined(name) => {
-                match (name.as_str(), &call.args[..]) {
-                    ("any" | "all", [receiver]) => {
-                        return self.compile_any_or_all(offset, name == "any", receiver);
+                match (name.as_str(), &call.args[..], &call.keyword_args[..]) {
+                    ("any" | "all", [iterable], _) => {
+                        return self.compile_any_or_all(offset, name == "any", iterable);
                     }
-                    ("sleep", [time]) if call.keyword_args.is_empty() => {
-                        self.compile_expr(time)?;
+                    ("next", [iterator, default @ ..], []) if default.len() <= 1 => {
+                        return self.compile_next(offset, iterator, default.first());
+                    }
+                    ("dict", [], entries @ [_, ..]) => {
+                        let key = |name: &str| Expr::literal(offset, str_value(name));
+                        let pairs = entries
+                            .iter()
+                            .map(|(name, value)| (key(name), value.clone()));
+                        return self.compile_expr(&Expr {
+                            offset,
+                            kind: ExprKind::Dict(pairs.collect()),
+                        });
+                    }
+                    ("sleep", [duration], []) => {
+                        self.compile_expr(duration)?;
                         self.builder.emit(offset, Instruction::Sleep);
                         return Ok(());
                     }
-                    ("sleep", _) => return compile_error(offset, msg!("python.sleep")),
+                    ("sleep", ..) => return compile_error(offset, msg!("python.sleep")),
                     _ => {}
                 }
             }
+            ExprKind::Attribute(receiver, method) if self.is_builtin_call(receiver, "super") => {
+                return self.compile_super_call(offset, method, call);
+            }
             ExprKind::Attribute(receiver, method)
-                if self.is_method(method) || !self.is_attribute(method) =>
+                if self.qualified_name(&call.function).is_none() =>
             {
                 self.compile_expr(receiver)?;
                 let (args, keywords) = self.compile_arguments(call)?;
@@ -48,26 +69,30 @@ impl Compiler {
         Ok(())
     }
 
-    /// Returns whether `name` is a data attribute, which may hold a function.
-    fn is_attribute(&self, name: &str) -> bool {
-        self.attributes.iter().any(|existing| existing == name)
-    }
-
     /// Compiles the arguments. Returns their count and the index of the call's keyword list.
     pub(super) fn compile_arguments(&mut self, call: &Call) -> CompileResult<(u16, u16)> {
-        let keyword_values = call.keyword_args.iter().map(|(_, value)| value);
-        for arg in call.args.iter().chain(keyword_values) {
-            self.compile_expr(arg)?;
+        let mut names: Vec<Symbol> = Vec::new();
+        let mut positional_count = 0;
+        if has_star(&call.args) {
+            self.compile_spread(call.function.offset, &call.args, "list")?;
+            names.push(self.intern(SPREAD_KEYWORD));
+        } else {
+            call.args
+                .iter()
+                .try_for_each(|arg| self.compile_expr(arg))?;
+            positional_count = call.args.len();
         }
-        let names = call.keyword_args.iter().map(|(name, _)| self.intern(name));
-        let names: Vec<Symbol> = names.collect();
+        for (name, value) in &call.keyword_args {
+            self.compile_expr(value)?;
+            names.push(self.intern(name));
+        }
+        let count = positional_count + names.len();
         let keywords = &mut self.program.keywords;
         let existing = keywords.iter().position(|existing| *existing == names);
         let index = existing.unwrap_or_else(|| {
             keywords.push(names);
             keywords.len() - 1
         });
-        let count = call.args.len() + call.keyword_args.len();
         Ok((count as u16, index as u16))
     }
 
@@ -77,23 +102,26 @@ impl Compiler {
         offset: SourceOffset,
         name: &str,
     ) -> CompileResult<Symbol> {
-        if self.method_names().any(|existing| existing == name) {
+        // An attribute may hold a function.
+        let attributes = self.attributes.iter().map(String::as_str);
+        if self
+            .method_names()
+            .chain(attributes)
+            .any(|existing| existing == name)
+        {
             return Ok(self.intern(name));
         }
-        let message = match name {
-            "format" => msg!("python.use_f_string"),
-            "randint" => msg!("python.use_random"),
-            _ => msg!("python.no_method", name = name),
-        };
+        if library::is_unsupported_method(name) {
+            return unsupported_feature(offset, &format!(".{name}()"));
+        }
+        let message = msg!("python.no_method", name = name);
         compile_error(offset, with_suggestion(message, name, self.method_names()))
     }
 
-    /// Matches a call to the built-in `ask(…)`.
-    pub(super) fn is_ask(&self, expr: &Expr) -> bool {
-        let ExprKind::Call(call) = &expr.kind else {
-            return false;
-        };
-        matches!(&call.function.kind, ExprKind::Identifier(name) if name == "ask" && !self.is_user_defined(name))
+    /// Matches a call to the named built-in function, unless the program redefines that name.
+    pub(super) fn is_builtin_call(&self, expr: &Expr, name: &str) -> bool {
+        matches!(&expr.kind, ExprKind::Call(call) if call.function.as_identifier() == Some(name))
+            && !self.is_user_defined(name)
     }
 
     /// Matches `ask(…).method(…)`.
@@ -101,6 +129,6 @@ impl Compiler {
         let ExprKind::Call(call) = &expr.kind else {
             return false;
         };
-        matches!(&call.function.kind, ExprKind::Attribute(receiver, _) if self.is_ask(receiver))
+        matches!(&call.function.kind, ExprKind::Attribute(receiver, _) if self.is_builtin_call(receiver, "ask"))
     }
 }

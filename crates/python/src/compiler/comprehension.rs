@@ -1,9 +1,11 @@
-//! Compiles comprehensions, generator expressions, `any` and `all` to inline loops.
+//! Compiles comprehensions, generator expressions, `any`, `all` and `next` to inline loops.
 
 use super::Compiler;
+use super::names::for_each_leaf;
 use crate::ast::{
     CompileResult, Comprehension, ComprehensionKind, Expr, ExprKind, ForClause, SourceOffset,
 };
+use crate::builtins::builtin_value;
 use crate::bytecode::Instruction;
 use crate::quorum_inference::{InferredQuorum, LoopInfo, ReplyFilter};
 use crate::value::Val;
@@ -94,6 +96,46 @@ impl Compiler {
         Ok(())
     }
 
+    /// Compiles `next(iterator, default)`. A generator expression is only evaluated up to its first
+    /// element, so a loop over RPC replies does not wait for the outstanding ones.
+    pub(super) fn compile_next(
+        &mut self,
+        offset: SourceOffset,
+        iterator: &Expr,
+        default: Option<&Expr>,
+    ) -> CompileResult<()> {
+        let mut found_jump = 0;
+        if let ExprKind::Comprehension(generator) = &iterator.kind {
+            let loop_values = 2 * generator.clauses.len() as u16;
+            self.compile_clauses(
+                &generator.clauses,
+                &InferredQuorum::First,
+                &mut |compiler| {
+                    compiler.compile_expr(&generator.element)?;
+                    compiler
+                        .builder
+                        .emit(offset, Instruction::Rotate(loop_values));
+                    compiler.builder.emit(offset, Instruction::Pop(loop_values));
+                    found_jump = compiler.builder.emit_jump(offset, Instruction::Jump(0));
+                    Ok(())
+                },
+            )?;
+        } else {
+            self.compile_expr(iterator)?;
+            let exhausted_jump = self.builder.emit_jump(offset, Instruction::Advance(0));
+            found_jump = self.builder.emit_jump(offset, Instruction::Jump(0));
+            self.builder.patch_jump(exhausted_jump);
+        }
+        if let Some(default) = default {
+            self.compile_expr(default)?;
+        } else {
+            self.emit_constant(offset, &builtin_value("StopIteration"));
+            self.builder.emit(offset, Instruction::Raise);
+        }
+        self.builder.patch_jump(found_jump);
+        Ok(())
+    }
+
     /// Compiles one nested loop per clause, and calls `emit_body` to emit the innermost body.
     fn compile_clauses(
         &mut self,
@@ -106,7 +148,12 @@ impl Compiler {
         };
         let next = self.begin_loop(&clause.iterable, quorum)?;
         let outer_local_count = self.builder.locals.len();
-        self.add_comprehension_locals(&clause.target);
+        // Fresh slots shadow outer variables until the comprehension ends.
+        for_each_leaf(&clause.target, &mut |leaf| {
+            if let Some(name) = leaf.as_identifier() {
+                self.add_local(name);
+            }
+        });
         self.compile_store(&clause.target)?;
         for condition in &clause.conditions {
             self.compile_expr(condition)?;

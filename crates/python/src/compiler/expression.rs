@@ -3,11 +3,13 @@
 use quorate_core::msg;
 
 use super::Compiler;
-use super::builder::CodeBuilder;
-use super::names::collect_names;
+
 use super::suggest::with_suggestion;
-use crate::ast::{CompareOp, CompileResult, Expr, ExprKind, SourceOffset, compile_error};
-use crate::builtins::{self, BuiltinId};
+use crate::ast::{
+    BinaryOp, CompareOp, CompileResult, Expr, ExprKind, SourceOffset, compile_error,
+    unsupported_feature,
+};
+use crate::builtins::{self, builtin_value, library};
 use crate::bytecode::Instruction;
 use crate::value::{Val, str_value};
 
@@ -22,7 +24,26 @@ impl Compiler {
     /// Emits code that pushes the value of `expr`.
     pub(super) fn compile_expr(&mut self, expr: &Expr) -> CompileResult<()> {
         let offset = expr.offset;
+        if let Some(name) = self.qualified_name(expr) {
+            return self.compile_library_name(offset, &name);
+        }
         match &expr.kind {
+            ExprKind::List(items) if has_star(items) => {
+                self.compile_spread(offset, items, "list")?;
+            }
+            ExprKind::Tuple(items) if has_star(items) => {
+                self.compile_spread(offset, items, "tuple")?;
+            }
+            ExprKind::Set(items) if has_star(items) => self.compile_spread(offset, items, "set")?,
+            ExprKind::Starred(_) => return compile_error(offset, msg!("python.misplaced_star")),
+            ExprKind::Named(target, value) => {
+                self.compile_then_emit(offset, value, Instruction::Duplicate(1))?;
+                self.compile_store(target)?;
+            }
+            // A type alias such as `Tuple[int, int]` can only be used in annotations.
+            ExprKind::Subscript(generic, _) if self.is_generic_type(generic) => {
+                self.emit_constant(offset, &Val::None);
+            }
             ExprKind::Literal(value) => self.emit_constant(offset, value),
             ExprKind::Identifier(name) => self.compile_name(offset, name)?,
             ExprKind::FString(parts) => self.compile_f_string(offset, parts)?,
@@ -128,6 +149,27 @@ impl Compiler {
         Ok(())
     }
 
+    /// Compiles a collection with starred items, such as `(a, *b)`, by building a list first.
+    /// `constructor` names the built-in that creates the collection.
+    pub(super) fn compile_spread(
+        &mut self,
+        offset: SourceOffset,
+        items: &[Expr],
+        constructor: &str,
+    ) -> CompileResult<()> {
+        self.emit_constant(offset, &builtin_value(constructor));
+        self.builder.emit(offset, Instruction::BuildList(0));
+        for item in items {
+            if let ExprKind::Starred(iterable) = &item.kind {
+                self.compile_then_emit(item.offset, iterable, Instruction::InPlace(BinaryOp::Add))?;
+            } else {
+                self.compile_then_emit(item.offset, item, Instruction::Append(0))?;
+            }
+        }
+        self.builder.emit(offset, Instruction::Call(1, 0));
+        Ok(())
+    }
+
     fn compile_f_string(
         &mut self,
         offset: SourceOffset,
@@ -201,9 +243,8 @@ impl Compiler {
         object: &Expr,
         name: &str,
     ) -> CompileResult<()> {
-        let is_self = matches!(&object.kind, ExprKind::Identifier(object) if object == "self");
         let is_known = self.attributes.iter().any(|item| item == name) || self.is_method(name);
-        if is_self && !is_known {
+        if self.is_node_self(object) && !is_known {
             let attributes = self.attributes.iter().map(String::as_str);
             let candidates = attributes.chain(self.method_names());
             if BUILTIN_VARIABLES.iter().any(|(value, _)| *value == name) {
@@ -219,28 +260,31 @@ impl Compiler {
     }
 
     fn compile_name(&mut self, offset: SourceOffset, name: &str) -> CompileResult<()> {
+        let builtin_variable = BUILTIN_VARIABLES
+            .iter()
+            .find(|(candidate, _)| *candidate == name);
         let op = if let Some(slot) = self.builder.find_local(name) {
-            Instruction::Load(slot)
+            if self.builder.cells.contains(&slot) {
+                Instruction::LoadCell(slot)
+            } else {
+                Instruction::Load(slot)
+            }
+        } else if let Some(class) = self.class_body_defining(name) {
+            self.emit_class(offset, class);
+            Instruction::GetAttribute(self.intern(name))
         } else if let Some(index) = self.global_index(name) {
             Instruction::LoadGlobal(index)
-        } else if let Some((_, code)) = self
-            .functions
-            .iter()
-            .find(|(candidate, _)| candidate == name)
-        {
-            let function = Val::Function(*code);
-            Instruction::LoadConst(self.add_constant(&function))
-        } else if let Some((_, op)) = BUILTIN_VARIABLES
-            .iter()
-            .find(|(candidate, _)| *candidate == name)
-        {
+        } else if let Some(code) = self.function_index(name) {
+            Instruction::LoadConst(self.add_constant(&Val::Function(code)))
+        } else if let Some(class) = self.class_index(name) {
+            self.emit_class(offset, class);
+            return Ok(());
+        } else if let Some((_, op)) = builtin_variable {
             *op
-        } else if name == "busy" {
-            Instruction::LoadConst(self.add_constant(&Val::Busy))
         } else if name == "sleep" {
             return compile_error(offset, msg!("python.sleep"));
-        } else if let Some(function) = BuiltinId::from_name(name) {
-            Instruction::LoadConst(self.add_constant(&Val::Builtin(function)))
+        } else if let Some(value) = library::lookup(name) {
+            Instruction::LoadConst(self.add_constant(&value))
         } else {
             return self.undefined_name_error(offset, name);
         };
@@ -253,6 +297,9 @@ impl Compiler {
         if self.is_method(name) || self.attributes.iter().any(|item| item == name) {
             return compile_error(offset, msg!("python.write_self", name = name));
         }
+        if library::is_unsupported_builtin(name) {
+            return unsupported_feature(offset, name);
+        }
         let locals = self.builder.locals.iter().map(|(name, _)| name.as_str());
         let globals = self.program.globals.iter();
         let candidates = locals
@@ -264,43 +311,10 @@ impl Compiler {
         let message = msg!("python.undefined_name", name = name);
         compile_error(offset, with_suggestion(message, name, candidates))
     }
+}
 
-    /// Compiles a lambda. Local variables that it uses are captured by value.
-    fn compile_lambda(
-        &mut self,
-        offset: SourceOffset,
-        params: &[String],
-        expr: &Expr,
-    ) -> CompileResult<()> {
-        let mut captured = Vec::new();
-        collect_names(expr, &mut captured);
-        captured.retain(|name| {
-            self.builder.find_local(name).is_some() && !params.iter().any(|item| item == name)
-        });
-        captured.sort();
-        captured.dedup();
-        for name in &captured {
-            self.compile_name(offset, name)?;
-        }
-        let outer = std::mem::take(&mut self.builder);
-        for name in params {
-            let symbol = self.intern(name);
-            self.builder.add_local(name, symbol);
-            self.builder.code.params.push(symbol);
-        }
-        for name in &captured {
-            let symbol = self.intern(name);
-            self.builder.add_local(name, symbol);
-        }
-        self.compile_expr(expr)?;
-        self.builder.emit(offset, Instruction::Return);
-        let name = self.intern("lambda");
-        let inner = std::mem::replace(&mut self.builder, outer);
-        let code = self.add_code(CodeBuilder::finish(inner, name, offset));
-        self.builder.emit(
-            offset,
-            Instruction::MakeClosure(code, captured.len() as u16),
-        );
-        Ok(())
-    }
+pub(super) fn has_star(items: &[Expr]) -> bool {
+    items
+        .iter()
+        .any(|item| matches!(item.kind, ExprKind::Starred(_)))
 }

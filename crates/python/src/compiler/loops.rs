@@ -1,12 +1,8 @@
-//! Compiles `while`, `for` and `break`.
-
-use quorate_core::msg;
+//! Compiles `while` and `for`.
 
 use super::Compiler;
-use super::builder::LoopContext;
-use crate::ast::{
-    BinaryOp, CompileResult, Expr, ExprKind, ForLoop, SourceOffset, Stmt, StmtKind, compile_error,
-};
+use super::builder::{Block, LoopBlock};
+use crate::ast::{BinaryOp, CompileResult, Expr, ExprKind, ForLoop, SourceOffset, Stmt, StmtKind};
 use crate::bytecode::Instruction;
 use crate::quorum_inference::{
     InferredQuorum, LoopInfo, NameScope, TrackedVariable, infer_quorum, infer_reply_filter,
@@ -143,19 +139,17 @@ impl Compiler {
         body: &[Stmt],
     ) -> CompileResult<Vec<usize>> {
         let break_jumps = Vec::new();
-        self.builder.loops.push(LoopContext {
+        self.builder.blocks.push(Block::Loop(LoopBlock {
             head,
             break_jumps,
             stack_size,
-        });
+        }));
         self.compile_block(body)?;
         self.builder.emit(offset, Instruction::Jump(head));
-        Ok(self
-            .builder
-            .loops
-            .pop()
-            .expect("the loop was pushed above")
-            .break_jumps)
+        match self.builder.blocks.pop() {
+            Some(Block::Loop(block)) => Ok(block.break_jumps),
+            _ => unreachable!("the loop was pushed above"),
+        }
     }
 
     /// Compiles the `else` block and patches the `break` jumps to skip it.
@@ -170,21 +164,6 @@ impl Compiler {
         break_jumps
             .into_iter()
             .for_each(|exit| self.builder.patch_jump(exit));
-        Ok(())
-    }
-
-    pub(super) fn compile_break(&mut self, offset: SourceOffset) -> CompileResult<()> {
-        let Some(stack_size) = self.builder.loops.last().map(|context| context.stack_size) else {
-            return compile_error(offset, msg!("python.no_loop", word = "break"));
-        };
-        self.builder.emit(offset, Instruction::Pop(stack_size));
-        let exit = self.builder.emit_jump(offset, Instruction::Jump(0));
-        let context = self
-            .builder
-            .loops
-            .last_mut()
-            .expect("break is inside a loop");
-        context.break_jumps.push(exit);
         Ok(())
     }
 }

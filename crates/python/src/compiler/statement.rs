@@ -3,10 +3,12 @@
 use quorate_core::msg;
 
 use super::Compiler;
+use super::builder::Exit;
 use crate::ast::{
     BinaryOp, CompileResult, Expr, ExprKind, SourceOffset, Stmt, StmtKind, compile_error,
+    unsupported_feature,
 };
-use crate::bytecode::{BUILTIN_ATTRIBUTES, Instruction};
+use crate::bytecode::Instruction;
 use crate::quorum_inference::NameScope;
 
 impl Compiler {
@@ -14,10 +16,18 @@ impl Compiler {
         block.iter().try_for_each(|stmt| self.compile_stmt(stmt))
     }
 
-    fn compile_stmt(&mut self, stmt: &Stmt) -> CompileResult<()> {
+    pub(super) fn compile_stmt(&mut self, stmt: &Stmt) -> CompileResult<()> {
         let offset = stmt.offset;
         match &stmt.kind {
-            StmtKind::Pass => Ok(()),
+            // Imports and declarations take effect at compile time.
+            StmtKind::Pass
+            | StmtKind::AnnAssign(_, None)
+            | StmtKind::Import(_)
+            | StmtKind::Global(_)
+            | StmtKind::Nonlocal(_) => Ok(()),
+            StmtKind::AnnAssign(target, Some(value)) => {
+                self.compile_assignment(std::slice::from_ref(target), value)
+            }
             StmtKind::Expr(expr) => self.compile_expr_stmt(expr),
             StmtKind::Assign(targets, value) => self.compile_assignment(targets, value),
             StmtKind::AugAssign(target, operator, value) => {
@@ -28,30 +38,36 @@ impl Compiler {
                 self.compile_while(offset, condition, body, else_block)
             }
             StmtKind::For(for_loop) => self.compile_for(offset, for_loop),
-            StmtKind::Break => self.compile_break(offset),
-            StmtKind::Continue => {
-                let Some(head) = self.builder.loops.last().map(|inner| inner.head) else {
-                    return compile_error(offset, msg!("python.no_loop", word = "continue"));
-                };
-                self.builder.emit(offset, Instruction::Jump(head));
-                Ok(())
-            }
+            StmtKind::Break => self.compile_loop_exit(offset, Exit::Break),
+            StmtKind::Continue => self.compile_loop_exit(offset, Exit::Continue),
+            StmtKind::Try(try_stmt) => self.compile_try(offset, try_stmt),
+            StmtKind::Raise(exception) => self.compile_raise(offset, exception.as_ref()),
             StmtKind::Return(value) => self.compile_return(offset, value.as_ref()),
             StmtKind::Assert(condition, message) => {
                 self.compile_assert(offset, condition, message.as_ref())
             }
-            StmtKind::Delete(inner) => {
-                let ExprKind::Subscript(object, index) = &inner.kind else {
-                    return compile_error(offset, msg!("python.delete"));
-                };
+            StmtKind::Delete(target) => self.compile_delete(target),
+            StmtKind::FunctionDef(def) => self.compile_nested_function(def),
+            StmtKind::Class(_) => unsupported_feature(offset, "def …: class …"),
+        }
+    }
+
+    fn compile_delete(&mut self, target: &Expr) -> CompileResult<()> {
+        match &target.kind {
+            ExprKind::Tuple(targets) => targets
+                .iter()
+                .try_for_each(|target| self.compile_delete(target)),
+            ExprKind::Subscript(object, index) => {
                 self.compile_expr(object)?;
                 self.compile_expr(index)?;
-                self.builder.emit(inner.offset, Instruction::DeleteIndex);
+                self.builder.emit(target.offset, Instruction::DeleteIndex);
                 Ok(())
             }
-            StmtKind::FunctionDef(_) | StmtKind::Class(..) => {
-                compile_error(offset, msg!("python.nested_function"))
+            ExprKind::Slice(..) => unsupported_feature(target.offset, "del x[a:b]"),
+            ExprKind::Identifier(_) | ExprKind::Attribute(..) => {
+                unsupported_feature(target.offset, "del name")
             }
+            _ => compile_error(target.offset, msg!("python.delete")),
         }
     }
 
@@ -68,7 +84,7 @@ impl Compiler {
                 return compile_error(expr.offset, msg!("python.not_called", name = name.as_str()));
             }
             ExprKind::Call(call) => match &call.function.kind {
-                ExprKind::Attribute(object, method) if self.is_ask(object) => {
+                ExprKind::Attribute(object, method) if self.is_builtin_call(object, "ask") => {
                     self.compile_expr(object)?;
                     let (args, keywords) = self.compile_arguments(call)?;
                     let method = self.resolve_method(call.function.offset, method)?;
@@ -97,24 +113,12 @@ impl Compiler {
     pub(super) fn compile_store(&mut self, target: &Expr) -> CompileResult<()> {
         let offset = target.offset;
         match &target.kind {
-            ExprKind::Identifier(name) => {
-                let op = match self.builder.find_local(name) {
-                    Some(slot) => Instruction::Store(slot),
-                    None => Instruction::StoreGlobal(
-                        self.global_index(name)
-                            .expect("top-level targets are declared as globals"),
-                    ),
-                };
-                self.builder.emit(offset, op);
-            }
-            ExprKind::Tuple(items) | ExprKind::List(items) => {
-                self.builder
-                    .emit(offset, Instruction::Unpack(items.len() as u16));
-                items.iter().try_for_each(|item| self.compile_store(item))?;
-            }
+            ExprKind::Identifier(name) => self.compile_store_name(offset, name)?,
+            ExprKind::Tuple(items) | ExprKind::List(items) => self.compile_unpack(offset, items)?,
+            ExprKind::Slice(..) => return unsupported_feature(offset, "x[a:b] = …"),
             ExprKind::Attribute(object, name) => {
                 self.compile_expr(object)?;
-                let store_op = self.attribute_store_op(offset, name)?;
+                let store_op = self.attribute_store_op(offset, object, name)?;
                 self.builder.emit(offset, store_op);
             }
             ExprKind::Subscript(object, index) => {
@@ -127,15 +131,56 @@ impl Compiler {
         Ok(())
     }
 
-    fn attribute_store_op(
+    pub(super) fn compile_store_name(
         &mut self,
         offset: SourceOffset,
         name: &str,
+    ) -> CompileResult<()> {
+        let op = match (self.builder.find_local(name), self.global_index(name)) {
+            (Some(slot), _) if self.builder.cells.contains(&slot) => Instruction::StoreCell(slot),
+            (Some(slot), _) => Instruction::Store(slot),
+            (None, Some(index)) => Instruction::StoreGlobal(index),
+            // Every other assignment declares its target.
+            (None, None) => return unsupported_feature(offset, &format!("{name} := …")),
+        };
+        self.builder.emit(offset, op);
+        Ok(())
+    }
+
+    /// Emits code that pops a sequence into `targets`, one of which may be starred.
+    fn compile_unpack(&mut self, offset: SourceOffset, targets: &[Expr]) -> CompileResult<()> {
+        let count = targets.len() as u16;
+        let star = targets
+            .iter()
+            .position(|target| matches!(target.kind, ExprKind::Starred(_)));
+        let op = star.map_or(Instruction::Unpack(count), |star| {
+            Instruction::UnpackStarred {
+                before: star as u16,
+                after: count - star as u16 - 1,
+            }
+        });
+        self.builder.emit(offset, op);
+        for (index, target) in targets.iter().enumerate() {
+            match &target.kind {
+                ExprKind::Starred(inner) if star == Some(index) => self.compile_store(inner)?,
+                _ => self.compile_store(target)?,
+            }
+        }
+        Ok(())
+    }
+
+    fn attribute_store_op(
+        &mut self,
+        offset: SourceOffset,
+        object: &Expr,
+        name: &str,
     ) -> CompileResult<Instruction> {
-        match BUILTIN_ATTRIBUTES.contains(&name) {
-            true if name == "disk" => compile_error(offset, msg!("python.assign_to_disk")),
-            true => compile_error(offset, msg!("python.assign_to_id")),
-            false => Ok(Instruction::SetAttribute(self.intern(name))),
+        match name {
+            "disk" if self.is_node_self(object) => {
+                compile_error(offset, msg!("python.assign_to_disk"))
+            }
+            "id" if self.is_node_self(object) => compile_error(offset, msg!("python.assign_to_id")),
+            _ => Ok(Instruction::SetAttribute(self.intern(name))),
         }
     }
 
@@ -156,7 +201,7 @@ impl Compiler {
             }
             ExprKind::Attribute(object, name) => {
                 self.compile_expr(object)?;
-                let store_op = self.attribute_store_op(target.offset, name)?;
+                let store_op = self.attribute_store_op(target.offset, object, name)?;
                 (Instruction::GetAttribute(self.intern(name)), store_op, 1)
             }
             ExprKind::Subscript(object, index) => {
@@ -200,18 +245,6 @@ impl Compiler {
         Ok(())
     }
 
-    fn compile_return(&mut self, offset: SourceOffset, value: Option<&Expr>) -> CompileResult<()> {
-        if self.builder.is_module {
-            return compile_error(offset, msg!("python.no_function"));
-        }
-        match value {
-            Some(value) => self.compile_expr(value)?,
-            None => self.builder.emit(offset, Instruction::LoadConst(0)),
-        }
-        self.builder.emit(offset, Instruction::Return);
-        Ok(())
-    }
-
     fn compile_assert(
         &mut self,
         offset: SourceOffset,
@@ -244,11 +277,6 @@ impl NameScope for Compiler {
     }
 
     fn is_user_defined(&self, name: &str) -> bool {
-        self.builder.find_local(name).is_some()
-            || self.global_index(name).is_some()
-            || self
-                .functions
-                .iter()
-                .any(|(function_name, _)| function_name == name)
+        self.is_variable(name) || self.imports.iter().any(|import| import.local == name)
     }
 }

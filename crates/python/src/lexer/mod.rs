@@ -8,7 +8,7 @@ mod quoted;
 
 use quorate_core::msg;
 
-use crate::ast::{CompileResult, SourceOffset, compile_error};
+use crate::ast::{CompileResult, SourceOffset, compile_error, unsupported_feature};
 use crate::value::Val;
 pub(crate) use quoted::push_escaped;
 
@@ -29,10 +29,10 @@ pub(crate) enum Token {
 }
 
 /// Operators and delimiters, longest first so that `**=` is not read as `*`.
-const PUNCTUATION: [&str; 42] = [
-    "**=", "//=", "...", "**", "//", "==", "!=", "<=", ">=", "+=", "-=", "*=", "/=", "%=", "|=",
-    "&=", "^=", "->", ":=", "<<", ">>", "+", "-", "*", "/", "%", "<", ">", "=", "(", ")", "[", "]",
-    "{", "}", ",", ":", ".", "|", "&", "^", ";",
+const PUNCTUATION: [&str; 46] = [
+    "**=", "//=", "<<=", ">>=", "...", "**", "//", "==", "!=", "<=", ">=", "+=", "-=", "*=", "/=",
+    "%=", "|=", "&=", "^=", "->", ":=", "<<", ">>", "+", "-", "*", "/", "%", "<", ">", "=", "(",
+    ")", "[", "]", "{", "}", ",", ":", ".", "|", "&", "^", ";", "@", "~",
 ];
 
 /// Operators from other languages and their Python equivalents, for error messages.
@@ -144,6 +144,9 @@ impl Lexer<'_> {
                     self.take_while(|ch| ch != '\n');
                 }
                 Some('\\') if self.peek(1) == Some('\n') => self.skip(2),
+                Some('\\') if (self.peek(1), self.peek(2)) == (Some('\r'), Some('\n')) => {
+                    self.skip(3);
+                }
                 Some(ch) if ch.is_whitespace() => self.skip(1),
                 Some(ch) => self.lex_token(ch, offset)?,
             }
@@ -198,7 +201,8 @@ impl Lexer<'_> {
 
     fn lex_token(&mut self, ch: char, offset: SourceOffset) -> CompileResult<()> {
         let is_quote = |ch: Option<char>| matches!(ch, Some('"' | '\''));
-        let token = if ch.is_ascii_digit() {
+        let is_fraction = ch == '.' && self.peek(1).is_some_and(|next| next.is_ascii_digit());
+        let token = if ch.is_ascii_digit() || is_fraction {
             self.lex_number()?
         } else if is_quote(Some(ch)) {
             Token::Str(self.lex_string(true)?)
@@ -209,6 +213,8 @@ impl Lexer<'_> {
             // The quotes may be single or triple, and full-width ones take several bytes.
             let quote_len = (self.position - start - raw.len()) / 2;
             Token::FString(raw, SourceOffset((start + quote_len) as u32))
+        } else if matches!(ch, 'b' | 'B' | 'r' | 'R') && is_quote(self.peek(1)) {
+            return unsupported_feature(offset, &format!("{ch}\"…\""));
         } else if is_identifier_char(ch) {
             Token::Identifier(self.take_while(is_identifier_char))
         } else {

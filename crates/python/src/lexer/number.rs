@@ -3,12 +3,15 @@
 use quorate_core::msg;
 
 use super::{Lexer, Token};
-use crate::ast::{CompileResult, compile_error};
-use crate::value::{FiniteFloat, Val};
+use crate::ast::{CompileResult, compile_error, unsupported_feature};
+use crate::value::{OrderedFloat, Val};
 
 impl Lexer<'_> {
     pub(super) fn lex_number(&mut self) -> CompileResult<Token> {
         let offset = self.current_offset();
+        if let (Some('0'), Some(radix @ ('x' | 'o' | 'b'))) = (self.peek(0), self.peek(1)) {
+            return unsupported_feature(offset, &format!("0{radix}…"));
+        }
         let mut digits = self.take_digits();
         let mut is_integer = true;
         if self.peek(0) == Some('.') {
@@ -33,7 +36,7 @@ impl Lexer<'_> {
             digits
                 .parse()
                 .ok()
-                .and_then(FiniteFloat::new)
+                .and_then(OrderedFloat::new)
                 .map(Val::Float)
         };
         match number {

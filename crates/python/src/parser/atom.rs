@@ -3,9 +3,12 @@
 use quorate_core::msg;
 
 use super::Parser;
+use super::format::literal_part;
 use crate::ast::{
-    CompileResult, Comprehension, ComprehensionKind, Expr, ExprKind, ForClause, compile_error,
+    BinaryOp, CompileResult, Comprehension, ComprehensionKind, Expr, ExprKind, ForClause,
+    compile_error, unsupported_feature,
 };
+use crate::builtins::builtin_value;
 use crate::lexer::Token;
 use crate::value::{Val, str_value};
 
@@ -17,11 +20,7 @@ impl Parser {
                 self.advance();
                 ExprKind::Literal(number)
             }
-            Token::Str(_) => self.parse_string(),
-            Token::FString(raw, start) => {
-                self.advance();
-                self.parse_f_string(&raw, start)?
-            }
+            Token::Str(_) | Token::FString(..) => self.parse_strings()?,
             Token::Identifier(word) => self.parse_name_or_constant(&word)?,
             // `...` is a common placeholder for unfinished code. It evaluates to `None`.
             Token::Punct("...") => {
@@ -31,7 +30,11 @@ impl Parser {
             Token::Punct("(") => return self.parse_parenthesized(),
             Token::Punct("[") => self.parse_list()?,
             Token::Punct("{") => self.parse_dict_or_set()?,
-            Token::Punct("*" | "**") => return compile_error(offset, msg!("python.no_stars")),
+            Token::Punct("*") => {
+                self.advance();
+                ExprKind::Starred(Box::new(self.nested(Parser::parse_postfix)?))
+            }
+            Token::Punct("~") => return unsupported_feature(offset, "~"),
             _ => {
                 return compile_error(
                     offset,
@@ -42,14 +45,29 @@ impl Parser {
         Ok(Expr { offset, kind })
     }
 
-    /// Parses a string literal, concatenating adjacent ones.
-    fn parse_string(&mut self) -> ExprKind {
-        let mut contents = String::new();
-        while let Token::Str(part) = self.peek() {
-            contents.push_str(part);
+    /// Parses and concatenates adjacent string literals and f-strings.
+    fn parse_strings(&mut self) -> CompileResult<ExprKind> {
+        let offset = self.offset();
+        let mut literal = String::new();
+        let mut parts = Vec::new();
+        loop {
+            match self.peek().clone() {
+                Token::Str(part) => literal.push_str(&part),
+                Token::FString(raw, start) => {
+                    if !literal.is_empty() {
+                        parts.push(literal_part(offset, &std::mem::take(&mut literal)));
+                    }
+                    parts.extend(self.parse_f_string(&raw, start)?);
+                }
+                _ => break,
+            }
             self.advance();
         }
-        ExprKind::Literal(str_value(&contents))
+        if parts.is_empty() {
+            return Ok(ExprKind::Literal(str_value(&literal)));
+        }
+        parts.extend((!literal.is_empty()).then(|| literal_part(offset, &literal)));
+        Ok(ExprKind::FString(parts))
     }
 
     fn parse_name_or_constant(&mut self, word: &str) -> CompileResult<ExprKind> {
@@ -119,7 +137,18 @@ impl Parser {
         let offset = self.offset();
         self.advance();
         let (mut pairs, mut items) = (Vec::new(), Vec::new());
+        // `{a: b, **c}` is parsed as `dict() | {a: b} | c`.
+        let mut merged = Vec::new();
+        let dict = |pairs| Expr {
+            offset,
+            kind: ExprKind::Dict(pairs),
+        };
         while !self.at_punct("}") {
+            if self.eat_punct("**") {
+                merged.extend([dict(std::mem::take(&mut pairs)), self.parse_or()?]);
+                self.eat_punct(",");
+                continue;
+            }
             let item = self.parse_expr()?;
             let value = if self.eat_punct(":") {
                 Some(self.parse_expr()?)
@@ -143,7 +172,15 @@ impl Parser {
             }
         }
         self.expect_punct("}")?;
-        match (pairs.is_empty(), items.is_empty()) {
+        if !merged.is_empty() && items.is_empty() {
+            merged.push(dict(pairs));
+            let empty = Expr::literal(offset, builtin_value("dict")).call(Vec::new());
+            let operands = merged
+                .into_iter()
+                .map(|operand| (offset, BinaryOp::BitOr, operand));
+            return Ok(ExprKind::Binary(Box::new(empty), operands.collect()));
+        }
+        match (pairs.is_empty() && merged.is_empty(), items.is_empty()) {
             (_, true) => Ok(ExprKind::Dict(pairs)),
             (true, false) => Ok(ExprKind::Set(items)),
             (false, false) => compile_error(offset, msg!("python.mixed_dict_and_set")),

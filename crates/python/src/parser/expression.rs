@@ -3,15 +3,18 @@
 use quorate_core::msg;
 
 use super::{MAX_POSTFIX_OPS, Parser};
-use crate::ast::{BinaryOp, Call, CompareOp, CompileResult, Expr, ExprKind, compile_error};
+use crate::ast::{
+    BinaryOp, Call, CompareOp, CompileResult, Expr, ExprKind, compile_error, unsupported_feature,
+};
 use crate::lexer::Token;
 use crate::value::Val;
 
 /// The left-associative binary operators, grouped by precedence from lowest to highest.
-const OPERATORS: [&[(&str, BinaryOp)]; 5] = [
+const OPERATORS: [&[(&str, BinaryOp)]; 6] = [
     &[("|", BinaryOp::BitOr)],
     &[("^", BinaryOp::BitXor)],
     &[("&", BinaryOp::BitAnd)],
+    &[("<<", BinaryOp::ShiftLeft), (">>", BinaryOp::ShiftRight)],
     &[("+", BinaryOp::Add), ("-", BinaryOp::Subtract)],
     &[
         ("*", BinaryOp::Multiply),
@@ -50,9 +53,21 @@ impl Parser {
             if parser.at_keyword("lambda") {
                 parser.parse_lambda()
             } else {
-                parser.parse_conditional()
+                parser.parse_named()
             }
         })
+    }
+
+    /// Parses `name := value`, or an expression of higher precedence.
+    fn parse_named(&mut self) -> CompileResult<Expr> {
+        if self.peek_second() != &Token::Punct(":=") {
+            return self.parse_conditional();
+        }
+        let offset = self.offset();
+        let target = Expr::identifier(offset, &self.parse_identifier()?);
+        self.advance();
+        let kind = ExprKind::Named(Box::new(target), Box::new(self.parse_expr()?));
+        Ok(Expr { offset, kind })
     }
 
     fn parse_lambda(&mut self) -> CompileResult<Expr> {
@@ -60,7 +75,10 @@ impl Parser {
         self.advance();
         let mut params = Vec::new();
         self.parse_list_until(":", |parser| {
-            params.push(parser.parse_identifier()?);
+            params.push(parser.parse_parameter_name()?);
+            if parser.at_punct("=") {
+                return unsupported_feature(parser.offset(), "lambda name=…");
+            }
             Ok(())
         })?;
         let kind = ExprKind::Lambda(params, Box::new(self.parse_expr()?));
@@ -238,8 +256,8 @@ impl Parser {
     fn parse_call(&mut self, function: Expr) -> CompileResult<ExprKind> {
         let (mut args, mut keyword_args) = (Vec::new(), Vec::new());
         self.parse_list_until(")", |parser| {
-            if parser.at_punct("*") || parser.at_punct("**") {
-                return compile_error(parser.offset(), msg!("python.no_stars"));
+            if parser.at_punct("**") {
+                return unsupported_feature(parser.offset(), "**kwargs");
             }
             if parser.peek_second() == &Token::Punct("=") {
                 let name = parser.parse_identifier()?;

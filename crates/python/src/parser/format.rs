@@ -16,12 +16,12 @@ struct ReplacementField<'a> {
 }
 
 impl Parser {
-    /// Parses the raw contents of an f-string, which start at source offset `start`.
+    /// Parses the raw contents of an f-string, which start at source offset `start`. Returns each part with its format specifier.
     pub(super) fn parse_f_string(
         &mut self,
         raw: &str,
         start: SourceOffset,
-    ) -> CompileResult<ExprKind> {
+    ) -> CompileResult<Vec<(Expr, String)>> {
         let mut parts = Vec::new();
         let mut literal = String::new();
         let mut position = 0;
@@ -50,7 +50,7 @@ impl Parser {
             }
         }
         parts.push(literal_part(start, &literal));
-        Ok(ExprKind::FString(parts))
+        Ok(parts)
     }
 
     fn parse_field(
@@ -79,7 +79,7 @@ impl Parser {
         let to_source_offset = |offset: SourceOffset| SourceOffset(start + offset.0);
         let mut tokens = lex(value.trim_start()).map_err(|error| CompileError {
             offset: to_source_offset(error.offset),
-            message: error.message,
+            ..error
         })?;
         for token in &mut tokens {
             token.1 = to_source_offset(token.1);
@@ -98,7 +98,7 @@ impl Parser {
     }
 }
 
-fn literal_part(offset: SourceOffset, literal: &str) -> (Expr, String) {
+pub(super) fn literal_part(offset: SourceOffset, literal: &str) -> (Expr, String) {
     let kind = ExprKind::Literal(str_value(literal));
     (Expr { offset, kind }, String::new())
 }

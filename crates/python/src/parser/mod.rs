@@ -1,6 +1,7 @@
 //! A recursive-descent parser from tokens to the AST.
 
 mod atom;
+mod definition;
 mod expression;
 mod format;
 mod statement;
@@ -8,7 +9,7 @@ mod statement;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 
-use crate::ast::{CompileResult, SourceOffset, Stmt, compile_error};
+use crate::ast::{CompileResult, SourceOffset, Stmt, compile_error, unsupported_feature};
 use crate::lexer::{Token, lex};
 
 /// The maximum nesting depth, which keeps recursion within the small WebAssembly stack.
@@ -24,6 +25,8 @@ const KEYWORDS: [&str; 35] = [
     "in", "is", "lambda", "nonlocal", "not", "or", "pass", "raise", "return", "try", "while",
     "with", "yield",
 ];
+
+const UNSUPPORTED_KEYWORDS: [&str; 4] = ["async", "await", "with", "yield"];
 
 pub(crate) fn parse(source: &str) -> CompileResult<Vec<Stmt>> {
     let mut parser = Parser::new(lex(source)?, 0);
@@ -162,6 +165,9 @@ impl Parser {
                 msg!("python.missing.name", found = self.describe_next()),
             );
         };
+        if UNSUPPORTED_KEYWORDS.contains(&word.as_str()) {
+            return unsupported_feature(self.offset(), word);
+        }
         if KEYWORDS.contains(&word.as_str()) {
             return compile_error(self.offset(), msg!("python.keyword", word = word.as_str()));
         }

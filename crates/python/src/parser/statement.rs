@@ -5,8 +5,8 @@ use quorate_core::msg;
 
 use super::{KEYWORDS, Parser};
 use crate::ast::{
-    BinaryOp, CompileResult, Expr, ExprKind, ForLoop, FunctionDef, SourceOffset, Stmt, StmtKind,
-    compile_error,
+    BinaryOp, CompileResult, ExceptClause, Expr, ExprKind, ForLoop, Stmt, StmtKind, Try,
+    compile_error, unsupported_feature,
 };
 use crate::compiler::suggest::with_suggestion;
 use crate::lexer::Token;
@@ -23,7 +23,7 @@ fn suggest_keyword(stmt: Option<&Stmt>, message: LocalizedMsg) -> LocalizedMsg {
     }
 }
 
-const AUG_ASSIGN_OPERATORS: [(&str, BinaryOp); 10] = [
+const AUG_ASSIGN_OPERATORS: [(&str, BinaryOp); 12] = [
     ("+=", BinaryOp::Add),
     ("-=", BinaryOp::Subtract),
     ("*=", BinaryOp::Multiply),
@@ -34,6 +34,8 @@ const AUG_ASSIGN_OPERATORS: [(&str, BinaryOp); 10] = [
     ("|=", BinaryOp::BitOr),
     ("&=", BinaryOp::BitAnd),
     ("^=", BinaryOp::BitXor),
+    ("<<=", BinaryOp::ShiftLeft),
+    (">>=", BinaryOp::ShiftRight),
 ];
 
 impl Parser {
@@ -41,6 +43,11 @@ impl Parser {
     pub(super) fn parse_stmt(&mut self, statements: &mut Vec<Stmt>) -> CompileResult<()> {
         self.postfix_count = 0;
         let offset = self.offset();
+        if self.at_punct("@") || self.at_keyword("def") || self.at_keyword("class") {
+            let kind = self.parse_definition()?;
+            statements.push(Stmt { offset, kind });
+            return Ok(());
+        }
         let Token::Identifier(word) = self.peek().clone() else {
             return self.parse_simple_line(statements);
         };
@@ -51,31 +58,18 @@ impl Parser {
                 StmtKind::While(self.parse_expr()?, self.parse_block()?, self.parse_else()?)
             }
             "for" => self.parse_for()?,
-            "def" => StmtKind::FunctionDef(self.parse_function()?),
-            "class" => self.parse_class()?,
-            _ => {
-                self.reject_unsupported(&word, offset)?;
-                return self.parse_simple_line(statements);
+            "try" => self.parse_try()?,
+            "elif" | "else" => return compile_error(offset, msg!("python.no_if", word = word)),
+            "match" if matches!(self.peek_second(), Token::Identifier(_)) => {
+                return unsupported_feature(offset, "match");
             }
+            _ => return self.parse_simple_line(statements),
         };
         statements.push(Stmt { offset, kind });
         Ok(())
     }
 
-    /// Returns a specific error if `word` is an unsupported or misplaced Python keyword.
-    fn reject_unsupported(&self, word: &str, offset: SourceOffset) -> CompileResult<()> {
-        let message = match word {
-            "try" | "except" | "raise" | "finally" => msg!("python.no_exceptions", word = word),
-            "with" | "async" | "await" | "yield" => msg!("python.unsupported", word = word),
-            "global" | "nonlocal" => msg!("python.no_global", word = word),
-            "import" | "from" => msg!("python.no_import"),
-            "elif" | "else" => msg!("python.no_if", word = word),
-            _ => return Ok(()),
-        };
-        compile_error(offset, message)
-    }
-
-    fn parse_block(&mut self) -> CompileResult<Vec<Stmt>> {
+    pub(super) fn parse_block(&mut self) -> CompileResult<Vec<Stmt>> {
         self.expect_punct(":")?;
         let mut block = Vec::new();
         if self.peek() != &Token::Newline {
@@ -135,49 +129,41 @@ impl Parser {
         })))
     }
 
-    /// Parses a class definition. Base classes are accepted and ignored.
-    fn parse_class(&mut self) -> CompileResult<StmtKind> {
+    fn parse_try(&mut self) -> CompileResult<StmtKind> {
         self.advance();
-        let name = self.parse_identifier()?;
-        if self.eat_punct("(") {
-            self.parse_list_until(")", |parser| parser.parse_expr().map(drop))?;
-        }
-        Ok(StmtKind::Class(name, self.parse_block()?))
-    }
-
-    /// Parses a function definition. Type annotations are accepted and ignored.
-    fn parse_function(&mut self) -> CompileResult<FunctionDef> {
-        self.advance();
-        let offset = self.offset();
-        let name = self.parse_identifier()?;
-        self.expect_punct("(")?;
-        let mut params = Vec::new();
-        self.parse_list_until(")", |parser| {
-            if parser.at_punct("*") || parser.at_punct("**") {
-                return compile_error(parser.offset(), msg!("python.no_stars"));
-            }
-            let name = parser.parse_identifier()?;
-            if parser.eat_punct(":") {
-                parser.parse_expr()?;
-            }
-            let default = if parser.eat_punct("=") {
-                Some(parser.parse_expr()?)
+        let body = self.parse_block()?;
+        let mut handlers = Vec::new();
+        while self.eat_keyword("except") {
+            let class = (!self.at_punct(":"))
+                .then(|| self.parse_expr())
+                .transpose()?;
+            let target = if self.eat_keyword("as") {
+                Some(Expr::identifier(self.offset(), &self.parse_identifier()?))
             } else {
                 None
             };
-            params.push((name, default));
-            Ok(())
-        })?;
-        if self.eat_punct("->") {
-            self.parse_expr()?;
+            let body = self.parse_block()?;
+            handlers.push(ExceptClause {
+                class,
+                target,
+                body,
+            });
         }
-        let body = self.parse_block()?;
-        Ok(FunctionDef {
-            name,
-            offset,
-            params,
+        if handlers.is_empty() && !self.at_keyword("finally") {
+            return self.expected_error("except");
+        }
+        let else_block = self.parse_else()?;
+        let finally_block = if self.eat_keyword("finally") {
+            self.parse_block()?
+        } else {
+            Vec::new()
+        };
+        Ok(StmtKind::Try(Box::new(Try {
             body,
-        })
+            handlers,
+            else_block,
+            finally_block,
+        })))
     }
 
     /// Parses a line of simple statements separated by semicolons.
@@ -208,14 +194,20 @@ impl Parser {
             "continue" => StmtKind::Continue,
             "return" => {
                 self.advance();
-                let is_bare = matches!(self.peek(), Token::Newline | Token::Punct(";"));
-                let value = if is_bare {
-                    None
-                } else {
-                    Some(self.parse_expr_list()?)
-                };
-                return Ok(StmtKind::Return(value));
+                return Ok(StmtKind::Return(self.parse_optional_value()?));
             }
+            "raise" => {
+                self.advance();
+                let exception = self.parse_optional_value()?;
+                // Exception chaining only affects tracebacks, which are not shown.
+                if self.eat_keyword("from") {
+                    self.parse_expr()?;
+                }
+                return Ok(StmtKind::Raise(exception));
+            }
+            "import" | "from" => return self.parse_import(),
+            "global" => return self.parse_declared_names().map(StmtKind::Global),
+            "nonlocal" => return self.parse_declared_names().map(StmtKind::Nonlocal),
             "assert" => {
                 self.advance();
                 let condition = self.parse_expr()?;
@@ -236,14 +228,22 @@ impl Parser {
         Ok(kind)
     }
 
+    /// Parses the operand of `return` or `raise`, if there is one.
+    fn parse_optional_value(&mut self) -> CompileResult<Option<Expr>> {
+        let is_bare = matches!(self.peek(), Token::Newline | Token::Punct(";"));
+        (!is_bare).then(|| self.parse_expr_list()).transpose()
+    }
+
     /// Parses `a = b`, `a += b`, `a: int = b` or an expression statement.
     fn parse_assignment(&mut self) -> CompileResult<StmtKind> {
         let first = self.parse_expr_list()?;
         if self.eat_punct(":") {
             self.parse_expr()?;
-            if !self.at_punct("=") {
-                return Ok(StmtKind::Pass);
-            }
+            let value = self
+                .eat_punct("=")
+                .then(|| self.parse_expr_list())
+                .transpose()?;
+            return Ok(StmtKind::AnnAssign(first, value));
         }
         for (punct, operator) in AUG_ASSIGN_OPERATORS {
             if self.eat_punct(punct) {

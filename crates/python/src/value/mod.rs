@@ -12,20 +12,21 @@ use quorate_core::msg;
 
 use crate::ast::Symbol;
 use crate::builtins::BuiltinId;
+use crate::class::{ClassId, ClassKind, EnumMember, Instance};
 pub(crate) use repr::BoundedString;
 pub use repr::{display_string, write_display};
 
 /// The maximum number of items in a list, dict or set, and of bytes in a string.
 pub(crate) const MAX_COLLECTION_LEN: usize = 10_000;
 
-/// A finite float other than negative zero, so that equal values have equal bits.
+/// A float other than NaN and negative zero, so that equal values have equal bits.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub struct FiniteFloat(u64);
+pub struct OrderedFloat(u64);
 
-impl FiniteFloat {
-    pub(crate) fn new(value: f64) -> Option<FiniteFloat> {
+impl OrderedFloat {
+    pub(crate) fn new(value: f64) -> Option<OrderedFloat> {
         let value = if value == 0.0 { 0.0 } else { value };
-        value.is_finite().then(|| FiniteFloat(value.to_bits()))
+        (!value.is_nan()).then(|| OrderedFloat(value.to_bits()))
     }
 
     pub(crate) fn get(self) -> f64 {
@@ -41,7 +42,7 @@ pub enum Val {
     None,
     Bool(bool),
     Int(i64),
-    Float(FiniteFloat),
+    Float(OrderedFloat),
     Str(Rc<str>),
     Tuple(Rc<[Val]>),
     /// The address of an [`Obj`] in the heap.
@@ -51,10 +52,10 @@ pub enum Val {
     /// Start, stop and step.
     Range(i64, i64, i64),
     /// The result of `random(min, max)`: a range from which the simulator samples a delay.
-    RandomRange(i64, i64),
+    RandomRange(OrderedFloat, OrderedFloat),
     /// A user-defined function, by its index in the program.
     Function(u16),
-    /// A function index and the values that the lambda captured.
+    /// A function index and the values and cells that the function captured.
     Closure(Rc<(u16, Vec<Val>)>),
     Builtin(BuiltinId),
     /// A method bound to its receiver, such as `votes.get`.
@@ -63,6 +64,8 @@ pub enum Val {
     RpcTargets(Rc<[u8]>, Option<(i64, i64)>),
     /// The `busy` response, which tells the client to retry later.
     Busy,
+    Class(ClassId),
+    EnumMember(Rc<EnumMember>),
 }
 
 /// A mutable heap object.
@@ -73,10 +76,26 @@ pub enum Obj {
     Free,
     List(Vec<Val>),
     /// Entries in insertion order.
-    Dict(Vec<(Val, Val)>),
+    Dict(Vec<(Val, Val)>, DictKind),
     /// Sorted, so that insertion order cannot be observed.
     Set(Vec<Val>),
     Replies(Replies),
+    Instance(Box<Instance>),
+    /// A variable that a function shares with the functions nested in it.
+    Cell(Val),
+    /// The result of `iter(…)`: a sequence, and the position of its next item.
+    Iterator(Val, i64),
+}
+
+/// Determines the result of reading a missing key.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub enum DictKind {
+    /// A `KeyError`.
+    Plain,
+    /// Zero.
+    Counter,
+    /// The result of this function, which is also inserted.
+    Default(Val),
 }
 
 /// The replies to an RPC. A program sees them as a list that grows as they arrive.
@@ -111,19 +130,22 @@ pub struct Packet {
 }
 
 impl Obj {
-    /// Returns the elements of a list, set or reply list, or `None` for a dict.
+    /// Returns the elements of a list, set, reply list or named tuple.
     pub(crate) fn items(&self) -> Option<&[Val]> {
         match self {
             Obj::List(items) | Obj::Set(items) => Some(items),
             Obj::Replies(replies) => Some(&replies.received),
-            Obj::Dict(_) | Obj::Free => None,
+            Obj::Instance(instance) if instance.kind == ClassKind::NamedTuple => {
+                Some(&instance.values)
+            }
+            _ => None,
         }
     }
 
-    pub(crate) fn len(&self) -> usize {
+    fn length(&self) -> Option<usize> {
         match self {
-            Obj::Dict(pairs) => pairs.len(),
-            _ => self.items().map_or(0, <[Val]>::len),
+            Obj::Dict(pairs, _) => Some(pairs.len()),
+            _ => self.items().map(<[Val]>::len),
         }
     }
 
@@ -133,7 +155,12 @@ impl Obj {
             Obj::Free => {}
             Obj::List(items) | Obj::Set(items) => items.iter_mut().for_each(visit),
             Obj::Replies(replies) => replies.received.iter_mut().for_each(visit),
-            Obj::Dict(pairs) => {
+            Obj::Instance(instance) => instance.values.iter_mut().for_each(visit),
+            Obj::Cell(val) | Obj::Iterator(val, _) => visit(val),
+            Obj::Dict(pairs, kind) => {
+                if let DictKind::Default(factory) = kind {
+                    visit(factory);
+                }
                 for (key, val) in pairs {
                     visit(key);
                     visit(val);
@@ -164,6 +191,29 @@ pub(crate) fn as_float(val: &Val) -> Option<f64> {
     }
 }
 
+/// Returns the heap object that `val` refers to.
+pub(crate) fn as_object<'a>(heap: &'a [Obj], val: &Val) -> Option<&'a Obj> {
+    match val {
+        Val::Ref(address) => Some(&heap[*address as usize]),
+        _ => None,
+    }
+}
+
+pub(crate) fn as_instance<'a>(heap: &'a [Obj], val: &Val) -> Option<&'a Instance> {
+    match as_object(heap, val)? {
+        Obj::Instance(instance) => Some(instance),
+        _ => None,
+    }
+}
+
+/// Returns the elements of a tuple or a named tuple.
+pub(crate) fn as_tuple<'a>(heap: &'a [Obj], val: &'a Val) -> Option<&'a [Val]> {
+    match val {
+        Val::Tuple(items) => Some(items),
+        _ => as_instance(heap, val).and_then(|_| as_object(heap, val)?.items()),
+    }
+}
+
 /// Returns the value's truthiness under Python's rules.
 pub fn is_truthy(heap: &[Obj], val: &Val) -> bool {
     match val {
@@ -181,7 +231,7 @@ pub(crate) fn length(heap: &[Obj], val: &Val) -> Option<i64> {
         Val::Str(string) => string.chars().count(),
         Val::Tuple(parts) => parts.len(),
         Val::Range(start, stop, step) => return Some(range_len(*start, *stop, *step)),
-        Val::Ref(address) => heap[*address as usize].len(),
+        Val::Ref(address) => heap[*address as usize].length()?,
         _ => return None,
     };
     Some(length as i64)
@@ -217,9 +267,13 @@ pub(crate) fn type_name(heap: &[Obj], val: &Val) -> LocalizedMsg {
         }
         Val::RpcTargets(..) => msg!("python.kind.ask"),
         Val::Busy => msg!("python.kind.busy"),
+        Val::Class(_) => msg!("python.kind.class"),
+        Val::EnumMember(member) => msg!("python.kind.instance", class = &*member.class_name),
         Val::Ref(address) => match &heap[*address as usize] {
-            Obj::List(_) | Obj::Free => msg!("python.kind.list"),
-            Obj::Dict(_) => msg!("python.kind.dict"),
+            Obj::Instance(instance) => msg!("python.kind.instance", class = &*instance.class_name),
+            Obj::Iterator(..) => msg!("python.kind.iterator"),
+            Obj::List(_) | Obj::Cell(_) | Obj::Free => msg!("python.kind.list"),
+            Obj::Dict(..) => msg!("python.kind.dict"),
             Obj::Set(_) => msg!("python.kind.set"),
             Obj::Replies(_) => msg!("python.kind.answers"),
         },

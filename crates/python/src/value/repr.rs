@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use super::{Obj, Val};
+use crate::class::{ClassKind, Instance};
 
 /// Values displayed in the UI are truncated after this many bytes.
 const MAX_DISPLAY_LEN: usize = 500;
@@ -63,7 +64,7 @@ impl<'a> BoundedString<'a> {
                 let end = if parts.len() == 1 { ",)" } else { ")" };
                 self.push_sequence("(", parts, end);
             }
-            Val::Ref(address) => self.push_obj(&self.heap[*address as usize]),
+            Val::Ref(address) => self.push_obj(&self.heap[*address as usize], quoted),
             _ => self.push_scalar(val),
         }
         self.depth -= 1;
@@ -84,7 +85,9 @@ impl<'a> BoundedString<'a> {
             Val::Node(node) => write!(self.text, "node {}", u32::from(*node) + 1),
             Val::Range(start, stop, 1) => write!(self.text, "range({start}, {stop})"),
             Val::Range(start, stop, step) => write!(self.text, "range({start}, {stop}, {step})"),
-            Val::RandomRange(min, max) => write!(self.text, "random({min}, {max})"),
+            Val::RandomRange(min, max) => write!(self.text, "random({}, {})", min.get(), max.get()),
+            Val::Class(_) => self.text.write_str("class"),
+            Val::EnumMember(member) => write!(self.text, "{}.{}", member.class_name, member.name),
             Val::Function(_) | Val::Closure(_) | Val::Builtin(_) | Val::BoundMethod(_) => {
                 self.text.write_str("function")
             }
@@ -97,11 +100,17 @@ impl<'a> BoundedString<'a> {
         result.expect("writing to a string cannot fail");
     }
 
-    fn push_obj(&mut self, obj: &Obj) {
+    fn push_obj(&mut self, obj: &Obj, quoted: bool) {
         match obj {
+            Obj::Cell(val) => self.push(val, quoted),
+            Obj::Iterator(..) => self.text.push_str("iterator"),
+            Obj::Instance(exception) if exception.kind == ClassKind::Exception => {
+                self.push_exception(exception, quoted);
+            }
+            Obj::Instance(instance) => self.push_instance(instance),
             Obj::Set(items) if items.is_empty() => self.text.push_str("set()"),
             Obj::Set(items) => self.push_sequence("{", items, "}"),
-            Obj::Dict(pairs) => {
+            Obj::Dict(pairs, _) => {
                 self.text.push('{');
                 for (index, (key, val)) in pairs.iter().enumerate() {
                     if self.is_full() {
@@ -115,6 +124,37 @@ impl<'a> BoundedString<'a> {
                 self.text.push('}');
             }
             _ => self.push_sequence("[", obj.items().unwrap_or_default(), "]"),
+        }
+    }
+
+    /// Appends `Name(a=1, b=2)`, like the `repr` of a dataclass.
+    fn push_instance(&mut self, instance: &Instance) {
+        self.text.push_str(&instance.class_name);
+        self.text.push('(');
+        for (index, (name, val)) in instance.names.iter().zip(&instance.values).enumerate() {
+            if self.is_full() {
+                return;
+            }
+            self.text
+                .extend([if index > 0 { ", " } else { "" }, name, "="]);
+            self.push(val, true);
+        }
+        self.text.push(')');
+    }
+
+    fn push_exception(&mut self, exception: &Instance, quoted: bool) {
+        let args = match exception.get("args") {
+            Some(Val::Tuple(args)) => &args[..],
+            _ => &[],
+        };
+        // The interpreter's own messages are translated, so a program must not depend on them.
+        if quoted || exception.origin.is_some() {
+            self.text.push_str(&exception.class_name);
+        }
+        match args {
+            [] if !quoted => {}
+            [message] if !quoted => self.push(message, false),
+            _ => self.push_sequence("(", args, ")"),
         }
     }
 
@@ -150,7 +190,7 @@ impl<'a> BoundedString<'a> {
 /// Formats a float like Python: the shortest digits that round-trip, in scientific notation if the
 /// magnitude is very large or small.
 fn format_float(number: f64) -> String {
-    if number == 0.0 || (1e-4..1e16).contains(&number.abs()) {
+    if number == 0.0 || number.is_infinite() || (1e-4..1e16).contains(&number.abs()) {
         return format!("{number:?}");
     }
     let text = format!("{number:e}");

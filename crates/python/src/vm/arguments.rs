@@ -1,14 +1,14 @@
 //! Call dispatch, and the binding of arguments to parameters.
 
-use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
-
 use super::run::Flow;
+use super::step::read_variable;
 use super::{CallFrame, RuntimeResult, Vm};
 use crate::ast::Symbol;
 use crate::builtins;
-use crate::bytecode::CodeObject;
-use crate::value::Val;
+use crate::bytecode::{CodeObject, DefaultValue};
+use crate::class::{ClassId, ClassKind, Instance, MethodKind};
+use crate::error::{VmError, unsupported, vm_error};
+use crate::value::{Obj, Val};
 
 impl Vm<'_> {
     /// Calls a function value. `keywords` names the trailing arguments.
@@ -24,11 +24,13 @@ impl Vm<'_> {
             Val::Builtin(callee) => {
                 return builtins::call(self, *callee, args, keywords).map(Flow::Return);
             }
+            Val::Class(class) => return self.instantiate(*class, args, keywords),
             Val::BoundMethod(callee) => {
                 return self.call_method(callee.0.clone(), callee.1, args, keywords, false);
             }
             other => {
-                return Err(msg!(
+                return Err(vm_error!(
+                    TypeError,
                     "python.not_a_function",
                     type_name = self.type_name(other)
                 ));
@@ -38,7 +40,62 @@ impl Vm<'_> {
         Ok(Flow::Enter(self.new_frame(code, args, captured)))
     }
 
-    /// Calls a method of this node, of remote nodes, or of a built-in type. If `one_way` is set, no
+    /// Creates an instance, and enters its `__init__` if it has one.
+    fn instantiate(
+        &mut self,
+        class: ClassId,
+        mut args: Vec<Val>,
+        keywords: &[Symbol],
+    ) -> RuntimeResult<Flow> {
+        let mut instance = Instance::new(self.program, class);
+        let init = self.program.method_of(class, "__init__");
+        let class_name = instance.class_name.clone();
+        match instance.kind {
+            ClassKind::Enum => return Err(unsupported(&format!("{class_name}(…)"))),
+            ClassKind::Exception => instance.set("args", self.new_tuple(args.clone())?),
+            _ if init.is_none() && !args.is_empty() => {
+                return Err(vm_error!(
+                    TypeError,
+                    "python.takes_no_arguments",
+                    name = &*class_name
+                ));
+            }
+            _ => {}
+        }
+        let instance = self.allocate(Obj::Instance(Box::new(instance)));
+        let Some(init) = init else {
+            return Ok(Flow::Return(instance));
+        };
+        args.insert(0, instance);
+        self.call_value(Val::Function(init), args, keywords)
+    }
+
+    /// Calls a method of a helper class or its instance, or a function stored in an attribute.
+    fn call_attribute(
+        &mut self,
+        receiver: Val,
+        name: Symbol,
+        mut args: Vec<Val>,
+        keywords: &[Symbol],
+    ) -> RuntimeResult<Flow> {
+        let code = self.helper_method(&receiver, self.program.resolve(name));
+        let function = match code.map(|code| (code, self.program.code(code).kind)) {
+            None | Some((_, MethodKind::Property)) => self.get_attribute(&receiver, name)?,
+            Some((code, kind)) => {
+                let first_arg = match (kind, &receiver) {
+                    (MethodKind::Class, _) => self.class_of(&receiver).map(Val::Class),
+                    // In `Base.method(self)`, the caller passes the instance.
+                    (MethodKind::Static, _) | (_, Val::Class(_)) => None,
+                    _ => Some(receiver),
+                };
+                args.splice(..0, first_arg);
+                Val::Function(code)
+            }
+        };
+        self.call_value(function, args, keywords)
+    }
+
+    /// Calls a method of this node, of remote nodes, or of any other value. If `one_way` is set, no
     /// replies are requested.
     pub(super) fn call_method(
         &mut self,
@@ -49,8 +106,16 @@ impl Vm<'_> {
         one_way: bool,
     ) -> RuntimeResult<Flow> {
         let targets = match &receiver {
+            Val::Node(node) if *node == self.me && self.program.method(name).is_none() => {
+                return self.call_attribute(receiver, name, args, keywords);
+            }
             Val::Node(node) => std::slice::from_ref(node),
             Val::RpcTargets(targets, _) => targets,
+            _ if !builtins::has_method(self, &receiver, name)
+                && (self.class_of(&receiver).is_some() || matches!(receiver, Val::Builtin(_))) =>
+            {
+                return self.call_attribute(receiver, name, args, keywords);
+            }
             _ => {
                 return builtins::call_method(self, receiver, name, args, keywords)
                     .map(Flow::Return);
@@ -58,7 +123,8 @@ impl Vm<'_> {
         };
         let Some(method) = self.program.method(name) else {
             let name = self.program.resolve(name);
-            return Err(msg!(
+            return Err(vm_error!(
+                AttributeError,
                 "python.no_attribute",
                 type_name = self.type_name(&receiver),
                 name = name
@@ -100,14 +166,19 @@ impl Vm<'_> {
                 let default_index = index.checked_sub(required_count);
                 let default_index =
                     default_index.ok_or_else(|| self.signature_error(code, arg_count))?;
-                *arg = code.defaults[default_index].clone();
+                *arg = match &code.defaults[default_index] {
+                    DefaultValue::Constant(val) => val.clone(),
+                    DefaultValue::Global(index) => {
+                        read_variable(&self.volatile.globals[usize::from(*index)])?
+                    }
+                };
             }
         }
         Ok(args)
     }
 
     /// Returns the error for a call that does not match the function's parameters.
-    fn signature_error(&self, code: &CodeObject, arg_count: usize) -> LocalizedMsg {
+    fn signature_error(&self, code: &CodeObject, arg_count: usize) -> VmError {
         let name = code.name.map_or("", |name| self.program.resolve(name));
         let params: Vec<&str> = code
             .params
@@ -115,9 +186,10 @@ impl Vm<'_> {
             .map(|param| self.program.resolve(*param))
             .collect();
         if params.is_empty() {
-            msg!("python.takes_no_arguments", name = name)
+            vm_error!(TypeError, "python.takes_no_arguments", name = name)
         } else {
-            msg!(
+            vm_error!(
+                TypeError,
                 "python.argument_count",
                 name = name,
                 expected = params.len() as u32,
@@ -131,7 +203,7 @@ impl Vm<'_> {
     pub(super) fn new_frame(&self, code: u16, args: Vec<Val>, captured: &[Val]) -> CallFrame {
         let function = self.program.code(code);
         let mut vals = Vec::with_capacity(function.slots.len() + 4);
-        if function.is_method {
+        if function.is_node_method {
             vals.push(Val::Node(self.me));
         }
         vals.extend(args);

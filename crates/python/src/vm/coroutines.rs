@@ -1,11 +1,9 @@
 //! Creation, scheduling and completion of coroutines.
 
-use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
-
 use super::gc::contains_ref;
 use super::run::RunOutcome;
 use super::{Caller, Coroutine, RuntimeError, Timer, Vm, VmOutput, WaitState};
+use crate::error::{ErrorCategory, VmError, vm_error};
 use crate::value::{Packet, Val, display_string, str_value};
 
 /// The maximum number of coroutines on a node.
@@ -14,7 +12,11 @@ const MAX_COROUTINES: usize = 200;
 impl Vm<'_> {
     pub(super) fn spawn(&mut self, code: u16, args: Vec<Val>, caller: Caller) {
         if self.volatile.coroutines.len() >= MAX_COROUTINES {
-            return self.record_error(msg!("python.many_tasks", max = MAX_COROUTINES as u32));
+            return self.record_error(vm_error!(
+                ResourceLimit,
+                "python.many_tasks",
+                max = MAX_COROUTINES as u32
+            ));
         }
         match self.bind_arguments(self.program.code(code), args, &[]) {
             Ok(args) => self.volatile.coroutines.push(Coroutine {
@@ -22,20 +24,19 @@ impl Vm<'_> {
                 frames: vec![self.new_frame(code, args, &[])],
                 wait: WaitState::Ready,
             }),
-            Err(message) => self.record_error(message),
+            Err(error) => self.record_error(error),
         }
     }
 
     /// Records an error. Only the first is kept, since later ones may be its consequences. Any
     /// error other than a failed `assert` stops the node.
-    pub(super) fn record_error(&mut self, message: LocalizedMsg) {
-        let is_assertion = std::mem::take(&mut self.assertion_failed);
-        let offset = self.offset;
-        self.durable.stopped |= !is_assertion;
+    pub(super) fn record_error(&mut self, error: VmError) {
+        let category = self.category_of(&error);
+        self.durable.stopped |= category != ErrorCategory::Assertion;
         self.durable.error.get_or_insert(RuntimeError {
-            offset,
-            message,
-            is_assertion,
+            offset: self.offset,
+            message: error.message,
+            category,
         });
         self.durable_changed = true;
     }
@@ -75,9 +76,9 @@ impl Vm<'_> {
                     let caller = self.volatile.coroutines.remove(index).caller;
                     self.deliver_result(caller, val);
                 }
-                Err(message) => {
+                Err(error) => {
                     self.volatile.coroutines.remove(index);
-                    self.record_error(message);
+                    self.record_error(error);
                 }
             }
         }
@@ -115,7 +116,7 @@ impl Vm<'_> {
             // The result is copied even if the node called itself.
             Caller::Local(call_id) | Caller::Node(_, call_id) => match self.pack(vec![val], 1) {
                 Ok(payload) => self.send_reply(caller, call_id, payload),
-                Err(message) => self.record_error(message),
+                Err(error) => self.record_error(error),
             },
         }
     }

@@ -1,30 +1,39 @@
 //! Iteration over collections, and over RPC replies as they arrive.
 
 use super::{CallFrame, RuntimeResult, Vm};
-use crate::value::{Obj, Replies, Val, length, range_item};
+use crate::error::vm_error;
+use crate::value::{Obj, Replies, Val, as_object, length, range_item};
 
 impl Vm<'_> {
     /// Returns whether a loop has read every reply received so far while more are outstanding.
     pub(super) fn awaits_next_reply(&self, frame: &CallFrame) -> bool {
-        let Some(replies) = self.replies_at_depth(frame, 1) else {
-            return false;
+        let [iterable, Val::Int(position)] = frame.top(2) else {
+            unreachable!("a loop's position is an integer");
         };
-        let position = match frame.top(1)[0] {
-            Val::Int(position) => position as usize,
-            _ => 0,
-        };
-        replies.pending != 0 && replies.received.len() <= position
+        self.awaits_reply_at(iterable, *position)
+    }
+
+    /// Returns whether the item at `position` is a reply that has not arrived yet. An iterator
+    /// uses its own position instead.
+    pub(super) fn awaits_reply_at(&self, iterable: &Val, position: i64) -> bool {
+        match as_object(&self.heap, iterable) {
+            Some(Obj::Replies(replies)) => {
+                replies.pending != 0 && replies.received.len() as i64 <= position
+            }
+            Some(Obj::Iterator(sequence, position)) => self.awaits_reply_at(sequence, *position),
+            _ => false,
+        }
     }
 
     /// Returns whether the top of the stack is a call to a single node that has not replied yet.
     pub(super) fn awaits_single_reply(&self, frame: &CallFrame) -> bool {
-        let replies = self.replies_at_depth(frame, 0);
+        let replies = self.replies_on_top(frame);
         replies.is_some_and(|replies| replies.is_single && replies.pending != 0)
     }
 
     /// If the top of the stack is a call to a single node, replaces it with the reply.
     pub(super) fn unwrap_single_reply(&mut self, frame: &mut CallFrame) {
-        if let Some(replies) = self.replies_at_depth(frame, 0)
+        if let Some(replies) = self.replies_on_top(frame)
             && replies.is_single
         {
             let reply = replies.received.first().cloned().unwrap_or_default();
@@ -33,70 +42,102 @@ impl Vm<'_> {
         }
     }
 
-    /// Starts a loop, leaving the sequence and the position on the stack. Sets, dicts and strings
-    /// are copied to a list first.
+    /// Starts a loop, leaving the sequence and the position on the stack.
     pub(super) fn start_loop(&mut self, frame: &mut CallFrame, consume: bool) -> RuntimeResult<()> {
-        let iterable = frame.pop();
-        let is_indexable = match &iterable {
-            Val::Tuple(_) | Val::Range(..) => true,
-            Val::Ref(address) => match &mut self.heap[*address as usize] {
-                Obj::Replies(replies) => {
-                    replies.consume = consume;
-                    true
-                }
-                Obj::List(_) => true,
-                _ => false,
-            },
-            _ => false,
-        };
-        let iterable = if is_indexable {
-            iterable
-        } else {
-            let items = self.items(&iterable)?;
-            self.new_list(items)?
-        };
-        frame.push(iterable);
-        frame.push(Val::Int(0));
+        let sequence = self.make_indexable(frame.pop())?;
+        if let Val::Ref(address) = sequence
+            && let Obj::Replies(replies) = &mut self.heap[address as usize]
+        {
+            replies.consume = consume;
+        }
+        frame.vals.extend([sequence, Val::Int(0)]);
         Ok(())
     }
 
+    /// Copies a set, dict, string or named tuple to a list. Returns other iterables unchanged.
+    fn make_indexable(&mut self, iterable: Val) -> RuntimeResult<Val> {
+        let is_indexable = matches!(iterable, Val::Tuple(_) | Val::Range(..))
+            || matches!(
+                as_object(&self.heap, &iterable),
+                Some(Obj::List(_) | Obj::Replies(_) | Obj::Iterator(..))
+            );
+        if is_indexable {
+            return Ok(iterable);
+        }
+        let items = self.items(&iterable)?;
+        self.new_list(items)
+    }
+
+    /// Implements `iter`. Iterators never nest, because an iterator is returned unchanged.
+    pub(crate) fn new_iterator(&mut self, iterable: Val) -> RuntimeResult<Val> {
+        if matches!(as_object(&self.heap, &iterable), Some(Obj::Iterator(..))) {
+            return Ok(iterable);
+        }
+        let sequence = self.make_indexable(iterable)?;
+        Ok(self.allocate(Obj::Iterator(sequence, 0)))
+    }
+
     /// Pushes the loop's next item, or pops the loop state and jumps to `end`.
-    pub(super) fn next_item(&mut self, frame: &mut CallFrame, end: u32) {
+    pub(super) fn next_item(&mut self, frame: &mut CallFrame, end: u32) -> RuntimeResult<()> {
         let (Val::Int(position), iterable) = (frame.pop(), frame.pop()) else {
             unreachable!("a loop's position is an integer");
         };
-        let index = position as usize;
-        let (item, position) = match &iterable {
-            Val::Tuple(items) => (items.get(index).cloned(), position + 1),
-            Val::Range(start, _, step) => {
-                let in_range = Some(position) < length(&self.heap, &iterable);
-                let item = in_range.then(|| Val::Int(range_item(*start, *step, position)));
-                (item, position + 1)
+        let (item, position) = match as_object(&self.heap, &iterable) {
+            Some(Obj::Iterator(..) | Obj::Replies(Replies { consume: true, .. })) => {
+                (self.advance(&iterable)?, 0)
             }
-            Val::Ref(address) => match &mut self.heap[*address as usize] {
-                Obj::Replies(replies) if replies.consume && !replies.received.is_empty() => {
-                    (Some(replies.received.remove(0)), 0)
-                }
-                obj => {
-                    let items = obj.items().unwrap_or_default();
-                    (items.get(index).cloned(), position + 1)
-                }
-            },
-            _ => (None, position),
+            _ => (self.item_at(&iterable, position), position + 1),
         };
         match item {
             Some(item) => frame.vals.extend([iterable, Val::Int(position), item]),
             None => frame.pc = end,
         }
+        Ok(())
     }
 
-    /// Returns the replies that lie below `depth` other values on the stack, if the value there is
-    /// a reply list.
-    fn replies_at_depth<'a>(&'a self, frame: &CallFrame, depth: usize) -> Option<&'a Replies> {
-        let Val::Ref(address) = frame.top(depth + 1)[0] else {
-            return None;
+    /// Takes the next item of an iterator.
+    ///
+    /// Lists and replies count as iterators that lose their first item, because they are the
+    /// results of generator expressions and of functions such as `filter`.
+    pub(super) fn advance(&mut self, iterator: &Val) -> RuntimeResult<Option<Val>> {
+        if let Val::Ref(address) = iterator {
+            match self.object_mut(*address) {
+                Obj::List(items)
+                | Obj::Replies(Replies {
+                    received: items, ..
+                }) => {
+                    return Ok((!items.is_empty()).then(|| items.remove(0)));
+                }
+                Obj::Iterator(sequence, position) => {
+                    let (sequence, current) = (sequence.clone(), *position);
+                    *position += 1;
+                    return Ok(self.item_at(&sequence, current));
+                }
+                _ => {}
+            }
+        }
+        Err(vm_error!(
+            TypeError,
+            "python.not_an_iterator",
+            type_name = self.type_name(iterator)
+        ))
+    }
+
+    fn item_at(&self, sequence: &Val, position: i64) -> Option<Val> {
+        let items = match sequence {
+            Val::Range(start, _, step) => {
+                let in_range = Some(position) < length(&self.heap, sequence);
+                return in_range.then(|| Val::Int(range_item(*start, *step, position)));
+            }
+            Val::Tuple(items) => &items[..],
+            _ => as_object(&self.heap, sequence)?.items()?,
         };
-        match &self.heap[address as usize] {
+        items.get(position as usize).cloned()
+    }
+
+    /// Returns the value on top of the stack, if it is a reply list.
+    fn replies_on_top<'a>(&'a self, frame: &CallFrame) -> Option<&'a Replies> {
+        match as_object(&self.heap, &frame.top(1)[0])? {
             Obj::Replies(replies) => Some(replies),
             _ => None,
         }

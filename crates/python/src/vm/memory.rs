@@ -1,11 +1,13 @@
 //! Allocation and inspection of values, and the limits on work and memory.
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
 
 use super::{RuntimeResult, Vm, VmOutput};
+use crate::builtins::random::reject_random;
+use crate::error::{unsupported, vm_error};
 use crate::value::{
-    self, BoundedString, MAX_COLLECTION_LEN, Obj, Val, as_int, nested_size, range_item, str_value,
+    self, BoundedString, DictKind, MAX_COLLECTION_LEN, Obj, Val, as_int, nested_size, range_item,
+    str_value,
 };
 
 /// The work budget for handling one input. Comparing two values costs one unit.
@@ -28,13 +30,18 @@ impl Vm<'_> {
         self.work_done.get() <= MAX_WORK
     }
 
+    /// Uses up the work budget, so that the coroutine fails at its next instruction.
+    pub(super) fn exhaust_budget(&self) {
+        self.work_done.set(u32::MAX);
+    }
+
     fn charge(&self, cost: u32) -> RuntimeResult<()> {
         self.work_done
             .set(self.work_done.get().saturating_add(cost));
         if self.work_done.get() <= MAX_WORK {
             Ok(())
         } else {
-            Err(msg!("python.step_limit"))
+            Err(vm_error!(ResourceLimit, "python.step_limit"))
         }
     }
 
@@ -51,7 +58,11 @@ impl Vm<'_> {
         if size <= MAX_COLLECTION_LEN {
             Ok(())
         } else {
-            Err(msg!("python.too_large", max = MAX_COLLECTION_LEN as u32))
+            Err(vm_error!(
+                ResourceLimit,
+                "python.too_large",
+                max = MAX_COLLECTION_LEN as u32
+            ))
         }
     }
 
@@ -87,7 +98,7 @@ impl Vm<'_> {
         if size < MAX_NESTED_SIZE {
             Ok(val)
         } else {
-            Err(msg!("python.large_tuple"))
+            Err(vm_error!(ResourceLimit, "python.large_tuple"))
         }
     }
 
@@ -99,8 +110,19 @@ impl Vm<'_> {
 
     /// Returns the items of an iterable: its elements, characters or dict keys.
     pub(crate) fn items(&self, iterable: &Val) -> RuntimeResult<Vec<Val>> {
+        if let Some(Obj::Iterator(sequence, position)) = value::as_object(&self.heap, iterable) {
+            return Ok(self
+                .items(sequence)?
+                .into_iter()
+                .skip(*position as usize)
+                .collect());
+        }
+        if matches!(iterable, Val::Class(_)) {
+            return Err(unsupported("for … in Class"));
+        }
         let Some(length) = value::length(&self.heap, iterable) else {
-            return Err(msg!(
+            return Err(vm_error!(
+                TypeError,
                 "python.not_iterable",
                 type_name = self.type_name(iterable)
             ));
@@ -116,7 +138,7 @@ impl Vm<'_> {
                 .collect(),
             Val::Tuple(items) => items.to_vec(),
             Val::Ref(address) => match &self.heap[*address as usize] {
-                Obj::Dict(pairs) => pairs.iter().map(|(key, _)| key.clone()).collect(),
+                Obj::Dict(pairs, _) => pairs.iter().map(|(key, _)| key.clone()).collect(),
                 obj => obj.items().unwrap_or_default().to_vec(),
             },
             _ => Vec::new(),
@@ -128,7 +150,25 @@ impl Vm<'_> {
     }
 
     pub(crate) fn expect_int(&self, val: &Val) -> RuntimeResult<i64> {
-        as_int(val).ok_or_else(|| msg!("python.expected_int", type_name = self.type_name(val)))
+        reject_random(val)?;
+        as_int(val).ok_or_else(|| {
+            vm_error!(
+                TypeError,
+                "python.expected_int",
+                type_name = self.type_name(val)
+            )
+        })
+    }
+
+    pub(crate) fn expect_number(&self, val: &Val) -> RuntimeResult<f64> {
+        reject_random(val)?;
+        value::as_float(val).ok_or_else(|| {
+            vm_error!(
+                TypeError,
+                "python.expected_number",
+                type_name = self.type_name(val)
+            )
+        })
     }
 
     /// Returns `repr(val)` if `quoted` is set, and `str(val)` otherwise.
@@ -165,9 +205,9 @@ impl Vm<'_> {
     /// Stops the node with an out-of-memory error and drops its state, which would otherwise be too
     /// large to simulate.
     pub(super) fn abort_out_of_memory(&mut self) {
-        self.record_error(msg!("python.memory_limit"));
+        self.record_error(vm_error!(ResourceLimit, "python.memory_limit"));
         self.volatile.attributes.clear();
         self.volatile.globals.fill(Val::Unbound);
-        self.heap[0] = Obj::Dict(Vec::new());
+        self.heap[0] = Obj::Dict(Vec::new(), DictKind::Plain);
     }
 }

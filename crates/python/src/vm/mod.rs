@@ -8,8 +8,10 @@
 //! stops before the blocking instruction and retries it whenever a reply arrives.
 
 mod arguments;
+mod attributes;
 mod compare;
 mod coroutines;
+mod exceptions;
 mod gc;
 mod loops;
 mod memory;
@@ -21,23 +23,22 @@ mod step;
 
 use std::cell::Cell;
 
-use quorate_core::localized::LocalizedMsg;
-
 use crate::ast::{SourceOffset, Symbol};
 use crate::bytecode::Program;
-use crate::value::{Obj, Packet, Val};
+use crate::error::VmError;
+use crate::value::{DictKind, Obj, Packet, Val};
 pub(crate) use run::inspected_operands;
 pub use state::{
     CallFrame, Caller, Coroutine, DurableState, PendingTimer, RuntimeError, Timer, VmOutput,
     VolatileState, WaitState,
 };
 
-/// The result of an operation that can raise a runtime error, given as a localized message.
-pub(crate) type RuntimeResult<T> = Result<T, LocalizedMsg>;
+pub(crate) type RuntimeResult<T> = Result<T, VmError>;
 
 /// The bytecode interpreter for one node, which exists while that node handles one input.
 pub struct Vm<'a> {
     pub(crate) program: &'a Program,
+    /// The 0-based index of this node.
     pub(crate) me: u8,
     pub(crate) node_count: u8,
     /// All objects, durable ones first. They are moved here out of `durable` and `volatile` while the VM
@@ -55,12 +56,10 @@ pub struct Vm<'a> {
     callback_depth: u32,
     /// The source offset of the current instruction.
     offset: SourceOffset,
-    /// Whether the error being propagated is a failed `assert`.
-    assertion_failed: bool,
 }
 
 impl<'a> Vm<'a> {
-    /// Boots a node from its durable state, running the top-level code and then the start method.
+    /// Boots a node from its durable state, running the top-level code, `__init__` and `start`.
     pub fn start(
         program: &'a Program,
         me: u8,
@@ -68,7 +67,7 @@ impl<'a> Vm<'a> {
         durable: &mut DurableState,
     ) -> Vm<'a> {
         if durable.heap.is_empty() {
-            durable.heap.push(Obj::Dict(Vec::new()));
+            durable.heap.push(Obj::Dict(Vec::new(), DictKind::Plain));
         }
         // RPCs that were pending before the restart will never complete.
         for obj in &mut durable.heap {
@@ -83,7 +82,12 @@ impl<'a> Vm<'a> {
         };
         let mut vm = Vm::resume(program, me, node_count, durable, volatile);
         vm.durable_changed = true;
-        for code in [program.module, program.start].into_iter().flatten() {
+        let methods = ["__init__", "start"].map(|name| program.method_named(name));
+        for code in program
+            .module
+            .into_iter()
+            .chain(methods.into_iter().flatten())
+        {
             vm.spawn_and_run(code, Vec::new(), Caller::Startup);
         }
         vm
@@ -114,7 +118,6 @@ impl<'a> Vm<'a> {
             work_done: Cell::new(0),
             callback_depth: 0,
             offset: SourceOffset(0),
-            assertion_failed: false,
         }
     }
 

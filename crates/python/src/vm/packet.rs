@@ -26,6 +26,12 @@ impl Vm<'_> {
         Ok(Packet { heap, vals })
     }
 
+    /// Implements `copy.deepcopy`.
+    pub(crate) fn deep_copy(&mut self, val: Val) -> RuntimeResult<Val> {
+        let packet = self.pack(vec![val], 1)?;
+        Ok(self.unpack(packet).pop().unwrap_or_default())
+    }
+
     /// Moves a packet's objects into the heap and returns its values.
     pub(super) fn unpack(&mut self, packet: Packet) -> Vec<Val> {
         let Packet { mut heap, mut vals } = packet;

@@ -1,10 +1,9 @@
 //! Remote procedure calls (RPCs): sending requests and collecting replies.
 
-use quorate_core::msg;
-
 use super::run::Flow;
 use super::{Caller, RuntimeResult, Timer, Vm, VmOutput, WaitState};
 use crate::ast::Symbol;
+use crate::error::vm_error;
 use crate::value::{Obj, Replies, Val, is_truthy};
 
 /// The maximum number of requests that a node may send between client requests or timeouts. This
@@ -64,7 +63,11 @@ impl Vm<'_> {
     ) -> RuntimeResult<()> {
         self.volatile.messages_sent += targets.len() as u32;
         if self.volatile.messages_sent > MAX_MESSAGES {
-            return Err(msg!("python.many_messages", max = MAX_MESSAGES));
+            return Err(vm_error!(
+                ResourceLimit,
+                "python.many_messages",
+                max = MAX_MESSAGES
+            ));
         }
         let payload = self.pack(args, targets.len())?;
         for to in targets.iter().copied().filter(|to| *to != self.me) {

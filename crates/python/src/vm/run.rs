@@ -1,11 +1,10 @@
 //! The interpreter loop, and the rules for when a coroutine blocks on replies.
 
-use quorate_core::msg;
-
 use super::{CallFrame, RuntimeResult, Vm, WaitState};
 use crate::ast::CompareOp;
 use crate::bytecode::Instruction;
-use crate::value::{Obj, Val};
+use crate::error::vm_error;
+use crate::value::{Obj, Val, as_instance, as_object};
 
 /// The maximum call depth.
 const MAX_CALL_DEPTH: usize = 60;
@@ -44,10 +43,19 @@ impl Vm<'_> {
                 return Ok(RunOutcome::Blocked(WaitState::Replies));
             }
             frame.pc += 1;
-            match self.step(op, frame)? {
+            let flow = match self.step(op, frame) {
+                Ok(flow) => flow,
+                Err(error) => {
+                    self.unwind(frames, error)?;
+                    continue;
+                }
+            };
+            match flow {
                 Flow::Continue => {}
                 Flow::Blocked(wait) => return Ok(RunOutcome::Blocked(wait)),
-                Flow::Enter(_) if depth >= MAX_CALL_DEPTH => return Err(msg!("python.recursion")),
+                Flow::Enter(_) if depth >= MAX_CALL_DEPTH => {
+                    return Err(vm_error!(ResourceLimit, "python.recursion"));
+                }
                 Flow::Enter(callee) => frames.push(callee),
                 Flow::Return(val) => {
                     frames.pop();
@@ -66,17 +74,19 @@ impl Vm<'_> {
         let frame = match self.call_value(function.clone(), args, &[])? {
             Flow::Return(val) => return Ok(val),
             Flow::Enter(frame) => frame,
-            Flow::Continue | Flow::Blocked(_) => return Err(msg!("python.cannot_wait")),
+            Flow::Continue | Flow::Blocked(_) => {
+                return Err(vm_error!(Unsupported, "python.cannot_wait"));
+            }
         };
         if self.callback_depth >= MAX_CALLBACK_DEPTH {
-            return Err(msg!("python.recursion"));
+            return Err(vm_error!(ResourceLimit, "python.recursion"));
         }
         self.callback_depth += 1;
         let outcome = self.run(&mut vec![frame]);
         self.callback_depth -= 1;
         match outcome? {
             RunOutcome::Returned(val) => Ok(val),
-            RunOutcome::Blocked(_) => Err(msg!("python.cannot_wait")),
+            RunOutcome::Blocked(_) => Err(vm_error!(Unsupported, "python.cannot_wait")),
         }
     }
 
@@ -85,9 +95,10 @@ impl Vm<'_> {
     fn must_wait(&self, op: Instruction, frame: &CallFrame, is_outermost: bool) -> bool {
         let operand_count = match op {
             Instruction::NextItem(_) => return self.awaits_next_reply(frame),
+            Instruction::Advance(_) => return self.awaits_reply_at(&frame.top(1)[0], 0),
             Instruction::Await => return self.awaits_single_reply(frame),
             Instruction::Return if is_outermost => 1,
-            _ => inspected_operands(op, frame, self.me),
+            _ => inspected_operands(op, frame, &self.heap, self.me),
         };
         frame
             .top(operand_count)
@@ -96,14 +107,22 @@ impl Vm<'_> {
     }
 
     fn is_incomplete_replies(&self, val: &Val) -> bool {
-        let Val::Ref(address) = val else { return false };
-        matches!(&self.heap[*address as usize], Obj::Replies(replies) if replies.pending != 0 && !replies.is_single)
+        match as_object(&self.heap, val) {
+            Some(Obj::Replies(replies)) => replies.pending != 0 && !replies.is_single,
+            Some(Obj::Iterator(sequence, _)) => self.is_incomplete_replies(sequence),
+            _ => false,
+        }
     }
 }
 
 /// Returns how many values at the top of the stack have their contents read by `op`. Merely moving
 /// a reference does not count.
-pub(crate) fn inspected_operands(op: Instruction, frame: &CallFrame, me: u8) -> usize {
+pub(crate) fn inspected_operands(
+    op: Instruction,
+    frame: &CallFrame,
+    heap: &[Obj],
+    me: u8,
+) -> usize {
     match op {
         Instruction::Compare(CompareOp::Is | CompareOp::IsNot) => 0,
         Instruction::GetIndex | Instruction::DeleteIndex => 2,
@@ -113,17 +132,23 @@ pub(crate) fn inspected_operands(op: Instruction, frame: &CallFrame, me: u8) -> 
         | Instruction::JumpIfFalse(_)
         | Instruction::JumpOrPop { .. }
         | Instruction::Unpack(_)
+        | Instruction::UnpackStarred { .. }
         | Instruction::Format(_) => 1,
         Instruction::Concat(parts) => parts.into(),
         Instruction::Call(args, _) => {
             let args = usize::from(args);
-            let is_builtin = matches!(frame.top(args + 1)[0], Val::Builtin(_));
-            if is_builtin { args } else { 0 }
+            match frame.top(args + 1)[0] {
+                Val::Builtin(function) if function.reads_its_arguments() => args,
+                _ => 0,
+            }
         }
         Instruction::CallMethod(_, args, _) | Instruction::CallOneWay(_, args, _) => {
             let operand_count = usize::from(args) + 1;
             // A local method receives the reply list as is and can iterate over it.
-            let is_local = frame.top(operand_count)[0] == Val::Node(me);
+            let receiver = &frame.top(operand_count)[0];
+            let is_local = *receiver == Val::Node(me)
+                || matches!(receiver, Val::Class(_))
+                || as_instance(heap, receiver).is_some();
             if is_local { 0 } else { operand_count }
         }
         _ => 0,

@@ -6,6 +6,7 @@ use std::rc::Rc;
 use quorate_core::localized::LocalizedMsg;
 
 use crate::ast::{SourceOffset, Symbol};
+use crate::error::ErrorCategory;
 use crate::value::{Obj, Packet, Val};
 
 /// A runtime error or a failed assertion.
@@ -13,9 +14,7 @@ use crate::value::{Obj, Packet, Val};
 pub struct RuntimeError {
     pub offset: SourceOffset,
     pub message: LocalizedMsg,
-    /// Whether this is a failed `assert`, which indicates a violated property and does not stop the
-    /// node.
-    pub is_assertion: bool,
+    pub category: ErrorCategory,
 }
 
 /// Durable state, which survives a crash.

@@ -2,17 +2,15 @@
 
 use std::rc::Rc;
 
-use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
-
 use super::run::Flow;
 use super::{CallFrame, RuntimeResult, Timer, Vm, WaitState};
 use crate::ast::Symbol;
-use crate::builtins::{format, has_method, index, nodes, operators, sets};
-use crate::bytecode::{DISK, ID, Instruction};
-use crate::value::{Obj, Val, is_truthy};
+use crate::builtins::{format, index, nodes, operators, sets};
+use crate::bytecode::{Instruction, SPREAD_KEYWORD};
+use crate::error::vm_error;
+use crate::value::{DictKind, Obj, Val, as_object, is_truthy};
 
-impl Vm<'_> {
+impl<'a> Vm<'a> {
     pub(super) fn step(&mut self, op: Instruction, frame: &mut CallFrame) -> RuntimeResult<Flow> {
         match op {
             Instruction::LoadConst(index) => {
@@ -20,6 +18,23 @@ impl Vm<'_> {
             }
             Instruction::Load(slot) => frame.push(read_variable(&frame.vals[usize::from(slot)])?),
             Instruction::Store(slot) => frame.vals[usize::from(slot)] = frame.pop(),
+            Instruction::MakeCell(slot) => {
+                let variable = &mut frame.vals[usize::from(slot)];
+                *variable = self.allocate(Obj::Cell(variable.clone()));
+            }
+            Instruction::LoadCell(slot) => {
+                match as_object(&self.heap, &frame.vals[usize::from(slot)]) {
+                    Some(Obj::Cell(val)) => frame.push(read_variable(val)?),
+                    _ => unreachable!("the slot refers to a cell"),
+                }
+            }
+            Instruction::StoreCell(slot) => {
+                let Val::Ref(address) = frame.vals[usize::from(slot)] else {
+                    unreachable!("the slot refers to a cell");
+                };
+                *self.object_mut(address) = Obj::Cell(frame.pop());
+            }
+            Instruction::LoadSelf => frame.push(Val::Node(self.me)),
             Instruction::LoadGlobal(index) => {
                 frame.push(read_variable(&self.volatile.globals[usize::from(index)])?);
             }
@@ -58,23 +73,27 @@ impl Vm<'_> {
                 frame.vals.insert(index, val);
             }
             Instruction::StartLoop { consume } => self.start_loop(frame, consume)?,
-            Instruction::NextItem(end) => self.next_item(frame, end),
+            Instruction::NextItem(end) => self.next_item(frame, end)?,
+            Instruction::Advance(end) => match self.advance(&frame.pop())? {
+                Some(item) => frame.push(item),
+                None => frame.pc = end,
+            },
             Instruction::Await => self.unwrap_single_reply(frame),
             Instruction::Sleep => return self.sleep(frame),
             Instruction::Return => return Ok(Flow::Return(frame.pop())),
+            Instruction::Raise => return Err(self.raise(frame.pop())?),
             Instruction::AssertFailed(has_message) => {
-                return Err(self.assertion_error(frame, has_message)?);
+                let message = has_message.then(|| frame.pop());
+                return Err(self.assertion_error(message.as_ref())?);
             }
             Instruction::Call(args, keywords) => {
-                let args = frame.pop_many(args);
-                let keywords = &self.program.keywords[usize::from(keywords)];
+                let (args, keywords) = self.pop_arguments(frame, args, keywords)?;
                 let flow = self.call_value(frame.pop(), args, keywords)?;
                 return Ok(push_result(frame, flow));
             }
             Instruction::CallMethod(name, args, keywords)
             | Instruction::CallOneWay(name, args, keywords) => {
-                let args = frame.pop_many(args);
-                let keywords = &self.program.keywords[usize::from(keywords)];
+                let (args, keywords) = self.pop_arguments(frame, args, keywords)?;
                 let one_way = matches!(op, Instruction::CallOneWay(..));
                 let flow = self.call_method(frame.pop(), name, args, keywords, one_way)?;
                 return Ok(push_result(frame, flow));
@@ -87,7 +106,7 @@ impl Vm<'_> {
     /// Executes the instructions that compute, build or modify values.
     fn step_value_op(&mut self, op: Instruction, frame: &mut CallFrame) -> RuntimeResult<()> {
         let val = match op {
-            Instruction::GetAttribute(name) => self.get_attribute(frame.pop(), name)?,
+            Instruction::GetAttribute(name) => self.get_attribute(&frame.pop(), name)?,
             Instruction::SetAttribute(name) => {
                 let object = frame.pop();
                 return self.set_attribute(&object, name, frame.pop());
@@ -127,7 +146,7 @@ impl Vm<'_> {
             Instruction::BuildTuple(count) => self.new_tuple(frame.pop_many(count))?,
             Instruction::BuildSet(count) => sets::new(self, frame.pop_many(count))?,
             Instruction::BuildDict(count) => {
-                let dict = self.allocate(Obj::Dict(Vec::new()));
+                let dict = self.allocate(Obj::Dict(Vec::new(), DictKind::Plain));
                 for pair in frame.pop_many(2 * count).chunks_exact(2) {
                     index::set(self, &dict, pair[0].clone(), pair[1].clone())?;
                 }
@@ -144,18 +163,13 @@ impl Vm<'_> {
                 let collection = frame.top(usize::from(depth) + 1)[0].clone();
                 return index::set(self, &collection, key, val);
             }
-            Instruction::Unpack(count) => {
-                let items = self.items(&frame.pop())?;
-                if items.len() != usize::from(count) {
-                    let actual = items.len() as u32;
-                    return Err(msg!(
-                        "python.unpack",
-                        expected = u32::from(count),
-                        found = actual
-                    ));
-                }
-                frame.vals.extend(items.into_iter().rev());
-                return Ok(());
+            Instruction::Unpack(count) => return self.unpack_sequence(frame, count.into(), None),
+            Instruction::UnpackStarred { before, after } => {
+                return self.unpack_sequence(
+                    frame,
+                    usize::from(before + 1 + after),
+                    Some(before.into()),
+                );
             }
             Instruction::Format(spec) => {
                 let spec = self.program.consts[usize::from(spec)].clone();
@@ -177,51 +191,47 @@ impl Vm<'_> {
         Ok(())
     }
 
-    fn get_attribute(&mut self, object: Val, name: Symbol) -> RuntimeResult<Val> {
-        let name_str = self.program.resolve(name);
-        match object {
-            Val::Node(node) if name == ID => Ok(Val::Int(i64::from(node) + 1)),
-            Val::Node(node) if node != self.me => {
-                Err(msg!("python.remote_attribute", name = name_str))
+    /// Pops a call's arguments, and returns them with the keywords of the trailing ones.
+    fn pop_arguments(
+        &self,
+        frame: &mut CallFrame,
+        count: u16,
+        keywords: u16,
+    ) -> RuntimeResult<(Vec<Val>, &'a [Symbol])> {
+        let args = frame.pop_many(count);
+        let program = self.program;
+        match &program.keywords[usize::from(keywords)][..] {
+            [first, keywords @ ..] if program.resolve(*first) == SPREAD_KEYWORD => {
+                Ok(([&self.items(&args[0])?, &args[1..]].concat(), keywords))
             }
-            Val::Node(_) if name == DISK => Ok(Val::Ref(0)),
-            Val::Node(_) => {
-                let attributes = &self.volatile.attributes;
-                if let Ok(index) = attributes.binary_search_by_key(&name, |(name, _)| *name) {
-                    return Ok(attributes[index].1.clone());
-                }
-                match self.program.method(name) {
-                    Some(_) => Ok(Val::BoundMethod(Rc::new((object, name)))),
-                    None => Err(msg!("python.not_set", name = name_str)),
-                }
-            }
-            Val::RpcTargets(..) => {
-                self.check_nested_size(Val::BoundMethod(Rc::new((object, name))))
-            }
-            _ if has_method(self, &object, name) => {
-                self.check_nested_size(Val::BoundMethod(Rc::new((object, name))))
-            }
-            _ => Err(msg!(
-                "python.no_attribute",
-                type_name = self.type_name(&object),
-                name = name_str
-            )),
+            keywords => Ok((args, keywords)),
         }
     }
 
-    fn set_attribute(&mut self, object: &Val, name: Symbol, val: Val) -> RuntimeResult<()> {
-        if *object != Val::Node(self.me) {
-            let name = self.program.resolve(name);
-            return Err(match object {
-                Val::Node(_) => msg!("python.remote_attribute", name = name),
-                _ => msg!("python.no_attributes", type_name = self.type_name(object)),
-            });
+    /// Pops a sequence and pushes its items in reverse. If `star` is set, the target at that index
+    /// gets a list of the items that the other targets leave.
+    fn unpack_sequence(
+        &mut self,
+        frame: &mut CallFrame,
+        target_count: usize,
+        star: Option<usize>,
+    ) -> RuntimeResult<()> {
+        let mut items = self.items(&frame.pop())?;
+        if let Some(star) = star
+            && let Some(rest_len) = (items.len() + 1).checked_sub(target_count)
+        {
+            let rest = items.drain(star..star + rest_len).collect();
+            items.insert(star, self.new_list(rest)?);
         }
-        let attributes = &mut self.volatile.attributes;
-        match attributes.binary_search_by_key(&name, |(name, _)| *name) {
-            Ok(index) => attributes[index].1 = val,
-            Err(index) => attributes.insert(index, (name, val)),
+        if items.len() != target_count {
+            return Err(vm_error!(
+                ValueError,
+                "python.unpack",
+                expected = target_count as u32,
+                found = items.len() as u32
+            ));
         }
+        frame.vals.extend(items.into_iter().rev());
         Ok(())
     }
 
@@ -237,31 +247,11 @@ impl Vm<'_> {
             .find(is_free)
             .expect("there are fewer coroutines than timer ids");
         if self.callback_depth > 0 {
-            return Err(msg!("python.cannot_wait"));
+            return Err(vm_error!(Unsupported, "python.cannot_wait"));
         }
         self.set_timer(Timer::Sleep(id), min_ms, max_ms);
         frame.push(Val::None);
         Ok(Flow::Blocked(WaitState::Sleep(id)))
-    }
-
-    /// Returns the error for a failed `assert`: its message if it has one, and otherwise the source
-    /// text of its condition.
-    fn assertion_error(
-        &mut self,
-        frame: &mut CallFrame,
-        has_message: bool,
-    ) -> RuntimeResult<LocalizedMsg> {
-        if has_message {
-            let message = self.stringify(&frame.pop(), false)?;
-            self.assertion_failed = true;
-            return Ok(msg!("python.assertion_message", message = message));
-        }
-        let rest = &self.program.source[self.offset.0 as usize..];
-        let line = rest.lines().next().unwrap_or_default();
-        let line = line.split('#').next().unwrap_or_default();
-        let condition = line.trim_start_matches("assert").trim();
-        self.assertion_failed = true;
-        Ok(msg!("python.assertion_failed", condition = condition))
     }
 }
 
@@ -277,9 +267,9 @@ fn push_result(frame: &mut CallFrame, flow: Flow) -> Flow {
 }
 
 /// Returns a variable's value, or an error if it is unbound.
-fn read_variable(val: &Val) -> RuntimeResult<Val> {
+pub(super) fn read_variable(val: &Val) -> RuntimeResult<Val> {
     match val {
-        Val::Unbound => Err(msg!("python.no_value")),
+        Val::Unbound => Err(vm_error!(NameError, "python.no_value")),
         _ => Ok(val.clone()),
     }
 }

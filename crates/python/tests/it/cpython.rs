@@ -9,7 +9,17 @@ use std::path::Path;
 
 #[test]
 fn output_matches_cpython() {
-    for name in ["numbers", "strings", "lists", "dicts_and_sets", "functions"] {
+    for name in [
+        "numbers",
+        "strings",
+        "lists",
+        "dicts_and_sets",
+        "functions",
+        "exceptions",
+        "classes",
+        "scopes",
+        "library",
+    ] {
         let path = Path::new(env!("CARGO_MANIFEST_DIR"))
             .join("tests/cpython")
             .join(name);

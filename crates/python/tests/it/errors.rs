@@ -7,6 +7,7 @@ use quorate_core::key;
 use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_python::bytecode::line_column;
 use quorate_python::compiler::compile;
+use quorate_python::error::ErrorCategory;
 
 use super::Cluster;
 
@@ -16,12 +17,6 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
     // Class structure
     ("x = 1", 1, "no_class"),
     ("class Node: pass", 1, "no_class"),
-    (
-        "class A:\n def start(self): pass\nclass B:\n pass",
-        3,
-        "one_class",
-    ),
-    ("class Node:\n votes = 0", 2, "class_body"),
     (
         "class Node:\n def write(key, value):\n  return True",
         2,
@@ -33,16 +28,34 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
         "duplicate_name",
     ),
     (
-        "class Node:\n def a(self, x=[]): pass",
-        2,
-        "invalid_default",
-    ),
-    (
         "class Node:\n def a(self, x=1, y): pass",
         2,
         "default_order",
     ),
+    (
+        "class Node:\n def a(self): pass\n if 1: pass",
+        3,
+        "class_body",
+    ),
+    (
+        "class A: pass\nclass A:\n def a(self): pass",
+        2,
+        "duplicate_name",
+    ),
+    // Exceptions
+    ("raise", 1, "bare_raise"),
+    ("raise 3", 1, "not_an_exception"),
+    ("raise ValueError('no')", 1, "uncaught_exception"),
+    ("try: pass\na = 1", 2, "missing"),
+    (
+        "try:\n    a = {}[1]\nexcept KeyError:\n    raise",
+        2,
+        "missing_key",
+    ),
+    ("try: a = {}[1]\nexcept 3: pass", 2, "expected_class"),
     // Syntax
+    ("a = *nodes", 1, "misplaced_star"),
+    ("del 3", 1, "delete"),
     ("if True:\n        a = 1\n    b = 1", 3, "indent.mismatch"),
     ("a = 1\n  b = 2", 2, "indent.unexpected"),
     ("if True:\na = 1", 2, "indent.missing"),
@@ -55,13 +68,11 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
     ("a = 1\na++\na = 2", 2, "symbol.foreign"),
     ("if 1: pass\nelse if 2: pass", 2, "symbol.foreign"),
     ("a = 99999999999999999999", 1, "number"),
-    ("a = 9999999999 * 9999999999", 1, "number"),
     ("a = 'x", 1, "string.open"),
     ("while True\n    pass", 1, "missing"),
     ("for 3 i in 4: pass", 1, "missing"),
     ("def", 1, "missing.name"),
     ("a = 1 +", 1, "missing.value"),
-    ("a = [*nodes]", 1, "no_stars"),
     ("retrun 3", 1, "did_you_mean"),
     ("if {'ok': 1}.ok: pass", 1, "no_attribute"),
     ("fro node in nodes: pass", 1, "did_you_mean"),
@@ -73,8 +84,6 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
     ("a = 1\na == 2", 2, "unused_comparison"),
     ("self.start", 1, "not_called"),
     ("1 = 2", 1, "no_target"),
-    ("a = 1\ndel a", 2, "delete"),
-    ("def f(): pass", 1, "nested_function"),
     ("break", 1, "no_loop"),
     (
         "return 1\nclass Node:\n def a(self): pass",
@@ -82,11 +91,6 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
         "no_function",
     ),
     ("a = 1\nelse: a = 2", 2, "no_if"),
-    ("try:\n    pass", 1, "no_exceptions"),
-    ("with nodes: pass", 1, "unsupported"),
-    ("global a", 1, "no_global"),
-    ("import time", 1, "no_import"),
-    ("print(*nodes)", 1, "no_stars"),
     ("a = {1: 2, 3}", 1, "mixed_dict_and_set"),
     ("a = nodes[]", 1, "empty_index"),
     (
@@ -102,8 +106,6 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
     ("print(self.abc)", 1, "never_set"),
     ("print(self.nodes)", 1, "without_self"),
     ("self.push(1)", 1, "no_method"),
-    ("a = '{}'.format(1)", 1, "use_f_string"),
-    ("a = random.randint(1, 2)", 1, "use_random"),
     ("self.disk = {}", 1, "assign_to_disk"),
     ("self.id = 3", 1, "assign_to_id"),
     ("sleep()", 1, "sleep"),
@@ -130,12 +132,10 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
     ("sleep(1)", 1, "invalid_duration"),
     ("sleep(random(3, 1))", 1, "random"),
     ("lead(-1)", 1, "invalid_term"),
-    (
-        "max([1], key=lambda it: others[0].start())",
-        1,
-        "cannot_wait",
-    ),
     // Values and types
+    ("next(3)", 1, "not_an_iterator"),
+    ("import math\nmath.sqrt(-1)", 2, "math_domain"),
+    ("a = 1\ndef f(): nonlocal b", 2, "undefined_name"),
     ("a = range('3')", 1, "expected_int"),
     ("a = float([])", 1, "expected_number"),
     ("a = int('three')", 1, "invalid_number"),
@@ -157,9 +157,13 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
     ("print('a' + 1)", 1, "string_concatenation"),
     ("a = 1 / 0", 1, "division_by_zero"),
     ("a = range(1, 2, 0)", 1, "zero_step"),
-    ("a = f'{3:x}'", 1, "format"),
     // Resource limits
     ("while True: pass", 1, "step_limit"),
+    (
+        "a = b = 0\nfor i in range(70): a, b = [a], [b]\nif a == b: pass",
+        3,
+        "step_limit",
+    ),
     ("self.start()", 1, "recursion"),
     ("while True: ask(self).start()", 1, "many_tasks"),
     ("while True: ask(others).start()", 1, "many_messages"),
@@ -179,19 +183,53 @@ const ERROR_CASES: &[(&str, usize, &str)] = &[
     ("a = 2\nassert a < 2  # or not", 2, "assertion_failed"),
 ];
 
-/// Compiles and starts a program. Returns the first error's line, its message, and whether it is a
-/// failed `assert`.
-pub fn first_error(source: &str) -> Option<(usize, LocalizedMsg, bool)> {
-    if let Err(error) = compile(source) {
-        return Some((line_column(source, error.offset.0).0, error.message, false));
-    }
-    let cluster = Cluster::start(source, 3);
-    let error = cluster.disks[0].error.clone()?;
-    Some((
-        line_column(source, error.offset.0).0,
-        error.message,
-        error.is_assertion,
-    ))
+/// Valid Python that the interpreter lacks, in the format of [`ERROR_CASES`].
+const UNSUPPORTED_CASES: &[(&str, usize, &str)] = &[
+    ("with nodes: pass", 1, "unsupported"),
+    ("yield 1", 1, "unsupported"),
+    ("a = await self.start()", 1, "unsupported"),
+    ("match nodes:\n    case _: pass", 1, "unsupported"),
+    ("def f(*args): pass", 1, "unsupported"),
+    ("a = 1\ndel a", 2, "unsupported"),
+    ("import time\ntime.sleep(1)", 2, "unsupported"),
+    ("from time import sleep\nsleep(100)", 2, "unsupported"),
+    ("import random\nrandom.choice(nodes)", 2, "unsupported"),
+    ("a = hash(1)", 1, "unsupported"),
+    ("a = 'x'.zfill(3)", 1, "unsupported"),
+    ("a = 0xff", 1, "unsupported"),
+    ("a = {}\na.update(b=1)", 2, "unsupported"),
+    (
+        "class A:\n def __len__(self): pass\nclass Node:\n def a(self): pass",
+        2,
+        "unsupported",
+    ),
+    (
+        "class A(dict): pass\nclass Node:\n def a(self): pass",
+        1,
+        "unsupported",
+    ),
+    ("class Node:\n @cache\n def a(self): pass", 2, "unsupported"),
+    ("a = '%x' % 1", 1, "use_f_string"),
+    ("a = f'{3:x}'", 1, "format"),
+    ("a = 9999999999 * 9999999999", 1, "number"),
+    ("if random.randint(0, 1) == 1: pass", 1, "use_random"),
+    ("a = nodes[random.randint(0, 1)]", 1, "use_random"),
+    (
+        "max([1], key=lambda _: others[0].start())",
+        1,
+        "cannot_wait",
+    ),
+];
+
+/// Compiles and starts a program. Returns the first error's line, message and category.
+pub fn first_error(source: &str) -> Option<(usize, LocalizedMsg, ErrorCategory)> {
+    let (offset, message, category) = if let Err(error) = compile(source) {
+        (error.offset, error.message, error.category)
+    } else {
+        let error = Cluster::start(source, 3).disks[0].error.clone()?;
+        (error.offset, error.message, error.category)
+    };
+    Some((line_column(source, offset.0).0, message, category))
 }
 
 fn collect_keys(message: &LocalizedMsg, found: &mut BTreeSet<&str>) {
@@ -207,7 +245,14 @@ fn collect_keys(message: &LocalizedMsg, found: &mut BTreeSet<&str>) {
 fn every_error_is_reported_at_its_line() {
     let mut found = BTreeSet::from(["python.program_too_long"]);
     let mut failures = Vec::new();
-    for (program, line, key) in ERROR_CASES {
+    for case @ (program, line, key) in ERROR_CASES.iter().chain(UNSUPPORTED_CASES) {
+        let expected_category = if UNSUPPORTED_CASES.contains(case) {
+            ErrorCategory::Unsupported
+        } else if key.starts_with("assertion_") {
+            ErrorCategory::Assertion
+        } else {
+            ErrorCategory::Program
+        };
         let is_full_program = program.contains("class ") || *key == "no_class";
         let (source, line_offset) = if is_full_program {
             ((*program).to_owned(), 0)
@@ -219,7 +264,7 @@ fn every_error_is_reported_at_its_line() {
             )
         };
         let key = format!("python.{key}");
-        let Some((actual_line, message, is_assertion)) = first_error(&source) else {
+        let Some((actual_line, message, category)) = first_error(&source) else {
             failures.push(format!(
                 "{program:?}: expected {key}, but there was no error"
             ));
@@ -227,12 +272,11 @@ fn every_error_is_reported_at_its_line() {
         };
         if actual_line != line + line_offset
             || message.key.name() != key
-            || is_assertion
-                != (key == "python.assertion_message" || key == "python.assertion_failed")
+            || category != expected_category
         {
             let actual_line = actual_line as i64 - line_offset as i64;
             failures.push(format!(
-                "{program:?}: {} in line {actual_line}, not {key} in line {line}",
+                "{program:?}: {} ({category:?}) in line {actual_line}, not {key} in line {line}",
                 message.key
             ));
         }
@@ -254,4 +298,35 @@ fn length_limit_counts_characters() {
     assert!(compile(&program).is_ok());
     let error = compile(&format!("{program}多")).unwrap_err();
     assert_eq!(error.message.key, key!("python.program_too_long"));
+}
+
+#[test]
+fn resource_limits_and_unsupported_features_cannot_be_caught() {
+    let statements = [
+        "while True: pass",
+        "self.recurse()",
+        "a = 'ab' * 9000",
+        "while True: ask(others).recurse()",
+        "a = random(1, 2) > 1",
+    ];
+    for statement in statements {
+        let program = format!(
+            "
+class Node:
+    def write(self):
+        try:
+            {statement}
+        except BaseException:
+            return 'caught'
+        finally:
+            return 'finally'
+    def recurse(self):
+        self.recurse()
+"
+        );
+        let mut cluster = Cluster::start(&program, 3);
+        cluster.call(1, "write", Vec::new());
+        assert!(cluster.log.is_empty(), "{statement}: {:?}", cluster.log);
+        assert!(cluster.disks[0].stopped, "{statement}");
+    }
 }

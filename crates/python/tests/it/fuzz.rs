@@ -106,6 +106,35 @@ fn mutated_programs_do_not_panic() {
     });
 }
 
+/// Replaces one line in programs that use exceptions, classes and closures, which yields far more
+/// valid programs than changing characters does.
+#[test]
+fn programs_with_a_replaced_line_do_not_panic() {
+    const SOURCES: [&str; 4] = [
+        include_str!("../cpython/classes.py"),
+        include_str!("../cpython/exceptions.py"),
+        include_str!("../cpython/library.py"),
+        include_str!("../cpython/scopes.py"),
+    ];
+    let mut rng = Lcg(tier::base_seed() + 3);
+    let count = tier::scaled(400, 8_000);
+    run_with_small_stack(move || {
+        let all_lines: Vec<&str> = SOURCES.iter().flat_map(|source| source.lines()).collect();
+        let mut compiled = 0;
+        for _ in 0..count {
+            let source = SOURCES[rng.below(SOURCES.len())];
+            let mut lines: Vec<String> = source.lines().map(str::to_owned).collect();
+            let index = rng.below(lines.len());
+            let indent = lines[index].len() - lines[index].trim_start().len();
+            lines[index].truncate(indent);
+            lines[index].push_str(all_lines[rng.below(all_lines.len())].trim_start());
+            lines.push("class Node:\n def start(self): pass".to_owned());
+            compiled += u32::from(compile_and_run(&lines.join("\n")));
+        }
+        assert!(compiled > count / 20, "only {compiled} programs compiled");
+    });
+}
+
 #[test]
 fn resource_limits_stop_extreme_programs() {
     let repeat = |prefix: &str, fragment: &str, suffix: &str| {
@@ -179,6 +208,13 @@ fn resource_limits_stop_extreme_programs() {
         "while 1: decide('x' * 9999, 'y' * 9999)",
         "x = {i: i for i in range(9999)}",
         "while 1: sorted(range(9999))",
+        "while 1:\n   try: raise ValueError\n   except: pass",
+        "def f():\n   try: f()\n   finally: f()\n  f()",
+        "x = []\n  while 1: x = iter([x])",
+        "from collections import defaultdict\n  x = defaultdict(lambda: self.x[1])\n  self.x = x\n  x[1]",
+        "x = ValueError()\n  x.args = (x, x)\n  raise x",
+        "self.write = self.write\n  self.f = self.write\n  self.f(1, 2)",
+        "x = 'x' * 9999\n  x = ('%s' * 999) % ((x,) * 999)",
     ];
     programs.extend(expensive_bodies.map(|body| format!("{header}  {body}")));
     run_with_small_stack(move || {

@@ -1,6 +1,8 @@
 //! Tests of the extensions to standard Python.
 
+use quorate_python::compiler::compile;
 use quorate_python::value::{Val, str_value};
+use quorate_python::vm::{DurableState, Timer, Vm, VmOutput};
 
 use super::Cluster;
 
@@ -82,4 +84,139 @@ class Node：
     let mut cluster = Cluster::start(program, 1);
     cluster.call(1, "write", write_args());
     assert_eq!(cluster.log, ["好的， 1：x", "True"]);
+}
+
+/// Runs `write` on node 1 of three while node 3 is down, and returns the log.
+fn log_of_write(program: &str) -> Vec<String> {
+    let mut cluster = Cluster::start(program, 3);
+    cluster.down = vec![2];
+    cluster.call(1, "write", write_args());
+    assert_eq!(cluster.disks[0].error, None);
+    cluster.log
+}
+
+#[test]
+fn handlers_and_cells_survive_a_suspension() {
+    let program = "
+class Node:
+    def write(self, key, value):
+        only_used_by_handler = [key]
+        acks = 0
+        def count():
+            nonlocal acks
+            acks += 1
+            if acks >= majority:
+                raise StopIteration
+        try:
+            for reply in ask(nodes).ping():
+                count()
+        except StopIteration:
+            print(only_used_by_handler, acks)
+            return True
+        finally:
+            sleep(100)
+            print(value)
+    def ping(self): pass
+";
+    assert_eq!(log_of_write(program), ["['x'] 2", "4", "True"]);
+}
+
+#[test]
+fn next_and_helpers_do_not_wait_for_crashed_nodes() {
+    let program = "
+class Quorum:
+    def take(self, replies):
+        it = iter(replies)
+        return [next(it) for _ in range(Node.NEEDED)]
+class Node:
+    NEEDED = majority
+    def write(self, key, value):
+        print(next(id for id in ask(nodes).number() if id > 1))
+        print(Quorum().take(ask(nodes).number()))
+        replies = ask(nodes).number()
+        print(next(replies), next(replies))
+    def number(self): return self.id
+";
+    assert_eq!(log_of_write(program), ["2", "[1, 2]", "1 2", "None"]);
+}
+
+#[test]
+fn method_waits_for_replies_even_if_an_attribute_has_its_name() {
+    let program = "
+class Node:
+    def write(self, key, value):
+        self.count = 0
+        return ask(nodes, within=500).ping().count(True)
+    def ping(self): return True
+";
+    assert_eq!(log_of_write(program), ["2"]);
+}
+
+#[test]
+fn node_class_inherits_and_runs_init_before_start() {
+    let program = "
+class Base:
+    def __init__(self):
+        self.log = ['base']
+    def write(self, key, value):
+        return str(self.log + [self.size, self.twice(2), others[0].twice(3)])
+class Replica(Base):
+    def __init__(self):
+        super().__init__()
+        self.log.append('init')
+    def start(self):
+        self.log.append('start')
+    @property
+    def size(self): return len(nodes)
+    @staticmethod
+    def twice(n): return 2 * n
+if __name__ == '__main__':
+    unittest.main()
+";
+    assert_eq!(
+        log_of_write(program),
+        ["['base', 'init', 'start', 3, 4, 6]"]
+    );
+}
+
+#[test]
+fn instances_are_copied_in_messages_and_persist_on_disk() {
+    let program = "
+class State:
+    def __init__(self):
+        self.promised = 0
+class Node:
+    def start(self):
+        self.state = self.disk.setdefault('state', State())
+    def write(self, key, value):
+        self.state.promised += value
+        return others[0].bump(self.state).promised, self.state.promised
+    def bump(self, state):
+        state.promised += 1
+        return state
+";
+    let mut cluster = Cluster::start(program, 2);
+    cluster.call(1, "write", write_args());
+    let disk = &mut cluster.disks[0];
+    (cluster.memories[0], _) = Vm::start(&cluster.program, 0, 2, disk).finish(disk);
+    cluster.call(1, "write", write_args());
+    assert_eq!(cluster.log, ["(5, 4)", "(9, 8)"]);
+}
+
+#[test]
+fn random_durations_can_be_scaled_and_shifted() {
+    let cases = [
+        ("random.randint(100, 200)", (100, 200)),
+        ("random.uniform(0.5, 1.5) * 100", (50, 150)),
+        ("int(100 + random.random() * 50)", (100, 150)),
+        ("1000 - random.randrange(101) / 2", (950, 1000)),
+    ];
+    for (duration, (min_ms, max_ms)) in cases {
+        let source = format!("import random\nclass Node:\n def start(self): sleep({duration})");
+        let program = compile(&source).expect("the program is valid");
+        let disk = &mut DurableState::default();
+        let (_, outputs) = Vm::start(&program, 0, 1, disk).finish(disk);
+        let expected = VmOutput::SetTimer(Timer::Sleep(0), min_ms, max_ms);
+        assert!(outputs.contains(&expected), "{duration}: {outputs:?}");
+    }
 }

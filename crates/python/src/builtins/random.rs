@@ -1,0 +1,68 @@
+//! Random durations.
+//!
+//! Protocols are deterministic, so a program never sees a random number. `random(a, b)` and the
+//! functions of the `random` module return a range instead, which can be scaled and shifted and
+//! then passed to `sleep` or `within`. The simulator samples it when the timer is set.
+
+use super::CallArgs;
+use crate::ast::BinaryOp;
+use crate::error::vm_error;
+use crate::value::{OrderedFloat, Val, as_float};
+use crate::vm::{RuntimeResult, Vm};
+
+/// Returns an error if `val` is a random range, whose actual value a program cannot observe.
+pub(crate) fn reject_random(val: &Val) -> RuntimeResult<()> {
+    match val {
+        Val::RandomRange(..) => Err(vm_error!(Unsupported, "python.use_random")),
+        _ => Ok(()),
+    }
+}
+
+fn new_range(min: f64, max: f64) -> RuntimeResult<Val> {
+    match (OrderedFloat::new(min), OrderedFloat::new(max)) {
+        (Some(low), Some(high)) if min <= max => Ok(Val::RandomRange(low, high)),
+        _ => Err(vm_error!(ValueError, "python.random")),
+    }
+}
+
+/// Implements `random(a, b)`, `random.randint` and `random.uniform`.
+pub(crate) fn between(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    new_range(
+        vm.expect_number(args.first())?,
+        vm.expect_number(args.second())?,
+    )
+}
+
+/// Implements `random.random`.
+pub(crate) fn fraction(_: &mut Vm<'_>, _: &CallArgs) -> RuntimeResult<Val> {
+    new_range(0.0, 1.0)
+}
+
+pub(crate) fn randrange(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let (start, stop) = match &args.positional[..] {
+        [start, stop] => (vm.expect_number(start)?, vm.expect_number(stop)?),
+        _ => (0.0, vm.expect_number(args.first())?),
+    };
+    new_range(start, stop - 1.0)
+}
+
+/// Applies an operator to a range and a number. Returns `None` if neither operand is a range.
+pub(super) fn range_op(operator: BinaryOp, a: &Val, b: &Val) -> Option<RuntimeResult<Val>> {
+    let (min, max, number, is_range_first) = match (a, b) {
+        (Val::RandomRange(min, max), number) => (min.get(), max.get(), number, true),
+        (number, Val::RandomRange(min, max)) => (min.get(), max.get(), number, false),
+        _ => return None,
+    };
+    // Only these operations keep the distribution uniform.
+    let (low, high) = match (operator, as_float(number), is_range_first) {
+        (BinaryOp::Add, Some(number), _) => (min + number, max + number),
+        (BinaryOp::Subtract, Some(number), true) => (min - number, max - number),
+        (BinaryOp::Subtract, Some(number), false) => (number - min, number - max),
+        (BinaryOp::Multiply, Some(number), _) => (min * number, max * number),
+        (BinaryOp::Divide | BinaryOp::FloorDivide, Some(number), true) => {
+            (min / number, max / number)
+        }
+        _ => return Some(Err(vm_error!(Unsupported, "python.use_random"))),
+    };
+    Some(new_range(low.min(high), low.max(high)))
+}

@@ -1,0 +1,106 @@
+//! Built-ins that work on the type or the attributes of any value.
+
+use super::{CallArgs, builtin_value};
+use crate::error::{unsupported, vm_error};
+use crate::value::{DictKind, Obj, Val, as_object, as_tuple};
+use crate::vm::{RuntimeResult, Vm};
+
+/// Returns the name of the built-in function that serves as the value's type.
+fn builtin_type_name(vm: &Vm<'_>, val: &Val) -> Option<&'static str> {
+    Some(match (val, as_object(&vm.heap, val)) {
+        (Val::Bool(_), _) => "bool",
+        (Val::Int(_), _) => "int",
+        (Val::Float(_), _) => "float",
+        (Val::Str(_), _) => "str",
+        (Val::Tuple(_), _) => "tuple",
+        (Val::Range(..), _) => "range",
+        (Val::Class(_), _) => "type",
+        (_, Some(Obj::List(_) | Obj::Replies(_))) => "list",
+        (_, Some(Obj::Set(_))) => "set",
+        (_, Some(Obj::Dict(_, DictKind::Plain))) => "dict",
+        (_, Some(Obj::Dict(_, DictKind::Counter))) => "collections.Counter",
+        (_, Some(Obj::Dict(_, DictKind::Default(_)))) => "collections.defaultdict",
+        _ => return None,
+    })
+}
+
+/// Implements `type`. All values whose type cannot be named here, such as `None`, get `None`.
+pub(crate) fn type_of(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let builtin = builtin_type_name(vm, args.first()).map(builtin_value);
+    Ok(builtin
+        .or(vm.class_of(args.first()).map(Val::Class))
+        .unwrap_or_default())
+}
+
+pub(crate) fn isinstance(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    is_instance(vm, args.first(), args.second()).map(Val::Bool)
+}
+
+fn is_instance(vm: &Vm<'_>, val: &Val, class: &Val) -> RuntimeResult<bool> {
+    Ok(match class {
+        Val::Tuple(classes) => {
+            for class in &**classes {
+                if is_instance(vm, val, class)? {
+                    return Ok(true);
+                }
+            }
+            false
+        }
+        Val::Class(class) => {
+            let actual = vm.class_of(val).filter(|_| !matches!(val, Val::Class(_)));
+            actual.is_some_and(|actual| vm.program.is_subclass(actual, *class))
+        }
+        // The name of the node class evaluates to a node.
+        Val::Node(_) => matches!(val, Val::Node(_)),
+        Val::Builtin(function) => match (function.name(), builtin_type_name(vm, val)) {
+            ("int", Some("bool"))
+            | ("dict", Some("collections.Counter" | "collections.defaultdict")) => true,
+            ("tuple", _) => as_tuple(&vm.heap, val).is_some(),
+            (expected, actual) => actual == Some(expected),
+        },
+        Val::None => return Err(unsupported("isinstance(…, typing.…)")),
+        _ => {
+            return Err(vm_error!(
+                TypeError,
+                "python.expected_class",
+                type_name = vm.type_name(class)
+            ));
+        }
+    })
+}
+
+/// Looks up the attribute that the second argument names on the first.
+fn find_named_attribute(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Option<Val>> {
+    // An attribute can only exist if its name occurs in the program.
+    match vm.program.symbol(&vm.stringify(args.second(), false)?) {
+        Some(name) => vm.find_attribute(args.first(), name),
+        None => Ok(None),
+    }
+}
+
+pub(crate) fn hasattr(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    Ok(Val::Bool(find_named_attribute(vm, args)?.is_some()))
+}
+
+pub(crate) fn getattr(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    match find_named_attribute(vm, args)?.or(args.positional.get(2).cloned()) {
+        Some(val) => Ok(val),
+        None => Err(vm.missing_attribute(args.first(), &vm.stringify(args.second(), false)?)),
+    }
+}
+
+pub(crate) fn copy(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    let mut copy = match as_object(&vm.heap, args.first()) {
+        None => return Ok(args.first().clone()),
+        Some(Obj::Replies(replies)) => Obj::List(replies.received.clone()),
+        Some(obj) => obj.clone(),
+    };
+    let mut size = 0;
+    copy.for_each_mut(|_| size += 1);
+    vm.charge_copies(size)?;
+    Ok(vm.allocate(copy))
+}
+
+pub(crate) fn deepcopy(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
+    vm.deep_copy(args.first().clone())
+}

@@ -1,0 +1,153 @@
+//! Classes and their instances.
+//!
+//! A program has one *node class*, which every node runs, and any number of *helper classes*. All
+//! are defined at the top level, so their methods are known at compile time.
+
+use std::rc::Rc;
+
+use crate::ast::Symbol;
+use crate::bytecode::Program;
+use crate::error::ExceptionType;
+use crate::value::Val;
+use crate::vm::RuntimeError;
+
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum ClassId {
+    Exception(ExceptionType),
+    /// An index into [`Program::classes`].
+    Defined(u16),
+}
+
+/// Determines how instances are compared and displayed.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum ClassKind {
+    /// The node class or one of its base classes. Its only instance is the node itself.
+    Node,
+    /// Instances are equal only to themselves.
+    Plain,
+    /// A dataclass, or a class that defines `__eq__`. Instances are equal if their attributes are.
+    Record,
+    /// A dataclass with `order=True`.
+    OrderedRecord,
+    NamedTuple,
+    Enum,
+    Exception,
+}
+
+/// The effect of a method's decorator.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum MethodKind {
+    #[default]
+    Instance,
+    Static,
+    Class,
+    Property,
+}
+
+#[derive(Clone, PartialEq, Debug)]
+pub struct Class {
+    pub name: Rc<str>,
+    pub base: Option<ClassId>,
+    pub kind: ClassKind,
+    /// The function index of each method, including inherited ones.
+    pub methods: Vec<(Symbol, u16)>,
+    /// The hidden global that stores each class attribute, including inherited ones. The node class
+    /// stores its attributes on the node instead.
+    pub attributes: Vec<(Symbol, u16)>,
+}
+
+/// An instance of a helper class or an exception.
+///
+/// It repeats the name and kind of its class, so that it can be displayed without the program.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct Instance {
+    pub class: ClassId,
+    pub class_name: Rc<str>,
+    pub kind: ClassKind,
+    /// The attribute names in order of assignment, parallel to `values`.
+    pub names: Vec<Rc<str>>,
+    pub values: Vec<Val>,
+    /// For an exception raised by the interpreter, the error to report if it is raised again.
+    pub origin: Option<Rc<RuntimeError>>,
+}
+
+impl Instance {
+    pub(crate) fn new(program: &Program, class: ClassId) -> Instance {
+        let (class_name, kind) = match class {
+            ClassId::Exception(exception) => (exception.name().into(), ClassKind::Exception),
+            ClassId::Defined(index) => {
+                let class = &program.classes[usize::from(index)];
+                (class.name.clone(), class.kind)
+            }
+        };
+        Instance {
+            class,
+            class_name,
+            kind,
+            names: Vec::new(),
+            values: Vec::new(),
+            origin: None,
+        }
+    }
+
+    pub(crate) fn get(&self, name: &str) -> Option<&Val> {
+        self.position(name).map(|index| &self.values[index])
+    }
+
+    pub(crate) fn set(&mut self, name: &str, val: Val) {
+        if let Some(index) = self.position(name) {
+            self.values[index] = val;
+        } else {
+            self.names.push(name.into());
+            self.values.push(val);
+        }
+    }
+
+    fn position(&self, name: &str) -> Option<usize> {
+        self.names.iter().position(|existing| **existing == *name)
+    }
+}
+
+/// A member of an enumeration, such as `Role.LEADER`.
+#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+pub struct EnumMember {
+    pub class: ClassId,
+    pub class_name: Rc<str>,
+    pub name: Rc<str>,
+    pub value: Val,
+}
+
+impl Program {
+    /// Returns the definition of a class, or `None` for a built-in one.
+    pub(crate) fn class(&self, class: ClassId) -> Option<&Class> {
+        match class {
+            ClassId::Exception(_) => None,
+            ClassId::Defined(index) => Some(&self.classes[usize::from(index)]),
+        }
+    }
+
+    /// Returns the function index of a class's method.
+    pub(crate) fn method_of(&self, class: ClassId, name: &str) -> Option<u16> {
+        self.find_member(&self.class(class)?.methods, name)
+    }
+
+    /// Returns the index of the global that stores a class attribute.
+    pub(crate) fn class_attribute(&self, class: ClassId, name: &str) -> Option<u16> {
+        self.find_member(&self.class(class)?.attributes, name)
+    }
+
+    fn find_member(&self, members: &[(Symbol, u16)], name: &str) -> Option<u16> {
+        let (_, index) = members
+            .iter()
+            .find(|(symbol, _)| self.resolve(*symbol) == name)?;
+        Some(*index)
+    }
+
+    pub(crate) fn is_subclass(&self, class: ClassId, ancestor: ClassId) -> bool {
+        let base = |class: &ClassId| match *class {
+            ClassId::Exception(exception) => exception.base().map(ClassId::Exception),
+            ClassId::Defined(index) => self.classes[usize::from(index)].base,
+        };
+        std::iter::successors(Some(class), base).any(|class| class == ancestor)
+    }
+}

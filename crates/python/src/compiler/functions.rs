@@ -1,0 +1,237 @@
+//! Compiles functions, methods, nested functions and lambdas.
+//!
+//! A variable that a nested function uses lives in a *cell* on the heap, which both functions
+//! share. A lambda copies the other variables that it uses when it is created.
+
+use quorate_core::msg;
+
+use super::Compiler;
+use super::builder::{CodeBuilder, CodeKind};
+use super::names::{assigned_names, statements_in_scope, used_names};
+use crate::ast::{
+    CompileResult, Expr, ExprKind, FunctionDef, SourceOffset, Stmt, StmtKind, compile_error,
+    unsupported_feature,
+};
+use crate::bytecode::{DefaultValue, Instruction};
+use crate::value::Val;
+
+impl Compiler {
+    /// Compiles a top-level function or a method into the entry that was declared for it.
+    pub(super) fn compile_declared_function(
+        &mut self,
+        def: &FunctionDef,
+        index: usize,
+    ) -> CompileResult<()> {
+        self.builder = CodeBuilder {
+            code: self.program.functions[index].clone(),
+            ..CodeBuilder::default()
+        };
+        let is_helper_method = self.current_class.is_some() && !self.is_in_node_class();
+        if is_helper_method && def.name == "__init__" {
+            self.builder.kind = CodeKind::Constructor;
+        }
+        self.compile_function_body(def, &[])?;
+        let name = self.intern(&def.name);
+        self.program.functions[index] = std::mem::take(&mut self.builder).finish(name, def.offset);
+        Ok(())
+    }
+
+    pub(super) fn compile_nested_function(&mut self, def: &FunctionDef) -> CompileResult<()> {
+        if let Some(decorator) = def.decorators.first() {
+            return self.unsupported_decorator(decorator);
+        }
+        let mut defaults = def
+            .params
+            .iter()
+            .filter_map(|(_, default)| default.as_ref());
+        if let Some(default) = defaults.find(|default| constant_value(default).is_none()) {
+            return unsupported_feature(default.offset, "def …: def f(x=variable)");
+        }
+        self.compile_closure(def)?;
+        self.compile_store_name(def.offset, &def.name)
+    }
+
+    pub(super) fn compile_lambda(
+        &mut self,
+        offset: SourceOffset,
+        params: &[String],
+        body: &Expr,
+    ) -> CompileResult<()> {
+        let kind = StmtKind::Return(Some(body.clone()));
+        self.compile_closure(&FunctionDef {
+            name: "lambda".to_owned(),
+            offset,
+            params: params.iter().map(|name| (name.clone(), None)).collect(),
+            decorators: Vec::new(),
+            body: vec![Stmt { offset, kind }],
+        })
+    }
+
+    /// Emits code that pushes `def` with the variables that it captures.
+    fn compile_closure(&mut self, def: &FunctionDef) -> CompileResult<()> {
+        let own_names = local_names(def);
+        let global_names = declared_names(&def.body, Declaration::Global);
+        let mut captures = Vec::new();
+        for name in used_names(&def.body) {
+            if let Some(slot) = self.builder.find_local(name)
+                && !own_names.contains(&name)
+                && !global_names.contains(&name)
+            {
+                self.builder.emit(def.offset, Instruction::Load(slot));
+                captures.push(Capture {
+                    name,
+                    is_cell: self.builder.cells.contains(&slot),
+                });
+            }
+        }
+        for name in declared_names(&def.body, Declaration::Nonlocal) {
+            if self.builder.find_local(name).is_none() {
+                return compile_error(def.offset, msg!("python.undefined_name", name = name));
+            }
+        }
+        let outer = std::mem::take(&mut self.builder);
+        self.compile_function_body(def, &captures)?;
+        let name = self.intern(&def.name);
+        let inner = std::mem::replace(&mut self.builder, outer);
+        let code = self.add_code(inner.finish(name, def.offset));
+        self.builder.emit(
+            def.offset,
+            Instruction::MakeClosure(code, captures.len() as u16),
+        );
+        Ok(())
+    }
+
+    /// Compiles `def` into the current builder. Its slots hold the parameters, then the captured
+    /// variables, then the other local variables.
+    fn compile_function_body(
+        &mut self,
+        def: &FunctionDef,
+        captures: &[Capture<'_>],
+    ) -> CompileResult<()> {
+        for (index, (name, default)) in def.params.iter().enumerate() {
+            if self.builder.find_local(name).is_some() {
+                return compile_error(
+                    def.offset,
+                    msg!("python.duplicate_name", name = name.as_str()),
+                );
+            }
+            self.add_local(name);
+            if !self.builder.code.is_node_method || index > 0 {
+                let symbol = self.intern(name);
+                self.builder.code.params.push(symbol);
+                self.add_default(def, default.as_ref())?;
+            }
+        }
+        for capture in captures {
+            let slot = self.add_local(capture.name);
+            self.builder.cells.extend(capture.is_cell.then_some(slot));
+        }
+        for name in local_names(def) {
+            if self.builder.find_local(name).is_none() {
+                self.add_local(name);
+            }
+        }
+        self.make_cells(def);
+        self.compile_block(&def.body)
+    }
+
+    /// Moves the local variables that nested functions use into cells.
+    fn make_cells(&mut self, def: &FunctionDef) {
+        let own_names = local_names(def);
+        for stmt in statements_in_scope(&def.body) {
+            let StmtKind::FunctionDef(nested) = &stmt.kind else {
+                continue;
+            };
+            for name in used_names(&nested.body) {
+                if let Some(slot) = self.builder.find_local(name)
+                    && own_names.contains(&name)
+                    && !self.builder.cells.contains(&slot)
+                {
+                    self.builder.cells.push(slot);
+                    self.builder.emit(def.offset, Instruction::MakeCell(slot));
+                }
+            }
+        }
+    }
+
+    fn add_default(&mut self, def: &FunctionDef, default: Option<&Expr>) -> CompileResult<()> {
+        let default = match default.map(|default| (default, constant_value(default))) {
+            None if self.builder.code.defaults.is_empty() => return Ok(()),
+            None => return compile_error(def.offset, msg!("python.default_order")),
+            Some((_, Some(constant))) => DefaultValue::Constant(constant),
+            Some((default, None)) => DefaultValue::Global(self.global_for_default(default)),
+        };
+        self.builder.code.defaults.push(default);
+        Ok(())
+    }
+
+    /// Emits the top-level code that evaluates the defaults of `def` that are not constants.
+    pub(super) fn compile_defaults(&mut self, def: &FunctionDef) -> CompileResult<()> {
+        for default in def
+            .params
+            .iter()
+            .filter_map(|(_, default)| default.as_ref())
+        {
+            if constant_value(default).is_none() {
+                self.compile_expr(default)?;
+                let index = self.global_for_default(default);
+                self.builder
+                    .emit(default.offset, Instruction::StoreGlobal(index));
+            }
+        }
+        Ok(())
+    }
+
+    fn global_for_default(&mut self, default: &Expr) -> u16 {
+        self.declare_global(&format!("<default at {}>", default.offset.0))
+    }
+}
+
+/// A variable of an enclosing function that a closure uses.
+struct Capture<'a> {
+    name: &'a str,
+    is_cell: bool,
+}
+
+#[derive(Clone, Copy)]
+enum Declaration {
+    Global,
+    Nonlocal,
+}
+
+/// Returns the names in the function body's `global` or `nonlocal` statements.
+fn declared_names(body: &[Stmt], declaration: Declaration) -> Vec<&str> {
+    let names =
+        statements_in_scope(body)
+            .into_iter()
+            .filter_map(|stmt| match (&stmt.kind, declaration) {
+                (StmtKind::Global(names), Declaration::Global)
+                | (StmtKind::Nonlocal(names), Declaration::Nonlocal) => Some(names),
+                _ => None,
+            });
+    names.flatten().map(String::as_str).collect()
+}
+
+/// Returns the parameters and local variables of a function, possibly with repetitions.
+fn local_names(def: &FunctionDef) -> Vec<&str> {
+    let outer_names = [Declaration::Global, Declaration::Nonlocal]
+        .map(|kind| declared_names(&def.body, kind))
+        .concat();
+    let mut names = assigned_names(&def.body);
+    names.retain(|name| !outer_names.contains(name));
+    names.extend(def.params.iter().map(|(name, _)| name.as_str()));
+    names
+}
+
+/// Evaluates a literal, or a tuple of literals.
+pub(super) fn constant_value(expr: &Expr) -> Option<Val> {
+    match &expr.kind {
+        ExprKind::Literal(value) => Some(value.clone()),
+        ExprKind::Tuple(items) => items
+            .iter()
+            .map(constant_value)
+            .collect::<Option<_>>()
+            .map(Val::Tuple),
+        _ => None,
+    }
+}

@@ -1,0 +1,95 @@
+//! Resolves imported names at compile time.
+//!
+//! An `import` never fails, because programs often import modules that they do not use. Using a
+//! name that [`library`] lacks is reported as unsupported.
+
+use super::Compiler;
+use super::names::all_statements;
+use crate::ast::{
+    CompileResult, Expr, ExprKind, ImportedName, SourceOffset, Stmt, StmtKind, unsupported_feature,
+};
+use crate::builtins::library;
+
+impl Compiler {
+    /// Records the program's imports, which apply everywhere regardless of their position.
+    pub(super) fn declare_imports(&mut self, program: &[Stmt]) {
+        for stmt in all_statements(program) {
+            let StmtKind::Import(imports) = &stmt.kind else {
+                continue;
+            };
+            for import in imports {
+                let Some(prefix) = import.qualified.strip_suffix('*') else {
+                    self.imports.push(import.clone());
+                    continue;
+                };
+                self.imports
+                    .extend(library::qualified_names().filter_map(|qualified| {
+                        Some(ImportedName {
+                            local: qualified.strip_prefix(prefix)?.to_owned(),
+                            qualified: qualified.to_owned(),
+                        })
+                    }));
+            }
+        }
+    }
+
+    /// Returns the full name of an imported module or member, such as `math.floor`, if `expr`
+    /// refers to one.
+    pub(super) fn qualified_name(&self, expr: &Expr) -> Option<String> {
+        let imported = |name: &str| {
+            let import = self.imports.iter().rfind(|import| import.local == name);
+            // The built-in `random` function doubles as the module, so it needs no import.
+            let qualified = import
+                .map(|import| import.qualified.as_str())
+                .or((name == "random").then_some("random"))?;
+            (!self.is_variable(name)).then(|| qualified.to_owned())
+        };
+        match &expr.kind {
+            ExprKind::Identifier(name) => imported(name),
+            ExprKind::Attribute(module, member) => {
+                Some(format!("{}.{member}", imported(module.as_identifier()?)?))
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns the name by which a decorator or base class is known: its qualified name if it is
+    /// imported, and otherwise its identifier. Arguments and subscripts are ignored.
+    pub(super) fn head_name(&self, expr: &Expr) -> Option<String> {
+        let head = match &expr.kind {
+            ExprKind::Call(call) => &call.function,
+            ExprKind::Subscript(generic, _) => generic,
+            _ => expr,
+        };
+        self.qualified_name(head)
+            .or_else(|| head.as_identifier().map(str::to_owned))
+    }
+
+    pub(super) fn compile_library_name(
+        &mut self,
+        offset: SourceOffset,
+        name: &str,
+    ) -> CompileResult<()> {
+        let Some(value) = library::lookup(name) else {
+            return unsupported_feature(offset, name);
+        };
+        self.emit_constant(offset, &value);
+        Ok(())
+    }
+
+    /// Matches a name that is subscripted only to form a type, such as `Optional` or `dict`.
+    pub(super) fn is_generic_type(&self, expr: &Expr) -> bool {
+        match (self.qualified_name(expr), expr.as_identifier()) {
+            (Some(name), _) => name.starts_with("typing."),
+            (None, Some(name @ ("list" | "tuple" | "dict" | "set"))) => !self.is_variable(name),
+            _ => false,
+        }
+    }
+
+    pub(super) fn unsupported_decorator<T>(&self, decorator: &Expr) -> CompileResult<T> {
+        let name = self
+            .head_name(decorator)
+            .unwrap_or_else(|| "….setter".to_owned());
+        unsupported_feature(decorator.offset, &format!("@{name}"))
+    }
+}

@@ -1,0 +1,137 @@
+//! Parses the statements that introduce names: `def`, `class`, `import`, `global` and `nonlocal`.
+
+use super::Parser;
+use crate::ast::{
+    ClassDef, CompileResult, Expr, FunctionDef, ImportedName, StmtKind, unsupported_feature,
+};
+use crate::lexer::Token;
+
+impl Parser {
+    /// Parses a function or class definition and its decorators.
+    pub(super) fn parse_definition(&mut self) -> CompileResult<StmtKind> {
+        let mut decorators = Vec::new();
+        while self.eat_punct("@") {
+            decorators.push(self.parse_expr()?);
+            if self.peek() == &Token::Newline {
+                self.advance();
+            }
+        }
+        if self.eat_keyword("class") {
+            return self.parse_class(decorators).map(StmtKind::Class);
+        }
+        self.expect_keyword("def")?;
+        self.parse_function(decorators).map(StmtKind::FunctionDef)
+    }
+
+    fn parse_class(&mut self, decorators: Vec<Expr>) -> CompileResult<ClassDef> {
+        let name = self.parse_identifier()?;
+        let mut bases = Vec::new();
+        if self.eat_punct("(") {
+            self.parse_list_until(")", |parser| {
+                bases.push(parser.parse_expr()?);
+                Ok(())
+            })?;
+        }
+        let body = self.parse_block()?;
+        Ok(ClassDef {
+            name,
+            bases,
+            decorators,
+            body,
+        })
+    }
+
+    /// Parses a function after its `def`. Type annotations are accepted and ignored.
+    fn parse_function(&mut self, decorators: Vec<Expr>) -> CompileResult<FunctionDef> {
+        let offset = self.offset();
+        let name = self.parse_identifier()?;
+        self.expect_punct("(")?;
+        let mut params = Vec::new();
+        self.parse_list_until(")", |parser| {
+            // The marker of keyword-only parameters is not enforced.
+            if parser.peek_second() == &Token::Punct(",") && parser.eat_punct("*") {
+                return Ok(());
+            }
+            let name = parser.parse_parameter_name()?;
+            if parser.eat_punct(":") {
+                parser.parse_expr()?;
+            }
+            let default = parser
+                .eat_punct("=")
+                .then(|| parser.parse_expr())
+                .transpose()?;
+            params.push((name, default));
+            Ok(())
+        })?;
+        if self.eat_punct("->") {
+            self.parse_expr()?;
+        }
+        let body = self.parse_block()?;
+        Ok(FunctionDef {
+            name,
+            offset,
+            params,
+            decorators,
+            body,
+        })
+    }
+
+    pub(super) fn parse_parameter_name(&mut self) -> CompileResult<String> {
+        match self.peek() {
+            Token::Punct("*") => unsupported_feature(self.offset(), "*args"),
+            Token::Punct("**") => unsupported_feature(self.offset(), "**kwargs"),
+            _ => self.parse_identifier(),
+        }
+    }
+
+    /// Parses `import a, b as c` or `from a import b, c as d`. The name `*` is kept as it is.
+    pub(super) fn parse_import(&mut self) -> CompileResult<StmtKind> {
+        let prefix = if self.eat_keyword("from") {
+            self.parse_dotted_name()? + "."
+        } else {
+            String::new()
+        };
+        self.expect_keyword("import")?;
+        let is_parenthesized = self.eat_punct("(");
+        let mut names = Vec::new();
+        while !self.at_punct(")") {
+            let name = if self.eat_punct("*") {
+                "*".to_owned()
+            } else {
+                self.parse_dotted_name()?
+            };
+            let qualified = format!("{prefix}{name}");
+            let local = if self.eat_keyword("as") {
+                self.parse_identifier()?
+            } else {
+                name
+            };
+            names.push(ImportedName { local, qualified });
+            if !self.eat_punct(",") {
+                break;
+            }
+        }
+        if is_parenthesized {
+            self.expect_punct(")")?;
+        }
+        Ok(StmtKind::Import(names))
+    }
+
+    fn parse_dotted_name(&mut self) -> CompileResult<String> {
+        let mut parts = vec![self.parse_identifier()?];
+        while self.eat_punct(".") {
+            parts.push(self.parse_identifier()?);
+        }
+        Ok(parts.join("."))
+    }
+
+    /// Parses `global` or `nonlocal` and returns the names that follow.
+    pub(super) fn parse_declared_names(&mut self) -> CompileResult<Vec<String>> {
+        self.advance();
+        let mut names = vec![self.parse_identifier()?];
+        while self.eat_punct(",") {
+            names.push(self.parse_identifier()?);
+        }
+        Ok(names)
+    }
+}
