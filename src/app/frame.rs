@@ -83,6 +83,10 @@ impl App {
 
     /// Paints the canvases and the clock, and updates the parent and speaker windows.
     pub(super) fn paint(&mut self) {
+        // The positions that a replay passes through are of no interest, and slow to draw.
+        if self.session.active_run().is_replaying() {
+            return;
+        }
         self.post_state_changes();
         self.update_speaker();
         let session = &self.session;

@@ -33,7 +33,15 @@ impl App {
             Some(_) => self.render_embedded(),
             None => self.render_page(),
         };
-        html! { <ContextProvider<AppContext> context={self.context()}>{ content }</ContextProvider<AppContext>> }
+        let replay_percent = self.session.active_run().replay_percent();
+        html! {
+            <ContextProvider<AppContext> context={self.context()}>
+                { content }
+                if let Some(percent) = replay_percent {
+                    { crate::shell::replay_progress(percent, &self.context()) }
+                }
+            </ContextProvider<AppContext>>
+        }
     }
 
     pub(super) fn context(&self) -> AppContext {

@@ -10,6 +10,7 @@ use std::sync::LazyLock;
 use quorate_core::expected::ExpectedValue;
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::msg;
+use quorate_run::Deadline;
 use quorate_run::Run;
 use quorate_sim::scenario::file::{Caption, LayoutName};
 use quorate_sim::scenario::quiz::Narration;
@@ -18,7 +19,7 @@ use serde::de::value::MapAccessDeserializer;
 use serde::de::{Error, MapAccess, Unexpected, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::lesson::verify::{self, AdvanceFn};
+use crate::lesson::verify;
 use crate::lesson::{LessonStep, StepIndex, validate};
 
 pub const MAX_SLIDES: usize = 100;
@@ -204,10 +205,10 @@ impl Lecture {
 
     /// Simulates the custom slides and returns a message, with the slide number, for each assertion
     /// that fails.
-    pub fn verify(&self, advance: AdvanceFn) -> Vec<LocalizedMsg> {
+    pub fn verify(&self, deadline: Deadline) -> Vec<LocalizedMsg> {
         let errors = (1u32..).zip(&self.slides).flat_map(|(number, slide)| {
             let errors = match &slide.content {
-                SlideContent::Custom(step) => verify::verify_step(step, advance),
+                SlideContent::Custom(step) => verify::verify_step(step, deadline),
                 // Built-in lessons are verified by their own tests.
                 SlideContent::BuiltIn(_) => Vec::new(),
             };

@@ -67,19 +67,6 @@ impl Run {
         }
     }
 
-    /// Moves the cursor to an exact position, simulating further if necessary (see
-    /// [`Run::advance_bounded`]).
-    pub fn seek_or_simulate_position(&mut self, position: RunPosition) {
-        if position.at < self.position().at {
-            self.seek_to_time(position.at);
-        }
-        self.advance_bounded(position.at);
-        // Several events can share a timestamp; the step number disambiguates.
-        if self.position().step > position.step {
-            self.seek_to_step(position.step);
-        }
-    }
-
     /// Seeks to a property violation. Step 0 means that only its time is known.
     pub fn seek_to_violation(&mut self, position: RunPosition) {
         match position.step {

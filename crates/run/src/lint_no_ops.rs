@@ -12,6 +12,7 @@ use quorate_sim::observer::NoopObserver;
 use quorate_sim::scenario::file::{Caption, ScenarioFile};
 use quorate_sim::world::World;
 
+use crate::Deadline;
 use crate::open::{build_protocol, protocol_info};
 
 const MAX_WARNINGS: usize = 8;
@@ -19,14 +20,14 @@ const MAX_WARNINGS: usize = 8;
 const MAX_EVENTS: u32 = 100_000;
 
 /// Returns a warning, with a JSON pointer, for each entry of a valid file that has no effect, up to
-/// a limit.
-pub fn find_no_ops(file: &ScenarioFile) -> Vec<LocalizedMsg> {
+/// a limit. Actions that the simulation does not reach by the deadline are not checked.
+pub fn find_no_ops(file: &ScenarioFile, deadline: Deadline) -> Vec<LocalizedMsg> {
     let expect_end = file.expect.as_ref().map(|expect| expect.until);
     let quiz_end = file.question.as_ref().map(|question| question.until);
     let end = expect_end.or(quiz_end);
     let mut warnings = end.map_or(Vec::new(), |end| find_late_captions(&file.captions, end));
     warnings.extend(find_unused_settings(file));
-    warnings.extend(find_skipped_actions(file));
+    warnings.extend(find_skipped_actions(file, deadline));
     warnings.truncate(MAX_WARNINGS);
     warnings
 }
@@ -64,7 +65,7 @@ fn find_unused_settings(file: &ScenarioFile) -> Vec<LocalizedMsg> {
 }
 
 /// Simulates the schedule and reports the actions that are rejected or match no link.
-fn find_skipped_actions(file: &ScenarioFile) -> Vec<LocalizedMsg> {
+fn find_skipped_actions(file: &ScenarioFile, deadline: Deadline) -> Vec<LocalizedMsg> {
     let scenario = file.scenario();
     let Ok(protocol) = build_protocol(&scenario) else {
         return Vec::new();
@@ -77,7 +78,7 @@ fn find_skipped_actions(file: &ScenarioFile) -> Vec<LocalizedMsg> {
         while world.next_event_time().is_some_and(|due| due <= entry.at) {
             world.step(&mut NoopObserver);
             events += 1;
-            if events > MAX_EVENTS {
+            if events > MAX_EVENTS || deadline.has_passed() {
                 return warnings;
             }
         }
@@ -107,7 +108,7 @@ mod tests {
             r#"{{"version": 1, "protocol": "vote", "params": {{"nodes": 5}}, "plan": [{schedule}]}}"#
         );
         let file = parse::scenario_file(file.as_bytes()).expect("the scenario should parse");
-        let warnings = find_no_ops(&file).into_iter();
+        let warnings = find_no_ops(&file, Deadline::NEVER).into_iter();
         warnings.map(|message| render(&message, Lang::En)).collect()
     }
 
@@ -127,7 +128,7 @@ mod tests {
             "captions": [{"at": "1s", "en": "It ends."}, {"at": "3s", "en": "Nobody sees this."}],
             "expect": {"until": "2s"}}"#;
         let file = parse::scenario_file(file.as_bytes()).expect("the scenario should parse");
-        let warnings: Vec<String> = find_no_ops(&file)
+        let warnings: Vec<String> = find_no_ops(&file, Deadline::NEVER)
             .iter()
             .map(|message| render(message, Lang::En))
             .collect();
@@ -141,7 +142,12 @@ mod tests {
     #[test]
     fn bundled_scenarios_have_no_warnings() {
         for entry in quorate_sim::scenario::catalog::EMBEDDED_SCENARIOS {
-            assert_eq!(find_no_ops(&entry.file()), [], "{}", entry.id);
+            assert_eq!(
+                find_no_ops(&entry.file(), Deadline::NEVER),
+                [],
+                "{}",
+                entry.id
+            );
         }
     }
 }

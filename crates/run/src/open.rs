@@ -36,6 +36,11 @@ pub fn protocol_info(scenario: &Scenario) -> Result<ProtocolInfo, ParamError> {
     })
 }
 
+/// Returns `true` for a protocol that the user wrote in Python.
+pub(crate) fn is_program(protocol: &AnyProtocol) -> bool {
+    matches!(protocol, AnyProtocol::Scripted(_))
+}
+
 fn param_reader(scenario: &Scenario) -> ParamReader<'_> {
     // Scenarios in older formats did not pass their seed to the protocol.
     let seed = if scenario.version < SEEDED_SELECTION_SINCE {

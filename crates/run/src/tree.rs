@@ -21,7 +21,6 @@ use quorate_sim::scenario::tree::{ForkCause, ForkPoint};
 
 use crate::branch::Branch;
 use crate::branch::retention::MAX_TOTAL_EVENTS;
-use crate::branch::serialize::MAX_REPLAY_EVENTS;
 use crate::cursor::Cursor;
 use crate::probe::{ProbeCacheKey, Prognosis};
 use crate::view_model::RunPosition;
@@ -64,6 +63,10 @@ impl Run {
     pub fn new(protocol: AnyProtocol, scenario: Scenario) -> Run {
         let protocol = Rc::new(protocol);
         let trunk = Branch::new(&protocol, &scenario);
+        Run::with_branch(protocol, scenario, trunk)
+    }
+
+    fn with_branch(protocol: Rc<AnyProtocol>, scenario: Scenario, trunk: Branch) -> Run {
         Run {
             cursor: trunk.end.clone(),
             protocol,
@@ -79,6 +82,22 @@ impl Run {
             prognosis_cache: Cell::new(None),
             labels: RefCell::new((1, Vec::new())),
         }
+    }
+
+    /// Returns an independent run that ends at the cursor, with the user's actions as part of its
+    /// scenario. It equals a fresh simulation of [`Run::scenario`] up to the cursor, but is quicker.
+    pub fn copy_to_cursor(&self) -> Run {
+        let mut branch = self
+            .branch()
+            .fork(self.fork_point(ForkCause::Added), &self.cursor);
+        branch.fork_point = None;
+        branch.schedule.clone_from(&self.branch().schedule);
+        branch.user_actions.clear();
+        branch.undo_groups.clear();
+        let mut copy = Run::with_branch(Rc::clone(&self.protocol), self.scenario(), branch);
+        // Recorded messages cache their index in the label table.
+        copy.labels.clone_from(&self.labels);
+        copy
     }
 
     pub(crate) fn branch(&self) -> &Branch {
@@ -111,7 +130,7 @@ impl Run {
         self.cursor.position().step >= self.branch().trace.steps()
     }
 
-    fn update_branch_end(&mut self) {
+    pub(crate) fn update_branch_end(&mut self) {
         if self.is_at_tip() && self.cursor.at >= self.branch().end.at {
             self.branches[self.current].end = self.cursor.clone();
         }
@@ -128,24 +147,6 @@ impl Run {
         }
         self.cursor.at = self.cursor.at.max(at);
         self.update_branch_end();
-    }
-
-    /// Like [`Run::advance_to`], but stops after `MAX_REPLAY_EVENTS` events to keep the UI
-    /// responsive. Returns `true` if `until` was reached.
-    pub fn advance_bounded(&mut self, until: Micros) -> bool {
-        let due = |run: &Self| {
-            let next = run.cursor.next_at(&run.branch().schedule);
-            next.is_some_and(|next| next <= until)
-        };
-        for _ in 0..MAX_REPLAY_EVENTS {
-            if !due(self) {
-                self.advance_to(until);
-                return true;
-            }
-            self.execute_next();
-        }
-        self.update_branch_end();
-        false
     }
 
     /// Advances by one event, passing over scheduled actions that have no effect.
@@ -291,14 +292,18 @@ impl Run {
         result
     }
 
-    /// Forks at the cursor and switches to the new branch. The caller must have made room for it.
-    pub(crate) fn fork(&mut self, cause: ForkCause) {
-        let fork_point = ForkPoint {
+    fn fork_point(&self, cause: ForkCause) -> ForkPoint {
+        ForkPoint {
             parent: self.current,
             position: self.cursor.position(),
             shared_len: self.cursor.next_action_index,
             cause,
-        };
+        }
+    }
+
+    /// Forks at the cursor and switches to the new branch. The caller must have made room for it.
+    pub(crate) fn fork(&mut self, cause: ForkCause) {
+        let fork_point = self.fork_point(cause);
         let branch = self.branch().fork(fork_point, &self.cursor);
         self.branches.push(branch);
         self.current = self.branches.len() - 1;

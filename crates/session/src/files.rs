@@ -9,17 +9,17 @@ use quorate_course::lesson::verify::verify_steps;
 use quorate_course::lesson::{self, FileKind, Lesson};
 use quorate_course::task::{self, Task};
 use quorate_render::export::options::{ExportKind, scenario_text};
-use quorate_run::Run;
+use quorate_run::Deadline;
 use quorate_run::expect::check_expectations;
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_sim::scenario::quiz::Narration;
 use quorate_sim::scenario::{parse, permalink};
 
 use crate::course::position::CoursePosition;
-use crate::{ActiveRun, BrowserEffect};
+use crate::{ActiveRun, BrowserEffect, Clock};
 
-/// Lessons and lectures with more steps are not checked against their runs: it would block the page.
-const MAX_CHECKED_STEPS: usize = 10;
+/// The time allowed for checking a file's assertions and actions. What remains is not checked.
+const CHECK_TIME_MS: f64 = 100.0;
 
 #[derive(Clone, PartialEq, Debug)]
 pub enum FilesIntent {
@@ -56,13 +56,13 @@ pub struct OpenedScenario {
 
 impl OpenedScenario {
     /// Checks the file's assertions, unless its run takes too long, and lints it.
-    fn check(file: ScenarioFile, source: &[u8]) -> OpenedScenario {
+    fn check(file: ScenarioFile, source: &[u8], deadline: Deadline) -> OpenedScenario {
         let failed_assertions = file.expect.as_ref().and_then(|expect| {
             let mut run = quorate_run::open(&file.scenario()).ok()?;
-            run.advance_bounded(expect.until)
+            run.advance_until(expect.until, deadline)
                 .then(|| check_expectations(&mut run, expect))
         });
-        let mut warnings = quorate_run::find_no_ops(&file);
+        let mut warnings = quorate_run::find_no_ops(&file, deadline);
         warnings.extend(parse::lint(source));
         OpenedScenario {
             failed_assertions,
@@ -169,11 +169,12 @@ impl FileState {
         self.fetch.take().is_some()
     }
 
-    pub(crate) fn read(&mut self, bytes: &[u8]) -> Result<Document, LocalizedMsg> {
+    pub(crate) fn read(&mut self, bytes: &[u8], clock: Clock) -> Result<Document, LocalizedMsg> {
+        let deadline = Deadline::after(CHECK_TIME_MS, clock);
         self.is_dragging = false;
         match lesson::detect_kind(bytes) {
-            FileKind::Lesson => self.read_lesson(bytes),
-            FileKind::Lecture => self.read_lecture(bytes),
+            FileKind::Lesson => self.read_lesson(bytes, deadline),
+            FileKind::Lecture => self.read_lecture(bytes, deadline),
             FileKind::Task => task::open(bytes).map(Document::Task),
             FileKind::Scenario => {
                 let file = parse::scenario_file(bytes)?;
@@ -182,47 +183,43 @@ impl FileState {
                 let question =
                     lesson::from_quiz(&file).and_then(|lesson| lesson::open(lesson).ok());
                 Ok(Document::Scenario {
-                    question: question.map(check_lesson),
-                    opened: OpenedScenario::check(file, bytes),
+                    question: question.map(|lesson| check_lesson(lesson, deadline)),
+                    opened: OpenedScenario::check(file, bytes, deadline),
                 })
             }
         }
     }
 
-    fn read_lesson(&mut self, bytes: &[u8]) -> Result<Document, LocalizedMsg> {
+    fn read_lesson(&mut self, bytes: &[u8], deadline: Deadline) -> Result<Document, LocalizedMsg> {
         let lesson = lesson::parse(&String::from_utf8_lossy(bytes))?;
         let (lesson, warning) = match &self.fetch {
             Some(fetch) => (lesson.resolve_next(&fetch.folder), None),
             None => {
-                let warning = first_warning(lesson.find_no_ops(), bytes);
+                let warning = first_warning(lesson.find_no_ops(deadline), bytes);
                 (lesson, warning)
             }
         };
-        let position = check_lesson(lesson::open(lesson)?);
+        let position = check_lesson(lesson::open(lesson)?, deadline);
         let start = position.at_slide(self.fetch.take().map_or(0, |fetch| fetch.start));
         Ok(Document::Lesson { start, warning })
     }
 
-    fn read_lecture(&mut self, bytes: &[u8]) -> Result<Document, LocalizedMsg> {
+    fn read_lecture(&mut self, bytes: &[u8], deadline: Deadline) -> Result<Document, LocalizedMsg> {
         let lecture = lecture::parse(bytes)?;
         if let Some(PendingFetch { start: slide, .. }) = self.fetch.take() {
             return Ok(Document::FetchedLecture { lecture, slide });
         }
-        let mut warnings = lecture.find_no_ops();
-        if lecture.slides.len() <= MAX_CHECKED_STEPS {
-            warnings.extend(lecture.verify(Run::advance_bounded));
-        }
+        let mut warnings = lecture.find_no_ops(deadline);
+        warnings.extend(lecture.verify(deadline));
         let warning = first_warning(warnings, bytes);
         Ok(Document::Lecture { lecture, warning })
     }
 }
 
 /// Checks a lesson's assertions against its runs and returns its start.
-fn check_lesson(lesson: Content<Lesson>) -> CoursePosition {
+fn check_lesson(lesson: Content<Lesson>, deadline: Deadline) -> CoursePosition {
     let mut position = CoursePosition::start(lesson);
-    if position.lesson.steps.len() <= MAX_CHECKED_STEPS {
-        position.failed_assertions = verify_steps(&position.lesson, Run::advance_bounded).into();
-    }
+    position.failed_assertions = verify_steps(&position.lesson, deadline).into();
     position
 }
 

@@ -91,6 +91,11 @@ impl Toasts {
         self.active.retain(|toast| toast.remaining_ms.is_infinite());
     }
 
+    /// Dismisses the toasts that show this message.
+    pub(crate) fn dismiss(&mut self, message: TextKey) {
+        self.active.retain(|toast| toast.text.key != message);
+    }
+
     pub(crate) fn close(&mut self, id: u32) {
         self.active.retain(|toast| toast.id != id);
     }

@@ -4,7 +4,7 @@
 //! change.
 
 use quorate_core::localized::MsgArg;
-use quorate_run::{MAX_REPLAY_EVENTS, restore_run};
+use quorate_run::{MAX_BLOCKING_EVENTS, restore_run};
 use quorate_sim::scenario::permalink;
 use quorate_sim::scenario::tree::BranchTree;
 
@@ -30,7 +30,7 @@ pub fn branch_ends(tree: &BranchTree) -> Vec<String> {
             branch.end.at.0 = DEFAULT_END_MICROS;
         }
     }
-    let opened = restore_run(&tree, MAX_REPLAY_EVENTS).expect("the tree is valid");
+    let opened = restore_run(&tree, MAX_BLOCKING_EVENTS).expect("the tree is valid");
     assert!(!opened.truncated);
     let mut run = opened.run;
     let ends = run.branch_summaries().into_iter().map(|branch| {

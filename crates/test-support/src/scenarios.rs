@@ -2,7 +2,7 @@
 
 use quorate_core::ids::Micros;
 use quorate_protocols::params::ParamValue;
-use quorate_run::{MAX_REPLAY_EVENTS, Run, open, restore_run};
+use quorate_run::{MAX_BLOCKING_EVENTS, Run, open, restore_run};
 use quorate_sim::scenario::{Scenario, catalog, permalink};
 
 pub const fn millis(ms: u64) -> Micros {
@@ -27,7 +27,7 @@ pub fn open_scenario(scenario: &Scenario) -> Run {
 /// Opens a permalink that must be valid, with all its branches.
 pub fn open_link(link: &str) -> Run {
     let tree = permalink::decode_tree(link).expect("the link decodes");
-    let opened = restore_run(&tree, MAX_REPLAY_EVENTS).expect("the link is valid");
+    let opened = restore_run(&tree, MAX_BLOCKING_EVENTS).expect("the link is valid");
     opened.run
 }
 

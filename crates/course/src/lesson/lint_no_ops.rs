@@ -1,6 +1,7 @@
 //! Lints lessons and lectures for scheduled actions and captions that have no effect.
 
 use quorate_core::localized::LocalizedMsg;
+use quorate_run::Deadline;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::ScenarioFile;
 
@@ -10,14 +11,16 @@ use crate::lecture::{Lecture, SlideContent};
 
 impl Lesson {
     /// Returns a warning, with its JSON path, for each entry that has no effect.
-    pub fn find_no_ops(&self) -> Vec<LocalizedMsg> {
+    pub fn find_no_ops(&self, deadline: Deadline) -> Vec<LocalizedMsg> {
         let steps = self.steps.iter().enumerate();
         let mut warnings: Vec<LocalizedMsg> = steps
-            .flat_map(|(index, step)| scenario_no_ops(&step.run, &format!("/steps/{index}/run")))
+            .flat_map(|(index, step)| {
+                scenario_no_ops(&step.run, &format!("/steps/{index}/run"), deadline)
+            })
             .collect();
         let mut path = "/challenge".to_owned();
         for Challenge { run, .. } in self.challenges() {
-            warnings.extend(scenario_no_ops(run, &format!("{path}/run")));
+            warnings.extend(scenario_no_ops(run, &format!("{path}/run"), deadline));
             path += "/then";
         }
         warnings
@@ -26,12 +29,16 @@ impl Lesson {
 
 impl Lecture {
     /// Returns a warning, with its JSON path, for each entry that has no effect.
-    pub fn find_no_ops(&self) -> Vec<LocalizedMsg> {
+    pub fn find_no_ops(&self, deadline: Deadline) -> Vec<LocalizedMsg> {
         let mut warnings = Vec::new();
         for (index, slide) in self.slides.iter().enumerate() {
             let path = format!("/slides/{index}");
             if let SlideContent::Custom(step) = &slide.content {
-                warnings.extend(scenario_no_ops(&step.run, &format!("{path}/content/run")));
+                warnings.extend(scenario_no_ops(
+                    &step.run,
+                    &format!("{path}/content/run"),
+                    deadline,
+                ));
             }
             if let Some(step) = slide.content.step() {
                 let late_captions =
@@ -43,8 +50,9 @@ impl Lecture {
     }
 }
 
-fn scenario_no_ops(scenario: &Scenario, path: &str) -> Vec<LocalizedMsg> {
+fn scenario_no_ops(scenario: &Scenario, path: &str, deadline: Deadline) -> Vec<LocalizedMsg> {
     let warnings =
-        quorate_run::find_no_ops(&ScenarioFile::from_scenario(scenario.clone())).into_iter();
+        quorate_run::find_no_ops(&ScenarioFile::from_scenario(scenario.clone()), deadline)
+            .into_iter();
     warnings.map(|warning| prefix_path(warning, path)).collect()
 }

@@ -11,7 +11,6 @@ pub mod verify;
 
 use std::iter::successors;
 use std::rc::Rc;
-use std::sync::LazyLock;
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::{LocalizedMsg, LocalizedString};

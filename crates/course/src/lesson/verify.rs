@@ -5,7 +5,7 @@ use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_run::expect::check_assertions_at;
-use quorate_run::{Run, open};
+use quorate_run::{Deadline, open};
 use quorate_sim::action::TimedAction;
 use quorate_sim::scenario::Scenario;
 
@@ -17,19 +17,9 @@ const SOLUTION_TIMEOUT: Micros = Micros::from_millis(10_000);
 /// The simulated time between two checks of the goal.
 const POLL_INTERVAL: Micros = Micros::from_millis(100);
 
-/// Advances a run to the given time, and returns `false` if it gave up because that took too long.
-/// The web app uses `Run::advance_bounded`.
-pub type AdvanceFn = fn(&mut Run, Micros) -> bool;
-
-/// Advances a run with no limit on the work done.
-pub fn advance_unbounded(run: &mut Run, until: Micros) -> bool {
-    run.advance_to(until);
-    true
-}
-
 /// Returns a message for each assertion or exercise of the lesson that fails verification.
 pub fn verify_lesson(lesson: &Lesson) -> Vec<LocalizedMsg> {
-    let mut errors = verify_steps(lesson, advance_unbounded);
+    let mut errors = verify_steps(lesson, Deadline::NEVER);
     let challenge_errors = lesson
         .challenges()
         .filter_map(|challenge| verify_challenge(challenge).err());
@@ -47,10 +37,10 @@ pub fn verify_lesson(lesson: &Lesson) -> Vec<LocalizedMsg> {
 }
 
 /// Verifies the steps but not the exercises. Each message includes the step number.
-pub fn verify_steps(lesson: &Lesson, advance: AdvanceFn) -> Vec<LocalizedMsg> {
+pub fn verify_steps(lesson: &Lesson, deadline: Deadline) -> Vec<LocalizedMsg> {
     let mut errors = Vec::new();
     for (number, step) in (1u32..).zip(&lesson.steps) {
-        let step_errors = verify_step(step, advance).into_iter();
+        let step_errors = verify_step(step, deadline).into_iter();
         errors
             .extend(step_errors.map(|error| msg!("lesson.step", number = number, reason = error)));
     }
@@ -140,14 +130,14 @@ fn status_after(
     Ok(status)
 }
 
-/// Checks a step's assertions and answer options. Skips them if the run cannot be completed.
-pub(crate) fn verify_step(step: &LessonStep, advance: AdvanceFn) -> Vec<LocalizedMsg> {
+/// Checks a step's assertions and answer options. Skips them if the deadline passes first.
+pub(crate) fn verify_step(step: &LessonStep, deadline: Deadline) -> Vec<LocalizedMsg> {
     let mut run = match open(&step.run) {
         Ok(run) => run,
         Err(error) => return vec![error],
     };
     let mut errors = Vec::new();
-    if !advance(&mut run, step.until) {
+    if deadline.has_passed() || !run.advance_until(step.until, deadline) {
         return errors;
     }
     for assertions in &step.assertions {

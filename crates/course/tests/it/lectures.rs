@@ -34,7 +34,7 @@ fn captured_slide_round_trips_through_file() {
     let parsed =
         lecture::parse(&file).unwrap_or_else(|error| panic!("{}", render(&error, Lang::En)));
     assert_eq!(parsed, lecture);
-    assert_eq!(parsed.verify(lesson::verify::advance_unbounded), []);
+    assert_eq!(parsed.verify(quorate_run::Deadline::NEVER), []);
 
     let [captured, referenced] = &parsed.slides[..] else {
         panic!("expected two slides");

@@ -133,7 +133,7 @@ fn documented_examples_verify() {
     let lecture = next_example("\"slides\"").expect("the document has an example lecture");
     let lecture = quorate_course::lecture::parse(lecture.as_bytes());
     let lecture = lecture.unwrap_or_else(|error| panic!("{}", render(&error, Lang::En)));
-    assert_eq!(lecture.verify(lesson::verify::advance_unbounded), []);
+    assert_eq!(lecture.verify(quorate_run::Deadline::NEVER), []);
 }
 
 #[test]

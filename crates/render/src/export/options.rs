@@ -337,14 +337,15 @@ fn retain_valid_assertions(run: &Run, until: Micros, assertions: &[Assertions]) 
 
 /// Returns the outcome at the cursor's time.
 ///
-/// The scenario is replayed because the cursor may lie between simultaneous events, and the
+/// The run is copied because the cursor may lie between simultaneous events, and the
 /// schedule also includes later manual actions.
 fn observed_outcome(run: &Run) -> Option<Expectations> {
     let until = run.position().at;
-    let mut replay = quorate_run::open(&run.scenario()).ok()?;
-    if !replay.advance_bounded(until) {
+    if run.position().step > quorate_run::MAX_BLOCKING_EVENTS {
         return None;
     }
+    let mut replay = run.copy_to_cursor();
+    replay.advance_to(until);
     let properties = replay.properties().into_iter();
     let status_entry = |state: quorate_run::view_model::PropertyState| {
         (state.property.id.to_string(), state.status)

@@ -23,12 +23,15 @@ use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::tree::ForkPoint;
 
 use crate::cursor::Cursor;
+use crate::open::is_program;
 use crate::record::{MarkerEvent, Trace};
 use crate::view_model::RunPosition;
 
 /// Initial number of events between snapshots. Whenever there are too many snapshots, every other
 /// one is dropped and the interval doubles.
 const INITIAL_SNAPSHOT_INTERVAL: u64 = 512;
+/// The initial interval for a user's program, whose events can each take milliseconds to replay.
+const PROGRAM_SNAPSHOT_INTERVAL: u64 = 32;
 const MAX_SNAPSHOTS: usize = 256;
 
 /// One linear execution within a run.
@@ -76,7 +79,11 @@ impl Branch {
             evictable: false,
             trace,
             snapshots: vec![end.clone()],
-            snapshot_interval: INITIAL_SNAPSHOT_INTERVAL,
+            snapshot_interval: if is_program(protocol) {
+                PROGRAM_SNAPSHOT_INTERVAL
+            } else {
+                INITIAL_SNAPSHOT_INTERVAL
+            },
             end,
         }
     }

@@ -12,10 +12,7 @@ use super::Branch;
 use crate::open::build_protocol;
 use crate::tree::Run;
 use crate::view_model::{BranchId, BranchSummary, RunPosition};
-
-/// Budget of events for one blocking replay, about a second of work. A link can describe branches
-/// that are hours long.
-pub const MAX_REPLAY_EVENTS: u64 = 120_000;
+use crate::{Deadline, Replay, ReplayOutcome};
 
 /// A run restored from a [`BranchTree`].
 pub struct RestoredRun {
@@ -24,9 +21,22 @@ pub struct RestoredRun {
     pub truncated: bool,
 }
 
-/// Validates `tree` and restores its run, replaying at most `max_events` events in total, starting
-/// with the selected branch.
+/// Restores a run in one call, replaying at most `max_events` events in total.
 pub fn restore_run(tree: &BranchTree, max_events: u64) -> Result<RestoredRun, LocalizedMsg> {
+    let (mut run, replay) = start_restore(tree, None)?;
+    let outcome = replay
+        .with_max_events(max_events)
+        .resume(&mut run, Deadline::NEVER);
+    let truncated = outcome != Some(ReplayOutcome::Reached);
+    Ok(RestoredRun { run, truncated })
+}
+
+/// Validates `tree` and returns its run at time zero, with the replay that simulates its branches
+/// and then moves the cursor to `target`.
+pub fn start_restore(
+    tree: &BranchTree,
+    target: Option<RunPosition>,
+) -> Result<(Run, Replay), LocalizedMsg> {
     tree.validate()?;
     let protocol = build_protocol(&tree.setup)?;
     // User actions belong to the branches, not to the base scenario.
@@ -39,17 +49,11 @@ pub fn restore_run(tree: &BranchTree, max_events: u64) -> Result<RestoredRun, Lo
         ..tree.setup.clone()
     };
     let mut run = Run::new(protocol, scenario);
-    let mut budget = max_events;
     run.create_branches(tree);
-    let selected = std::iter::once(tree.active);
-    let others = (0..tree.branches.len()).filter(|branch_index| *branch_index != tree.active);
-    let mut truncated = false;
-    for branch_index in selected.chain(others) {
-        run.select_branch_end(branch_index);
-        truncated |= !run.replay(tree.branches[branch_index].end, &mut budget);
-    }
     run.select_branch_end(tree.active);
-    Ok(RestoredRun { run, truncated })
+    let branch_ends = tree.branches.iter().map(|branch| branch.end).collect();
+    let replay = Replay::of_branches(&run, branch_ends, target);
+    Ok((run, replay))
 }
 
 impl Run {
@@ -90,30 +94,10 @@ impl Run {
     }
 
     /// Makes a branch current and moves the cursor to its end.
-    fn select_branch_end(&mut self, branch_index: usize) {
+    pub(crate) fn select_branch_end(&mut self, branch_index: usize) {
         self.current = branch_index;
         self.cursor = self.branch().end.clone();
         self.revision += 1;
-    }
-
-    /// Simulates the current branch up to `end`. Returns `false` if the budget runs out first.
-    fn replay(&mut self, end: RunPosition, budget: &mut u64) -> bool {
-        // `end` may lie between events with the same timestamp.
-        let is_before_end = |run: &Self| {
-            let next = run.cursor.next_at(&run.branch().schedule);
-            let has_more_steps = run.cursor.world.steps() < end.step;
-            next.is_some_and(|next| next < end.at || (next == end.at && has_more_steps))
-        };
-        while is_before_end(self) && *budget > 0 {
-            *budget -= 1;
-            self.execute_next();
-        }
-        let reached = !is_before_end(self);
-        if reached {
-            self.cursor.at = self.cursor.at.max(end.at);
-        }
-        self.branches[self.current].end = self.cursor.clone();
-        reached
     }
 }
 

@@ -104,6 +104,9 @@ pub(crate) enum Prognosis {
 /// assumed critical without a trial.
 const CRITICAL_SAMPLE_SIZE: u8 = 3;
 
+/// The event budget of a prognosis times the number of nodes, since events in a large cluster cost more.
+const MAX_PROGNOSIS_WORK: u64 = 400_000;
+
 /// The current slice's event budget ran out.
 struct OutOfBudget;
 
@@ -251,10 +254,21 @@ impl Probe {
         }
     }
 
-    /// Predicts the outcome of the oldest pending request, without time slicing.
+    /// Predicts the outcome of the oldest pending request in one call. If the trials take too many
+    /// events, the protocol's quorum rule decides.
     pub(crate) fn prognosis(mut self) -> Prognosis {
-        self.budget = u64::MAX;
-        self.predict().unwrap_or(Prognosis::Answered)
+        self.budget = MAX_PROGNOSIS_WORK / u64::from(self.world.protocol.size());
+        self.predict().unwrap_or_else(|OutOfBudget| {
+            let connectivity = Connectivity::of(&self.world);
+            if self
+                .nodes_with_quorum(&connectivity, connectivity.running)
+                .is_empty()
+            {
+                Prognosis::NoQuorum
+            } else {
+                Prognosis::Answered
+            }
+        })
     }
 
     fn predict(&mut self) -> Result<Prognosis, OutOfBudget> {

@@ -6,7 +6,7 @@ use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocols::view_model::NodeStatus;
 use quorate_run::view_model::{BranchId, NodeDetail};
-use quorate_run::{MAX_REPLAY_EVENTS, Run, restore_run};
+use quorate_run::{MAX_BLOCKING_EVENTS, Run, restore_run};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::tree::{BranchTree, ForkCause, ForkPoint, MAX_BRANCHES};
 use quorate_sim::scenario::{Scenario, catalog, permalink};
@@ -18,7 +18,7 @@ fn reopen_via_link(run: &Run) -> Run {
     let tree = run.to_tree();
     let decoded = permalink::decode_tree(&permalink::encode_tree(&tree)).expect("the link decodes");
     assert_eq!(decoded, tree, "the tree round-trips");
-    let opened = restore_run(&decoded, MAX_REPLAY_EVENTS).expect("the tree is valid");
+    let opened = restore_run(&decoded, MAX_BLOCKING_EVENTS).expect("the tree is valid");
     assert!(!opened.truncated);
     opened.run
 }
@@ -211,7 +211,7 @@ fn opening_a_link_replays_bounded_events() {
     }
     let tree = permalink::decode_tree(&permalink::encode_tree(&tree))
         .expect("the link is within the limits");
-    let opened = restore_run(&tree, MAX_REPLAY_EVENTS).expect("the tree is valid");
+    let opened = restore_run(&tree, MAX_BLOCKING_EVENTS).expect("the tree is valid");
     assert!(opened.truncated);
     let startup_events = 5 * MAX_BRANCHES as u64;
     let steps = opened
@@ -220,7 +220,7 @@ fn opening_a_link_replays_bounded_events() {
         .iter()
         .map(|branch| branch.end.step)
         .sum::<u64>();
-    assert!(steps <= MAX_REPLAY_EVENTS + startup_events, "{steps}");
+    assert!(steps <= MAX_BLOCKING_EVENTS + startup_events, "{steps}");
 }
 
 /// Acting on a partially replayed branch forks it and preserves its remaining actions.

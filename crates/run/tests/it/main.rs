@@ -16,6 +16,7 @@ mod model_checker;
 mod parameters;
 mod probe_accuracy;
 mod register_options;
+mod replay;
 mod run_tree;
 mod schema;
 mod schema_generation;

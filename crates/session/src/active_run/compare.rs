@@ -10,11 +10,14 @@ use quorate_core::ids::{ClientId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_protocols::params::ParamValue;
 use quorate_run::view_model::{BranchId, ClusterView, RunPosition};
-use quorate_run::{Run, last_common_position};
+use quorate_run::{Deadline, Replay, Run, last_common_position};
 use quorate_sim::scenario::{Scenario, permalink};
 
 use crate::course::position::CoursePosition;
 use crate::{ActiveRun, Clock, Side};
+
+/// How long the second run may simulate at a time to catch up with the first.
+const SYNC_SLICE_MS: f64 = 25.0;
 
 #[derive(Default)]
 pub struct Comparison {
@@ -29,6 +32,8 @@ pub struct SecondRun {
     pub fork: Option<ComparedBranch>,
     /// The revision of the first run that was last copied.
     synced_revision: u64,
+    /// The run has not reached the time of the first run yet.
+    is_behind: bool,
 }
 
 /// The branch being compared, and where it diverges from the current one.
@@ -140,6 +145,7 @@ impl Comparison {
             active: ActiveRun::new(Rc::new(scenario), run, CoursePosition::default()),
             fork,
             synced_revision: 0,
+            is_behind: false,
         }));
         self.refresh(first, clock);
         Ok(())
@@ -147,13 +153,13 @@ impl Comparison {
 
     /// Synchronizes the second run and updates its panels. Returns `true` if they changed.
     pub(crate) fn refresh(&mut self, first: &Run, clock: Clock) -> bool {
-        self.sync(first);
+        self.sync(first, clock);
         let second = self.second.as_mut();
         second.is_some_and(|second| second.active.refresh(clock).is_some())
     }
 
     /// Gives the second run the actions and the time of `first`.
-    pub(crate) fn sync(&mut self, first: &Run) {
+    pub(crate) fn sync(&mut self, first: &Run, clock: Clock) {
         let Some(second) = &mut self.second else {
             return;
         };
@@ -166,7 +172,14 @@ impl Comparison {
                 second.active = ActiveRun::new(Rc::new(scenario), run, CoursePosition::default());
             }
         }
-        second.active.run.seek_or_simulate(first.position().at);
+        let mut replay = Replay::to_time(first.position().at);
+        let deadline = Deadline::after(SYNC_SLICE_MS, clock);
+        second.is_behind = replay.resume(&mut second.active.run, deadline).is_none();
+    }
+
+    /// Returns `true` while the second run needs more frames to catch up with the first.
+    pub(crate) fn is_behind(&self) -> bool {
+        self.second().is_some_and(|second| second.is_behind)
     }
 
     /// Returns the nodes and clients whose state differs between two compared branches.

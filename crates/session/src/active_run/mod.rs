@@ -8,6 +8,7 @@ pub(crate) mod history;
 pub mod mode;
 mod panel_data;
 pub mod presets;
+pub(crate) mod replay;
 
 use std::rc::Rc;
 
@@ -35,6 +36,7 @@ use crate::{Clock, Selection, Side};
 use compare::Comparison;
 use mode::{Detour, PointerMode, RunMode};
 pub use panel_data::PanelData;
+use replay::PendingReplay;
 
 /// The sole owner of a [`Run`].
 ///
@@ -63,6 +65,7 @@ pub struct ActiveRun {
     /// Messages in flight.
     pub in_flight: Vec<InFlightMessage>,
     probe_driver: ProbeDriver,
+    replay: Option<PendingReplay>,
 
     pub layout: LayoutName,
     pub selection: Selection,
@@ -98,6 +101,7 @@ impl ActiveRun {
             panels,
             in_flight,
             probe_driver: ProbeDriver::default(),
+            replay: None,
             layout: LayoutName::default(),
             selection: Selection::Nothing,
             pointer: PointerMode::Select,
@@ -111,11 +115,10 @@ impl ActiveRun {
     }
 
     /// Returns a copy of the current branch in which `action` can be tried without affecting this run.
-    pub(crate) fn detour_for(&self, action: &Action) -> Option<ActiveRun> {
+    pub(crate) fn detour_for(&self, action: &Action) -> ActiveRun {
         let cursor = self.run.position();
-        let mut run = quorate_run::open(&self.run.scenario()).ok()?;
-        run.seek_or_simulate_position(cursor);
-        Some(ActiveRun {
+        let run = self.run.copy_to_cursor();
+        ActiveRun {
             layout: self.layout,
             source_file: self.source_file.clone(),
             real_system: self.real_system,
@@ -124,7 +127,7 @@ impl ActiveRun {
                 started_at: cursor.at,
             }),
             ..ActiveRun::new(self.base.clone(), run, self.position.clone())
-        })
+        }
     }
 
     /// Takes over the layout, selection and file of a run that differs only in its settings.

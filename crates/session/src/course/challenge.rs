@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use quorate_course::exercise::challenge::ChallengeStatus;
 use quorate_course::lesson::Challenge;
-use quorate_run::Run;
+use quorate_run::{Replay, Run};
 
 use super::position::CoursePosition;
 use crate::ActiveRun;
@@ -19,13 +19,11 @@ pub(crate) fn open(position: &CoursePosition, index: usize) -> Option<ActiveRun>
         ..position.clone()
     };
     let challenge = position.challenge()?;
-    let mut run = quorate_run::open(&challenge.run).expect("lessons are validated when loaded");
-    run.advance_bounded(challenge.start_time);
-    Some(ActiveRun::new(
-        Rc::new(challenge.run.clone()),
-        run,
-        position,
-    ))
+    let run = quorate_run::open(&challenge.run).expect("lessons are validated when loaded");
+    let replay = Replay::to_time(challenge.start_time);
+    let mut active = ActiveRun::new(Rc::new(challenge.run.clone()), run, position);
+    active.start_replay(replay, None);
+    Some(active)
 }
 
 /// Grades the user's attempt at a challenge until it is decided.

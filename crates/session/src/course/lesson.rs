@@ -9,6 +9,8 @@ use quorate_core::localized::LocalizedString;
 use quorate_core::msg;
 use quorate_course::lecture::SlideContent;
 use quorate_course::lesson::LessonStep;
+use quorate_run::Replay;
+use quorate_run::view_model::RunPosition;
 use quorate_sim::scenario::Scenario;
 
 use super::position::CoursePosition;
@@ -24,20 +26,17 @@ const LEAD_IN: Micros = Micros::from_millis(350);
 /// Returns `None` at the end of a lesson.
 pub(crate) fn open_step(position: &CoursePosition, paused: bool) -> Option<ActiveRun> {
     let lesson_step = position.step()?;
-    let mut run = quorate_run::open(&lesson_step.run).expect("lessons are validated when loaded");
-    // The lesson may come from an untrusted file, so the simulation must be bounded.
-    run.advance_bounded(if paused {
-        lesson_step.ask_at
-    } else {
-        lesson_step.ask_at.saturating_sub(LEAD_IN)
-    });
+    let run = quorate_run::open(&lesson_step.run).expect("lessons are validated when loaded");
     let slide = position.lecture_slide();
-    let event_index = slide.and_then(|slide| slide.start_event);
-    if let Some(event_index) = event_index.filter(|event_index| run.position().step > *event_index)
-    {
-        run.seek_to_step(event_index);
-    }
+    let lead_in = if paused { Micros::ZERO } else { LEAD_IN };
+    let start = RunPosition {
+        at: lesson_step.ask_at.saturating_sub(lead_in),
+        step: slide
+            .and_then(|slide| slide.start_event)
+            .unwrap_or(u64::MAX),
+    };
     let mut active = ActiveRun::new(Rc::new(lesson_step.run.clone()), run, position.clone());
+    active.start_replay(Replay::to_position(start), None);
     active.playing = !paused;
     if let Some(slide) = slide {
         active.layout = slide.layout.unwrap_or_default();

@@ -195,6 +195,8 @@ pub enum Intent {
     GoToTime(Micros),
     /// Moves the cursor to just after this many simulation events.
     GoToStep(u64),
+    /// Stops simulating towards a distant position, such as that of a link.
+    CancelReplay,
     /// Seeks to the response to a client's request with this number, and selects its message.
     ShowResponse(ClientId, u32),
     SwitchBranch(BranchId),

@@ -7,8 +7,8 @@ pub mod speed;
 
 use quorate_core::ids::Micros;
 use quorate_protocols::view_model::StatusKind;
-use quorate_run::first_new_violation;
 use quorate_run::view_model::{QuorumState, RunPosition};
+use quorate_run::{Deadline, first_new_violation};
 
 use crate::{ActiveRun, Clock, PanelData};
 use speed::{Activity, Speed, SpeedControl};
@@ -82,8 +82,7 @@ impl Playback {
         let factor = active
             .counterexample()
             .map_or(1.0, |replay| replay.speed_factor(active.now()));
-        let started = clock();
-        let is_over_budget = || clock() - started > FRAME_BUDGET_MS;
+        let deadline = Deadline::after(FRAME_BUDGET_MS, clock);
         let mut in_flight = active.in_flight.iter();
         let has_foreground_traffic = in_flight
             .any(|message| !message.background && message.lost.is_none())
@@ -101,17 +100,8 @@ impl Playback {
             let target = self.speed_control.next_time(frame_ms * factor, activity);
             let target = target.max(run.position().at.saturating_add(min_step));
             let target = stop.map_or(target, |stop| target.min(stop));
-            // Go event by event, so that the budget can interrupt a burst.
-            while let Some(next) = run.next_event_at().filter(|next| *next <= target)
-                && !is_over_budget()
-            {
-                run.advance_to(next);
-            }
-            if is_over_budget() {
-                break;
-            }
-            run.advance_to(target);
-            if self.speed_control.speed != Speed::Max {
+            let is_reached = run.advance_until(target, deadline);
+            if !is_reached || self.speed_control.speed != Speed::Max || deadline.has_passed() {
                 break;
             }
         }

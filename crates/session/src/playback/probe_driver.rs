@@ -11,7 +11,9 @@ use crate::Clock;
 /// Time the probe may take per frame.
 const FRAME_BUDGET_MS: f64 = 3.0;
 /// Number of events simulated between checks of the clock.
-const EVENTS_PER_SLICE: u64 = 3_000;
+const EVENTS_PER_SLICE: u64 = 1_000;
+/// The same for a user's program, whose events can each take milliseconds.
+const PROGRAM_EVENTS_PER_SLICE: u64 = 16;
 
 #[derive(Default)]
 pub(crate) struct ProbeDriver {
@@ -43,9 +45,14 @@ impl ProbeDriver {
             self.cache_key = Some(current_key);
             self.probe = Some(run.probe());
         }
+        let slice_len = if run.runs_program() {
+            PROGRAM_EVENTS_PER_SLICE
+        } else {
+            EVENTS_PER_SLICE
+        };
         let started = clock();
         while let Some(probe) = &mut self.probe {
-            if let Some(diagnosis) = probe.run_for(EVENTS_PER_SLICE) {
+            if let Some(diagnosis) = probe.run_for(slice_len) {
                 self.diagnosis = Some(Rc::new(diagnosis));
                 self.probe = None;
             } else if clock() - started > FRAME_BUDGET_MS {

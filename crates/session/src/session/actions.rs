@@ -55,9 +55,7 @@ impl Session {
         {
             // The inspector would cover the presentation.
             self.active_run.selection = Selection::Nothing;
-            if let Some(detour) = self.active_run.detour_for(first) {
-                self.load(detour);
-            }
+            self.load(self.active_run.detour_for(first));
         }
         match self.active_run.run.act_as_group(actions) {
             Ok(()) => {

@@ -68,8 +68,7 @@ impl Session {
             LearnIntent::Reveal => self.answer(Answer::Revealed),
             LearnIntent::Skip => {
                 if let Some(stop) = self.lesson().stop_at() {
-                    self.active_run.run.advance_bounded(stop);
-                    self.active_run.run.seek_to_time(stop);
+                    self.replay_to(stop);
                     self.pause_for_lesson();
                 }
             }
@@ -192,9 +191,9 @@ impl Session {
     fn jump_to_stop(&mut self, stop: ClickerStop, step_one_event: fn(&mut Run)) {
         match stop {
             ClickerStop::Caption(time) => {
-                self.active_run.run.advance_bounded(time);
                 self.active_run.segment = None;
                 self.seek(|run| run.seek_to_time(time));
+                self.replay_to(time);
             }
             ClickerStop::LeaveDetour => self.restore_previous_run(),
             ClickerStop::End => self.offer_to_end(msg!("presentation.last_slide")),

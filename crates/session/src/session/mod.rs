@@ -5,7 +5,9 @@
 
 mod actions;
 mod course;
+mod download;
 mod open;
+mod replay;
 mod runs;
 mod update;
 
@@ -74,6 +76,9 @@ impl Session {
     /// Advances time by one frame. Returns `true` if more than the messages in flight must be redrawn.
     pub fn tick(&mut self, frame_ms: f64) -> bool {
         let mut changed = self.toasts.tick(frame_ms);
+        if self.active_run.is_replaying() {
+            return self.resume_replay() || changed;
+        }
         if let Some(overlay) = &mut self.active_run.intersection {
             changed |= overlay.tick(frame_ms);
         }
@@ -85,7 +90,8 @@ impl Session {
         if self.active_run.playing {
             changed |= self.play(frame_ms);
         }
-        if !self.active_run.playing && self.is_probing() {
+        let has_work = self.is_probing() || self.active_run.comparison.is_behind();
+        if !self.active_run.playing && has_work {
             changed |= self.refresh();
         }
         let active = &mut self.active_run;
@@ -102,6 +108,8 @@ impl Session {
     pub fn is_busy(&self) -> bool {
         let active = &self.active_run;
         active.playing
+            || active.is_replaying()
+            || active.comparison.is_behind()
             || self.is_probing()
             || (active.position.challenge().is_some()
                 && active.grader.is_stale(active.panels.revision))
@@ -145,7 +153,9 @@ impl Session {
         self.playback
             .advance(&mut self.active_run, frame_ms, limits, self.clock);
         let paused = self.pause_for_lesson() | playback::pause_at_caption(&mut self.active_run);
-        self.active_run.comparison.sync(&self.active_run.run);
+        self.active_run
+            .comparison
+            .sync(&self.active_run.run, self.clock);
         let now_ms = (self.clock)();
         if !self.playback.is_refresh_due(now_ms) {
             return paused;
@@ -161,6 +171,9 @@ impl Session {
 
     /// Updates the panel data and reacts to what is new in it. Returns `true` if anything changed.
     fn refresh(&mut self) -> bool {
+        if self.active_run.is_replaying() {
+            return false;
+        }
         let second_changed = self
             .active_run
             .comparison
@@ -185,6 +198,9 @@ impl Session {
 
     /// Returns the intent that a key press stands for in the current state.
     pub fn intent_for_key(&self, key: &str, shift: bool) -> Option<Intent> {
+        if key == "Escape" && self.active_run.is_replaying() {
+            return Some(Intent::CancelReplay);
+        }
         let intent = self.key_binding(&key.to_ascii_lowercase(), shift);
         match self.embedded {
             Some(config) => embed::filter_key(config, key, intent, self.narration()),

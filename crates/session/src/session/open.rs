@@ -58,6 +58,7 @@ impl Session {
             clock: params.clock,
             effects: Vec::new(),
         };
+        session.resume_replay();
         let info = link.unwrap_or_else(|error| {
             session.reject_link(error);
             LinkInfo::default()
@@ -144,10 +145,6 @@ impl Session {
             self.active_run.source_file = opened;
             self.history = RunHistory::default();
         }
-        if info.truncated {
-            self.toasts
-                .add(ToastKind::Info, msg!("share.replay_incomplete"), None);
-        }
     }
 
     /// Restores the state saved before a reload.
@@ -203,7 +200,7 @@ impl Session {
                 self.open_files();
             }
             FilesIntent::Browse => self.effects.push(BrowserEffect::OpenFilePicker),
-            FilesIntent::Read(bytes) => match self.files.read(&bytes) {
+            FilesIntent::Read(bytes) => match self.files.read(&bytes, self.clock) {
                 Ok(document) => self.open_document(document),
                 Err(error) => self.report_file_error(error),
             },

@@ -29,6 +29,7 @@ impl Session {
         self.search.reset_verification(&mut self.effects);
         self.toasts.clear();
         self.effects.push(BrowserEffect::RunReplaced);
+        self.resume_replay();
     }
 
     pub(super) fn restore_previous_run(&mut self) {
@@ -268,6 +269,7 @@ impl Session {
                 }
             }
             Some(SearchEvent::Refuted(symptom)) => {
+                self.cancel_replay();
                 // A counterexample that cannot be replayed is listed in the dialog instead.
                 self.modal.set_open(Modal::Search, symptom.is_none());
                 let replayed = self.replay_counterexample(0);

@@ -8,7 +8,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_run::Run;
 
-use super::Session;
+use super::{Session, replay};
 use crate::input::{commands, keyboard_selection};
 use crate::intersection::{self, IntersectionIntent, IntersectionOverlay};
 use crate::intro::{self, IntroResponse};
@@ -57,10 +57,12 @@ impl Session {
             EmbedCommand::Previous => Intent::Learn(LearnIntent::Back),
             EmbedCommand::ToStart => Intent::GoToStart,
             EmbedCommand::ToEnd => Intent::GoToEnd,
-            EmbedCommand::GoToTime(at) => {
+            EmbedCommand::GoToTime(time) => {
+                self.apply(Intent::GoToTime(time));
                 // The target may not have been simulated yet.
-                self.active_run.run.advance_bounded(at);
-                Intent::GoToTime(at)
+                self.replay_to(time);
+                self.refresh();
+                return Ok(std::mem::take(&mut self.effects));
             }
             EmbedCommand::GoToStep(step) => Intent::GoToStep(step),
             EmbedCommand::SwitchBranch(branch) => Intent::SwitchBranch(embed::check_branch(
@@ -75,6 +77,16 @@ impl Session {
     }
 
     pub(super) fn apply(&mut self, intent: Intent) {
+        // The download is no user input, so it must not close a menu or end the intro's demonstration.
+        if let Intent::Download(intent) = intent {
+            return self.on_download(intent);
+        }
+        if self.download.must_wait(&intent) {
+            return self.wait_for_download(intent);
+        }
+        if replay::interrupts_replay(&intent) {
+            self.cancel_replay();
+        }
         let Some(intent) = self.filter_for_intro(intent) else {
             return;
         };
@@ -152,6 +164,7 @@ impl Session {
             Intent::Play(playing) => active.playing = playing,
             Intent::Speed(speed) => self.playback.set_speed(speed),
             Intent::AutoSpeed(automatic) => self.playback.set_automatic(automatic),
+            Intent::CancelReplay => self.cancel_replay(),
             Intent::StepForward => self.step(Run::step_forward),
             Intent::StepBack => self.step(Run::step_back),
             Intent::GoToStart => self.seek(|run| run.seek_to_step(run.earliest_position().step)),

@@ -68,9 +68,10 @@ pub(crate) fn with_current_query(page: &str, lesson: LessonState) -> String {
 /// Returns the URL fragment for the current position in the run.
 pub(crate) fn current_fragment(lesson: LessonState) -> UrlFragment {
     let active = lesson.active();
+    let run_link = active.run_link();
     let mut fragment = UrlFragment {
-        scenario: permalink::encode_run(&active.run().to_tree()),
-        position: Some(active.run().position()),
+        scenario: run_link.encoded_run,
+        position: run_link.position,
         comparison: active.comparison.encode(),
         task: active
             .mode

@@ -11,9 +11,9 @@ use quorate_course::Content;
 use quorate_course::lecture::Lecture;
 use quorate_course::lesson::{self, StepIndex};
 use quorate_course::task::{self, Task};
-use quorate_run::{MAX_REPLAY_EVENTS, RestoredRun};
 use quorate_sim::scenario::{catalog, permalink};
 
+use crate::active_run::replay::RunLink;
 use crate::course::lesson::open_step;
 use crate::course::position::CoursePosition;
 use crate::course::{lecture, progress};
@@ -111,23 +111,18 @@ impl StartupParams {
 /// The contents of a link other than its run.
 #[derive(Default)]
 pub(crate) struct LinkInfo {
-    /// The run was too long to replay in full.
-    pub truncated: bool,
     pub question: Option<CoursePosition>,
     /// The run has user actions or branches, so the question's answer may no longer hold.
     pub modified: bool,
 }
 
-/// Opens the run of a link at the position that the link names.
+/// Opens the run of a link, and starts its replay towards the position that the link names.
 pub(crate) fn open_link(
     fragment: &UrlFragment,
     position: CoursePosition,
 ) -> Result<(ActiveRun, LinkInfo), LocalizedMsg> {
     let mut tree = permalink::decode_tree(&fragment.scenario)?;
-    let RestoredRun { mut run, truncated } = quorate_run::restore_run(&tree, MAX_REPLAY_EVENTS)?;
-    if let Some(cursor) = fragment.position {
-        run.seek_or_simulate_position(cursor);
-    }
+    let (run, replay) = quorate_run::start_restore(&tree, fragment.position)?;
     let modified = !tree.is_plain();
     tree.branches[0].schedule.retain(|action| !action.manual);
     let base = tree.scenario(0);
@@ -150,13 +145,14 @@ pub(crate) fn open_link(
         }
     };
     let mut active = ActiveRun::new(Rc::new(base), run, position);
+    let link = RunLink {
+        encoded_run: fragment.scenario.clone(),
+        position: fragment.position,
+    };
+    active.start_replay(replay, Some(link));
     active.playing = fragment.play;
     active.source_file = source_file;
-    let info = LinkInfo {
-        truncated,
-        question,
-        modified,
-    };
+    let info = LinkInfo { question, modified };
     Ok((active, info))
 }
 

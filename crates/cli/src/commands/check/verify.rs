@@ -7,7 +7,7 @@ use quorate_core::msg;
 use quorate_course::lecture;
 use quorate_course::lesson::{self, FileKind, Lesson};
 use quorate_course::task;
-use quorate_run::{expect, find_no_ops, open};
+use quorate_run::{Deadline, expect, find_no_ops, open};
 use quorate_sim::scenario::parse;
 
 /// The id by which URLs refer to a lesson or task.
@@ -50,7 +50,7 @@ fn verify_scenario(bytes: &[u8]) -> Result<Verification, LocalizedMsg> {
     }
     Ok(Verification {
         failures,
-        no_ops: find_no_ops(&file),
+        no_ops: find_no_ops(&file, Deadline::NEVER),
         ..Verification::default()
     })
 }
@@ -61,7 +61,7 @@ fn verify_lesson(bytes: &[u8], path: Option<&Path>) -> Result<Verification, Loca
     failures.extend(path.and_then(|path| missing_next_lesson(&lesson, path)));
     Ok(Verification {
         failures,
-        no_ops: lesson.find_no_ops(),
+        no_ops: lesson.find_no_ops(Deadline::NEVER),
         shadows_built_in: lesson::all()
             .iter()
             .any(|built_in| built_in.id == lesson.id && *built_in != lesson),
@@ -86,8 +86,8 @@ fn missing_next_lesson(lesson: &Lesson, path: &Path) -> Option<LocalizedMsg> {
 fn verify_lecture(bytes: &[u8]) -> Result<Verification, LocalizedMsg> {
     let lecture = lecture::parse(bytes)?;
     Ok(Verification {
-        failures: lecture.verify(lesson::verify::advance_unbounded),
-        no_ops: lecture.find_no_ops(),
+        failures: lecture.verify(Deadline::NEVER),
+        no_ops: lecture.find_no_ops(Deadline::NEVER),
         ..Verification::default()
     })
 }

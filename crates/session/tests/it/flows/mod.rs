@@ -10,6 +10,7 @@ mod lessons;
 mod links;
 mod modes;
 mod programs;
+mod replay;
 mod runs;
 mod slides;
 pub mod user;

@@ -16,6 +16,8 @@ const FRAME_MS: f64 = 16.0;
 
 thread_local! {
     static NOW_MS: Cell<f64> = const { Cell::new(0.0) };
+    /// The time that passes with each reading of the clock. At zero, work never runs out of time.
+    pub static MS_PER_CLOCK_READING: Cell<f64> = const { Cell::new(0.0) };
 }
 
 /// In-memory storage. Writes fail while `full` is set.
@@ -77,7 +79,7 @@ impl Launch<'_> {
             reduced_motion: false,
             cores: 2,
             storage: self.storage,
-            clock: || NOW_MS.get(),
+            clock: || NOW_MS.replace(NOW_MS.get() + MS_PER_CLOCK_READING.get()),
         });
         TestUser { session, effects }
     }

@@ -131,6 +131,7 @@ impl Driver {
     }
 
     fn reload(&mut self) -> Vec<BrowserEffect> {
+        finish_replay(&mut self.session);
         // An embedded page saves nothing.
         let saved = self.session.save_state(0.0);
         let saved = saved
@@ -142,6 +143,7 @@ impl Driver {
         let before = saved.is_some().then(|| checks::Snapshot::of(&self.session));
         let (session, effects) = start_session(&self.start, saved, &self.storage);
         self.session = session;
+        finish_replay(&mut self.session);
         if let Some(before) = before {
             before.check_reloaded(&self.session);
         }
@@ -150,6 +152,13 @@ impl Driver {
             .into_iter()
             .chain(effects)
             .collect()
+    }
+}
+
+/// Draws frames until the session is at the position of its link.
+fn finish_replay(session: &mut Session) {
+    while session.active_run().is_replaying() {
+        session.tick(FRAME_MS);
     }
 }
 

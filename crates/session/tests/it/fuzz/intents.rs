@@ -45,6 +45,7 @@ impl Generator<'_> {
             4 => StepBack,
             2 => GoToStart,
             2 => GoToEnd,
+            1 => CancelReplay,
             3 => GoToTime(self.time(session)),
             3 => GoToStep(self.step_number(session)),
             2 => ShowResponse(self.client(session), self.below(3) as u32),

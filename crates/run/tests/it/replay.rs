@@ -1,0 +1,49 @@
+//! Replays with an event limit, and copies of a run.
+
+use quorate_core::ids::{Micros, NodeId};
+use quorate_run::{Deadline, Replay, ReplayOutcome, Run, open};
+use quorate_sim::action::Action;
+use quorate_sim::scenario::catalog;
+
+fn busy_run() -> Run {
+    let mut scenario = catalog::default_for_protocol("raft");
+    scenario.clients.request_interval = Some(Micros::from_millis(1));
+    open(&scenario).expect("the scenario is valid")
+}
+
+#[test]
+fn replay_gives_up_at_its_event_limit() {
+    let mut run = busy_run();
+    let mut replay = Replay::to_time(Micros::from_millis(3_600_000)).with_max_events(500);
+    assert_eq!(
+        replay.resume(&mut run, Deadline::NEVER),
+        Some(ReplayOutcome::NotReached)
+    );
+    assert!(
+        (450..550).contains(&run.position().step),
+        "{:?}",
+        run.position()
+    );
+    assert_eq!(run.end(), run.position());
+}
+
+#[test]
+fn copy_to_cursor_continues_like_a_fresh_simulation() {
+    let mut run = busy_run();
+    run.advance_to(Micros::from_millis(2_000));
+    run.act(Action::Kill(NodeId(1))).expect("the node is up");
+    run.advance_to(Micros::from_millis(3_000));
+    run.seek_to_time(Micros::from_millis(1_500));
+
+    let mut copy = run.copy_to_cursor();
+    assert_eq!((copy.end(), copy.hash()), (run.position(), run.hash()));
+    assert!(!copy.has_action_to_undo());
+
+    let mut fresh = open(&run.scenario()).expect("the scenario is valid");
+    for run in [&mut copy, &mut fresh] {
+        run.advance_to(Micros::from_millis(4_000));
+    }
+    assert_eq!(copy.hash(), fresh.hash());
+    assert!(copy.history(usize::MAX) == fresh.history(usize::MAX));
+    assert!(copy.properties() == fresh.properties());
+}

@@ -1,0 +1,59 @@
+//! Drives the active run's replay, one time slice per frame, and reports if it stops early.
+
+use quorate_core::ids::Micros;
+use quorate_core::msg;
+use quorate_run::{Replay, ReplayOutcome};
+
+use super::Session;
+use crate::search::SearchIntent;
+use crate::{Intent, ToastKind};
+
+impl Session {
+    /// Moves the cursor to a time that may not have been simulated yet. Unless that takes longer
+    /// than a time slice, it is there when this returns.
+    pub(super) fn replay_to(&mut self, time: Micros) {
+        self.active_run.start_replay(Replay::to_time(time), None);
+        self.resume_replay();
+    }
+
+    /// Runs one slice of the replay, if there is one. Returns `true` if its progress has changed.
+    pub(super) fn resume_replay(&mut self) -> bool {
+        let percent_before = self.active_run.replay_percent();
+        if self.active_run.resume_replay(self.clock) == Some(ReplayOutcome::NotReached) {
+            self.active_run.playing = false;
+            let time = self.active_run.now();
+            self.toasts
+                .add_persistent(msg!("replay.not_reached", time = time));
+        }
+        self.active_run.replay_percent() != percent_before
+    }
+
+    /// Stops the replay where it is, if there is one.
+    pub(super) fn cancel_replay(&mut self) {
+        if self.active_run.is_replaying() {
+            self.active_run.end_replay();
+            self.active_run.playing = false;
+            let text = msg!("replay.canceled", time = self.active_run.now());
+            self.toasts.add(ToastKind::Info, text, None);
+        }
+    }
+}
+
+/// Returns `true` unless `intent` is known to leave the run alone. A replay cannot continue once
+/// the run has changed.
+pub(super) fn interrupts_replay(intent: &Intent) -> bool {
+    !matches!(
+        intent,
+        Intent::Play(_)
+            | Intent::TogglePlay
+            | Intent::Speed(_)
+            | Intent::AutoSpeed(_)
+            | Intent::Language(_)
+            | Intent::OverrideLanguage(_)
+            | Intent::Theme(_)
+            | Intent::Layout(_)
+            | Intent::CloseToast(_)
+            | Intent::UpdateAvailable
+            | Intent::Search(SearchIntent::WorkerMessage(..))
+    )
+}
