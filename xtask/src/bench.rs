@@ -2,8 +2,9 @@
 //! measurements as a Markdown table.
 
 use std::fmt;
+use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, Result};
+use anyhow::{Context as _, Result, ensure};
 use clap::ValueEnum;
 use xshell::{Shell, cmd};
 
@@ -15,6 +16,9 @@ use crate::{build, e2e, paths, system, test, tools};
 pub struct Args {
     /// The parts to run [default: all]
     parts: Vec<Part>,
+    /// The dist/ directory of another release build, to compare frame times with
+    #[arg(long, value_name = "DIR")]
+    baseline: Option<PathBuf>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
@@ -25,7 +29,7 @@ enum Part {
     Size,
     /// Simulator and model checker throughput in Chromium
     Wasm,
-    /// Frame times and memory use of the release build in Chromium
+    /// Load time, frame times and stalls of the release build in Chromium
     Page,
 }
 
@@ -64,10 +68,7 @@ pub fn run(sh: &Shell, args: &Args) -> Result<()> {
         rows.extend(wasm_throughput(sh)?);
     }
     if is_selected(Part::Page) {
-        e2e::prepare(sh)?;
-        let measure = e2e::script(sh, "measure.mjs")?;
-        let output = step("Measure the page", || Ok(measure.read()?))?;
-        rows.extend(parse_metrics(&output, bench_targets::PAGE)?);
+        rows.extend(page(sh, args.baseline.as_deref())?);
     }
     if !rows.is_empty() {
         println!("\n| Measurement | Value | Target | |\n|---|---:|---:|---|");
@@ -115,6 +116,26 @@ fn wasm_throughput(sh: &Shell) -> Result<Vec<Row>> {
         let name = format!("Measure wasm with the {profile} profile");
         let output = step(&name, || Ok(bench.read()?))?;
         rows.extend(parse_metrics(&output, metrics)?);
+    }
+    Ok(rows)
+}
+
+fn page(sh: &Shell, baseline: Option<&Path>) -> Result<Vec<Row>> {
+    let mut measure_args = Vec::new();
+    if let Some(dir) = baseline {
+        ensure!(
+            dir.join("index.html").is_file(),
+            "the baseline {} has no index.html",
+            dir.display()
+        );
+        measure_args = vec![PathBuf::from("--baseline"), std::path::absolute(dir)?];
+    }
+    e2e::prepare(sh)?;
+    let measure = e2e::script(sh, "measure.mjs")?.args(measure_args);
+    let output = step("Measure the page", || Ok(measure.read()?))?;
+    let mut rows = parse_metrics(&output, bench_targets::PAGE)?;
+    if baseline.is_some() {
+        rows.extend(parse_metrics(&output, bench_targets::PAGE_BASELINE)?);
     }
     Ok(rows)
 }

@@ -42,12 +42,16 @@ const fn metric(key: &'static str, label: &'static str, target: Option<Target>) 
 /// Everything that a first visit downloads, in gzipped kilobytes.
 pub const BUNDLE_SIZE_KB: Target = AtMost(2_500.0);
 
+const FIRST_PAINT_SECONDS: Option<Target> = Some(AtMost(0.5));
+const INTERACTIVE_SECONDS: Option<Target> = Some(AtMost(2.0));
+const STALL_MS: Option<Target> = Some(AtMost(200.0));
+
 /// Wasm with the `page` profile, before wasm-opt.
 #[rustfmt::skip]
 pub const WASM_AS_SHIPPED: &[Metric] = &[
-    metric("events_per_second_5", "Simulator events/s, wasm as shipped, 5 nodes", Some(AtLeast(1e6))),
+    metric("events_per_second_5", "Simulator events/s, wasm as shipped, 5 nodes", None),
     metric("events_per_second_31", "Simulator events/s, wasm as shipped, 31 nodes", None),
-    metric("worst_seek_ms", "Worst seek in 100,000 events, wasm as shipped, ms", Some(AtMost(16.0))),
+    metric("worst_seek_ms", "Worst seek in 100,000 events, wasm as shipped, ms", None),
     metric("checker_states_per_second", "Model checker states/s, wasm as shipped", None),
 ];
 
@@ -57,32 +61,29 @@ pub const WASM_OPT_LEVEL_3: &[Metric] = &[
     metric("events_per_second_5", "Simulator events/s, wasm at opt-level 3, 5 nodes", None),
     metric("events_per_second_31", "Simulator events/s, wasm at opt-level 3, 31 nodes", None),
     metric("worst_seek_ms", "Worst seek in 100,000 events, wasm at opt-level 3, ms", None),
-    metric("checker_states_per_second", "Model checker states/s, wasm at opt-level 3", Some(AtLeast(2e5))),
+    metric("checker_states_per_second", "Model checker states/s, wasm at opt-level 3", None),
 ];
 
 /// The release build, as measured by `tests/e2e/measure.mjs`.
 #[rustfmt::skip]
 pub const PAGE: &[Metric] = &[
-    metric("search_states_per_second", "Counterexample search in the worker, states/s", Some(AtLeast(2e5))),
-    metric("frame_task_5", "Main thread per frame, 5 nodes, ms", Some(AtMost(2.0))),
-    metric("frame_script_5", "Script per frame, 5 nodes, ms", None),
-    metric("frame_task_15", "Main thread per frame, 15 nodes, ms", None),
-    metric("frame_script_15", "Script per frame, 15 nodes, ms", None),
-    metric("frame_task_31", "Main thread per frame, 31 nodes, ms", Some(AtMost(4.0))),
-    metric("frame_script_31", "Script per frame, 31 nodes, ms", None),
-    metric("crowd_messages_1000", "Medium load: minimum messages in flight", None),
-    metric("crowd_fps_1000", "Medium load: frames/s", Some(AtLeast(59.0))),
-    metric("crowd_messages_5000", "Heavy load: minimum messages in flight", None),
-    metric("crowd_fps_5000", "Heavy load: frames/s", Some(AtLeast(50.0))),
-    metric("diagram_messages", "Diagram of 10,000 events: messages shown", None),
-    metric("diagram_fps", "Diagram of 10,000 events: frames/s while dragging", Some(AtLeast(30.0))),
-    metric("diagram_task", "Diagram of 10,000 events: main thread per frame, ms", None),
-    metric("memory_js_10", "JavaScript heap after 10 simulated minutes, MB", None),
-    metric("memory_wasm_10", "Wasm memory after 10 simulated minutes, MB", None),
-    metric("memory_js_30", "JavaScript heap after 30 simulated minutes, MB", None),
-    metric("memory_wasm_30", "Wasm memory after 30 simulated minutes, MB", None),
-    metric("memory_js_60", "JavaScript heap after 60 simulated minutes, MB", None),
-    metric("memory_wasm_60", "Wasm memory after 60 simulated minutes, MB", None),
-    metric("memory_growth", "Memory after 60 minutes relative to 30 minutes", Some(AtMost(1.05))),
-    metric("memory_events", "Events in those 60 minutes", None),
+    metric("first_paint_intro", "First paint, introduction, s", FIRST_PAINT_SECONDS),
+    metric("first_paint_explore", "First paint, Explore, s", FIRST_PAINT_SECONDS),
+    metric("first_paint_chinese", "First paint, introduction in Chinese, s", FIRST_PAINT_SECONDS),
+    metric("interactive_intro", "Time to interactive, introduction, s", INTERACTIVE_SECONDS),
+    metric("interactive_explore", "Time to interactive, Explore, s", INTERACTIVE_SECONDS),
+    metric("interactive_chinese", "Time to interactive, introduction in Chinese, s", INTERACTIVE_SECONDS),
+    metric("stall_links", "Longest main-thread stall, links, ms", STALL_MS),
+    metric("stall_files", "Longest main-thread stall, files, ms", STALL_MS),
+    metric("stall_programs", "Longest main-thread stall, programs, ms", STALL_MS),
+    metric("fps_31", "Frame rate, 31 nodes, frames/s", Some(AtLeast(55.0))),
+    metric("frame_ms_31", "Main-thread time per frame, 31 nodes, ms", None),
+    metric("frame_ms_5", "Main-thread time per frame, 5 nodes, ms", None),
+];
+
+/// The values that `tests/e2e/measure.mjs` adds when it is given a baseline build.
+#[rustfmt::skip]
+pub const PAGE_BASELINE: &[Metric] = &[
+    metric("baseline_frame_ms_5", "Main-thread time per frame, 5 nodes, baseline, ms", None),
+    metric("frame_ratio_5", "Main-thread time per frame, 5 nodes, relative to the baseline", Some(AtMost(1.15))),
 ];

@@ -5,6 +5,7 @@ import { readFile } from "node:fs/promises";
 import { createServer } from "node:http";
 import { extname, join, normalize } from "node:path";
 import { fileURLToPath } from "node:url";
+import { gzipSync } from "node:zlib";
 
 /** The build under test. */
 export const DIST = process.env.QUORATE_DIST || fileURLToPath(new URL("../../../dist/", import.meta.url));
@@ -33,14 +34,16 @@ const CONTENT_TYPES = {
 };
 
 /**
- * Serves the directory `root` on a free local port. Pass `csp: false` to imitate a third-party site.
+ * Serves the directory `root` on a free local port. Pass `csp: false` to imitate a third-party site,
+ * and `gzip: true` to compress the responses.
  *
  * Returns `url`, `stop()`, the list `requestedPaths`, and the map `overrides` from a path to the
  * body served in place of the file (`null` for a 404).
  */
-export async function startServer({ root = DIST, csp = true } = {}) {
+export async function startServer({ root = DIST, csp = true, gzip = false } = {}) {
   const overrides = new Map();
   const requestedPaths = [];
+  const compressedFiles = new Map();
 
   async function load(path) {
     requestedPaths.push(path);
@@ -48,16 +51,23 @@ export async function startServer({ root = DIST, csp = true } = {}) {
     return readFile(join(root, path)).catch(() => null);
   }
 
+  function compress(path, body) {
+    if (!compressedFiles.has(path)) compressedFiles.set(path, gzipSync(body, { level: 9 }));
+    return compressedFiles.get(path);
+  }
+
   const server = createServer(async (request, response) => {
     const path = relativePath(request.url);
     const body = path === null ? null : await load(path);
+    const isCompressed = gzip && body !== null;
     response.writeHead(body === null ? 404 : 200, {
       "content-type": CONTENT_TYPES[body === null ? ".txt" : extname(path)] ?? "application/octet-stream",
       "x-content-type-options": "nosniff",
-      "cache-control": HASHED_NAME.test(request.url) ? "max-age=600" : "no-store",
+      "cache-control": body !== null && HASHED_NAME.test(request.url) ? "max-age=600" : "no-store",
       ...(csp && { "content-security-policy": CONTENT_SECURITY_POLICY }),
+      ...(isCompressed && { "content-encoding": "gzip" }),
     });
-    response.end(body ?? "not found");
+    response.end(isCompressed ? compress(path, body) : (body ?? "not found"));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
 

@@ -1,0 +1,71 @@
+// The worst-case inputs of the stall benchmark. Changing them makes earlier results incomparable.
+
+/** Points a link at the last event of the first simulated hour. */
+const afterOneHour = (scenario) => `#s=${scenario}&at=999999999.3600000000`;
+
+/** Links to late moments. Each client sends a request every millisecond. */
+export const LINKS = {
+  // 101 nodes, 16 clients and no message delay.
+  voting: afterOneHour("AQIEdm90ZQEFbm9kZXMAZQAAAAAAAAEQ4MZbAegHAA"),
+  all_to_all_voting: afterOneHour("AQIEdm90ZQIEbW9kZQEEcGVlcgVub2RlcwBlAAAAAAAAARDgxlsB6AcA"),
+  raft: afterOneHour("AQIEcmFmdAEFbm9kZXMAZQAAAAAAAAEQ4MZbAegHAA"),
+  register: afterOneHour("AQIIcmVnaXN0ZXIBBW5vZGVzAGUAAAAAAAABEODGWwHoBwA"),
+  // Five nodes and four clients, which build up a long log and a long client history.
+  long_raft_log: afterOneHour("AQIEcmFmdAEFbm9kZXMABQAAAaCcAYDxBAAAAQTgxlsB6AcA"),
+};
+
+const BUSY_CLIENTS = { count: 16, request_interval: "1ms" };
+const NO_DELAY = { delay: { fixed: 0 } };
+
+const nodeRange = (first, last) => Array.from({ length: last - first + 1 }, (_, index) => first + index);
+
+/** Scenario files. */
+export const FILES = {
+  // No side has a quorum, so the status line has to search for a repair.
+  three_way_partition: {
+    version: 2,
+    protocol: "raft",
+    params: { nodes: 101 },
+    clients: BUSY_CLIENTS,
+    plan: [nodeRange(1, 34), nodeRange(35, 68)].map((side) => ({ at: "10ms", action: { partition: side } })),
+  },
+  // Opening a file checks whether each action has an effect, and the last one is an hour away.
+  late_action: {
+    version: 2,
+    protocol: "vote",
+    params: { nodes: 101 },
+    network: NO_DELAY,
+    clients: BUSY_CLIENTS,
+    plan: [{ at: "3600s", action: { kill: 1 } }],
+  },
+};
+
+const program = (nodes, source) => ({
+  version: 2,
+  protocol: "python",
+  params: { nodes, program: source.trim().split("\n") },
+  clients: BUSY_CLIENTS,
+});
+
+/** Scenario files with a protocol written in Python. */
+export const PROGRAMS = {
+  // Every event comes close to the interpreter's instruction limit.
+  long_loops: program(9, `
+class Node:
+    def start(self):
+        while True:
+            self.total = 0
+            for number in range(3000):
+                self.total += number
+            sleep(10)
+`),
+  // Every message causes a broadcast.
+  message_storm: program(9, `
+class Node:
+    def start(self):
+        ask(others).echo()
+
+    def echo(self):
+        ask(others).echo()
+`),
+};

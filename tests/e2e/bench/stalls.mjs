@@ -1,0 +1,65 @@
+// The longest main-thread task after start-up, over the inputs in corpus.mjs.
+
+import { expect, openApp, openScenario, pause, press, setMaxSpeed, waitForFrames } from "../support/app.mjs";
+import { report, withNewPage } from "./common.mjs";
+import { FILES, LINKS, PROGRAMS } from "./corpus.mjs";
+
+const REPLAY_MS = 2_500;
+const PLAYBACK_MS = 1_500;
+
+/** Returns the thread time of the longest task on a page's main thread, in milliseconds. */
+function longestTaskMs({ traceEvents }) {
+  const threadOf = ({ pid, tid }) => `${pid}/${tid}`;
+  const isMainThreadName = ({ name, args }) => name === "thread_name" && args.name === "CrRendererMain";
+  const mainThreads = new Set(traceEvents.filter(isMainThreadName).map(threadOf));
+  const tasks = traceEvents.filter((event) => event.tdur !== undefined && mainThreads.has(threadOf(event)));
+  expect(tasks.length, "main-thread tasks in the trace").toBeGreaterThan(0);
+  return tasks.reduce((longest, { tdur }) => Math.max(longest, tdur), 0) / 1_000;
+}
+
+/** Follows a link from the running app, and cancels its replay if that takes long. */
+async function openLink(page, link) {
+  await page.evaluate((link) => (location.hash = link), link);
+  await page.waitForTimeout(REPLAY_MS);
+  await press(page, "Escape");
+}
+
+/** Plays at full speed, steps back, and seeks to the start and the end. */
+async function playAndSeek(page) {
+  await pause(page);
+  await setMaxSpeed(page);
+  await page.getByTestId("play").click();
+  await page.waitForTimeout(PLAYBACK_MS);
+  await pause(page);
+  await page.evaluate(() => document.activeElement.blur());
+  for (const key of ["ArrowLeft", "Home", "End"]) {
+    await press(page, key);
+    await waitForFrames(page, 5);
+  }
+}
+
+async function measureInput(page, open, input) {
+  const browser = page.context().browser();
+  await openApp(page);
+  await browser.startTracing(page, { categories: ["toplevel"] });
+  await open(page, input);
+  await playAndSeek(page);
+  return longestTaskMs(JSON.parse(await browser.stopTracing()));
+}
+
+export async function measureStalls(browser, baseURL) {
+  const groups = [
+    ["links", LINKS, openLink],
+    ["files", FILES, openScenario],
+    ["programs", PROGRAMS, openScenario],
+  ];
+  for (const [group, inputs, open] of groups) {
+    let longestMs = 0;
+    for (const [name, input] of Object.entries(inputs)) {
+      const stallMs = await withNewPage(browser, { baseURL }, (page) => measureInput(page, open, input));
+      console.error(`Longest stall with ${name}: ${Math.round(stallMs)} ms`);
+      longestMs = Math.max(longestMs, stallMs);
+    }
+    report(`stall_${group}`, Math.round(longestMs));
+  }
+}
