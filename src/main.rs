@@ -1,7 +1,7 @@
 //! Entry point. The same binary runs as the app, the speaker window or a web worker.
 
 use quorate_app::app::App;
-use quorate_app::browser::crash;
+use quorate_app::browser::{crash, download};
 use quorate_app::{speaker, worker};
 
 fn main() {
@@ -9,6 +9,15 @@ fn main() {
         return worker::start();
     }
     crash::install();
+    wasm_bindgen_futures::spawn_local(async {
+        match download::for_first_screen().await {
+            Ok(()) => mount(),
+            Err(cause) => download::report_startup_failure(&cause),
+        }
+    });
+}
+
+fn mount() {
     // Mounting on `<body>` would remove its other children.
     let root = gloo::utils::document()
         .get_element_by_id("page")

@@ -6,28 +6,30 @@ const MESSAGES = {
     title: "Quorate could not start",
     help: "It needs a current browser with WebAssembly. Reload the page; if that does not help, try another browser or ask whoever hosts it to serve .wasm files.",
     cause: "The browser says:",
+    downloadFailed: "The lessons and translations could not be downloaded. Check your connection.",
+    retry: "Retry",
   },
   zh: {
     title: "Quorate 无法启动",
     help: "它需要支持 WebAssembly 的新版浏览器。请重新加载页面；如果仍然不行，请换一个浏览器，或请网站管理员确认 .wasm 文件可以访问。",
     cause: "浏览器的提示：",
+    downloadFailed: "课程和译文下载失败，请检查网络连接。",
+    retry: "重试",
   },
 };
 
-function showStartupError(error) {
+/** Replaces the page with an error and a retry button. `describe` picks the paragraphs from MESSAGES. */
+function showStartupError(describe) {
   const language = navigator.language.toLowerCase().startsWith("zh") ? "zh" : "en";
-  const { title, help, cause } = MESSAGES[language];
-  const box = document.createElement("div");
-  box.className = "boot";
-  box.lang = language;
+  const messages = MESSAGES[language];
+  const create = (tag, properties) => Object.assign(document.createElement(tag), properties);
+  const box = create("div", { className: "boot", lang: language });
   box.setAttribute("role", "alert");
-  const heading = document.createElement("h1");
-  heading.textContent = title;
-  const helpText = document.createElement("p");
-  helpText.textContent = help;
-  const detail = document.createElement("p");
-  detail.textContent = `${cause} ${error?.message ?? error}`;
-  box.append(heading, helpText, detail);
+  box.append(
+    create("h1", { textContent: messages.title }),
+    ...describe(messages).map((textContent) => create("p", { textContent })),
+    create("button", { textContent: messages.retry, onclick: () => location.reload() }),
+  );
   document.getElementById("page").replaceChildren(box);
 }
 
@@ -76,12 +78,14 @@ if (self.document) {
     }
   };
   document.querySelector(".skeleton")?.classList.toggle("neutral", Boolean(location.hash || location.search) || hasSavedState());
+  window.addEventListener("quorate-download-failed", () => showStartupError(({ downloadFailed }) => [downloadFailed]));
+
   // Trunk emits preload links for the JavaScript glue and the WebAssembly module.
   const preloadSelectors = ["link[rel=modulepreload]", "link[rel=preload][as=fetch]"];
   try {
     await start(...preloadSelectors.map((selector) => document.querySelector(selector).href));
   } catch (error) {
-    showStartupError(error);
+    showStartupError(({ help, cause }) => [help, `${cause} ${error?.message ?? error}`]);
     throw error;
   }
   if ("serviceWorker" in navigator && window.isSecureContext) {

@@ -9,7 +9,7 @@ use quorate_session::{BrowserEffect, Intent};
 use yew::prelude::*;
 
 use super::{App, Msg, focus, listen};
-use crate::browser::{clipboard, crash, file_io, prefs, url};
+use crate::browser::{clipboard, crash, download, file_io, prefs, url};
 use crate::search::worker_handle::WorkerHandle;
 use crate::speaker;
 
@@ -39,6 +39,13 @@ impl App {
             }
             BrowserEffect::Fetch(name) => {
                 file_io::fetch(&name, self.intent_callback(Intent::Files));
+            }
+            BrowserEffect::DownloadContent => {
+                let scope = self.scope.clone();
+                wasm_bindgen_futures::spawn_local(async move {
+                    let result = download::everything().await;
+                    scope.send_message(Msg::DownloadEnded(result));
+                });
             }
             BrowserEffect::Announce(announcement) => {
                 self.announcement = self.announcement_text(announcement);

@@ -22,6 +22,7 @@ use gloo::utils::document;
 use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_render::export::options::ExportOptions;
+use quorate_session::download::DownloadIntent;
 use quorate_session::share::url::UrlFragment;
 use quorate_session::{BrowserEffect, Intent, LearnIntent, Session, StartupParams};
 use wasm_bindgen::JsValue;
@@ -29,7 +30,7 @@ use yew::html::Scope;
 use yew::prelude::*;
 
 use crate::browser::file_io::FilePicker;
-use crate::browser::{crash, prefs, url};
+use crate::browser::{crash, download, prefs, url};
 use crate::diagram::DiagramHandle;
 use crate::files::export::Exporter;
 use crate::search::worker_handle::WorkerHandle;
@@ -50,6 +51,7 @@ pub enum Msg {
     /// An animation frame, with its timestamp in milliseconds.
     Frame(f64),
     UrlChanged,
+    DownloadEnded(Result<(), JsValue>),
     /// The system's color scheme, the reduced-motion preference or the screen size changed.
     MediaQueryChanged,
     /// A command from the parent window, when embedded.
@@ -96,6 +98,8 @@ pub struct App {
     /// rate limit.
     link_saved_ms: f64,
 
+    /// The URL has changed to one that needs content which is still being downloaded.
+    is_url_change_waiting: bool,
     presentation: PresentationMode,
     parent: Option<ParentWindow>,
     /// Search workers and their ids.
@@ -159,6 +163,7 @@ impl Component for App {
             link_is_stale: false,
             link_saved_ms: f64::NEG_INFINITY,
             parent,
+            is_url_change_waiting: false,
             workers: Vec::new(),
             file_picker: None,
             exporter: Exporter::default(),
@@ -178,6 +183,9 @@ impl Component for App {
         }
         app.save_recovery_link();
         app.request_frame();
+        if !download::is_complete() {
+            app.dispatch(Intent::Download(DownloadIntent::Start));
+        }
         app
     }
 
@@ -226,6 +234,11 @@ impl App {
                 self.finish_update(effects)
             }
             Msg::Frame(now_ms) => return self.on_frame(now_ms),
+            Msg::UrlChanged if download::is_needed_by_url() => {
+                self.is_url_change_waiting = true;
+                self.dispatch(Intent::Download(DownloadIntent::Start))
+            }
+            Msg::DownloadEnded(result) => self.on_download_ended(result),
             Msg::UrlChanged => self.on_url_changed(),
             Msg::FullscreenChanged => {
                 let left_fullscreen = document().fullscreen_element().is_none();
@@ -249,6 +262,17 @@ impl App {
         };
         self.request_frame();
         changed
+    }
+
+    fn on_download_ended(&mut self, result: Result<(), JsValue>) -> bool {
+        if let Err(cause) = result {
+            web_sys::console::error_1(&cause);
+            return self.dispatch(Intent::Download(DownloadIntent::Failed));
+        }
+        if std::mem::take(&mut self.is_url_change_waiting) {
+            self.scope.send_message(Msg::UrlChanged);
+        }
+        self.dispatch(Intent::Download(DownloadIntent::Finished))
     }
 
     /// Registers the repaint callbacks and links stage hovering to the diagram's highlight.

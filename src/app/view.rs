@@ -91,7 +91,7 @@ impl App {
                 .then_some("partition-hint"),
         );
         html! {
-            <div {class} data-view={view.id()} data-testid="run" data-hash={run.hash} data-step={run.step}
+            <div {class} data-view={view.id()} data-testid="run" data-has-all-content={session.has_all_content().to_string()} data-hash={run.hash} data-step={run.step}
                 data-time-us={run.time_us} data-end-step={run.end_step} data-in-flight={run.in_flight} data-playing={session.active_run().playing.to_string()}>
                 if view == View::Present {
                     { presentation_header(session, &self.context()) }

@@ -3,6 +3,7 @@
 pub(crate) mod canvas;
 pub(crate) mod clipboard;
 pub mod crash;
+pub mod download;
 pub(crate) mod file_io;
 pub(crate) mod prefs;
 pub mod url;

@@ -6,7 +6,7 @@ use anyhow::Result;
 use xshell::{Cmd, Shell, cmd};
 
 use crate::step::step;
-use crate::{one_file, paths, service_worker, tools};
+use crate::{external_content, one_file, paths, service_worker, stylesheets, tools};
 
 /// Everything that can affect the contents of `dist/`.
 const INPUTS: [&str; 10] = [
@@ -56,6 +56,7 @@ pub fn release(sh: &Shell, args: &Args) -> Result<()> {
     let public_url = args.public_url.as_deref().unwrap_or(".");
     let trunk = trunk(sh, "build", TrunkMode::Release)?
         .args(["--cargo-profile", "page"])
+        .args(["--features", external_content::FEATURE])
         .arg(format!(
             "--public-url={}/",
             public_url.trim_end_matches('/')
@@ -67,6 +68,8 @@ pub fn release(sh: &Shell, args: &Args) -> Result<()> {
         trunk.run()?;
         service_worker::add_content_hashes(sh, &dist)?;
         remove_nonce_placeholders(sh)?;
+        stylesheets::merge(sh, &dist)?;
+        external_content::write(sh, &dist)?;
         if args.one_file {
             one_file::write(sh, &dist)?;
         }

@@ -11,6 +11,7 @@ mod build;
 #[cfg(test)]
 mod doc_links;
 mod e2e;
+mod external_content;
 mod mutants;
 mod one_file;
 mod paths;
@@ -22,6 +23,7 @@ mod service_worker;
 mod setup;
 mod soak;
 mod step;
+mod stylesheets;
 mod system;
 mod test;
 mod test_counts;

@@ -11,6 +11,8 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD as BASE64;
 use xshell::Shell;
 
+use crate::external_content::META_PREFIX;
+
 pub const NAME: &str = "quorate.html";
 
 const LOADER: &str = include_str!("one_file.js");
@@ -31,6 +33,10 @@ pub fn bundle(sh: &Shell, dist: &Path) -> Result<String> {
     for chunk in sh.read_file(dist.join("index.html"))?.split_inclusive('>') {
         let (text, tag) = chunk.split_at(chunk.find('<').unwrap_or(chunk.len()));
         html.push_str(text);
+        if let Some(meta_tag) = inline_external_content(sh, dist, tag)? {
+            html.push_str(&meta_tag);
+            continue;
+        }
         let Some(url) = resource_url(tag) else {
             html.push_str(tag);
             continue;
@@ -60,6 +66,18 @@ pub fn bundle(sh: &Shell, dist: &Path) -> Result<String> {
     Ok(format!("{html}\n{embedded}<script>\n{LOADER}</script>\n"))
 }
 
+/// If `tag` names a file that the app downloads, returns it with the file as a data URL.
+fn inline_external_content(sh: &Shell, dist: &Path, tag: &str) -> Result<Option<String>> {
+    let name = attribute(tag, "name").filter(|name| name.starts_with(META_PREFIX));
+    let (Some(name), Some(file)) = (name, attribute(tag, "content")) else {
+        return Ok(None);
+    };
+    let data = BASE64.encode(sh.read_binary_file(dist.join(file))?);
+    Ok(Some(format!(
+        r#"<meta name={name} content="data:text/plain;base64,{data}">"#
+    )))
+}
+
 /// Replaces references to the fonts in `dist` with data URLs.
 fn inline_fonts(sh: &Shell, dist: &Path, mut css: String) -> Result<String> {
     for path in sh.read_dir(dist)? {
@@ -84,7 +102,7 @@ fn resource_url(tag: &str) -> Option<&str> {
 }
 
 /// Returns the value of a quoted or unquoted attribute.
-fn attribute<'a>(tag: &'a str, name: &str) -> Option<&'a str> {
+pub fn attribute<'a>(tag: &'a str, name: &str) -> Option<&'a str> {
     let (_, rest) = tag.split_once(&format!(" {name}="))?;
     match rest.strip_prefix('"') {
         Some(quoted) => quoted.split('"').next(),
@@ -119,6 +137,20 @@ mod tests {
         let html = bundle(&sh, dist.path()).unwrap();
         assert!(html.starts_with("<style>p{}</style><p>Hello</p>\n"));
         assert!(html.contains(r#"id="packed-program" data-kind="application/wasm">Zm9vYg==<"#));
+    }
+
+    #[test]
+    fn bundle_inlines_external_content() {
+        let dist = tempfile::tempdir().unwrap();
+        let sh = Shell::new().unwrap();
+        sh.change_dir(dist.path());
+        sh.write_file("a.txt", "foob").unwrap();
+        sh.write_file("index.html", "<meta name=quorate-course content=a.txt>")
+            .unwrap();
+        let html = bundle(&sh, dist.path()).unwrap();
+        assert!(html.starts_with(
+            r#"<meta name=quorate-course content="data:text/plain;base64,Zm9vYg==">"#
+        ));
     }
 
     #[test]

@@ -18,13 +18,18 @@ const SERVICE_WORKER: &str = "sw.js";
 /// `index.html`, so its contents are final by the time it is hashed.
 const COPIED_FILES: [&str; 3] = ["quorate.svg", "quorate-512.png", "manifest.webmanifest"];
 
+/// Inserts a hash of `contents` before the extension of a file name.
+pub fn hashed_name(name: &str, contents: &[u8]) -> String {
+    let mut hasher = DefaultHasher::new();
+    contents.hash(&mut hasher);
+    let (stem, extension) = name.split_once('.').expect("the name has an extension");
+    format!("{stem}-{:016x}.{extension}", hasher.finish())
+}
+
 /// Adds a content hash to the name of each copied file, and updates the references to it.
 pub fn add_content_hashes(sh: &Shell, dist: &Path) -> Result<()> {
     for (index, name) in COPIED_FILES.iter().enumerate() {
-        let mut hasher = DefaultHasher::new();
-        sh.read_binary_file(dist.join(name))?.hash(&mut hasher);
-        let (stem, extension) = name.split_once('.').expect("the name has an extension");
-        let hashed_name = format!("{stem}-{:016x}.{extension}", hasher.finish());
+        let hashed_name = hashed_name(name, &sh.read_binary_file(dist.join(name))?);
         fs::rename(dist.join(name), dist.join(&hashed_name))
             .with_context(|| format!("failed to rename {name}"))?;
 

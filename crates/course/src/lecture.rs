@@ -220,7 +220,8 @@ impl Lecture {
     }
 }
 
-/// Returns the built-in lecture.
+/// Returns the built-in lecture. Its slides refer to lessons, so the [bundle](crate::bundle) must be
+/// complete.
 pub fn built_in() -> &'static Lecture {
     static LECTURE: LazyLock<Lecture> = LazyLock::new(|| {
         let text = include_str!("../../../static/lectures/quorums.json");

@@ -12,6 +12,7 @@
 //!   them.
 //! - `real_systems`: quorum rules of production systems, and fact checks of the source articles.
 
+pub mod bundle;
 mod content;
 pub mod exercise;
 pub mod experiments;

@@ -4,15 +4,14 @@
 //! Entries link to a scenario or lesson step that demonstrates them, where one exists.
 
 use std::rc::Rc;
-use std::sync::LazyLock;
 
 use quorate_core::ids::{ClientId, Micros};
 use quorate_core::localized::LocalizedString;
 use quorate_core::op::Command;
-use quorate_sim::scenario::parse::parse_bundled;
 use quorate_sim::scenario::{Scenario, catalog};
 use serde::Deserialize;
 
+use crate::bundle::{self, Bundled};
 use crate::lesson::StepIndex;
 
 /// A real system, or a use case for quorums.
@@ -143,22 +142,15 @@ pub enum DemoRef {
     LessonStep(StepIndex),
 }
 
-pub static SYSTEMS: LazyLock<Vec<RealSystem>> = LazyLock::new(|| {
-    parse_bundled(
-        "systems",
-        include_str!("../../../static/library/systems.json"),
-    )
-});
-pub static USE_CASES: LazyLock<Vec<RealSystem>> =
-    LazyLock::new(|| parse_bundled("uses", include_str!("../../../static/library/uses.json")));
-static PARTITION_TESTS: LazyLock<Vec<PartitionTest>> =
-    LazyLock::new(|| parse_bundled("tried", include_str!("../../../static/library/tried.json")));
+pub static SYSTEMS: Bundled<Vec<RealSystem>> =
+    Bundled::new(|| bundle::parse_list("library/systems"));
+pub static USE_CASES: Bundled<Vec<RealSystem>> =
+    Bundled::new(|| bundle::parse_list("library/uses"));
+static PARTITION_TESTS: Bundled<Vec<PartitionTest>> =
+    Bundled::new(|| bundle::parse_list("library/tried"));
 /// Each recording with the scenario that it replays.
-static RECORDINGS: LazyLock<Vec<(Scenario, RecordedHistory)>> = LazyLock::new(|| {
-    let recordings: Vec<RecordedHistory> = parse_bundled(
-        "recorded",
-        include_str!("../../../static/library/recorded.json"),
-    );
+static RECORDINGS: Bundled<Vec<(Scenario, RecordedHistory)>> = Bundled::new(|| {
+    let recordings: Vec<RecordedHistory> = bundle::parse_list("library/recorded");
     let with_scenario = |recorded: RecordedHistory| {
         let scenario = catalog::by_id(&recorded.scenario);
         (
@@ -168,12 +160,7 @@ static RECORDINGS: LazyLock<Vec<(Scenario, RecordedHistory)>> = LazyLock::new(||
     };
     recordings.into_iter().map(with_scenario).collect()
 });
-pub static CLAIMS: LazyLock<Vec<Claim>> = LazyLock::new(|| {
-    parse_bundled(
-        "claims",
-        include_str!("../../../static/library/claims.json"),
-    )
-});
+pub static CLAIMS: Bundled<Vec<Claim>> = Bundled::new(|| bundle::parse_list("library/claims"));
 
 impl RealSystem {
     pub fn demo(&self) -> Option<DemoRef> {

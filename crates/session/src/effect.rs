@@ -26,6 +26,10 @@ pub enum BrowserEffect {
     OpenFilePicker,
     /// Fetches a file hosted alongside the page.
     Fetch(String),
+    /// Downloads the content that is not embedded. The result is reported with [`DownloadIntent`].
+    ///
+    /// [`DownloadIntent`]: crate::download::DownloadIntent
+    DownloadContent,
     /// Makes a screen reader announcement.
     Announce(Announcement),
     /// Removes focus from the focused button, so that the following key presses reach the page's

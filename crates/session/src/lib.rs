@@ -13,6 +13,7 @@
 pub mod active_run;
 pub mod cluster_controls;
 pub mod course;
+pub mod download;
 mod effect;
 pub mod files;
 pub mod input;

@@ -3,7 +3,9 @@
 import { readFile, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { EXPLORE, expectText, openApp } from "../support/app.mjs";
+import { LINKS } from "../bench/corpus.mjs";
+import { EXPLORE, expectText, openApp, waitForRun } from "../support/app.mjs";
+import { CHINESE_TEXT } from "../support/data.mjs";
 import { expect, test } from "../support/fixtures.mjs";
 import { DIST, HASHED_NAME } from "../support/server.mjs";
 
@@ -33,6 +35,29 @@ for (const [locale, message] of [["en-GB", "could not start"], ["zh-CN", "无法
     expect(errors.filter((error) => error.startsWith("CSP:"))).toEqual([]);
   });
 }
+
+const findInDist = async (prefix) => (await readdir(DIST)).find((name) => name.startsWith(prefix));
+
+test("a Chinese visit waits for its messages and can retry their download", async ({ newUserPage, server, pageErrors }) => {
+  const messagesFile = await findInDist("chinese-");
+  server.overrides.set(messagesFile, null);
+  const page = await newUserPage({ locale: "zh-CN" });
+  await page.goto("./");
+  await expectText(page.getByRole("alert"), "下载失败");
+  await expect(page.getByTestId("run")).toHaveCount(0);
+  pageErrors.splice(0);
+
+  server.overrides.delete(messagesFile);
+  await page.getByRole("button", { name: "重试" }).click();
+  await expectText(page.getByTestId("card"), CHINESE_TEXT);
+});
+
+test("a slow replay shows its progress and can be canceled", async ({ page }) => {
+  await openApp(page, LINKS.raft);
+  await page.getByTestId("replay-cancel").click();
+  await expect(page.getByTestId("replay-progress")).toBeHidden();
+  await waitForRun(page, ({ step }) => step > 0);
+});
 
 test.describe("without JavaScript", () => {
   test.use({ javaScriptEnabled: false });

@@ -15,10 +15,10 @@ export const expect = baseExpect.configure({ timeout: TIMEOUT_MS });
 
 export const EXPLORE = "?view=explore";
 
-/** Navigates to `url` and waits until the app has replaced the loading screen. */
+/** Navigates to `url` and waits until the app has started and downloaded all its content. */
 export async function openApp(page, url = EXPLORE) {
   await page.goto(url);
-  await page.locator("#page:not(:has(.boot))").waitFor();
+  await page.locator("#page:not(:has(.boot, [data-has-all-content=false]))").waitFor();
 }
 
 /** Opens the default run, paused at time 0, and returns its state. */

@@ -1,20 +1,62 @@
 //! The message catalog and its keys.
+//!
+//! With the `external-content` feature only English is embedded, and it stands in for Chinese until
+//! [`install_chinese`] is called.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
+use std::sync::OnceLock;
 
-use super::Lang;
+use super::{Lang, locale_file};
 
 struct Entry {
     name: &'static str,
-    /// The message templates, indexed by [`Lang`].
-    templates: [&'static str; 2],
+    english: &'static str,
+    /// `None` with the `external-content` feature.
+    chinese: Option<&'static str>,
     /// The placeholder names, which are the same in every language.
     placeholders: &'static [&'static str],
 }
 
 /// All messages, sorted by name. Generated from `static/locales` by the build script.
 static CATALOG: &[Entry] = include!(concat!(env!("OUT_DIR"), "/catalog.rs"));
+
+/// The Chinese templates in the order of [`CATALOG`], if they were downloaded.
+static DOWNLOADED_CHINESE: OnceLock<Vec<String>> = OnceLock::new();
+
+/// A downloaded locale file is damaged or belongs to another version of the app.
+#[derive(Debug, PartialEq, Eq)]
+pub struct InvalidLocaleError;
+
+impl fmt::Display for InvalidLocaleError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("the locale file does not match the message catalog")
+    }
+}
+
+impl std::error::Error for InvalidLocaleError {}
+
+/// Returns whether the messages of a language are embedded or have been installed.
+pub fn is_available(lang: Lang) -> bool {
+    lang == Lang::En || !cfg!(feature = "external-content") || DOWNLOADED_CHINESE.get().is_some()
+}
+
+/// Installs the contents of `static/locales/zh.txt`. Only the first successful call has an effect.
+pub fn install_chinese(file: &str) -> Result<(), InvalidLocaleError> {
+    let templates = parse_templates(file)?;
+    DOWNLOADED_CHINESE.get_or_init(|| templates);
+    Ok(())
+}
+
+/// Returns the templates of a locale file in the order of [`CATALOG`].
+fn parse_templates(file: &str) -> Result<Vec<String>, InvalidLocaleError> {
+    let messages = locale_file::parse(file).map_err(|_| InvalidLocaleError)?;
+    let names = messages.iter().map(|(name, _)| name.as_str());
+    if !names.eq(CATALOG.iter().map(|entry| entry.name)) {
+        return Err(InvalidLocaleError);
+    }
+    Ok(messages.into_iter().map(|(_, template)| template).collect())
+}
 
 /// The key of a message that exists in every language.
 ///
@@ -61,7 +103,12 @@ impl TextKey {
     }
 
     pub(super) fn template(self, lang: Lang) -> &'static str {
-        self.entry().templates[lang as usize]
+        let entry = self.entry();
+        let downloaded = || Some(DOWNLOADED_CHINESE.get()?[usize::from(self.0)].as_str());
+        match lang {
+            Lang::En => entry.english,
+            Lang::Zh => entry.chinese.or_else(downloaded).unwrap_or(entry.english),
+        }
     }
 
     const fn entry(self) -> &'static Entry {
@@ -146,6 +193,25 @@ mod tests {
     fn every_key_is_found_by_its_name() {
         for key in TextKey::all() {
             assert_eq!(TextKey::from_name(key.name()), Some(key));
+        }
+    }
+
+    const CHINESE_FILE: &str = include_str!("../../../../static/locales/zh.txt");
+
+    #[test]
+    fn downloaded_templates_equal_embedded_ones() {
+        let embedded: Vec<&str> = TextKey::all().map(|key| key.template(Lang::Zh)).collect();
+        assert_eq!(
+            parse_templates(CHINESE_FILE).expect("the file is valid"),
+            embedded
+        );
+    }
+
+    #[test]
+    fn truncated_or_foreign_locale_file_is_rejected() {
+        let first_lines: Vec<&str> = CHINESE_FILE.lines().take(100).collect();
+        for file in [&first_lines.join("\n"), "<!doctype html>", ""] {
+            assert_eq!(parse_templates(file), Err(InvalidLocaleError));
         }
     }
 

@@ -22,6 +22,7 @@ use quorate_sim::scenario::{Scenario, VERSION, parse};
 use serde::{Deserialize, Serialize};
 
 use crate::Content;
+use crate::bundle::{self, Bundled};
 pub use crate::exercise::challenge::Challenge;
 pub use crate::exercise::classify::ClassifyExercise;
 pub use crate::exercise::parameters::ParameterExercise;
@@ -229,16 +230,6 @@ impl LessonStep {
     }
 }
 
-/// The files of `static/lessons`, sorted by name.
-const FILES: &[EmbeddedFile] = include!(concat!(env!("OUT_DIR"), "/lessons.rs"));
-
-/// A JSON file embedded by the build script, which generates code that names this type and its
-/// fields.
-pub(crate) struct EmbeddedFile {
-    pub id: &'static str,
-    pub text: &'static str,
-}
-
 /// Returns the built-in lesson at `index`.
 pub fn built_in(index: usize) -> Option<Content<Lesson>> {
     Some(Content::BuiltIn(index, all().get(index)?))
@@ -320,11 +311,8 @@ struct BuiltInLessons {
     planned: Vec<Lesson>,
 }
 
-static BUILT_IN: LazyLock<BuiltInLessons> = LazyLock::new(|| {
-    let lessons = FILES.iter().map(|file| {
-        let lesson: Lesson = parse::parse_bundled(file.id, file.text);
-        lesson.with_inherited_versions()
-    });
+static BUILT_IN: Bundled<BuiltInLessons> = Bundled::new(|| {
+    let lessons = bundle::parse_files("lessons/").map(Lesson::with_inherited_versions);
     let (available, planned) = lessons.partition(|lesson: &Lesson| !lesson.steps.is_empty());
     BuiltInLessons { available, planned }
 });

@@ -8,7 +8,6 @@ mod grader;
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
-use std::sync::LazyLock;
 
 use quorate_check::cluster::budgets::{BudgetKind, Budgets};
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
@@ -23,7 +22,7 @@ use quorate_sim::scenario::{Scenario, parse, permalink};
 use serde::{Deserialize, Deserializer};
 
 use crate::Content;
-use crate::lesson::EmbeddedFile;
+use crate::bundle::{self, Bundled};
 use crate::lesson::validate::{
     MAX_CARD_LEN, check_id, check_markup, check_plain_line, check_scenario, prefix_path,
 };
@@ -160,15 +159,9 @@ pub fn from_link(text: &str) -> Result<Content<Task>, LocalizedMsg> {
     }
 }
 
-/// The files of `static/tasks`, sorted by name.
-const FILES: &[EmbeddedFile] = include!(concat!(env!("OUT_DIR"), "/tasks.rs"));
-
-static BUILT_IN: LazyLock<Vec<Task>> = LazyLock::new(|| {
-    let tasks = FILES.iter().map(|file| {
-        let task: Task = parse::parse_bundled(file.id, file.text);
-        task.with_inherited_version()
-    });
-    tasks.collect()
+static BUILT_IN: Bundled<Vec<Task>> = Bundled::new(|| {
+    let tasks = bundle::parse_files("tasks/");
+    tasks.map(Task::with_inherited_version).collect()
 });
 
 /// Parses and validates an untrusted task file. Errors include the JSON path of the invalid field.

@@ -18,6 +18,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::course::lecture_store::LectureIntent;
 use crate::course::task::TaskIntent;
+use crate::download::DownloadIntent;
 use crate::files::FilesIntent;
 use crate::intersection::IntersectionIntent;
 use crate::playback::speed::Speed;
@@ -264,6 +265,7 @@ pub enum Intent {
     UpdateAvailable,
     /// Reloads into the new version.
     InstallUpdate,
+    Download(DownloadIntent),
     /// Closes the toast with this id.
     CloseToast(u32),
     /// Shows an error toast.

@@ -22,6 +22,7 @@ use crate::active_run::presets::Presets;
 use crate::course::lecture_store::LectureStore;
 use crate::course::lesson::LessonState;
 use crate::course::progress::CompletedSet;
+use crate::download::ContentDownload;
 use crate::files::FileState;
 use crate::input::keys;
 use crate::intersection::IntersectionOverlay;
@@ -59,6 +60,7 @@ pub struct Session {
     preferences: Preferences,
     search: SearchController,
     files: FileState,
+    download: ContentDownload,
     urls: PageUrls,
     lectures: LectureStore,
     completed_lessons: CompletedSet,

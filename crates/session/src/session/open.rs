@@ -15,6 +15,7 @@ use crate::course::lecture_store::LectureStore;
 use crate::course::position::CoursePosition;
 use crate::course::progress::{self, CompletedSet};
 use crate::course::task::TaskAttempt;
+use crate::download::ContentDownload;
 use crate::files::{self, Document, FileState, FilesIntent};
 use crate::playback::Playback;
 use crate::playback::presentation::Presentation;
@@ -48,6 +49,7 @@ impl Session {
             preferences: Preferences::new(params.lang, params.theme, params.reduced_motion),
             search: SearchController::new(params.cores),
             files: FileState::default(),
+            download: ContentDownload::default(),
             urls: PageUrls::new(params.page, &*storage),
             lectures: LectureStore::load(storage.clone()),
             completed_lessons: CompletedSet::load(progress::LESSONS_KEY, &*storage),

@@ -236,6 +236,7 @@ impl Session {
             Intent::OpenTool(tool) => self.open_tool(tool)?,
             Intent::Branches(intent) => self.on_branches(intent)?,
             Intent::Intersection(intent) => self.on_intersection(intent),
+            Intent::Download(intent) => self.on_download(intent),
             Intent::Files(intent) => self.on_files(intent),
             Intent::Share(intent) => self.on_share(intent),
             Intent::Task(intent) => self.on_task(intent),

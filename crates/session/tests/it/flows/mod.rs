@@ -3,6 +3,7 @@
 
 mod clicker;
 mod content_undo;
+mod download;
 mod files;
 mod intersection;
 mod intro;

@@ -13,6 +13,7 @@ use quorate_course::task;
 use quorate_render::export::options::ExportKind;
 use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};
 use quorate_session::course::task::TaskIntent;
+use quorate_session::download::DownloadIntent;
 use quorate_session::files::FilesIntent;
 use quorate_session::intersection::{IntersectionIntent, QuorumSystemKind, TutorialStep};
 use quorate_session::playback::speed::Speed;
@@ -88,6 +89,7 @@ impl Generator<'_> {
             2 => Configure(self.side(), Box::new(self.settings_intent(session))),
             1 => UpdateAvailable,
             1 => InstallUpdate,
+            2 => Download(any_variant!(self, DownloadIntent { 1 => Start, 12 => Finished, 1 => Failed, })),
             3 => CloseToast(session.toasts().latest().map_or(0, |toast| toast.id)),
             1 => ShowError(msg!("toast.choose_node")),
             24 => Learn(self.learn_intent(session)),

@@ -1,0 +1,56 @@
+//! Tracks the download of the course and the Chinese messages, which a release build fetches after
+//! its first screen. An intent that needs them waits until they have arrived.
+
+use crate::files::FilesIntent;
+use crate::{Intent, Tool, View};
+
+/// A change in the state of the download.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum DownloadIntent {
+    /// Content is missing. Starts the download, or starts it again after a failure.
+    Start,
+    Finished,
+    Failed,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub(crate) enum DownloadStatus {
+    /// All content is embedded or has been downloaded.
+    #[default]
+    Complete,
+    InProgress,
+    Failed,
+}
+
+#[derive(Default)]
+pub(crate) struct ContentDownload {
+    pub status: DownloadStatus,
+    /// The user's latest request that needs the content.
+    pub waiting: Option<Intent>,
+}
+
+impl ContentDownload {
+    /// Returns `true` if `intent` may show or create a lesson, a task, a library entry or text in
+    /// another language, and these are still missing.
+    pub(crate) fn must_wait(&self, intent: &Intent) -> bool {
+        self.status != DownloadStatus::Complete
+            && matches!(
+                intent,
+                Intent::Language(_)
+                    | Intent::OverrideLanguage(_)
+                    | Intent::View(View::Learn | View::Present)
+                    | Intent::OpenTool(Tool::Library | Tool::Files | Tool::Slides)
+                    | Intent::OpenProgramEditor
+                    | Intent::Files(FilesIntent::Read(_) | FilesIntent::Export(_))
+                    | Intent::Learn(_)
+                    | Intent::Lecture(_)
+                    | Intent::Task(_)
+            )
+    }
+}
+
+/// Returns `true` if a URL with this query and fragment may refer to the course. Only the intro and
+/// the sandbox are known not to.
+pub fn url_needs_course(query: &str, fragment: &str) -> bool {
+    !fragment.is_empty() || !matches!(query, "" | "?view=explore")
+}

@@ -1,0 +1,57 @@
+//! Starts the download of missing content, and resumes the intent that waits for it.
+
+use std::rc::Rc;
+
+use quorate_core::{key, msg};
+
+use super::Session;
+use crate::active_run::presets::Presets;
+use crate::download::{DownloadIntent, DownloadStatus};
+use crate::{BrowserEffect, Intent, ToastKind};
+
+impl Session {
+    /// Returns `true` unless the course or the Chinese messages are still to be downloaded.
+    pub fn has_all_content(&self) -> bool {
+        self.download.status == DownloadStatus::Complete
+    }
+
+    /// Postpones an intent until the download has finished.
+    pub(super) fn wait_for_download(&mut self, intent: Intent) {
+        self.download.waiting = Some(intent);
+        self.on_download(DownloadIntent::Start);
+    }
+
+    pub(super) fn on_download(&mut self, intent: DownloadIntent) {
+        self.toasts.dismiss(key!("download.waiting"));
+        self.toasts.dismiss(key!("download.failed"));
+        match intent {
+            DownloadIntent::Start => {
+                if self.download.status != DownloadStatus::InProgress {
+                    self.download.status = DownloadStatus::InProgress;
+                    self.effects.push(BrowserEffect::DownloadContent);
+                }
+                if self.download.waiting.is_some() {
+                    self.toasts
+                        .add(ToastKind::Info, msg!("download.waiting"), None);
+                }
+            }
+            DownloadIntent::Failed => {
+                self.download.status = DownloadStatus::Failed;
+                let retry = (
+                    key!("download.retry"),
+                    Intent::Download(DownloadIntent::Start),
+                );
+                self.toasts
+                    .add(ToastKind::Error, msg!("download.failed"), Some(retry));
+            }
+            DownloadIntent::Finished => {
+                self.download.status = DownloadStatus::Complete;
+                // Presets store their names in both languages.
+                self.presets = Rc::new(Presets::all());
+                if let Some(intent) = self.download.waiting.take() {
+                    self.apply(intent);
+                }
+            }
+        }
+    }
+}
