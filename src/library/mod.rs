@@ -8,11 +8,11 @@ use std::rc::Rc;
 use quorate_core::i18n::{TextKey, render};
 use quorate_core::{key, msg};
 use quorate_course::lecture::{self, Lecture};
-use quorate_course::lesson::{self, Lesson, StepIndex};
-use quorate_course::real_systems::{SYSTEMS, USE_CASES};
-use quorate_session::active_run::presets::{Preset, Presets, localized_text, matches_query};
+use quorate_course::lesson::{Lesson, StepIndex};
+use quorate_session::active_run::presets::{Presets, localized_text};
 use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};
 use quorate_session::course::progress::CompletedSet;
+use quorate_session::library::{self, Feature, RunEntry};
 use quorate_session::{Intent, LearnIntent};
 use wasm_bindgen::JsCast as _;
 use yew::prelude::*;
@@ -70,7 +70,7 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
         // Enter also confirms an IME candidate. Safari signals that only with key code 229.
         let is_composing = event.is_composing() || event.key_code() == 229;
         if event.key() == "Enter" && !is_composing {
-            open_first();
+            open_first_result();
         }
     };
     let suggestion = |suggestion: &'static str| {
@@ -78,73 +78,70 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
         let onclick = Callback::from(move |_: MouseEvent| query.set(suggestion.to_owned()));
         html! { <button type="button" key={suggestion} {onclick}>{ suggestion }</button> }
     };
-    let groups = props.presets.groups.iter();
-    let default_presets = groups.clone().flat_map(|group| {
-        group
-            .defaults
-            .iter()
-            .map(|preset| (context.t(group.name), preset))
-    });
-    let scenario_items = |is_known_failure: bool| {
-        let groups = props.presets.groups.iter();
-        let entries = groups.flat_map(|group| {
-            group
-                .scenarios
-                .iter()
-                .map(|preset| (context.t(group.name), preset))
-        });
-        let entries =
-            entries.filter(move |(_, preset)| preset.is_known_failure == is_known_failure);
-        preset_items(entries, &query, &context)
+    let is_searching = !query.trim().is_empty();
+    let results = library::search(&props.presets, &query);
+    let run_items = |runs: &[RunEntry<'_>]| -> Vec<Html> {
+        runs.iter().map(|run| run_item(*run, &context)).collect()
     };
-    let (known_failures, other_runs) = (scenario_items(true), scenario_items(false));
-    let groups = [
+    let features = results.features.iter();
+    let sections = [
+        (
+            LibraryTab::Systems,
+            key!("library.features"),
+            "features",
+            features
+                .map(|feature| feature_item(feature, &context))
+                .collect(),
+        ),
         (
             LibraryTab::Systems,
             key!("library.systems"),
             "systems",
-            systems::system_cards(&SYSTEMS, &query, &context),
+            systems::system_cards(&results.systems, is_searching, &context),
         ),
         (
             LibraryTab::Systems,
             key!("library.uses"),
             "uses",
-            systems::system_cards(&USE_CASES, &query, &context),
+            systems::system_cards(&results.use_cases, is_searching, &context),
         ),
         (
             LibraryTab::Runs,
             key!("library.protocols"),
             "default-runs",
-            preset_items(default_presets, &query, &context),
+            run_items(&results.default_runs),
         ),
         (
             LibraryTab::Runs,
             key!("library.failures"),
             "known-failures",
-            known_failures,
+            run_items(&results.known_failures),
         ),
         (
             LibraryTab::Runs,
             key!("library.runs"),
             "other-runs",
-            other_runs,
+            run_items(&results.other_runs),
         ),
         (
             LibraryTab::Articles,
             key!("library.claims"),
             "claims",
-            systems::claim_items(&query, &context),
+            systems::claim_items(&results.claims, &context),
         ),
     ];
-    let is_searching = !query.trim().is_empty();
     let tab = |target: LibraryTab, key: TextKey, id: &'static str| {
         let tab_state = tab_state.clone();
         let pressed = (*tab_state == target).to_string();
         let onclick = Callback::from(move |_: MouseEvent| tab_state.set(target));
         html! { <button type="button" data-testid={id} aria-pressed={pressed} {onclick}>{ context.t(key) }</button> }
     };
-    let lessons: Vec<Html> = lessons(props, &query, &context);
-    let no_results = lessons.is_empty() && groups.iter().all(|(.., presets)| presets.is_empty());
+    let lessons: Vec<Html> = results
+        .lessons
+        .iter()
+        .map(|(index, lesson)| lesson_item(*index, lesson, props, &context))
+        .collect();
+    let no_results = lessons.is_empty() && sections.iter().all(|(.., items)| items.is_empty());
     html! {
         <Dialog id="library-dialog" open={props.open} title={context.t(key!("bar.library"))} close_intent={Intent::CloseLibrary}>
             <div class="library">
@@ -152,7 +149,7 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
                     { outline_icon(Icon::Search) }
                     <input type="search" autofocus={true} {onkeydown} value={(*query).clone()} {oninput} data-testid="library-search"
                         placeholder={context.t(key!("library.find"))} aria-label={context.t(key!("library.find"))} />
-                    <span class="library-suggestions">{ for ["split brain", "PreVote", "脑裂", "宕机"].map(suggestion) }</span>
+                    <span class="library-suggestions">{ for ["split brain", "stale read", "脑裂", "练习"].map(suggestion) }</span>
                 </div>
                 <section class="library-lessons" aria-label={context.t(key!("library.lessons"))}>
                     <Button id="lecture" class="lesson lecture" intent={Intent::Learn(LearnIntent::StartLecture(None))} hint={context.t(key!("library.lecture"))}>
@@ -188,10 +185,10 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
                         { tab(LibraryTab::Runs, key!("library.section.runs"), "library-tab-runs") }
                         { tab(LibraryTab::Articles, key!("library.section.articles"), "library-tab-articles") }
                     </div>
-                    { for groups.into_iter().map(|(group_tab, title, id, presets)| html! {
-                        <section key={id} data-testid={id} hidden={presets.is_empty() || !is_searching && group_tab != *tab_state}>
+                    { for sections.into_iter().map(|(section_tab, title, id, items)| html! {
+                        <section key={id} data-testid={id} hidden={items.is_empty() || !is_searching && section_tab != *tab_state}>
                             <h3>{ context.t(title) }</h3>
-                            <ul class={id}>{ for presets }</ul>
+                            <ul class={id}>{ for items }</ul>
                         </section>
                     }) }
                     <p class="muted" data-testid="library-no-results" hidden={!no_results}>{ context.t(key!("library.no_results")) }</p>
@@ -201,76 +198,56 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
     }
 }
 
-fn lessons(props: &LibraryProps, query: &str, context: &AppContext) -> Vec<Html> {
-    let lang = context.lang;
-    let lesson = |(index, lesson): (usize, &Lesson)| {
-        let (done, is_current) = (
-            props.progress.contains(&lesson.id),
-            Some(index) == props.current_lesson,
-        );
-        let intent = Intent::Learn(LearnIntent::GoTo(StepIndex {
-            lesson: index,
-            step: 0,
-        }));
-        html! {
-            <li key={lesson.id.clone()}>
-                <Button id={format!("lesson-{}", lesson.id)} {intent}
-                    class={classes!("lesson", done.then_some("done"), is_current.then_some("current"))}>
-                    <i>{ if done { outline_icon(Icon::Check) } else { html! { lesson.number } } }</i>
-                    <span>{ lesson.title.in_lang(lang) }</span>
-                    <small>{ if is_current { context.t(key!("library.continue")) } else { "" } }</small>
-                </Button>
-            </li>
-        }
-    };
-    let planned = |lesson: &Lesson| {
-        html! {
-            <li key={lesson.id.clone()} class="lesson planned">
-                <i>{ lesson.number }</i><span>{ lesson.title.in_lang(lang) }</span><small>{ context.t(key!("library.coming")) }</small>
-            </li>
-        }
-    };
-    let matches = |lesson: &Lesson| matches_query(query, &lesson.search_text());
-    let available = lesson::all().iter().enumerate();
-    let available = available
-        .filter(|(_, entry)| matches(entry))
-        .map(|entry| (entry.1.number, lesson(entry)));
-    let planned = lesson::planned()
-        .iter()
-        .filter(|entry| matches(entry))
-        .map(|entry| (entry.number, planned(entry)));
-    let mut entries: Vec<(u8, Html)> = available.chain(planned).collect();
-    entries.sort_by_key(|(number, _)| *number);
-    entries.into_iter().map(|(_, lesson)| lesson).collect()
+fn lesson_item(index: usize, lesson: &Lesson, props: &LibraryProps, context: &AppContext) -> Html {
+    let is_done = props.progress.contains(&lesson.id);
+    let is_current = Some(index) == props.current_lesson;
+    let intent = Intent::Learn(LearnIntent::GoTo(StepIndex {
+        lesson: index,
+        step: 0,
+    }));
+    html! {
+        <li key={lesson.id.clone()}>
+            <Button id={format!("lesson-{}", lesson.id)} {intent}
+                class={classes!("lesson", is_done.then_some("done"), is_current.then_some("current"))}>
+                <i>{ if is_done { outline_icon(Icon::Check) } else { html! { lesson.number } } }</i>
+                <span>{ lesson.title.in_lang(context.lang) }</span>
+                <small>{ if is_current { context.t(key!("library.continue")) } else { "" } }</small>
+            </Button>
+        </li>
+    }
 }
 
-fn preset_items<'a>(
-    presets: impl Iterator<Item = (&'static str, &'a Preset)>,
-    query: &str,
-    context: &AppContext,
-) -> Vec<Html> {
-    let preset = |(protocol, preset): (&'static str, &Preset)| {
-        html! {
-            <li key={preset.id}>
-                <Button id={format!("preset-{}", preset.id)} class="preset" intent={Intent::OpenScenario(preset.scenario.clone())}
-                    hint={localized_text(context.lang, &preset.description).to_owned()}>
-                    <span>{ localized_text(context.lang, &preset.name) }</span><small>{ protocol }</small>
-                </Button>
-            </li>
-        }
-    };
-    let matches = presets
-        .filter(|(protocol, preset)| preset.matches(query) || matches_query(query, protocol));
-    matches.map(preset).collect()
+fn feature_item(feature: &Feature, context: &AppContext) -> Html {
+    html! {
+        <li key={feature.id}>
+            <Button id={format!("feature-{}", feature.id)} class="preset" intent={feature.intent.clone()}>
+                <span>{ context.t(feature.name) }</span>
+            </Button>
+        </li>
+    }
 }
 
-/// Opens the first search result.
-fn open_first() {
-    let selector = ".library-lessons ol button, .library-results button";
-    let first = gloo::utils::document()
-        .query_selector(selector)
-        .ok()
-        .flatten();
+fn run_item((group, preset): RunEntry<'_>, context: &AppContext) -> Html {
+    html! {
+        <li key={preset.id}>
+            <Button id={format!("preset-{}", preset.id)} class="preset" intent={Intent::OpenScenario(preset.scenario.clone())}
+                hint={localized_text(context.lang, &preset.description).to_owned()}>
+                <span>{ localized_text(context.lang, &preset.name) }</span><small>{ context.t(group.name) }</small>
+            </Button>
+        </li>
+    }
+}
+
+/// Opens the first feature found, or else the first search result of any kind.
+fn open_first_result() {
+    let document = gloo::utils::document();
+    let selectors = [
+        ".library-results .features button",
+        ".library-lessons ol button, .library-results li button",
+    ];
+    let first = selectors
+        .into_iter()
+        .find_map(|selector| document.query_selector(selector).ok().flatten());
     if let Some(first) = first.and_then(|first| first.dyn_into::<web_sys::HtmlElement>().ok()) {
         first.click();
     }

@@ -2,8 +2,7 @@
 
 use quorate_core::i18n::render;
 use quorate_core::{key, msg};
-use quorate_course::real_systems::{CLAIMS, Claim, DemoRef, PartitionTest, RealSystem};
-use quorate_session::active_run::presets::matches_query;
+use quorate_course::real_systems::{Claim, DemoRef, PartitionTest, RealSystem};
 use quorate_session::{Intent, LearnIntent};
 use yew::prelude::*;
 
@@ -14,21 +13,20 @@ use crate::shell::mini_gauge;
 const MAX_EXPANDED_SYSTEMS: usize = 12;
 
 pub(crate) fn system_cards(
-    systems: &'static [RealSystem],
-    query: &str,
+    systems: &[&'static RealSystem],
+    is_searching: bool,
     context: &AppContext,
 ) -> Vec<Html> {
-    let matches = systems
-        .iter()
-        .filter(|system| matches_query(query, &system.search_text()));
-    let mut matches: Vec<&'static RealSystem> = matches.collect();
-    let is_searching = !query.trim().is_empty();
-    let others = if is_searching {
-        Vec::new()
+    let expanded_count = if is_searching {
+        systems.len()
     } else {
-        matches.split_off(MAX_EXPANDED_SYSTEMS.min(matches.len()))
+        systems.len().min(MAX_EXPANDED_SYSTEMS)
     };
-    let mut cards: Vec<Html> = matches.iter().map(|system| card(system, context)).collect();
+    let (expanded, others) = systems.split_at(expanded_count);
+    let mut cards: Vec<Html> = expanded
+        .iter()
+        .map(|system| card(system, context))
+        .collect();
     if !others.is_empty() {
         let names = others
             .iter()
@@ -104,7 +102,7 @@ fn partition_test_summary(system: &RealSystem, context: &AppContext) -> Option<H
     })
 }
 
-pub(crate) fn claim_items(query: &str, context: &AppContext) -> Vec<Html> {
+pub(crate) fn claim_items(claims: &[&Claim], context: &AppContext) -> Vec<Html> {
     let lang = context.lang;
     let claim = |claim: &Claim| {
         let article = msg!("library.article", n = u32::from(claim.article));
@@ -122,10 +120,7 @@ pub(crate) fn claim_items(query: &str, context: &AppContext) -> Vec<Html> {
             </li>
         }
     };
-    let matches = CLAIMS
-        .iter()
-        .filter(|claim| matches_query(query, &claim.search_text()));
-    matches.map(claim).collect()
+    claims.iter().copied().map(claim).collect()
 }
 
 fn demo_intent(demo: DemoRef) -> Intent {

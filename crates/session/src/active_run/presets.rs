@@ -110,24 +110,6 @@ impl Presets {
     }
 }
 
-impl Preset {
-    /// Returns `true` if every word of the query occurs in the name or description, in any
-    /// language.
-    pub fn matches(&self, query: &str) -> bool {
-        let texts = [&self.name, &self.description].map(|text| format!("{} {}", text.en, text.zh));
-        matches_query(query, &texts.concat())
-    }
-}
-
-/// Returns `true` if `text` contains every word of the query, ignoring case.
-pub fn matches_query(query: &str, text: &str) -> bool {
-    let text = text.to_lowercase();
-    query
-        .to_lowercase()
-        .split_whitespace()
-        .all(|word| text.contains(word))
-}
-
 /// Returns the text in `lang`, falling back to the other language if it is empty.
 pub fn localized_text(lang: Lang, text: &LocalizedString) -> &str {
     with_fallback(lang, &text.en, &text.zh).0

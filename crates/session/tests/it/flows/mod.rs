@@ -8,6 +8,7 @@ mod files;
 mod intersection;
 mod intro;
 mod lessons;
+mod library;
 mod links;
 mod modes;
 mod programs;

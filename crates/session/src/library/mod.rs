@@ -1,0 +1,88 @@
+//! Searches the library: features, lessons, real systems, preset runs and the source articles'
+//! claims. Every entry is matched in both languages, whichever the interface uses.
+
+mod keywords;
+mod query;
+
+use quorate_core::i18n::{Lang, TextKey, t};
+use quorate_core::localized::LocalizedString;
+use quorate_course::lesson::{self, Lesson};
+use quorate_course::real_systems::{CLAIMS, Claim, RealSystem, SYSTEMS, USE_CASES};
+
+use crate::active_run::presets::{Preset, PresetGroup, Presets};
+pub use keywords::Feature;
+use query::Query;
+
+/// A preset run and the group of its protocol.
+pub type RunEntry<'a> = (&'a PresetGroup, &'a Preset);
+
+/// The entries that match a query, by section and with the best match first.
+pub struct LibraryResults<'a> {
+    /// Listed only for a non-empty query.
+    pub features: Vec<Feature>,
+    /// Each lesson with its index among the built-in ones.
+    pub lessons: Vec<(usize, &'static Lesson)>,
+    pub systems: Vec<&'static RealSystem>,
+    pub use_cases: Vec<&'static RealSystem>,
+    /// The fault-free runs of each protocol.
+    pub default_runs: Vec<RunEntry<'a>>,
+    pub known_failures: Vec<RunEntry<'a>>,
+    pub other_runs: Vec<RunEntry<'a>>,
+    pub claims: Vec<&'static Claim>,
+}
+
+/// Returns the entries that match `query`, or the whole library if it is empty.
+pub fn search<'a>(presets: &'a Presets, query: &str) -> LibraryResults<'a> {
+    let query = Query::new(query);
+    let runs = |select: fn(&PresetGroup) -> &[Preset]| {
+        let groups = presets.groups.iter();
+        groups.flat_map(move |group| select(group).iter().map(move |preset| (group, preset)))
+    };
+    let systems = |systems: &'static [RealSystem]| {
+        query.select(systems, |system| {
+            (both_languages(&system.name), system.search_text())
+        })
+    };
+
+    let features = keywords::features().into_iter();
+    let features = query.select(features.filter(|_| !query.is_empty()), |feature| {
+        (translations(feature.name), feature.keywords.to_owned())
+    });
+    let lessons = query.select(lesson::all().iter().enumerate(), |(_, lesson)| {
+        (both_languages(&lesson.title), lesson.search_text())
+    });
+    let default_runs = query.select(runs(|group| &group.defaults), |entry| {
+        let (title, text) = describe_run(entry);
+        let keywords = keywords::protocol_keywords(entry.0.protocol);
+        (title, format!("{text} {keywords}"))
+    });
+    let (known_failures, other_runs) = query
+        .select(runs(|group| &group.scenarios), describe_run)
+        .into_iter()
+        .partition(|(_, preset)| preset.is_known_failure);
+    LibraryResults {
+        features,
+        lessons,
+        systems: systems(&SYSTEMS),
+        use_cases: systems(&USE_CASES),
+        default_runs,
+        known_failures,
+        other_runs,
+        claims: query.select(CLAIMS.iter(), |claim| (String::new(), claim.search_text())),
+    }
+}
+
+/// Returns a run's title, and its description and protocol name.
+fn describe_run((group, preset): &RunEntry<'_>) -> (String, String) {
+    let description = both_languages(&preset.description);
+    let text = format!("{description} {}", translations(group.name));
+    (both_languages(&preset.name), text)
+}
+
+fn both_languages(text: &LocalizedString) -> String {
+    format!("{} {}", text.en, text.zh)
+}
+
+fn translations(key: TextKey) -> String {
+    Lang::ALL.map(|lang| t(lang, key)).join(" ")
+}

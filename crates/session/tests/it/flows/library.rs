@@ -1,0 +1,130 @@
+//! Searching the library for textbook terms and for features of the app.
+
+use quorate_render::export::options::ExportKind;
+use quorate_session::library::{self, LibraryResults, RunEntry};
+use quorate_session::{Intent, Modal, Tool};
+
+use crate::flows::user::{TestUser, open_with_query};
+
+/// Lists the results other than features and claims as `section:id`.
+fn entry_ids(results: &LibraryResults<'_>) -> Vec<String> {
+    let run_id = |(_, preset): &RunEntry<'_>| format!("run:{}", preset.id);
+    let runs = results.default_runs.iter();
+    let runs = runs
+        .chain(&results.known_failures)
+        .chain(&results.other_runs);
+    let lessons = results.lessons.iter();
+    let lessons = lessons.map(|(_, lesson)| format!("lesson:{}", lesson.id));
+    let systems = results.systems.iter().chain(&results.use_cases);
+    let systems = systems.map(|system| format!("system:{}", system.id));
+    runs.map(run_id).chain(lessons).chain(systems).collect()
+}
+
+/// Searches from the open library and chooses the first feature found.
+fn open_feature(query: &str) -> TestUser {
+    let mut user = open_with_query(&[]);
+    user.dispatch(Intent::OpenTool(Tool::Library));
+    let features = library::search(user.session.presets(), query).features;
+    let feature = features.first().expect("the query names a feature");
+    user.dispatch(feature.intent.clone());
+    assert!(*user.session.modal() != Modal::Library, "{query}");
+    user
+}
+
+#[test]
+fn textbook_terms_find_the_entries_that_demonstrate_them() {
+    let user = open_with_query(&[]);
+    let cases: &[(&str, &[&str])] = &[
+        ("RequestVote", &["run:raft", "run:raft-vote-for-anyone"]),
+        ("AppendEntries", &["run:raft", "run:raft-figure-8"]),
+        ("commitIndex", &["run:raft"]),
+        ("joint consensus", &["run:raft"]),
+        ("PreVote", &["run:raft-trial-vote"]),
+        ("Prepare", &["run:paxos", "run:paxos-duel", "run:pbft"]),
+        (
+            "fencing token",
+            &[
+                "run:lock-fencing",
+                "run:lock-no-fencing",
+                "run:own-lock-fenced",
+            ],
+        ),
+        (
+            "lease",
+            &["run:lock", "run:own-lock", "run:raft-slow-clock"],
+        ),
+        ("hinted handoff", &["run:register", "run:register-sloppy"]),
+        (
+            "lost update",
+            &["run:register-lost-addition", "system:use-counter"],
+        ),
+        ("stale read", &["run:own-one-one"]),
+        ("read repair", &["run:register", "run:register-write-back"]),
+        ("anti-entropy", &["run:register"]),
+        ("view change", &["run:pbft", "run:pbft-silent-primary"]),
+        ("unclean leader election", &["run:kafka_isr"]),
+        (
+            "split brain",
+            &["run:half-is-enough", "run:believe-leaders"],
+        ),
+        ("two-phase commit", &["run:own-two-phase"]),
+        ("Byzantine", &["run:pbft", "run:vote-liar"]),
+        ("脑裂", &["run:half-is-enough"]),
+        ("租约", &["run:lock-fencing"]),
+        ("读修复", &["run:register"]),
+    ];
+    let mut missing = Vec::new();
+    for (query, expected) in cases {
+        let found = entry_ids(&library::search(user.session.presets(), query));
+        let absent = expected
+            .iter()
+            .filter(|id| !found.iter().any(|found| found == *id));
+        missing.extend(absent.map(|id| format!("{query} does not find {id}")));
+    }
+    assert!(missing.is_empty(), "{missing:#?}");
+}
+
+#[test]
+fn protocol_terms_do_not_find_other_protocols() {
+    let user = open_with_query(&[]);
+    let results = library::search(user.session.presets(), "AppendEntries");
+    let runs = results.default_runs.iter();
+    let protocols: Vec<&str> = runs.map(|(group, _)| group.protocol).collect();
+    assert_eq!(protocols, ["raft"]);
+}
+
+#[test]
+fn empty_query_lists_every_lesson_and_no_features() {
+    let user = open_with_query(&[]);
+    let results = library::search(user.session.presets(), "");
+    assert_eq!(results.lessons.len(), quorate_course::lesson::all().len());
+    assert!(results.features.is_empty());
+}
+
+#[test]
+fn mermaid_opens_the_sequence_diagram_export() {
+    let user = open_feature("mermaid");
+    assert!(*user.session.modal() == Modal::Files);
+    assert_eq!(
+        user.session.files().export_request().0,
+        ExportKind::Sequence
+    );
+}
+
+#[test]
+fn exercise_and_programming_open_a_programming_task() {
+    for query in ["练习", "编程", "exercise", "programming"] {
+        let user = open_feature(query);
+        assert!(
+            user.session.active_run().mode.task_attempt().is_some(),
+            "{query}"
+        );
+    }
+}
+
+#[test]
+fn other_features_replace_the_library() {
+    for query in ["editor", "counterexample", "slides"] {
+        open_feature(query);
+    }
+}
