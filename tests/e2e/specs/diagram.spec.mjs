@@ -52,7 +52,7 @@ test("the mouse selects a message, filters kinds, zooms, pans and seeks", SOAK, 
   expect(tooltipText).toContain("x = 7, please: client A to node 1");
   await page.mouse.down();
   await page.mouse.up();
-  await expectText(page.getByTestId("diagram-description"), "may follow");
+  await expectText(page.getByTestId("diagram-description"), "causal future");
   await expectText(page.getByTestId("inspector"), "x = 7, please");
   await page.getByTestId("panel-close").click();
 

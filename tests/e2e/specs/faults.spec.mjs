@@ -33,7 +33,7 @@ test("the cluster blocks without a majority and commits once it is back", async 
   }
   await page.getByTestId("request").click();
   await expectVerdict(page, "blocked");
-  await expectText(page.getByTestId("status-body"), "2 of the 3");
+  await expectText(page.getByTestId("status-body"), "2 so far, 3 needed");
 
   await page.getByTestId("restart").click();
   await expectNodeState(page, 5, "up");

@@ -59,7 +59,7 @@ fn stale_read_is_explained() {
     read(&mut monitor, request_id(1, 1), Some(4));
     assert_eq!(
         explanation(&monitor),
-        "B read x = 4, although A had already written x = 7."
+        "Stale read: B read x = 4, although A had already written x = 7."
     );
     let violation = monitor
         .violation

@@ -82,7 +82,7 @@ fn captions_are_listed_up_to_the_end_of_the_run() {
 fn invalid_scenario_exits_with_2_and_names_the_problem() {
     let vote = |fields: &str| format!(r#"{{"version":1,"protocol":"vote",{fields}}}"#);
     let cases = [
-        ("{".to_owned(), "too early"),
+        ("{".to_owned(), "Unexpected end of file"),
         (vote(r#""params":{"nodes":0}"#), "nodes"),
         (vote(r#""params":{"nodes":4294967296}"#), "/params/nodes"),
         (vote(r#""disabled_rules":["none"]"#), "none"),

@@ -160,7 +160,7 @@ fn invalid_parameters_are_rejected_with_explanation() {
         (
             "mode",
             ParamValue::Text("dictator".to_owned()),
-            "one of these",
+            "Expected one of",
         ),
         ("nods", number(5), "no such setting"),
     ];
