@@ -3,6 +3,7 @@
 use gloo::utils::{document, document_element};
 use quorate_run::worker_protocol::FromWorker;
 use quorate_session::files::FilesIntent;
+use quorate_session::navigation::HistoryEffect;
 use quorate_session::search::SearchIntent;
 use quorate_session::share::ShareIntent;
 use quorate_session::{BrowserEffect, Intent};
@@ -28,7 +29,13 @@ impl App {
                     callback.emit(ShareIntent::Copied(link, copied));
                 });
             }
-            BrowserEffect::SetUrl(link) => url::replace(&link),
+            BrowserEffect::History(HistoryEffect::Push(entry)) => url::push_entry(&entry),
+            BrowserEffect::History(HistoryEffect::Replace(entry)) => url::replace_entry(&entry),
+            BrowserEffect::History(HistoryEffect::Back(entry)) => {
+                if !url::go_back_to(&entry) {
+                    self.scope.send_message(Msg::HistoryChanged(entry));
+                }
+            }
             BrowserEffect::SaveFile { name, text } => {
                 let saved = file_io::save_text(&name, "application/json", &text).is_ok();
                 self.intent_callback(Intent::Files)

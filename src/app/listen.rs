@@ -9,7 +9,8 @@ use yew::html::Scope;
 
 use super::focus::FocusTracker;
 use super::{App, Msg};
-use crate::browser::{crash, prefs};
+use crate::browser::{crash, prefs, url};
+use crate::widgets::dialog;
 
 pub(super) fn global_listeners(scope: &Scope<App>, focus: &FocusTracker) -> Vec<EventListener> {
     let key = {
@@ -45,7 +46,11 @@ pub(super) fn global_listeners(scope: &Scope<App>, focus: &FocusTracker) -> Vec<
         })
     };
     let pointer_move = forward(&window(), "pointermove", || Msg::PointerActivity(true));
-    let url_change = forward(&window(), "popstate", || Msg::UrlChanged);
+    let url_change = forward(&window(), "popstate", || {
+        // Back closes an open dialog, which must not lose the text being typed.
+        dialog::commit_focused_field();
+        Msg::HistoryChanged(url::current_entry())
+    });
     // Fired by `boot.js` when a new version of the app is cached.
     let update = forward(&window(), "quorate-update", || {
         Msg::Intent(Intent::UpdateAvailable)

@@ -23,6 +23,7 @@ use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_render::export::options::ExportOptions;
 use quorate_session::download::DownloadIntent;
+use quorate_session::navigation::{HistoryEntry, parse_query};
 use quorate_session::share::url::UrlFragment;
 use quorate_session::{BrowserEffect, Intent, LearnIntent, Session, StartupParams};
 use wasm_bindgen::JsValue;
@@ -50,8 +51,9 @@ pub enum Msg {
     Key(String, bool),
     /// An animation frame, with its timestamp in milliseconds.
     Frame(f64),
-    UrlChanged,
     DownloadEnded(Result<(), JsValue>),
+    /// The browser has moved to another history entry.
+    HistoryChanged(HistoryEntry),
     /// The system's color scheme, the reduced-motion preference or the screen size changed.
     MediaQueryChanged,
     /// A command from the parent window, when embedded.
@@ -132,7 +134,8 @@ impl Component for App {
         let (session, effects) = Session::start(StartupParams {
             page: url::page(),
             link: UrlFragment::parse(&url::fragment()),
-            query: url::query(),
+            query: parse_query(&url::page()),
+            history_entry: (!url::is_framed()).then(url::current_entry),
             embedded: parent.as_ref().map(ParentWindow::config),
             saved_state: saved,
             lang: prefs::language(),
@@ -211,6 +214,10 @@ impl Component for App {
         } else {
             shell::status_announcement(&session.active_run().panels.cluster.summary, lang)
         };
+        let title = session.document_title();
+        if document().title() != title {
+            document().set_title(&title);
+        }
         listen::sync_form_controls();
         self.focus.restore();
         let (differing, _) = session
@@ -234,12 +241,12 @@ impl App {
                 self.finish_update(effects)
             }
             Msg::Frame(now_ms) => return self.on_frame(now_ms),
-            Msg::UrlChanged if download::is_needed_by_url() => {
+            Msg::HistoryChanged(_) if download::is_needed_by_url() => {
                 self.is_url_change_waiting = true;
                 self.dispatch(Intent::Download(DownloadIntent::Start))
             }
             Msg::DownloadEnded(result) => self.on_download_ended(result),
-            Msg::UrlChanged => self.on_url_changed(),
+            Msg::HistoryChanged(entry) => self.on_history_change(&entry),
             Msg::FullscreenChanged => {
                 let left_fullscreen = document().fullscreen_element().is_none();
                 left_fullscreen && self.dispatch(Intent::Learn(LearnIntent::ShowExitHint))
@@ -270,7 +277,8 @@ impl App {
             return self.dispatch(Intent::Download(DownloadIntent::Failed));
         }
         if std::mem::take(&mut self.is_url_change_waiting) {
-            self.scope.send_message(Msg::UrlChanged);
+            self.scope
+                .send_message(Msg::HistoryChanged(url::current_entry()));
         }
         self.dispatch(Intent::Download(DownloadIntent::Finished))
     }
@@ -315,23 +323,13 @@ impl App {
         true
     }
 
-    /// Loads the run in the URL fragment.
-    fn on_url_changed(&mut self) -> bool {
-        let Some(fragment) = UrlFragment::parse(&url::fragment()) else {
-            return false;
-        };
-        match self.session.follow_link(&fragment) {
-            Ok(effects) => {
-                self.finish_update(effects);
-                // An embedded app displays this link immediately.
-                self.save_recovery_link();
-                true
-            }
-            Err(reason) => self.dispatch(Intent::ShowError(quorate_core::msg!(
-                "toast.bad_link",
-                reason = reason
-            ))),
-        }
+    /// Shows the location or link of a history entry. Always returns `true`, to request a render.
+    fn on_history_change(&mut self, entry: &HistoryEntry) -> bool {
+        let effects = self.session.on_history_change(entry);
+        self.finish_update(effects);
+        // An embedded app displays this link immediately.
+        self.save_recovery_link();
+        true
     }
 
     /// Stores a link to the current state for the crash dialog.

@@ -23,8 +23,8 @@ pub(crate) fn clear_saved_state() {
     }
 }
 
-/// Takes the saved state and restores its link in the address bar. Returns `None` in embedded mode
-/// and for any navigation other than a reload.
+/// Takes the saved state and restores its link in the address bar. Returns `None` in embedded mode,
+/// and unless the page was reloaded or the user came back to it from another page.
 pub(super) fn take_saved_state() -> Option<SavedState> {
     let query = window().location().search().unwrap_or_default();
     if embed::parent_origin(&query, "", |_| None).is_some() {
@@ -35,7 +35,9 @@ pub(super) fn take_saved_state() -> Option<SavedState> {
     let saved: SavedState = serde_json::from_str(&saved).ok()?;
     let entries = window().performance()?.get_entries_by_type("navigation");
     let navigation: PerformanceNavigationTiming = entries.get(0).dyn_into().ok()?;
-    if navigation.type_() != NavigationType::Reload {
+    let is_returning = navigation.type_() == NavigationType::BackForward
+        && saved.belongs_to(&url::current_entry());
+    if navigation.type_() != NavigationType::Reload && !is_returning {
         return None;
     }
     url::replace(&saved.link);
@@ -49,7 +51,6 @@ impl App {
             return;
         }
         let Some(saved) = self.session.save_state(self.presentation.start_ms) else {
-            url::clear();
             return clear_saved_state();
         };
         if let (Some(storage), Ok(saved)) = (storage(), serde_json::to_string(&saved)) {

@@ -1,7 +1,8 @@
-//! Reads and updates the page URL.
+//! Reads and updates the page URL and the browser's history.
 
 use gloo::utils::window;
-use quorate_session::startup::Query;
+use quorate_session::navigation::HistoryEntry;
+use wasm_bindgen::JsValue;
 
 /// Returns the fragment, which encodes a run.
 pub(crate) fn fragment() -> String {
@@ -14,37 +15,69 @@ pub fn page() -> String {
     href.split('#').next().unwrap_or_default().to_owned()
 }
 
-/// Returns the decoded `name=value` pairs of the query string.
-pub(crate) fn query() -> Query {
-    let query = window().location().search().unwrap_or_default();
-    let parts = query.trim_start_matches('?').split('&');
-    let pairs = parts.filter_map(|part| part.split_once('='));
-    let decoded = pairs.filter_map(|(name, value)| {
-        let value = js_sys::decode_uri_component(value).ok()?;
-        Some((name.to_owned(), String::from(value)))
-    });
-    decoded.collect()
-}
-
 /// Reloads the page with a new query string.
 pub(crate) fn navigate(query: &str) {
     window().location().set_search(query).unwrap_or_default();
 }
 
-/// Resets the URL to its path if it has a fragment.
+/// Removes the query and the fragment from the URL.
 pub(crate) fn clear() {
-    let location = window().location();
-    if location.hash().is_ok_and(|hash| !hash.is_empty()) {
-        replace(&location.pathname().unwrap_or_default());
+    replace(&window().location().pathname().unwrap_or_default());
+}
+
+/// Replaces the URL of the current history entry without navigating.
+pub(crate) fn replace(url: &str) {
+    replace_entry(&HistoryEntry {
+        url: url.to_owned(),
+        ..current_entry()
+    });
+}
+
+/// Returns `true` if the page is in a frame, which shares its history with the page around it.
+pub(crate) fn is_framed() -> bool {
+    window()
+        .parent()
+        .ok()
+        .flatten()
+        .is_some_and(|parent| !js_sys::Object::is(&parent, &window()))
+}
+
+pub(crate) fn current_entry() -> HistoryEntry {
+    let state = window().history().and_then(|history| history.state());
+    HistoryEntry {
+        index: state
+            .ok()
+            .and_then(|state| state.as_f64())
+            .map(|index| index as u32),
+        url: window().location().href().unwrap_or_default(),
     }
 }
 
-/// Replaces the URL without navigating.
-pub(crate) fn replace(link: &str) {
+/// Adds a history entry. Browsers may refuse, for example after too many calls, which is ignored.
+pub(crate) fn push_entry(entry: &HistoryEntry) {
     if let Ok(history) = window().history() {
-        // This can fail for `file:` pages. The link itself is still valid.
-        history
-            .replace_state_with_url(&wasm_bindgen::JsValue::NULL, "", Some(link))
-            .unwrap_or_default();
+        let _ = history.push_state_with_url(&state_of(entry), "", Some(&entry.url));
     }
+}
+
+/// Replaces the current history entry. A refusal by the browser is ignored.
+pub(crate) fn replace_entry(entry: &HistoryEntry) {
+    if let Ok(history) = window().history() {
+        let _ = history.replace_state_with_url(&state_of(entry), "", Some(&entry.url));
+    }
+}
+
+/// Starts going back to `entry`. Returns `false` if that is not the previous entry, which happens after
+/// the browser has refused to add one.
+pub(crate) fn go_back_to(entry: &HistoryEntry) -> bool {
+    let is_previous = current_entry().index == entry.index.map(|index| index + 1);
+    is_previous
+        && window()
+            .history()
+            .and_then(|history| history.back())
+            .is_ok()
+}
+
+fn state_of(entry: &HistoryEntry) -> JsValue {
+    entry.index.map_or(JsValue::NULL, JsValue::from)
 }

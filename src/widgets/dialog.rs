@@ -62,9 +62,9 @@ pub(crate) fn Dialog(props: &DialogProps) -> Html {
     }
 }
 
-/// Blurs the focused field, so that its `change` event fires before it is removed.
-fn commit_focused_field() {
-    let active = document().active_element();
+/// Blurs the focused field of the open dialog, so that its `change` event fires before it is removed.
+pub(crate) fn commit_focused_field() {
+    let active = document().query_selector("dialog :focus").ok().flatten();
     if let Some(field) = active.and_then(|active| active.dyn_into::<HtmlElement>().ok()) {
         field.blur().unwrap_or_default();
     }

@@ -3,6 +3,8 @@
 use quorate_core::i18n::TextKey;
 use quorate_run::worker_protocol::ToWorker;
 
+use crate::navigation::HistoryEffect;
+
 /// A side effect, returned by the session and executed by the UI.
 #[derive(Clone, PartialEq, Debug)]
 pub enum BrowserEffect {
@@ -14,8 +16,8 @@ pub enum BrowserEffect {
         link: String,
         text: String,
     },
-    /// Replaces the URL in the address bar.
-    SetUrl(String),
+    /// Changes the browser's history, and with it the URL in the address bar.
+    History(HistoryEffect),
     /// Saves `text` as a file. The result is reported with [`FilesIntent::Saved`].
     ///
     /// [`FilesIntent::Saved`]: crate::files::FilesIntent::Saved

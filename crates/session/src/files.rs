@@ -164,6 +164,10 @@ impl FileState {
         BrowserEffect::Fetch(url.to_owned())
     }
 
+    pub(crate) fn is_fetching(&self) -> bool {
+        self.fetch.is_some()
+    }
+
     /// Forgets the file that the URL asked for. Returns `true` if there was one.
     pub(crate) fn cancel_fetch(&mut self) -> bool {
         self.fetch.take().is_some()

@@ -21,6 +21,7 @@ pub mod intersection;
 pub mod intro;
 pub mod library;
 mod modal;
+pub mod navigation;
 pub mod playback;
 mod preferences;
 pub mod program;

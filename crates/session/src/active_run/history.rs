@@ -1,25 +1,48 @@
-//! Undo and redo across runs: replacing the run can be undone like any action within it.
+//! The runs that the user can return to. Replacing the run can be undone like any action within it, and
+//! the browser's Back button returns to the run of an earlier location.
 
-use crate::ActiveRun;
+use super::{ActiveRun, RunId};
+
+/// The number of runs kept in memory besides the active one.
+const MAX_PARKED_RUNS: usize = 8;
 
 #[derive(Default)]
 pub(crate) struct RunHistory {
+    /// The runs that were replaced, oldest first.
+    parked: Vec<ActiveRun>,
     /// The run that the current one replaced.
-    previous: Option<ActiveRun>,
-    /// The run that was left by undo. Dropped by the next action.
-    next: Option<ActiveRun>,
+    previous: Option<RunId>,
+    /// The run that was left by undo. Forgotten at the next action.
+    next: Option<RunId>,
     /// Number of actions undone in the current run since it was loaded.
     undone_actions: u32,
 }
 
 impl RunHistory {
-    /// Starts a history in which undo returns to `previous`.
-    pub(crate) fn after(mut previous: ActiveRun) -> RunHistory {
-        previous.suspend();
-        RunHistory {
-            previous: Some(previous),
-            ..RunHistory::default()
-        }
+    /// Keeps a run that was replaced, and makes it the target of undo.
+    pub(crate) fn park(&mut self, mut replaced: ActiveRun) {
+        replaced.suspend();
+        self.clear_undo();
+        self.previous = Some(replaced.id);
+        self.parked.push(replaced);
+    }
+
+    pub(crate) fn clear_undo(&mut self) {
+        (self.previous, self.next, self.undone_actions) = (None, None, 0);
+    }
+
+    pub(crate) fn parked(&self) -> &[ActiveRun] {
+        &self.parked
+    }
+
+    /// Drops the runs that neither undo, redo nor `visited` refers to. Removes and returns the oldest
+    /// of the others if there are too many.
+    pub(crate) fn evict(&mut self, visited: &[RunId]) -> Vec<ActiveRun> {
+        let undo_targets = [self.previous, self.next];
+        self.parked
+            .retain(|run| undo_targets.contains(&Some(run.id)) || visited.contains(&run.id));
+        let excess = self.parked.len().saturating_sub(MAX_PARKED_RUNS);
+        self.parked.drain(..excess).collect()
     }
 
     /// Makes the run that was just replaced the target of redo instead of undo.
@@ -27,12 +50,21 @@ impl RunHistory {
         self.next = self.previous.take();
     }
 
+    pub(crate) fn take(&mut self, id: RunId) -> Option<ActiveRun> {
+        let index = self.parked.iter().position(|run| run.id == id)?;
+        Some(self.parked.remove(index))
+    }
+
     pub(crate) fn take_previous(&mut self) -> Option<ActiveRun> {
-        self.previous.take()
+        self.previous.take().and_then(|id| self.take(id))
     }
 
     pub(crate) fn take_next(&mut self) -> Option<ActiveRun> {
-        self.next.take()
+        self.next.take().and_then(|id| self.take(id))
+    }
+
+    pub(crate) fn previous_id(&self) -> Option<RunId> {
+        self.previous
     }
 
     pub(crate) fn has_previous(&self) -> bool {

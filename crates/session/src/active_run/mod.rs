@@ -11,6 +11,7 @@ pub mod presets;
 pub(crate) mod replay;
 
 use std::rc::Rc;
+use std::sync::atomic::{AtomicU64, Ordering};
 
 use quorate_core::ids::{Endpoint, Micros, NodeSet};
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
@@ -38,12 +39,24 @@ use mode::{Detour, PointerMode, RunMode};
 pub use panel_data::PanelData;
 use replay::PendingReplay;
 
+/// Identifies an [`ActiveRun`] until the page is closed.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct RunId(u64);
+
+impl RunId {
+    fn unique() -> RunId {
+        static NEXT: AtomicU64 = AtomicU64::new(0);
+        RunId(NEXT.fetch_add(1, Ordering::Relaxed))
+    }
+}
+
 /// The sole owner of a [`Run`].
 ///
 /// The run is held by value, so mutating it takes `&mut self` and the borrow checker rejects any
 /// overlapping read. Do not put it behind a `RefCell`: UI code that outlives a render, such as Yew props
 /// and callbacks, must be given data derived from the run instead.
 pub struct ActiveRun {
+    pub(crate) id: RunId,
     pub(crate) run: Run,
     /// The scenario the run was opened from, without the user's later actions.
     pub base: Rc<Scenario>,
@@ -88,6 +101,7 @@ impl ActiveRun {
         let mut in_flight = Vec::new();
         run.in_flight_messages(&mut in_flight);
         ActiveRun {
+            id: RunId::unique(),
             run,
             base,
             position,

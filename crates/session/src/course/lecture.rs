@@ -6,6 +6,17 @@ use super::lesson::LessonState;
 use crate::active_run::presets::Presets;
 use crate::playback::narration::Narration;
 
+/// The name of the built-in lecture in URLs.
+pub(crate) const BUILT_IN_ID: &str = "quorums";
+
+/// Returns the query parameters that open [`built_in`].
+pub(crate) fn built_in_query(minutes: Option<u32>) -> String {
+    match minutes {
+        Some(minutes) => format!("lecture={BUILT_IN_ID}&minutes={minutes}"),
+        None => format!("lecture={BUILT_IN_ID}"),
+    }
+}
+
 /// Returns the built-in lecture, shortened to `minutes` if given.
 pub(crate) fn built_in(minutes: Option<u32>) -> Lecture {
     let lecture = lecture::built_in().clone();

@@ -24,6 +24,7 @@ use crate::intersection::IntersectionIntent;
 use crate::playback::speed::Speed;
 use crate::search::SearchIntent;
 use crate::share::ShareIntent;
+use crate::startup::Query;
 
 /// The object that the inspector shows and that commands apply to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
@@ -106,6 +107,12 @@ pub enum View {
 
 impl View {
     pub const ALL: [View; 3] = [View::Learn, View::Explore, View::Present];
+
+    /// Returns the view that the `view` parameter names.
+    pub(crate) fn from_query(query: &Query) -> Option<View> {
+        let name = query.get("view")?;
+        View::ALL.into_iter().find(|view| view.id() == name)
+    }
 
     /// Returns the identifier used in URLs and DOM attributes.
     pub fn id(self) -> &'static str {

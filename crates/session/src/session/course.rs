@@ -44,17 +44,26 @@ impl Session {
         self.side_panel.reset();
         self.active_run.pointer.stop_partitioning();
         if view == View::Present {
-            // A run that was only just opened is presented from its start.
-            if self.lesson().is_free_run()
-                && self.active_run.playing
-                && !self.active_run.is_modified()
-            {
-                self.seek(|run| run.seek_to_step(0));
+            // A run that is playing its script holds its moment until the presenter continues.
+            if self.lesson().is_free_run() && !self.active_run.is_modified() {
+                self.active_run.playing = false;
             }
             self.toasts.clear();
+        } else if view == View::Learn {
+            self.show_lesson();
         }
         self.effects
             .push(BrowserEffect::FullScreen(view == View::Present));
+    }
+
+    /// Continues the current lesson step, or restarts it if the run on screen no longer fits its card.
+    pub(super) fn show_lesson(&mut self) {
+        let (lesson, now) = (self.lesson(), self.active_run.now());
+        if !lesson.is_run_unchanged() || lesson.question_time().is_some_and(|time| now > time) {
+            self.go_to_step(self.active_run.position.restarted());
+        } else if lesson.stop_at().is_some() && !lesson.is_asking() && !self.reduced_motion() {
+            self.active_run.playing = true;
+        }
     }
 
     pub(super) fn on_learn(&mut self, intent: LearnIntent) {
@@ -102,7 +111,10 @@ impl Session {
             LearnIntent::GiveUp => self.search_challenge(),
             LearnIntent::StartLecture(minutes) => {
                 self.switch_view(View::Present);
-                self.start_lecture(lecture::built_in(minutes), 0);
+                let lecture = lecture::built_in(minutes);
+                self.content_names
+                    .record_lecture(Rc::new(lecture.clone()), lecture::built_in_query(minutes));
+                self.start_lecture(lecture, 0);
             }
             LearnIntent::ShowExitHint => {
                 self.presentation.set_blacked_out(false);
@@ -256,8 +268,13 @@ impl Session {
         self.active_run.selection = Selection::Nothing;
     }
 
+    /// Starts a challenge of the current lesson.
     pub(super) fn start_challenge(&mut self, index: usize) {
-        if let Some(next) = challenge::open(&self.active_run.position, index) {
+        self.start_challenge_of(&self.active_run.position.clone(), index);
+    }
+
+    pub(super) fn start_challenge_of(&mut self, position: &CoursePosition, index: usize) {
+        if let Some(next) = challenge::open(position, index) {
             self.load(next);
             self.enter_view(View::Explore);
             self.active_run.playing = !self.reduced_motion();

@@ -6,6 +6,7 @@
 mod actions;
 mod course;
 mod download;
+mod navigation;
 mod open;
 mod replay;
 mod runs;
@@ -26,6 +27,8 @@ use crate::download::ContentDownload;
 use crate::files::FileState;
 use crate::input::keys;
 use crate::intersection::IntersectionOverlay;
+use crate::navigation::history::History;
+use crate::navigation::location::ContentNames;
 use crate::playback::narration::Narration;
 use crate::playback::presentation::Presentation;
 use crate::playback::speed::SpeedControl;
@@ -62,6 +65,11 @@ pub struct Session {
     files: FileState,
     download: ContentDownload,
     urls: PageUrls,
+    /// `None` if the page must not change the browser's history.
+    browser_history: Option<History>,
+    /// The URL that is being opened. The resulting location replaces the current history entry.
+    opening_url: Option<String>,
+    content_names: ContentNames,
     lectures: LectureStore,
     completed_lessons: CompletedSet,
     solved_tasks: CompletedSet,
@@ -237,8 +245,7 @@ impl Session {
 
     /// Returns a link to the current position in the run.
     pub fn link(&self) -> String {
-        let page = links::with_current_query(self.urls.own(), self.lesson());
-        links::current_fragment(self.lesson()).link(&page)
+        links::current_fragment(self.lesson()).link(&self.page_for_links())
     }
 
     /// Returns the state to restore after a reload, or `None` during the intro, which starts over.
@@ -251,12 +258,13 @@ impl Session {
             play: self.active_run.playing,
             ..links::current_fragment(self.lesson())
         };
-        let link = fragment.link(self.urls.own());
+        let link = fragment.link(&self.urls.with_query(&self.location().query()));
         Some(SavedState::capture(
             link,
             self.lesson(),
             self.speed_control(),
             presentation_start_ms,
+            self.history_to_save(),
         ))
     }
 
@@ -299,7 +307,7 @@ impl Session {
 
     /// Returns the URL at which other devices can reach the page.
     pub fn public_page(&self) -> &str {
-        self.urls.public()
+        self.urls.public().unwrap_or(self.urls.own())
     }
 
     pub fn embedded(&self) -> Option<EmbedConfig> {

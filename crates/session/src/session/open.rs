@@ -17,6 +17,7 @@ use crate::course::progress::{self, CompletedSet};
 use crate::course::task::TaskAttempt;
 use crate::download::ContentDownload;
 use crate::files::{self, Document, FileState, FilesIntent};
+use crate::navigation::location::ContentNames;
 use crate::playback::Playback;
 use crate::playback::presentation::Presentation;
 use crate::preferences::Preferences;
@@ -33,6 +34,7 @@ impl Session {
     /// Starts a session with whatever the URL asks for.
     pub fn start(params: StartupParams) -> (Session, Vec<BrowserEffect>) {
         let InitialState { view, active, link } = params.start();
+        let (browser_history, opening_url) = params.start_history();
         let storage = params.storage;
         let mut session = Session {
             active_run: active,
@@ -50,7 +52,10 @@ impl Session {
             search: SearchController::new(params.cores),
             files: FileState::default(),
             download: ContentDownload::default(),
-            urls: PageUrls::new(params.page, &*storage),
+            urls: PageUrls::new(&params.page, &*storage),
+            browser_history,
+            opening_url: Some(opening_url),
+            content_names: ContentNames::default(),
             lectures: LectureStore::load(storage.clone()),
             completed_lessons: CompletedSet::load(progress::LESSONS_KEY, &*storage),
             solved_tasks: CompletedSet::load(progress::TASKS_KEY, &*storage),
@@ -85,7 +90,7 @@ impl Session {
             session.active_run.layout = layout;
         }
         session.refresh();
-        let effects = std::mem::take(&mut session.effects);
+        let effects = session.take_effects();
         (session, effects)
     }
 
@@ -94,10 +99,21 @@ impl Session {
         &mut self,
         fragment: &UrlFragment,
     ) -> Result<Vec<BrowserEffect>, LocalizedMsg> {
+        self.open_link(fragment)?;
+        Ok(self.take_effects())
+    }
+
+    pub(super) fn open_link_or_report(&mut self, fragment: &UrlFragment) {
+        if let Err(error) = self.open_link(fragment) {
+            self.reject_link(error);
+        }
+    }
+
+    fn open_link(&mut self, fragment: &UrlFragment) -> Result<(), LocalizedMsg> {
         let (active, info) =
             startup::open_link(fragment, self.active_run.position.without_challenge())?;
         self.load(active);
-        self.history = RunHistory::default();
+        self.history.clear_undo();
         self.open_link_extras(fragment, true);
         if self.view == View::Learn {
             self.enter_view(View::Explore);
@@ -109,7 +125,7 @@ impl Session {
         if let Some(lang) = fragment.lang {
             self.override_lang(lang);
         }
-        Ok(std::mem::take(&mut self.effects))
+        Ok(())
     }
 
     fn reject_link(&mut self, error: LocalizedMsg) {
@@ -145,7 +161,7 @@ impl Session {
             let opened = self.active_run.source_file.take();
             self.go_to_step(question.clone());
             self.active_run.source_file = opened;
-            self.history = RunHistory::default();
+            self.history.clear_undo();
         }
     }
 
@@ -153,8 +169,6 @@ impl Session {
     fn restore(&mut self, saved: &SavedState, question: Option<CoursePosition>, query: &Query) {
         self.enter_view(saved.view());
         self.active_run.position = saved.position(question, &*self.storage);
-        // Replace the saved link, which may say `play`, in case the user shares the URL.
-        self.effects.push(BrowserEffect::SetUrl(self.link()));
         self.active_run.base = self.lesson().base_of(&self.active_run.base);
         saved.restore(&mut self.active_run, &mut self.playback);
         if let Some(draft) = saved.draft() {
@@ -166,10 +180,13 @@ impl Session {
         }
     }
 
-    fn open_query(&mut self, query: &Query, step: Option<usize>) {
+    pub(super) fn open_query(&mut self, query: &Query, step: Option<usize>) {
         match QueryRequest::parse(query, step) {
             Some(QueryRequest::Lecture(lecture, slide)) => self.present_from_url(lecture, slide),
             Some(QueryRequest::Lesson(position)) => self.go_to_step(position),
+            Some(QueryRequest::Challenge(position, index)) => {
+                self.start_challenge_of(&position, index)
+            }
             Some(QueryRequest::Task(task)) => self.start_task(TaskAttempt::new(task)),
             Some(QueryRequest::File(url, step)) => self.effects.push(self.files.fetch(url, step)),
             None => {}
@@ -236,6 +253,7 @@ impl Session {
     }
 
     fn open_document(&mut self, document: Document) {
+        self.files.cancel_fetch();
         self.modal.close(Modal::Files);
         match document {
             Document::Scenario { opened, question } => {
@@ -282,12 +300,13 @@ impl Session {
         let share_state = ShareState::new(
             self.lesson(),
             &self.presets,
-            &self.urls,
+            self.page_for_links(),
+            self.urls.public(),
             self.lang(),
             for_slides,
         );
         if !for_slides {
-            self.effects.extend(share_state.copy());
+            self.effects.push(share_state.copy());
         }
         self.modal = Modal::Share(Box::new(share_state));
     }

@@ -14,7 +14,6 @@ use quorate_sim::scenario::{Scenario, catalog};
 
 use super::Session;
 use crate::active_run::compare::{default_setup, with_setup};
-use crate::active_run::history::RunHistory;
 use crate::files::OpenedScenario;
 use crate::search::state::SearchTarget;
 use crate::search::{CounterexampleReplay, SearchEvent, SearchIntent};
@@ -25,7 +24,8 @@ use crate::{
 impl Session {
     /// Replaces the run. Undo returns to the old one.
     pub(super) fn load(&mut self, next: ActiveRun) {
-        self.history = RunHistory::after(std::mem::replace(&mut self.active_run, next));
+        self.history
+            .park(std::mem::replace(&mut self.active_run, next));
         self.search.reset_verification(&mut self.effects);
         self.toasts.clear();
         self.effects.push(BrowserEffect::RunReplaced);
@@ -213,6 +213,7 @@ impl Session {
     fn replace_program_run(&mut self, scenario: Scenario, run: Run) {
         let next = ActiveRun::new(Rc::new(scenario), run, self.active_run.position.clone());
         let old = std::mem::replace(&mut self.active_run, next);
+        self.active_run.id = old.id;
         self.active_run.layout = old.layout;
         self.active_run.source_file = old.source_file;
         self.active_run.mode = old.mode.continue_task();

@@ -24,7 +24,7 @@ impl Session {
     /// Applies an intent and returns what the browser must do.
     pub fn update(&mut self, intent: Intent) -> Vec<BrowserEffect> {
         self.apply(intent);
-        std::mem::take(&mut self.effects)
+        self.take_effects()
     }
 
     /// Handles a key press.
@@ -62,7 +62,7 @@ impl Session {
                 // The target may not have been simulated yet.
                 self.replay_to(time);
                 self.refresh();
-                return Ok(std::mem::take(&mut self.effects));
+                return Ok(self.take_effects());
             }
             EmbedCommand::GoToStep(step) => Intent::GoToStep(step),
             EmbedCommand::SwitchBranch(branch) => Intent::SwitchBranch(embed::check_branch(
@@ -205,10 +205,10 @@ impl Session {
                     .add(ToastKind::Info, msg!("toast.update"), reload);
             }
             // The link brings the new version back to the current position.
-            Intent::InstallUpdate => self.effects.extend([
-                BrowserEffect::SetUrl(self.link()),
-                BrowserEffect::InstallUpdate,
-            ]),
+            Intent::InstallUpdate => {
+                self.show_link_in_address_bar();
+                self.effects.push(BrowserEffect::InstallUpdate);
+            }
 
             Intent::OpenScenario(scenario) => self.reopen(scenario),
             Intent::OpenRealSystem(system, scenario) => {
@@ -226,12 +226,7 @@ impl Session {
                 self.reopen(Rc::new(program::saved_scenario(&*self.storage)));
             }
             Intent::EditProgram(text) => self.edit_program(text),
-            Intent::ShowIntro => {
-                self.enter_view(View::Learn);
-                self.side_panel.reset();
-                self.load(intro::open(course::progress::resume(&*self.storage)));
-                self.active_run.playing = true;
-            }
+            Intent::ShowIntro => self.show_intro(),
 
             Intent::OpenTool(tool) => self.open_tool(tool)?,
             Intent::Branches(intent) => self.on_branches(intent)?,
@@ -270,6 +265,13 @@ impl Session {
             }
         }
         None
+    }
+
+    pub(super) fn show_intro(&mut self) {
+        self.enter_view(View::Learn);
+        self.side_panel.reset();
+        self.load(intro::open(course::progress::resume(&*self.storage)));
+        self.active_run.playing = true;
     }
 
     fn open_tool(&mut self, tool: Tool) -> Result<(), LocalizedMsg> {

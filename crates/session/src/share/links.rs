@@ -8,20 +8,26 @@ use quorate_sim::scenario::permalink;
 use super::is_reachable_url;
 use super::url::UrlFragment;
 use crate::course::lesson::LessonState;
+use crate::navigation::location::LOCATION_PARAMS;
+use crate::navigation::{param_name, query_parts};
 use crate::{Storage, storage};
 
 /// The URLs at which this page can be reached.
 pub(crate) struct PageUrls {
-    /// The URL that the page was loaded from.
+    /// The URL that the page was loaded from, without the parameters that select a location.
     own: String,
     /// Entered by the user if other devices cannot reach the page's own URL.
     public: Option<String>,
 }
 
 impl PageUrls {
-    pub(crate) fn new(own: String, storage: &dyn Storage) -> PageUrls {
+    pub(crate) fn new(page: &str, storage: &dyn Storage) -> PageUrls {
         let public = storage.get(storage::PUBLIC_URL_KEY);
         let public = public.as_deref().and_then(parse_public);
+        let path = page.split_once('?').map_or(page, |(path, _)| path);
+        let other_params =
+            query_parts(page).filter(|part| !LOCATION_PARAMS.contains(&param_name(part)));
+        let own = other_params.fold(path.to_owned(), |url, part| append_query(&url, part));
         PageUrls { own, public }
     }
 
@@ -29,8 +35,13 @@ impl PageUrls {
         &self.own
     }
 
-    pub(crate) fn public(&self) -> &str {
-        self.public.as_ref().unwrap_or(&self.own)
+    /// Returns the page's own URL with these query parameters added.
+    pub(crate) fn with_query(&self, query: &str) -> String {
+        append_query(&self.own, query)
+    }
+
+    pub(crate) fn public(&self) -> Option<&str> {
+        self.public.as_deref()
     }
 
     pub(crate) fn set_public(&mut self, input: &str, storage: &dyn Storage) {
@@ -39,30 +50,17 @@ impl PageUrls {
     }
 }
 
+fn append_query(url: &str, query: &str) -> String {
+    match query {
+        "" => url.to_owned(),
+        _ if url.contains('?') => format!("{url}&{query}"),
+        _ => format!("{url}?{query}"),
+    }
+}
+
 fn parse_public(input: &str) -> Option<String> {
     let page = input.trim().split(['?', '#']).next().unwrap_or_default();
     is_reachable_url(page).then(|| page.to_owned())
-}
-
-/// Updates the query of `page`: it names a lesson file and its step only while that step is shown.
-pub(crate) fn with_current_query(page: &str, lesson: LessonState) -> String {
-    let Some((page, query)) = page.split_once('?') else {
-        return page.to_owned();
-    };
-    let position = &lesson.active().position;
-    let is_in_file = lesson.is_run_unchanged() && position.built_in_step().is_none();
-    let mut parts: Vec<&str> = query.split('&').collect();
-    let is_step = |part: &str| part.starts_with("step=") || part.starts_with("beat=");
-    parts.retain(|part| !is_step(part) && (is_in_file || !part.starts_with("lesson=")));
-    let step_param = format!("step={}", position.step_index + 1);
-    if parts.iter().any(|part| part.starts_with("lesson=")) {
-        parts.push(&step_param);
-    }
-    if parts.is_empty() {
-        page.to_owned()
-    } else {
-        format!("{page}?{}", parts.join("&"))
-    }
 }
 
 /// Returns the URL fragment for the current position in the run.

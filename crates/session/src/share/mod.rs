@@ -12,7 +12,6 @@ use crate::active_run::presets::Presets;
 use crate::course::lesson::LessonState;
 use crate::playback::narration::Narration;
 use crate::{BrowserEffect, View};
-use links::PageUrls;
 use url::UrlFragment;
 
 /// A user command in the share dialog.
@@ -69,7 +68,8 @@ impl ShareState {
     pub(crate) fn new(
         lesson: LessonState,
         presets: &Presets,
-        urls: &PageUrls,
+        own_page: String,
+        public_page: Option<&str>,
         lang: Lang,
         for_slides: bool,
     ) -> ShareState {
@@ -89,8 +89,8 @@ impl ShareState {
         }
         ShareState {
             fragment,
-            public_page: links::with_current_query(urls.public(), lesson),
-            own_page: links::with_current_query(urls.own(), lesson),
+            public_page: public_page.unwrap_or(&own_page).to_owned(),
+            own_page,
             current_branch_only: permalink::encode_run(
                 &active.run().to_tree().active_branch_only(),
             ),
@@ -121,7 +121,7 @@ impl ShareState {
                 self.qr_enlarged = qr_enlarged;
                 return;
             }
-            ShareIntent::Copy => return effects.extend(self.copy()),
+            ShareIntent::Copy => return effects.push(self.copy()),
             ShareIntent::CopyEmbedCode => {
                 let (link, text) = (self.link(), self.embed_code(title));
                 return effects.push(BrowserEffect::CopyToClipboard { link, text });
@@ -141,7 +141,6 @@ impl ShareState {
         *option = include;
         // The clipboard no longer holds the link shown.
         self.copy_status = CopyStatus::NotCopied;
-        effects.push(BrowserEffect::SetUrl(self.own_link()));
     }
 
     /// Returns the encoded run, with or without its other branches.
@@ -170,7 +169,7 @@ impl ShareState {
     }
 
     /// Returns the same link at the page's own URL, for the address bar.
-    fn own_link(&self) -> String {
+    pub(crate) fn own_link(&self) -> String {
         self.selected_fragment().link(&self.own_page)
     }
 
@@ -185,14 +184,13 @@ impl ShareState {
         fragment
     }
 
-    /// Returns the effects that put the link in the address bar and on the clipboard.
-    pub(crate) fn copy(&self) -> [BrowserEffect; 2] {
+    /// Returns the effect that puts the link on the clipboard.
+    pub(crate) fn copy(&self) -> BrowserEffect {
         let link = self.link();
-        let text = link.clone();
-        [
-            BrowserEffect::SetUrl(self.own_link()),
-            BrowserEffect::CopyToClipboard { link, text },
-        ]
+        BrowserEffect::CopyToClipboard {
+            text: link.clone(),
+            link,
+        }
     }
 
     /// Returns the `<iframe>` that embeds the run.

@@ -61,6 +61,11 @@ impl UrlFragment {
         (!parsed.scenario.is_empty()).then_some(parsed)
     }
 
+    /// Parses the fragment of a whole URL.
+    pub fn from_url(url: &str) -> Option<UrlFragment> {
+        UrlFragment::parse(url.split_once('#')?.1)
+    }
+
     /// Formats the fragment without its `#`.
     pub(crate) fn encode(&self) -> String {
         let mut fragment = format!("s={}", self.scenario);

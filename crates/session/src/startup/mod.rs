@@ -18,6 +18,8 @@ use crate::course::lesson::open_step;
 use crate::course::position::CoursePosition;
 use crate::course::{lecture, progress};
 use crate::files::OpenedScenario;
+use crate::navigation::HistoryEntry;
+use crate::navigation::history::History;
 use crate::share::embed::EmbedConfig;
 use crate::share::url::UrlFragment;
 use crate::{ActiveRun, Clock, SavedState, Storage, Theme, View, intro};
@@ -29,6 +31,9 @@ pub struct StartupParams {
     /// The parsed fragment.
     pub link: Option<UrlFragment>,
     pub query: Query,
+    /// The history entry that the page was loaded from, or `None` if the page must not change the
+    /// browser's history because it is in a frame.
+    pub history_entry: Option<HistoryEntry>,
     /// Set if the page is embedded in another.
     pub embedded: Option<EmbedConfig>,
     /// The state saved before a reload.
@@ -77,9 +82,26 @@ impl StartupParams {
         }
     }
 
+    /// Returns the model of the browser's history, and the URL that the user has opened.
+    pub(crate) fn start_history(&self) -> (Option<History>, String) {
+        let entry = self
+            .history_entry
+            .as_ref()
+            .filter(|_| self.embedded.is_none());
+        let saved = self.saved_state.as_ref();
+        let history =
+            entry.map(|entry| History::start(entry, saved.and_then(|saved| saved.history.clone())));
+        let url = match (history.as_ref().and_then(History::visit), entry) {
+            (Some(visit), _) => &visit.url,
+            (None, Some(entry)) if saved.is_none() => &entry.url,
+            (None, _) => &self.page,
+        };
+        let url = url.clone();
+        (history, url)
+    }
+
     fn view(&self, has_linked_run: bool) -> View {
-        let name = self.query.get("view").map(String::as_str);
-        match View::ALL.into_iter().find(|view| name == Some(view.id())) {
+        match View::from_query(&self.query) {
             _ if self.embedded.is_some() => View::Explore,
             Some(view) => view,
             None if has_linked_run => View::Explore,
@@ -161,6 +183,8 @@ pub(crate) enum QueryRequest<'a> {
     /// A lecture, and the index of the slide to start at.
     Lecture(Lecture, usize),
     Lesson(CoursePosition),
+    /// The end of a built-in lesson, and the index of one of its challenges.
+    Challenge(CoursePosition, usize),
     Task(Content<Task>),
     /// A file to fetch, and the step to start at.
     File(&'a str, usize),
@@ -178,13 +202,15 @@ impl QueryRequest<'_> {
             .and_then(|number| number.parse::<usize>().ok());
         let step = step_index.unwrap_or(step_number.unwrap_or(1).saturating_sub(1));
         Some(match (get("lecture"), get("lesson"), get("open")) {
-            (Some("quorums"), ..) => {
+            (Some(lecture::BUILT_IN_ID), ..) => {
                 let minutes = get("minutes").and_then(|minutes| minutes.parse().ok());
                 QueryRequest::Lecture(lecture::built_in(minutes), step)
             }
             (Some(file), ..) => QueryRequest::File(file, step),
             (_, Some(name), _) => match built_in_lesson(name) {
-                Some(first) => QueryRequest::Lesson(CoursePosition::at(first).at_slide(step)),
+                Some(first) => {
+                    QueryRequest::in_lesson(&CoursePosition::at(first), step, get("challenge"))
+                }
                 None => QueryRequest::File(name, step),
             },
             (.., Some(file)) => QueryRequest::File(file, 0),
@@ -193,6 +219,15 @@ impl QueryRequest<'_> {
                 task::built_in_by_id(name).map_or(QueryRequest::File(name, 0), QueryRequest::Task)
             }
         })
+    }
+
+    /// Requests the challenge with this number if the lesson has it, and otherwise the step.
+    fn in_lesson(start: &CoursePosition, step: usize, challenge: Option<&str>) -> Self {
+        let index = challenge.and_then(|number| number.parse::<usize>().ok()?.checked_sub(1));
+        match index.filter(|index| *index < start.lesson.challenges().count()) {
+            Some(index) => QueryRequest::Challenge(start.at_step(start.lesson.steps.len()), index),
+            None => QueryRequest::Lesson(start.at_slide(step)),
+        }
     }
 }
 

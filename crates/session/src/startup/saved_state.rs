@@ -11,6 +11,8 @@ use crate::course::lesson::LessonState;
 use crate::course::position::{CoursePosition, SavedPosition};
 use crate::course::progress;
 use crate::course::task::{SavedTaskAttempt, TaskAttempt};
+use crate::navigation::HistoryEntry;
+use crate::navigation::history::History;
 use crate::playback::Playback;
 use crate::playback::speed::{Speed, SpeedControl};
 use crate::{ActiveRun, Selection, Storage, View};
@@ -40,6 +42,8 @@ pub struct SavedState {
     #[serde(default)]
     #[serde(rename = "began_ms")]
     pub presentation_start_ms: f64,
+    #[serde(default)]
+    pub(crate) history: Option<History>,
 }
 
 impl SavedState {
@@ -48,6 +52,7 @@ impl SavedState {
         lesson: LessonState,
         speed_control: SpeedControl,
         presentation_start_ms: f64,
+        history: Option<History>,
     ) -> SavedState {
         let active = lesson.active();
         let lecture = active.position.lecture();
@@ -63,7 +68,15 @@ impl SavedState {
             task_attempt: active.mode.task_attempt().map(TaskAttempt::save),
             draft: active.editor.draft().map(|draft| draft.text.to_string()),
             presentation_start_ms,
+            history,
         }
+    }
+
+    /// Returns `true` if the state was saved while the browser was at `entry`.
+    pub fn belongs_to(&self, entry: &HistoryEntry) -> bool {
+        self.history
+            .as_ref()
+            .is_some_and(|history| history.is_at(entry))
     }
 
     pub(crate) fn view(&self) -> View {

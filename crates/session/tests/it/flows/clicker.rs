@@ -23,7 +23,7 @@ use quorate_sim::scenario::{Scenario, catalog};
 use super::user::{Launch, MemoryStorage, TestUser, open_with_query};
 use crate::sample;
 
-/// Opens a scenario from the library and enters the projector view.
+/// Opens a scenario from the library, enters the projector view and rewinds.
 fn present(scenario: Rc<Scenario>) -> TestUser {
     present_with(Intent::OpenScenario(scenario))
 }
@@ -35,7 +35,7 @@ fn present_with(open: Intent) -> TestUser {
     user.wait_for("playback to start", |session| {
         session.active_run().panels.position.step > 3
     });
-    user.press_keys(&["f"]);
+    user.press_keys(&["f", "Home"]);
     user
 }
 

@@ -1,6 +1,7 @@
 //! End-to-end user flows without a browser: lessons, lectures, challenges, comparisons, links and
 //! embedding. Time advances frame by frame, as in the app.
 
+pub mod browser_history;
 mod clicker;
 mod content_undo;
 mod download;
@@ -11,6 +12,7 @@ mod lessons;
 mod library;
 mod links;
 mod modes;
+mod navigation;
 mod programs;
 mod replay;
 mod runs;

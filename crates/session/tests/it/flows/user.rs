@@ -7,10 +7,15 @@ use std::rc::Rc;
 use quorate_core::i18n::{Lang, TextKey};
 use quorate_core::ids::Micros;
 use quorate_protocols::view_model::NodeStatus;
+use quorate_session::navigation::parse_query;
 use quorate_session::share::embed::EmbedConfig;
 use quorate_session::share::url::UrlFragment;
-use quorate_session::startup::{Query, StartupParams};
+use quorate_session::startup::StartupParams;
 use quorate_session::{BrowserEffect, Intent, LearnIntent, SavedState, Session, Storage, Theme};
+
+use super::browser_history::BrowserHistory;
+
+pub const PAGE: &str = "https://quorate.example/";
 
 const FRAME_MS: f64 = 16.0;
 
@@ -46,6 +51,8 @@ pub struct TestUser {
     pub session: Session,
     /// The effects returned by the session that the test has not consumed yet.
     pub effects: Vec<BrowserEffect>,
+    pub history: BrowserHistory,
+    storage: Rc<MemoryStorage>,
 }
 
 /// The conditions under which the page is opened.
@@ -60,33 +67,61 @@ pub struct Launch<'a> {
 
 impl Launch<'_> {
     pub fn open(self) -> TestUser {
-        let page = "https://quorate.example/";
-        let mut query = self.query.iter();
-        let lesson = query.find(|(name, _)| *name == "lesson");
-        let page = lesson.map_or(page.to_owned(), |(_, file)| format!("{page}?lesson={file}"));
-        let query = self.query.iter();
-        let query: Query = query
-            .map(|(name, value)| ((*name).into(), (*value).into()))
+        let params: Vec<String> = self
+            .query
+            .iter()
+            .map(|(name, value)| format!("{name}={value}"))
             .collect();
+        let mut url = PAGE.to_owned();
+        if !params.is_empty() {
+            url = format!("{url}?{}", params.join("&"));
+        }
+        if let Some((_, fragment)) = self.link.and_then(|link| link.split_once('#')) {
+            url = format!("{url}#{fragment}");
+        }
+        self.load(BrowserHistory::new(url))
+    }
+
+    /// Loads the page from the current entry of `history`.
+    fn load(self, mut history: BrowserHistory) -> TestUser {
+        let url = self
+            .saved_state
+            .as_ref()
+            .map_or(&history.current().url, |saved| &saved.link)
+            .clone();
         let (session, effects) = Session::start(StartupParams {
-            page,
-            link: self.link.and_then(parse_fragment),
-            query,
+            page: url.split('#').next().unwrap_or_default().to_owned(),
+            link: parse_fragment(&url),
+            query: parse_query(&url),
+            history_entry: Some(history.current().clone()),
             embedded: self.embedded,
             saved_state: self.saved_state,
             lang: Lang::En,
             theme: Theme::Auto,
             reduced_motion: false,
             cores: 2,
-            storage: self.storage,
+            storage: self.storage.clone(),
             clock: || NOW_MS.replace(NOW_MS.get() + MS_PER_CLOCK_READING.get()),
         });
-        TestUser { session, effects }
+        let effects = history.perform(effects);
+        let mut user = TestUser {
+            session,
+            effects,
+            history,
+            storage: self.storage,
+        };
+        user.perform(Vec::new());
+        user
     }
 }
 
 pub fn parse_fragment(link: &str) -> Option<UrlFragment> {
-    UrlFragment::parse(link.split_once('#')?.1)
+    UrlFragment::from_url(link)
+}
+
+/// Opens a URL in a fresh browser profile.
+pub fn open_url(url: &str) -> TestUser {
+    Launch::default().load(BrowserHistory::new(url.to_owned()))
 }
 
 /// Opens the page with these query parameters.
@@ -100,7 +135,45 @@ pub fn open_with_query(query: &[(&str, &str)]) -> TestUser {
 
 impl TestUser {
     pub fn dispatch(&mut self, intent: Intent) {
-        self.effects.extend(self.session.update(intent));
+        let effects = self.session.update(intent);
+        self.perform(effects);
+    }
+
+    /// Performs the effects on the history, and keeps the others for the test.
+    pub fn perform(&mut self, effects: Vec<BrowserEffect>) {
+        self.effects.extend(self.history.perform(effects));
+        self.effects
+            .extend(self.history.finish_going_back(&mut self.session));
+    }
+
+    /// Presses the browser's Back button.
+    pub fn go_back(&mut self) {
+        let effects = self.history.go(-1, &mut self.session);
+        self.perform(effects);
+    }
+
+    /// Presses the browser's Forward button.
+    pub fn go_forward(&mut self) {
+        let effects = self.history.go(1, &mut self.session);
+        self.perform(effects);
+    }
+
+    pub fn reload(self) -> TestUser {
+        let saved_state = self.session.save_state(0.0).map(|saved| {
+            let json = serde_json::to_string(&saved).expect("saved state serializes");
+            serde_json::from_str(&json).expect("saved state deserializes")
+        });
+        Launch {
+            saved_state,
+            storage: self.storage,
+            ..Launch::default()
+        }
+        .load(self.history)
+    }
+
+    /// Returns the URL in the address bar.
+    pub fn url(&self) -> &str {
+        &self.history.current().url
     }
 
     pub fn dispatch_learn(&mut self, intent: LearnIntent) {
@@ -112,7 +185,8 @@ impl TestUser {
         for key in keys {
             let shift = key.starts_with('⇧');
             let key = key.trim_start_matches('⇧');
-            self.effects.extend(self.session.on_key(key, shift));
+            let effects = self.session.on_key(key, shift);
+            self.perform(effects);
         }
     }
 

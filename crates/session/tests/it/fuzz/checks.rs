@@ -5,6 +5,7 @@ use std::hint::black_box;
 use quorate_core::i18n::render;
 use quorate_core::localized::LocalizedMsg;
 use quorate_run::view_model::RunPosition;
+use quorate_session::navigation::parse_query;
 use quorate_session::{Modal, Selection, Session, View};
 use quorate_sim::scenario::Scenario;
 
@@ -36,6 +37,24 @@ pub fn after_step(session: &Session) {
     if let Some(toast) = session.toasts().latest() {
         check_message(session, &toast.text);
     }
+}
+
+/// Checks that the URL in the address bar opens the current view.
+pub fn address_matches_view(session: &Session, url: &str) {
+    // Links and files decide the view by their contents.
+    if url.contains('#') || url.contains(".json") {
+        return;
+    }
+    let query = parse_query(url);
+    let has = |name: &str| query.contains_key(name);
+    let view = match query.get("view") {
+        Some(view) => view.as_str(),
+        None if has("lecture") => View::Present.id(),
+        None if has("task") || has("challenge") => View::Explore.id(),
+        None => View::Learn.id(),
+    };
+    assert_eq!(view, session.view().id(), "{url}");
+    assert_eq!(query.is_empty(), session.intro_prompt().is_some(), "{url}");
 }
 
 pub fn after_frame(session: &Session) {

@@ -6,12 +6,14 @@ use std::rc::Rc;
 
 use quorate_core::i18n::Lang;
 use quorate_session::files::FilesIntent;
+use quorate_session::navigation::parse_query;
 use quorate_session::share::embed::{EmbedCommand, EmbedConfig};
 use quorate_session::startup::Query;
 use quorate_session::{BrowserEffect, Intent, SavedState, Session, StartupParams, Theme};
 
 use super::checks;
-use crate::flows::user::{MemoryStorage, parse_fragment};
+use crate::flows::browser_history::BrowserHistory;
+use crate::flows::user::{MemoryStorage, PAGE, parse_fragment};
 
 const FRAME_MS: f64 = 50.0;
 // Every read advances the clock, so work with a time budget ends after a deterministic number of
@@ -38,6 +40,21 @@ pub struct Start {
     pub reduced_motion: bool,
 }
 
+impl Start {
+    fn url(&self) -> String {
+        let params: Vec<String> = self
+            .query
+            .iter()
+            .map(|(name, value)| format!("{name}={value}"))
+            .collect();
+        let url = format!("{PAGE}?{}", params.join("&"));
+        match self.link.as_deref().and_then(parse_fragment) {
+            Some(fragment) => fragment.link(&url),
+            None => url,
+        }
+    }
+}
+
 #[derive(Clone, Debug)]
 pub enum Step {
     Intent(Intent),
@@ -53,9 +70,12 @@ pub enum Step {
     },
     /// A command from the page that embeds this one.
     Host(EmbedCommand),
+    /// Pastes the fragment of this link into the address bar.
     FollowLink(String),
     /// Follows the link to the current position.
     FollowOwnLink,
+    /// Moves through the browser's history by this many entries, like Back (-1) and Forward (1).
+    GoInHistory(isize),
     Reload,
     StorageFull(bool),
 }
@@ -75,6 +95,7 @@ pub struct Driver {
     start: Start,
     storage: Rc<MemoryStorage>,
     effects: Vec<BrowserEffect>,
+    history: BrowserHistory,
 }
 
 impl Driver {
@@ -82,13 +103,16 @@ impl Driver {
         NOW_MS.set(0.0);
         TICK_MS.set(OTHER_TICK_MS);
         let storage = Rc::new(MemoryStorage::default());
-        let (session, effects) = start_session(start, None, &storage);
+        let mut history = BrowserHistory::new(start.url());
+        let (session, effects) = start_session(start, &history, None, &storage);
+        let effects = history.perform(effects);
         checks::after_step(&session);
         Driver {
             session,
             start: start.clone(),
             storage,
             effects,
+            history,
         }
     }
 
@@ -97,7 +121,16 @@ impl Driver {
     }
 
     pub fn run(&mut self, step: Step) {
-        let session = &mut self.session;
+        let (session, history) = (&mut self.session, &mut self.history);
+        // Intents and keys can arrive before the browser has finished going back.
+        if !matches!(step, Step::Intent(_) | Step::Key { .. }) {
+            self.effects.extend(history.finish_going_back(session));
+        }
+        let back_count = history.back_count();
+        let is_user_navigation = matches!(
+            step,
+            Step::FollowLink(_) | Step::FollowOwnLink | Step::GoInHistory(_)
+        );
         let effects = match step {
             Step::Intent(intent) => session.update(intent),
             Step::Frames(count) => {
@@ -113,21 +146,32 @@ impl Driver {
             Step::Key { key, shift } => session.on_key(key, shift),
             Step::OpenFile { bytes, .. } => session.update(Intent::Files(FilesIntent::Read(bytes))),
             Step::Host(command) => session.handle_command(command).unwrap_or_default(),
-            Step::FollowLink(link) => follow(session, &link),
+            Step::FollowLink(link) => follow(session, history, &link),
             Step::FollowOwnLink => {
                 let (link, before) = (session.link(), checks::Snapshot::of(session));
-                let effects = follow(session, &link);
+                let effects = follow(session, history, &link);
                 before.check_followed_link(session);
                 effects
             }
+            Step::GoInHistory(offset) => history.go(offset, session),
             Step::Reload => self.reload(),
             Step::StorageFull(full) => {
                 self.storage.full.set(full);
                 Vec::new()
             }
         };
-        self.effects.extend(effects);
+        self.effects.extend(self.history.perform(effects));
         checks::after_step(&self.session);
+        if self.start.embedded.is_some() && !is_user_navigation {
+            assert_eq!(
+                self.history.back_count(),
+                back_count,
+                "an embedded page changed the history"
+            );
+        }
+        if self.start.embedded.is_none() && !self.history.is_going_back() {
+            checks::address_matches_view(&self.session, &self.history.current().url);
+        }
     }
 
     fn reload(&mut self) -> Vec<BrowserEffect> {
@@ -141,7 +185,7 @@ impl Driver {
                 serde_json::from_str::<SavedState>(&json).expect("saved state deserializes")
             });
         let before = saved.is_some().then(|| checks::Snapshot::of(&self.session));
-        let (session, effects) = start_session(&self.start, saved, &self.storage);
+        let (session, effects) = start_session(&self.start, &self.history, saved, &self.storage);
         self.session = session;
         finish_replay(&mut self.session);
         if let Some(before) = before {
@@ -162,26 +206,26 @@ fn finish_replay(session: &mut Session) {
     }
 }
 
-fn follow(session: &mut Session, link: &str) -> Vec<BrowserEffect> {
-    let parsed = parse_fragment(link).expect("generated links parse");
-    session.follow_link(&parsed).expect("generated links open")
+fn follow(session: &mut Session, history: &mut BrowserHistory, link: &str) -> Vec<BrowserEffect> {
+    let (_, fragment) = link.split_once('#').expect("a link has a fragment");
+    history.follow_fragment(fragment, session)
 }
 
 fn start_session(
     start: &Start,
+    history: &BrowserHistory,
     saved: Option<SavedState>,
     storage: &Rc<MemoryStorage>,
 ) -> (Session, Vec<BrowserEffect>) {
-    let link = saved
+    let url = saved
         .as_ref()
-        .map(|saved| &saved.link)
-        .or(start.link.as_ref());
-    let query = start.query.iter();
-    let query: Vec<String> = query.map(|(key, value)| format!("{key}={value}")).collect();
+        .map_or(&history.current().url, |saved| &saved.link)
+        .clone();
     Session::start(StartupParams {
-        page: format!("https://quorate.example/?{}", query.join("&")),
-        link: link.and_then(|link| parse_fragment(link)),
-        query: start.query.clone(),
+        page: url.split('#').next().unwrap_or_default().to_owned(),
+        link: parse_fragment(&url),
+        query: parse_query(&url),
+        history_entry: Some(history.current().clone()),
         embedded: start.embedded,
         saved_state: saved,
         lang: Lang::En,

@@ -50,7 +50,7 @@ pub struct Generator<'a> {
     rng: KeyedRng,
     /// The file that the session has asked the browser to fetch.
     pending_fetch: Option<String>,
-    /// The link that the session last put into the address bar.
+    /// The link that the session last copied.
     last_link: Option<String>,
 }
 
@@ -95,7 +95,7 @@ impl<'a> Generator<'a> {
         for effect in effects {
             match effect {
                 BrowserEffect::Fetch(path) => self.pending_fetch = Some(path),
-                BrowserEffect::SetUrl(link) => self.last_link = Some(link),
+                BrowserEffect::CopyToClipboard { link, .. } => self.last_link = Some(link),
                 effect => self.workers.apply(effect),
             }
         }
@@ -173,6 +173,7 @@ impl<'a> Generator<'a> {
                 key: self.pick::<&str>(KEYS),
                 shift: self.one_in(5),
             },
+            80..92 => Step::GoInHistory(*self.pick(&[-1, -1, -1, 1, 1, -3, 2])),
             _ => Step::Intent(self.intent(session)),
         }
     }

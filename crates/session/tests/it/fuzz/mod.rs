@@ -1,8 +1,8 @@
 //! A fuzzer for [`quorate_session::Session`].
 //!
 //! Each seed yields a start (first visit, lesson, lecture, task, link or embedded frame) and a
-//! sequence of steps: intents, frames, key presses, files, worker replies, links and reloads. After
-//! each step the fuzzer runs the queries that the UI renders from and checks invariants. A sequence
+//! sequence of steps: intents, frames, key presses, files, worker replies, links, reloads, Back and
+//! Forward. After each step the fuzzer runs the queries that the UI renders from and checks invariants. A sequence
 //! that panics is shrunk and printed with its seed.
 
 mod checks;

@@ -52,6 +52,7 @@ fn open_with_query(query: &[(&str, &str)]) -> Session {
         page: "https://quorate.example/".to_owned(),
         link: None,
         query,
+        history_entry: None,
         embedded: None,
         saved_state: None,
         lang: Lang::En,

@@ -1,0 +1,260 @@
+//! A model of the browser's history, which decides when to add, replace and leave entries.
+//!
+//! A *visit* is an entry for a location. While a dialog is open, one more entry lies on top of the visit,
+//! so that Back closes the dialog.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+
+use super::location::Location;
+use super::{HistoryEffect, HistoryEntry};
+use crate::active_run::RunId;
+use crate::course::lecture_store::LectureIntent;
+use crate::course::position::CoursePosition;
+use crate::intersection::IntersectionIntent;
+use crate::{Intent, LearnIntent, Modal, Tool};
+
+/// Browsers keep no more entries than this.
+const MAX_ENTRIES: u32 = 100;
+
+/// A history entry for a location, with everything needed to return to it.
+#[derive(Clone, Serialize, Deserialize)]
+pub(crate) struct Visit {
+    pub location: Location,
+    pub url: String,
+    /// The run that was on screen. Runs do not survive a reload.
+    #[serde(skip)]
+    pub run: Option<RunId>,
+    /// The start of the lesson step or slide that was on screen.
+    #[serde(skip)]
+    pub step_start: Option<CoursePosition>,
+    /// A link to the run, if that is no longer in memory and the location does not name it.
+    pub link: Option<String>,
+}
+
+/// A dialog or overlay that Back closes and Forward opens again.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub(crate) enum Dialog {
+    Help,
+    Library,
+    SlideList,
+    Share,
+    EmbedInSlides,
+    Files,
+    Branches,
+    Search,
+    LectureEditor,
+    Intersection,
+}
+
+impl Dialog {
+    pub(crate) fn of(modal: &Modal) -> Option<Dialog> {
+        Some(match modal {
+            Modal::None => return None,
+            Modal::Help => Dialog::Help,
+            Modal::Library => Dialog::Library,
+            Modal::SlideList => Dialog::SlideList,
+            Modal::Share(state) if state.for_slides => Dialog::EmbedInSlides,
+            Modal::Share(_) => Dialog::Share,
+            Modal::Files => Dialog::Files,
+            Modal::Branches(_) => Dialog::Branches,
+            Modal::Search => Dialog::Search,
+            Modal::LectureEditor => Dialog::LectureEditor,
+        })
+    }
+
+    pub(crate) fn open_intent(self) -> Intent {
+        match self {
+            Dialog::Help => Intent::OpenTool(Tool::Help),
+            Dialog::Library => Intent::OpenTool(Tool::Library),
+            Dialog::SlideList => Intent::Learn(LearnIntent::SlideList(true)),
+            Dialog::Share => Intent::OpenTool(Tool::Share),
+            Dialog::EmbedInSlides => Intent::OpenTool(Tool::Slides),
+            Dialog::Files => Intent::OpenTool(Tool::Files),
+            Dialog::Branches => Intent::OpenTool(Tool::Branches),
+            Dialog::Search => Intent::OpenTool(Tool::Search),
+            Dialog::LectureEditor => Intent::Lecture(LectureIntent::Open(true)),
+            Dialog::Intersection => Intent::Intersection(IntersectionIntent::OpenTutorial),
+        }
+    }
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+enum Entry {
+    Visit(Box<Visit>),
+    Dialog(Dialog),
+}
+
+/// The reason for which the browser has moved to another entry.
+pub(crate) enum Arrival {
+    /// The session asked to leave the entry of a closed dialog.
+    Requested,
+    /// The user moved between a visit and its dialog.
+    SameVisit,
+    /// The user moved to another entry that the app has created.
+    OtherVisit,
+    /// The user followed a link to a fragment of this page.
+    NewEntry,
+}
+
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(crate) struct History {
+    /// The entries by index. Some are missing if the page was reloaded without its saved state.
+    entries: BTreeMap<u32, Entry>,
+    /// The index of the browser's current entry.
+    index: u32,
+    /// The URL in the address bar, or `None` if the current entry does not have its index yet.
+    address: Option<String>,
+    /// Going back is asynchronous. Until it is done, a change would affect the wrong entry.
+    #[serde(skip)]
+    is_going_back: bool,
+}
+
+impl History {
+    /// Starts at the entry that the page was loaded from, with the history saved before a reload, if any.
+    pub(crate) fn start(current: &HistoryEntry, saved: Option<History>) -> History {
+        let saved = saved.filter(|saved| current.index == Some(saved.index));
+        History {
+            index: current.index.unwrap_or_default(),
+            address: None,
+            ..saved.unwrap_or_default()
+        }
+    }
+
+    pub(crate) fn is_at(&self, entry: &HistoryEntry) -> bool {
+        entry.index == Some(self.index) && self.address.as_ref() == Some(&entry.url)
+    }
+
+    /// Returns the dialog that the current entry stands for.
+    pub(crate) fn dialog(&self) -> Option<Dialog> {
+        match self.entries.get(&self.index)? {
+            Entry::Dialog(dialog) => Some(*dialog),
+            Entry::Visit(_) => None,
+        }
+    }
+
+    fn visit_index(&self) -> u32 {
+        self.index.saturating_sub(self.dialog().is_some().into())
+    }
+
+    /// Returns the current visit, or the one under the current dialog.
+    pub(crate) fn visit(&self) -> Option<&Visit> {
+        match self.entries.get(&self.visit_index())? {
+            Entry::Visit(visit) => Some(visit),
+            Entry::Dialog(_) => None,
+        }
+    }
+
+    pub(crate) fn visits_mut(&mut self) -> impl Iterator<Item = &mut Visit> {
+        self.entries.values_mut().filter_map(|entry| match entry {
+            Entry::Visit(visit) => Some(&mut **visit),
+            Entry::Dialog(_) => None,
+        })
+    }
+
+    pub(crate) fn replace_visit(&mut self, visit: Visit) {
+        self.entries
+            .insert(self.visit_index(), Entry::Visit(Box::new(visit)));
+    }
+
+    /// Records that the browser has moved to `entry`.
+    pub(crate) fn arrive(&mut self, entry: &HistoryEntry) -> Arrival {
+        let (was_going_back, left_visit) =
+            (std::mem::take(&mut self.is_going_back), self.visit_index());
+        let Some(index) = entry.index else {
+            self.advance();
+            self.address = None;
+            return Arrival::NewEntry;
+        };
+        self.index = index;
+        self.address = Some(entry.url.clone());
+        if self.visit_index() != left_visit {
+            Arrival::OtherVisit
+        } else if was_going_back {
+            Arrival::Requested
+        } else {
+            Arrival::SameVisit
+        }
+    }
+
+    /// Returns the effects that make the browser's history show `visit`, with `dialog` on top of it.
+    /// `dialog_url` replaces the URL while that dialog is open.
+    pub(crate) fn sync(
+        &mut self,
+        visit: Visit,
+        dialog: Option<Dialog>,
+        dialog_url: Option<String>,
+    ) -> Vec<HistoryEffect> {
+        if self.is_going_back {
+            return Vec::new();
+        }
+        let mut effects = Vec::new();
+        let url = self.sync_visit(visit, &mut effects);
+        match (dialog, self.dialog()) {
+            (None, None) => {}
+            (None, Some(_)) => {
+                self.is_going_back = true;
+                let index = Some(self.visit_index());
+                effects.push(HistoryEffect::Back(HistoryEntry { index, url }));
+            }
+            (Some(dialog), recorded) => {
+                let url = dialog_url.unwrap_or(url);
+                if recorded.is_none() {
+                    effects.push(self.push(url));
+                } else {
+                    effects.extend(self.set_address(url));
+                }
+                self.entries.insert(self.index, Entry::Dialog(dialog));
+            }
+        }
+        effects
+    }
+
+    /// Updates the current visit or starts a new one. Returns its URL.
+    fn sync_visit(&mut self, mut visit: Visit, effects: &mut Vec<HistoryEffect>) -> String {
+        if let Some(current) = self.visit() {
+            if (&current.location, current.run) == (&visit.location, visit.run) {
+                // The URL may be a link that the user followed, which names the run more precisely.
+                visit.url.clone_from(&current.url);
+            } else if !current.location.shares_entry_with(&visit.location) {
+                if self.dialog().is_some() {
+                    // The new visit takes over the entry of the dialog that led to it.
+                    self.entries.remove(&self.index);
+                } else {
+                    effects.push(self.push(visit.url.clone()));
+                }
+            }
+        }
+        let url = visit.url.clone();
+        self.replace_visit(visit);
+        if self.dialog().is_none() {
+            effects.extend(self.set_address(url.clone()));
+        }
+        url
+    }
+
+    /// Moves to a new entry. Like the browser, this drops all entries after the current one.
+    fn advance(&mut self) {
+        let kept = self.index.saturating_sub(MAX_ENTRIES)..=self.index;
+        self.entries.retain(|index, _| kept.contains(index));
+        self.index += 1;
+    }
+
+    fn push(&mut self, url: String) -> HistoryEffect {
+        self.advance();
+        self.address = Some(url.clone());
+        HistoryEffect::Push(HistoryEntry {
+            index: Some(self.index),
+            url,
+        })
+    }
+
+    fn set_address(&mut self, url: String) -> Option<HistoryEffect> {
+        let is_changed = self.address.replace(url.clone()).as_ref() != Some(&url);
+        is_changed.then_some(HistoryEffect::Replace(HistoryEntry {
+            index: Some(self.index),
+            url,
+        }))
+    }
+}

@@ -1,0 +1,169 @@
+//! Maps the state of the session to the query of its URL.
+//!
+//! URLs differ only in their query, so they work on any static host and in the single-file build.
+//! `QueryRequest::parse` is the inverse mapping.
+
+use std::rc::Rc;
+
+use quorate_course::Content;
+use quorate_course::lecture::Lecture;
+use quorate_course::lesson::Lesson;
+use quorate_course::task::Task;
+use serde::{Deserialize, Serialize};
+
+use super::{param_name, parse_query, query_parts};
+use crate::course::lesson::LessonState;
+use crate::course::position::CoursePosition;
+use crate::{ActiveRun, View, startup};
+
+/// The query parameters that select what is shown. `beat` is the old spelling of `step`.
+pub(crate) const LOCATION_PARAMS: [&str; 9] = [
+    "view",
+    "lesson",
+    "lecture",
+    "minutes",
+    "task",
+    "open",
+    "step",
+    "beat",
+    "challenge",
+];
+
+/// Where the user is in the app. The default is the intro.
+#[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Location {
+    /// `None` in the intro.
+    pub view: Option<View>,
+    /// The parameters that name the lesson, lecture or task, such as `lesson=split`. Content that exists
+    /// only on the user's device has no name.
+    pub content: Option<String>,
+    /// The index of the lesson step or lecture slide.
+    pub step: Option<usize>,
+}
+
+impl Location {
+    pub(crate) fn of(lesson: LessonState, names: &ContentNames) -> Location {
+        let (active, view) = (lesson.active(), lesson.view());
+        let position = &active.position;
+        if active.mode.intro().is_some() {
+            return Location::default();
+        }
+        let (content, step) = match (view, &position.lecture_position) {
+            (View::Explore, _) => (names.task_or_challenge(active), None),
+            (View::Present, Some(presented)) => {
+                (names.lecture(&presented.lecture), Some(presented.slide))
+            }
+            (View::Present, None) if lesson.is_free_run() => (None, None),
+            (View::Present, None) => {
+                let name = names.lesson(&position.lesson);
+                (
+                    name.map(|name| name + "&view=present"),
+                    Some(position.step_index),
+                )
+            }
+            (View::Learn, _) => return Location::of_lesson_step(position, names),
+        };
+        Location {
+            view: Some(view),
+            content,
+            step,
+        }
+    }
+
+    /// Returns the location of a lesson step in the Learn view.
+    pub(crate) fn of_lesson_step(position: &CoursePosition, names: &ContentNames) -> Location {
+        Location {
+            view: Some(View::Learn),
+            content: names.lesson(&position.lesson),
+            step: Some(position.step_index),
+        }
+    }
+
+    /// Returns `true` if moving to `other` needs no new history entry. All slides of a presentation share
+    /// one entry.
+    pub(crate) fn shares_entry_with(&self, other: &Location) -> bool {
+        let is_presenting = self.view == Some(View::Present);
+        (self.view, &self.content) == (other.view, &other.content)
+            && (self.step == other.step
+                || (is_presenting && self.step.is_some() == other.step.is_some()))
+    }
+
+    /// Returns the query that opens this location, without its `?`.
+    pub(crate) fn query(&self) -> String {
+        match (self.view, &self.content, self.step) {
+            (None, ..) => String::new(),
+            (Some(view), None, _) => format!("view={}", view.id()),
+            (_, Some(content), None | Some(0)) => content.clone(),
+            (_, Some(content), Some(step)) => format!("{content}&step={}", step + 1),
+        }
+    }
+}
+
+/// Remembers the query parameters with which content was opened, unless its id already names it.
+#[derive(Default)]
+pub(crate) struct ContentNames {
+    lessons: Vec<(Content<Lesson>, String)>,
+    lectures: Vec<(Rc<Lecture>, String)>,
+    tasks: Vec<(Content<Task>, String)>,
+}
+
+impl ContentNames {
+    /// Records that `url` has opened the content of `active`.
+    pub(crate) fn record_url(&mut self, url: &str, active: &ActiveRun) {
+        let params = |names: &[&str]| {
+            let parts = query_parts(url).filter(|part| names.contains(&param_name(part)));
+            Some(parts.collect::<Vec<_>>().join("&")).filter(|params| !params.is_empty())
+        };
+        let position = &active.position;
+        if let (Some(presented), Some(name)) =
+            (&position.lecture_position, params(&["lecture", "minutes"]))
+        {
+            self.record_lecture(presented.lecture.clone(), name);
+        }
+        if let Some(name) = params(&["lesson"])
+            && startup::names_lesson_file(&parse_query(url))
+        {
+            insert(&mut self.lessons, position.lesson.clone(), name);
+        }
+        if let (Some(attempt), Some(name)) = (active.mode.task_attempt(), params(&["task"])) {
+            insert(&mut self.tasks, attempt.task.clone(), name);
+        }
+    }
+
+    pub(crate) fn record_lecture(&mut self, lecture: Rc<Lecture>, name: String) {
+        insert(&mut self.lectures, lecture, name);
+    }
+
+    fn lesson(&self, lesson: &Content<Lesson>) -> Option<String> {
+        match lesson {
+            Content::BuiltIn(..) => Some(format!("lesson={}", lesson.id)),
+            Content::Loaded(_) => find(&self.lessons, lesson),
+        }
+    }
+
+    fn lecture(&self, lecture: &Rc<Lecture>) -> Option<String> {
+        find(&self.lectures, lecture)
+    }
+
+    fn task_or_challenge(&self, active: &ActiveRun) -> Option<String> {
+        match active.mode.task_attempt().map(|attempt| &attempt.task) {
+            Some(task @ Content::BuiltIn(..)) => Some(format!("task={}", task.id)),
+            Some(task) => find(&self.tasks, task),
+            None => {
+                let (position, number) = (&active.position, active.position.challenge? + 1);
+                position.built_in_step()?;
+                Some(format!("lesson={}&challenge={number}", position.lesson.id))
+            }
+        }
+    }
+}
+
+fn insert<T: PartialEq>(names: &mut Vec<(T, String)>, content: T, name: String) {
+    names.retain(|(known, _)| *known != content);
+    names.push((content, name));
+}
+
+fn find<T: PartialEq>(names: &[(T, String)], content: &T) -> Option<String> {
+    let (_, name) = names.iter().find(|(known, _)| known == content)?;
+    Some(name.clone())
+}

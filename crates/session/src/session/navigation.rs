@@ -1,0 +1,278 @@
+//! Keeps the URL and the browser's history in line with the session, and follows Back and Forward.
+
+use quorate_core::i18n::t;
+use quorate_core::key;
+
+use super::Session;
+use crate::course::lesson::LessonState;
+use crate::intersection::IntersectionIntent;
+use crate::navigation::history::{Arrival, Dialog, History, Visit};
+use crate::navigation::location::Location;
+use crate::navigation::{HistoryEntry, parse_query};
+use crate::share::ShareState;
+use crate::share::links::{self, PageUrls};
+use crate::share::url::UrlFragment;
+use crate::startup::QueryRequest;
+use crate::{ActiveRun, BrowserEffect, Intent, Modal, View};
+
+const APP_NAME: &str = "Quorate";
+
+impl Session {
+    /// Handles a `popstate` event: the browser has moved to `entry`.
+    pub fn on_history_change(&mut self, entry: &HistoryEntry) -> Vec<BrowserEffect> {
+        let arrival = self
+            .browser_history
+            .as_mut()
+            .map(|history| history.arrive(entry));
+        match arrival.unwrap_or(Arrival::NewEntry) {
+            Arrival::Requested => {}
+            Arrival::SameVisit => {
+                self.close_dialog();
+                self.reopen_dialog();
+            }
+            Arrival::OtherVisit => {
+                self.leave_visit();
+                let visit = self
+                    .browser_history
+                    .as_ref()
+                    .and_then(History::visit)
+                    .cloned();
+                self.opening_url = Some(
+                    visit
+                        .as_ref()
+                        .map_or(&entry.url, |visit| &visit.url)
+                        .clone(),
+                );
+                match visit {
+                    Some(visit) => self.return_to(visit),
+                    None => self.open_url(&entry.url),
+                }
+                self.reopen_dialog();
+            }
+            Arrival::NewEntry => {
+                self.opening_url = Some(entry.url.clone());
+                // Any other fragment, such as the target of the skip link, changes nothing.
+                if let Some(fragment) = UrlFragment::from_url(&entry.url) {
+                    self.leave_visit();
+                    self.open_link_or_report(&fragment);
+                }
+            }
+        }
+        self.refresh();
+        self.take_effects()
+    }
+
+    /// Returns the title of the browser tab and of its history entry.
+    pub fn document_title(&self) -> String {
+        let (active, lang) = (&self.active_run, self.lang());
+        let (position, attempt) = (&active.position, active.mode.task_attempt());
+        let title = match (self.view, position.lecture(), attempt) {
+            _ if active.mode.intro().is_some() => return APP_NAME.to_owned(),
+            (View::Learn, ..) => position.lesson.title.in_lang(lang).to_owned(),
+            (View::Present, Some(lecture), _) => lecture.title.in_lang(lang).to_owned(),
+            (View::Present, None, _) => {
+                format!("{} · {}", self.run_name(), t(lang, key!("bar.present")))
+            }
+            (View::Explore, _, Some(attempt)) => attempt.task.title.in_lang(lang).to_owned(),
+            (View::Explore, _, None) => {
+                format!("{} · {}", self.run_name(), t(lang, key!("bar.explore")))
+            }
+        };
+        format!("{title} · {APP_NAME}")
+    }
+
+    /// Ends an update. Returns its effects, preceded by those that update the browser's history.
+    pub(super) fn take_effects(&mut self) -> Vec<BrowserEffect> {
+        let mut effects = self.sync_history();
+        self.evict_runs();
+        effects.append(&mut self.effects);
+        effects
+    }
+
+    pub(super) fn location(&self) -> Location {
+        Location::of(self.lesson(), &self.content_names)
+    }
+
+    /// Returns the page URL for links to the run. It names a hosted lesson, of which a link holds only one
+    /// question, while a step of that lesson is shown.
+    pub(super) fn page_for_links(&self) -> String {
+        let position = &self.active_run.position;
+        let location = Location::of_lesson_step(position, &self.content_names);
+        let is_hosted = position.built_in_step().is_none() && location.content.is_some();
+        if is_hosted && position.lecture().is_none() && self.lesson().active_step().is_some() {
+            self.urls.with_query(&location.query())
+        } else {
+            self.urls.own().to_owned()
+        }
+    }
+
+    /// Puts a link to the current position in the address bar.
+    pub(super) fn show_link_in_address_bar(&mut self) {
+        self.opening_url = Some(self.link());
+    }
+
+    /// Returns the history to restore after a reload, with links in place of its runs.
+    pub(super) fn history_to_save(&self) -> Option<History> {
+        let mut history = self.browser_history.clone()?;
+        for run in self.history.parked().iter().chain([&self.active_run]) {
+            store_links(&mut history, run, &self.urls);
+        }
+        Some(history)
+    }
+
+    fn sync_history(&mut self) -> Vec<BrowserEffect> {
+        // Until the file has arrived, the location is not the one that the URL asks for.
+        if self.files.is_fetching() {
+            return Vec::new();
+        }
+        let opened_url = self.opening_url.take();
+        if let Some(url) = &opened_url {
+            self.content_names.record_url(url, &self.active_run);
+        }
+        let (visit, dialog) = (self.current_visit(), self.open_dialog());
+        let Some(history) = &mut self.browser_history else {
+            return Vec::new();
+        };
+        if let Some(url) = opened_url {
+            // A location cannot express a link, a scenario file or a file that failed to load.
+            let is_kept = url.contains('#')
+                || parse_query(&url).contains_key("open")
+                || self.files.error().is_some();
+            let url = if is_kept { url } else { visit.url.clone() };
+            history.replace_visit(Visit {
+                url,
+                ..visit.clone()
+            });
+        }
+        let dialog_url = self.modal.share_state().map(ShareState::own_link);
+        let effects = history.sync(visit, dialog, dialog_url);
+        effects.into_iter().map(BrowserEffect::History).collect()
+    }
+
+    fn current_visit(&self) -> Visit {
+        let (active, location) = (&self.active_run, self.location());
+        // A detour is a scratch copy. The visit returns to the run from which it started.
+        let presented_run = active.mode.detour().and(self.history.previous_id());
+        Visit {
+            url: self.urls.with_query(&location.query()),
+            run: Some(presented_run.unwrap_or(active.id)),
+            step_start: location.step.map(|_| active.position.restarted()),
+            link: None,
+            location,
+        }
+    }
+
+    /// Frees the runs that are no longer needed, and the oldest of those that only the history needs.
+    fn evict_runs(&mut self) {
+        let visits = self
+            .browser_history
+            .iter_mut()
+            .flat_map(History::visits_mut);
+        let visited: Vec<_> = visits.filter_map(|visit| visit.run).collect();
+        for run in self.history.evict(&visited) {
+            if let Some(history) = &mut self.browser_history {
+                store_links(history, &run, &self.urls);
+            }
+        }
+    }
+
+    fn open_dialog(&self) -> Option<Dialog> {
+        Dialog::of(&self.modal).or(self
+            .has_intersection_dialog()
+            .then_some(Dialog::Intersection))
+    }
+
+    /// Returns `true` if the intersection overlay is open, other than as a slide of a lecture.
+    fn has_intersection_dialog(&self) -> bool {
+        let slide = self.active_run.position.lecture_slide();
+        self.active_run.intersection.is_some()
+            && !slide.is_some_and(|slide| slide.shows_intersection)
+    }
+
+    /// Closes the topmost dialog.
+    fn close_dialog(&mut self) {
+        if std::mem::take(&mut self.modal) == Modal::None && self.has_intersection_dialog() {
+            self.apply(Intent::Intersection(IntersectionIntent::Close));
+        }
+    }
+
+    fn reopen_dialog(&mut self) {
+        if let Some(dialog) = self.browser_history.as_ref().and_then(History::dialog) {
+            self.apply(dialog.open_intent());
+        }
+    }
+
+    fn leave_visit(&mut self) {
+        while self.open_dialog().is_some() {
+            self.close_dialog();
+        }
+        self.files.cancel_fetch();
+        self.files.set_error(None);
+    }
+
+    /// Shows an earlier visit again: as it was left if its run is still in memory, and otherwise from its
+    /// start or its link.
+    fn return_to(&mut self, visit: Visit) {
+        let is_current_run = visit.run == Some(self.active_run.id);
+        if is_current_run && self.location() == visit.location {
+            return;
+        }
+        let Some(view) = visit.location.view else {
+            return self.open_url(&visit.url);
+        };
+        let parked = visit.run.and_then(|id| self.history.take(id));
+        let has_run = is_current_run || parked.is_some();
+        if let Some(parked) = parked {
+            self.load(parked);
+        }
+        self.return_to_view(view);
+        if has_run && self.location() == visit.location {
+            if view == View::Learn {
+                self.show_lesson();
+            }
+        } else if let Some(start) = visit.step_start {
+            self.go_to_step(start);
+        } else if !has_run || visit.location.content.is_some() {
+            self.open_url(visit.link.as_ref().unwrap_or(&visit.url));
+        }
+    }
+
+    /// Opens a URL of this page without loading the page again.
+    fn open_url(&mut self, url: &str) {
+        let query = parse_query(url);
+        let view = View::from_query(&query);
+        self.return_to_view(view.unwrap_or(View::Learn));
+        if let Some(fragment) = UrlFragment::from_url(url) {
+            self.open_link_or_report(&fragment);
+        } else if QueryRequest::parse(&query, None).is_some() {
+            self.open_query(&query, None);
+        } else if view.is_none() {
+            self.show_intro();
+        } else if view == Some(View::Learn) {
+            self.show_lesson();
+        }
+    }
+
+    /// Switches the view without requesting full screen, which browsers allow only after user input.
+    fn return_to_view(&mut self, view: View) {
+        if self.view == View::Present && view != View::Present {
+            self.effects.push(BrowserEffect::FullScreen(false));
+        }
+        self.enter_view(view);
+        self.side_panel.reset();
+        self.menu = None;
+    }
+}
+
+/// Stores a link to `run` in each of its visits whose location does not name it.
+fn store_links(history: &mut History, run: &ActiveRun, urls: &PageUrls) {
+    for visit in history
+        .visits_mut()
+        .filter(|visit| visit.run == Some(run.id))
+    {
+        if let (Some(view), None) = (visit.location.view, &visit.location.content) {
+            let fragment = links::current_fragment(LessonState::new(run, view));
+            visit.link = Some(fragment.link(&urls.with_query(&visit.location.query())));
+        }
+    }
+}
