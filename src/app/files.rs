@@ -91,7 +91,6 @@ impl App {
         html! {
             <section class="about" data-testid="about">
                 <p class="eyebrow">
-                    { session.active_run().real_system.map(|system| html! { <>{ system.in_lang(session.lang()) }{ " · " }</> }) }
                     { t(session.lang(), session.active_run().panels.protocol.name) }
                 </p>
                 <h2 data-testid="about-title" dir="auto" lang={lang.tag()}>{ title }</h2>

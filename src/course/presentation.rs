@@ -57,6 +57,9 @@ pub(crate) fn presentation_header(session: &Session, context: &AppContext) -> Ht
                     <Button id="detour-back" class="primary" intent={Intent::Learn(LearnIntent::DiscardChanges)}>{ context.t(key!("presentation.back")) }</Button>
                 </p>
             }) }
+            { session.narration().step_counter().map(|counter| html! {
+                <span class="step-counter" data-testid="step-counter">{ counter.to_string() }</span>
+            }) }
             <div class="present-tools">
                 { progress.map(|progress| html! {
                     <Button id="slide-list-open" intent={Intent::Learn(LearnIntent::SlideList(true))} hint={context.t(key!("keys.slides"))}>{ progress }</Button>

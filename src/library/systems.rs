@@ -59,12 +59,13 @@ fn card(system: &'static RealSystem, context: &AppContext) -> Html {
         </>
     };
     let id = format!("system-{}", system.id);
-    let card = match system.demo() {
-        Some(demo) => {
-            let intent = match demo {
-                DemoRef::Scenario(scenario) => Intent::OpenRealSystem(&system.name, scenario),
-                step => demo_intent(step),
-            };
+    let intent = if system.has_presentation() {
+        Some(Intent::OpenRealSystem(system))
+    } else {
+        system.demo().map(demo_intent)
+    };
+    let card = match intent {
+        Some(intent) => {
             html! { <Button {id} {intent} hint={context.t(key!("library.open_run"))}>{ content }</Button> }
         }
         None => html! { <div data-testid={id}>{ content }</div> },

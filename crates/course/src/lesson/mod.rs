@@ -15,7 +15,7 @@ use std::rc::Rc;
 use quorate_core::ids::Micros;
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_sim::scenario::assertions::Assertions;
-use quorate_sim::scenario::file::ScenarioFile;
+use quorate_sim::scenario::file::{LayoutName, ScenarioFile};
 pub use quorate_sim::scenario::quiz::QuizOption;
 use quorate_sim::scenario::quiz::{Narration, Quiz};
 use quorate_sim::scenario::{Scenario, VERSION, parse};
@@ -43,6 +43,9 @@ pub struct Lesson {
     #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
     #[serde(rename = "aim")]
     pub objective: LocalizedString,
+    /// The stage layout of the steps. Defaults to a ring.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub layout: Option<LayoutName>,
     /// Empty for a lesson that is planned but not yet written.
     #[serde(default)]
     #[serde(alias = "beats")]
@@ -258,6 +261,7 @@ pub fn from_quiz(file: &ScenarioFile) -> Option<Lesson> {
         number: 0,
         objective: title.clone(),
         title,
+        layout: file.layout,
         steps: vec![LessonStep {
             run: file.scenario(),
             ask_at: quiz.ask_at,

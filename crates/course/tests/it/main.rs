@@ -3,5 +3,6 @@
 mod lectures;
 mod lessons;
 mod nakamoto;
+mod presentations;
 mod quorum_formation;
 mod tasks;

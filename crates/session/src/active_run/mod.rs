@@ -14,7 +14,7 @@ use std::rc::Rc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
 use quorate_core::ids::{Endpoint, Micros, NodeSet};
-use quorate_core::localized::{LocalizedMsg, LocalizedString};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use quorate_protocols::params::{ParamError, ParamKind, ParamValue};
 use quorate_run::Run;
@@ -64,8 +64,6 @@ pub struct ActiveRun {
     pub position: CoursePosition,
     /// The file the run was opened from.
     pub source_file: Option<OpenedScenario>,
-    /// The real system that the run illustrates.
-    pub real_system: Option<&'static LocalizedString>,
     pub mode: RunMode,
 
     pub playing: bool,
@@ -106,7 +104,6 @@ impl ActiveRun {
             base,
             position,
             source_file: None,
-            real_system: None,
             mode: RunMode::Normal,
             playing: false,
             segment: None,
@@ -135,7 +132,6 @@ impl ActiveRun {
         ActiveRun {
             layout: self.layout,
             source_file: self.source_file.clone(),
-            real_system: self.real_system,
             mode: RunMode::Detour(Detour {
                 description: quorate_run::describe_action(action),
                 started_at: cursor.at,

@@ -3,10 +3,9 @@
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, render, t, with_fallback};
+use quorate_core::i18n::{Lang, t, with_fallback};
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedString;
-use quorate_core::msg;
 use quorate_course::lecture::SlideContent;
 use quorate_course::lesson::LessonStep;
 use quorate_run::Replay;
@@ -38,8 +37,15 @@ pub(crate) fn open_step(position: &CoursePosition, paused: bool) -> Option<Activ
     let mut active = ActiveRun::new(Rc::new(lesson_step.run.clone()), run, position.clone());
     active.start_replay(Replay::to_position(start), None);
     active.playing = !paused;
+    let layout = match slide {
+        // A custom slide belongs to no lesson.
+        Some(slide) if matches!(slide.content, SlideContent::Custom(_)) => slide.layout,
+        _ => slide
+            .and_then(|slide| slide.layout)
+            .or(position.lesson.layout),
+    };
+    active.layout = layout.unwrap_or_default();
     if let Some(slide) = slide {
-        active.layout = slide.layout.unwrap_or_default();
         active.intersection = slide.shows_intersection.then(IntersectionOverlay::majority);
     }
     Some(active)
@@ -186,17 +192,9 @@ impl<'a> LessonState<'a> {
         let active = self.active;
         let title = active.file().and_then(|file| file.title.as_ref());
         let title = title.or_else(|| self.title());
-        let title = match title.or_else(|| Some(&presets.find_by_scenario(&active.base)?.name)) {
-            Some(title) => with_fallback(lang, &title.en, &title.zh).0,
-            None => t(lang, active.panels.protocol.name),
-        };
-        let system = active.real_system.map(|name| name.in_lang(lang));
-        match system.filter(|name| !title.contains(name)) {
-            Some(name) => render(
-                &msg!("run.system_title", system = name, title = title),
-                lang,
-            ),
-            None => title.to_owned(),
+        match title.or_else(|| Some(&presets.find_by_scenario(&active.base)?.name)) {
+            Some(title) => with_fallback(lang, &title.en, &title.zh).0.to_owned(),
+            None => t(lang, active.panels.protocol.name).to_owned(),
         }
     }
 }

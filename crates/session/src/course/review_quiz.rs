@@ -39,6 +39,7 @@ pub fn generate(number: u8, seed: u32) -> Lesson {
         parameter_exercise: None,
         classify_exercise: None,
         real_world_uses: None,
+        layout: None,
         next: None,
         planned: None,
     }

@@ -7,8 +7,9 @@ use std::rc::Rc;
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
-use quorate_core::localized::{LocalizedMsg, LocalizedString};
+use quorate_core::localized::LocalizedMsg;
 use quorate_course::lesson::StepIndex;
+use quorate_course::real_systems::RealSystem;
 use quorate_render::interaction::hit::HitTarget;
 use quorate_run::view_model::{BranchId, MessageId};
 use quorate_sim::action::Action;
@@ -256,8 +257,8 @@ pub enum Intent {
     Task(TaskIntent),
     /// Starts a new run from this scenario. Rejected if its parameters are invalid.
     OpenScenario(Rc<Scenario>),
-    /// Opens a run that illustrates the named real system.
-    OpenRealSystem(&'static LocalizedString, Rc<Scenario>),
+    /// Opens the captioned run that presents a real system.
+    OpenRealSystem(&'static RealSystem),
     /// Disables (`true`) or re-enables the protocol rule with this id.
     DisableRule(&'static str, bool),
     /// Restarts the run without the user's actions.

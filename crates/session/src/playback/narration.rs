@@ -5,6 +5,7 @@
 //! from the run.
 
 use std::cell::Cell;
+use std::fmt;
 use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, render_capitalized};
@@ -56,6 +57,20 @@ pub(crate) enum ClickerStop {
     End,
     /// No caption applies, so the run moves by one event.
     Event,
+}
+
+/// The audience's position in a presentation, such as step 3 of 7.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct StepCounter {
+    /// The current step, counted from 1.
+    pub current: usize,
+    pub total: usize,
+}
+
+impl fmt::Display for StepCounter {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{} / {}", self.current, self.total)
+    }
 }
 
 /// Read-only queries about the captions of a run.
@@ -122,6 +137,28 @@ impl<'a> Narration<'a> {
         }
         let captions = self.captions();
         captions.iter().rfind(|caption| caption.at <= now).cloned()
+    }
+
+    /// Counts the slides of a lecture or lesson, or else the stops of the run. Returns `None` during
+    /// a detour from a run, which has stops of its own.
+    pub fn step_counter(self) -> Option<StepCounter> {
+        let active = self.lesson.active();
+        if !self.lesson.is_free_run() {
+            let total = active.position.slides().len();
+            let current = (active.position.slide_index() + 1).min(total);
+            return Some(StepCounter { current, total });
+        }
+        if active.mode.detour().is_some() {
+            return None;
+        }
+        // The start of the run is the first step, whether or not it has a caption.
+        let captions = self.captions();
+        let later_stops = captions.iter().filter(|stop| stop.at > Micros::ZERO);
+        let reached = later_stops.clone().filter(|stop| stop.at <= active.now());
+        Some(StepCounter {
+            current: 1 + reached.count(),
+            total: 1 + later_stops.count(),
+        })
     }
 
     /// Returns `true` if a caption or a question lies ahead.

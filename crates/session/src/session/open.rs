@@ -5,6 +5,7 @@ use std::rc::Rc;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_course::lecture::Lecture;
+use quorate_course::real_systems::RealSystem;
 use quorate_course::task;
 use quorate_sim::scenario::permalink;
 
@@ -16,7 +17,7 @@ use crate::course::position::CoursePosition;
 use crate::course::progress::{self, CompletedSet};
 use crate::course::task::TaskAttempt;
 use crate::download::ContentDownload;
-use crate::files::{self, Document, FileState, FilesIntent};
+use crate::files::{self, Document, FileState, FilesIntent, OpenedScenario};
 use crate::navigation::location::ContentNames;
 use crate::playback::Playback;
 use crate::playback::presentation::Presentation;
@@ -285,6 +286,15 @@ impl Session {
             }
             Document::FetchedLecture { lecture, slide } => self.present_from_url(lecture, slide),
             Document::Task(task) => self.start_task(TaskAttempt::new(task)),
+        }
+    }
+
+    /// Opens a real system's presentation as if it were a scenario file.
+    pub(super) fn open_real_system(&mut self, system: &RealSystem) {
+        if let Some(file) = system.presentation_file() {
+            self.reopen(Rc::new(file.scenario()));
+            self.active_run.source_file = Some(OpenedScenario::unchecked(file));
+            self.show_description();
         }
     }
 

@@ -211,10 +211,7 @@ impl Session {
             }
 
             Intent::OpenScenario(scenario) => self.reopen(scenario),
-            Intent::OpenRealSystem(system, scenario) => {
-                self.reopen(scenario);
-                self.active_run.real_system = Some(system);
-            }
+            Intent::OpenRealSystem(system) => self.open_real_system(system),
             Intent::DisableRule(id, disabled) => self.disable_rule(id, disabled),
             Intent::ResetRun => match active.position.challenge {
                 Some(index) => self.start_challenge(index),

@@ -11,13 +11,14 @@ use quorate_core::key;
 use quorate_core::localized::LocalizedString;
 use quorate_course::lecture::{MAX_SLIDES, SlideContent};
 use quorate_course::lesson::QuizOption;
-use quorate_course::real_systems::{DemoRef, SYSTEMS};
+use quorate_course::real_systems::SYSTEMS;
 use quorate_protocols::view_model::NodeStatus;
 use quorate_session::Modal;
 use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};
 use quorate_session::files::FilesIntent;
 use quorate_session::share::ShareIntent;
 use quorate_session::{BrowserEffect, Intent, Selection, Session, View};
+use quorate_sim::scenario::file::LayoutName;
 use quorate_sim::scenario::{Scenario, catalog};
 
 use super::user::{Launch, MemoryStorage, TestUser, open_with_query};
@@ -55,30 +56,53 @@ fn click_through(user: &mut TestUser) -> Vec<String> {
     captions
 }
 
+fn step_counter(user: &TestUser) -> String {
+    let counter = user.session.narration().step_counter();
+    counter.expect("the steps are counted").to_string()
+}
+
+#[test]
+fn generated_stops_are_counted_and_end_with_the_description() {
+    let mut user = present(majority_survives());
+    assert!(step_counter(&user).starts_with("1 / "));
+    user.press_keys(&["PageDown"]);
+    user.wait_for("the next stop", |session| !session.active_run().playing);
+    assert!(step_counter(&user).starts_with("2 / "));
+    let captions = click_through(&mut user);
+    let preset = user
+        .session
+        .presets()
+        .find_by_scenario(&majority_survives());
+    let description = &preset.expect("the scenario is a preset").description;
+    assert_eq!(captions.last(), Some(&description.en));
+}
+
+#[test]
+fn lesson_on_log_replication_shows_the_logs() {
+    let user = open_with_query(&[("lesson", "logs")]);
+    assert_eq!(user.session.active_run().layout, LayoutName::Logs);
+}
+
 #[test]
 fn real_system_examples_are_narrated_by_clicker() {
-    let with_run = SYSTEMS.iter().filter_map(|system| match system.demo()? {
-        DemoRef::Scenario(scenario) => Some((system, scenario)),
-        DemoRef::LessonStep(_) => None,
-    });
-    for (system, scenario) in sample(with_run, 4) {
+    for system in sample(SYSTEMS.iter(), 4) {
         let id = &system.id;
-        let mut user = present_with(Intent::OpenRealSystem(&system.name, scenario));
+        let mut user = present_with(Intent::OpenRealSystem(system));
         assert_eq!(user.now(), Micros::ZERO, "{id}");
         let title = user.session.run_name();
         assert!(title.contains(system.name.in_lang(Lang::En)), "{title}");
-        let captions = click_through(&mut user);
-        assert!((3..30).contains(&captions.len()), "{id}: {captions:#?}");
-        let preset = user
-            .session
-            .presets()
-            .find_by_scenario(&user.session.active_run().base);
-        let description = &preset.expect("the scenario is a preset").description;
-        assert_eq!(
-            captions.last(),
-            Some(&description.en),
-            "{id}: the last caption should be the description"
-        );
+        let file = system
+            .presentation_file()
+            .expect("every system is presented");
+        let expected: Vec<_> = file
+            .captions
+            .into_iter()
+            .map(|caption| caption.en)
+            .collect();
+        let total = expected.len();
+        assert_eq!(step_counter(&user), format!("1 / {total}"), "{id}");
+        assert_eq!(click_through(&mut user), expected, "{id}");
+        assert_eq!(step_counter(&user), format!("{total} / {total}"), "{id}");
         user.press_keys(&["PageUp", "PageUp", "Home"]);
         assert_eq!(user.session.view(), View::Present);
         user.press_keys(&["f"]);
@@ -191,6 +215,10 @@ fn clicker_navigates_built_in_lecture() {
     for slide in 0..slide_count {
         let position = user.session.active_run().position.clone();
         assert_eq!(position.slide_index(), slide);
+        assert_eq!(
+            step_counter(&user),
+            format!("{} / {slide_count}", slide + 1)
+        );
         if user.session.active_run().intersection.is_some() {
             // Each click picks a quorum or advances the overlay, until the next slide starts.
             let clicks = (0..100).take_while(|_| {

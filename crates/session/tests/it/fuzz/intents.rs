@@ -81,7 +81,7 @@ impl Generator<'_> {
             2 => EditProgram(self.program()),
             3 => Task(self.task_intent()),
             2 => OpenScenario(self.scenario(session)),
-            1 => OpenRealSystem(&self.pick(&SYSTEMS).name, self.scenario(session)),
+            1 => OpenRealSystem(self.pick(&SYSTEMS)),
             1 => DisableRule(self.rule(session), self.bool()),
             1 => ResetRun,
             2 => RestorePreviousRun,

@@ -3,6 +3,8 @@
 //!
 //! Entries link to a scenario or lesson step that demonstrates them, where one exists.
 
+mod presentation;
+
 use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, Micros};
@@ -13,9 +15,10 @@ use serde::Deserialize;
 
 use crate::bundle::{self, Bundled};
 use crate::lesson::StepIndex;
+use presentation::Presentation;
 
 /// A real system, or a use case for quorums.
-#[derive(Deserialize, Debug)]
+#[derive(Deserialize, PartialEq, Debug)]
 #[serde(deny_unknown_fields)]
 pub struct RealSystem {
     pub id: String,
@@ -35,10 +38,13 @@ pub struct RealSystem {
     demo: Option<String>,
     /// Additional search keywords.
     keywords: String,
+    /// Every system has a presentation; use cases have none.
+    #[serde(default)]
+    presentation: Option<Presentation>,
 }
 
 /// A write quorum: `required` out of `replicas` nodes must store a write before it is acknowledged.
-#[derive(Clone, Copy, Deserialize, Debug)]
+#[derive(Clone, Copy, Deserialize, PartialEq, Debug)]
 #[serde(deny_unknown_fields)]
 pub struct WriteQuorum {
     pub required: u8,
@@ -164,6 +170,13 @@ pub static CLAIMS: Bundled<Vec<Claim>> = Bundled::new(|| bundle::parse_list("lib
 
 impl RealSystem {
     pub fn demo(&self) -> Option<DemoRef> {
+        if let Some(Presentation {
+            run: Some(scenario),
+            ..
+        }) = &self.presentation
+        {
+            return Some(DemoRef::Scenario(Rc::new(scenario.clone())));
+        }
         resolve_demo(self.demo.as_deref()?)
     }
 
