@@ -88,7 +88,7 @@ function allScenes() {
   const slides = readRepositoryJson("static/lectures/quorums.json").slides;
   const systems = ["systems", "uses"].flatMap((name) => readRepositoryJson(`static/library/${name}.json`));
   // The others link to a lesson step, which is captured anyway.
-  const systemsWithRun = systems.filter(({ demo }) => demo && !demo.includes("/"));
+  const systemsWithRun = systems.filter(({ demo, presentation }) => presentation || (demo && !demo.includes("/")));
   return [
     ...readLessons().flatMap(({ id, steps }) =>
       steps.map((_, index) => [`lessons/${id}/${index + 1}`, lessonScene(id, index + 1)]),

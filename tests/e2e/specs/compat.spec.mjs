@@ -81,7 +81,7 @@ test.describe("local storage", () => {
     await expectSlideQuestion(page, "Who notices?");
     await expectRun(page, run);
     await press(page, "2", "Enter");
-    await expectSlideQuestion(page, "Which side can still decide on a new value?");
+    await expectSlideQuestion(page, "Which side can commit its write?");
   });
 
   test("restores programs and solved tasks", async ({ page, restore }) => {
@@ -131,7 +131,7 @@ test.describe("reload state", () => {
     await expectRun(page, run);
     await expectLessonStep(page, "split", 2);
     await expectText(page.getByTestId("lesson-answer"), /^No/);
-    await expectText(page.locator(".lesson-card .wrong-guess"), "Yes, nobody is left to disagree");
+    await expectText(page.locator(".lesson-card .wrong-guess"), "Yes, no other node can disagree");
   });
 
   test("restores a lesson's challenge", async ({ page, restore }) => {

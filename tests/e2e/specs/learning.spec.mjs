@@ -28,7 +28,7 @@ test("the introduction leads from crashes and a partition to the first lesson", 
   await page.getByTestId("intersection-two").click();
   await press(page, "1", "2", "4", "5");
   await page.getByTestId("intersection-lesson").click();
-  await expectText(page.getByTestId("lesson-title"), "Why keep more than one copy?");
+  await expectText(page.getByTestId("lesson-title"), "Replication");
 
   // The next visit resumes the lesson, and the logo leads back to the introduction.
   await page.goto("./");
@@ -41,7 +41,7 @@ test("a lesson waits at each question, reveals the answer and records completion
   await page.setViewportSize(LAPTOP);
   await page.goto("?lesson=split");
   const next = page.getByTestId("learn-next");
-  await expect(page.getByTestId("lesson-title")).toHaveText("The network splits");
+  await expect(page.getByTestId("lesson-title")).toHaveText("Network partitions");
   await setMaxSpeed(page);
   await expectVerdict(page, "quiz");
   const question = await readRun(page);
@@ -62,7 +62,7 @@ test("a lesson waits at each question, reveals the answer and records completion
   await page.getByTestId("option-2").click();
   await expectText(page.getByTestId("lesson-answer"), /^No/);
   // The wrong guess stays visible.
-  await expectText(page.getByTestId("card"), "Yes, nobody is left to disagree");
+  await expectText(page.getByTestId("card"), "Yes, no other node can disagree");
   await next.click();
 
   for (const step of [3, 4]) {
@@ -71,11 +71,11 @@ test("a lesson waits at each question, reveals the answer and records completion
     await expectText(page.getByTestId("lesson-outcome"), /.{21}/);
     await next.click();
   }
-  await expectText(next, "Even numbers");
+  await expectText(next, "Even cluster sizes");
   await page.getByTestId("learn-library").click();
   await expect(page.locator("[data-testid=lesson-split].lesson.done")).toBeVisible();
   await page.getByTestId("lesson-even").click();
-  await expectText(page.getByTestId("lesson-title"), "Even numbers");
+  await expectText(page.getByTestId("lesson-title"), "Even cluster sizes");
 });
 
 test("a lesson can be resumed after changing its run or opening another", SOAK, async ({ page }) => {

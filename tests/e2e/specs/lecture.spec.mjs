@@ -8,7 +8,7 @@ import {
 import { LAPTOP, QUIZ_SCENARIO } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 
-const PARTITION_QUESTION = "Which side can still decide on a new value?";
+const PARTITION_QUESTION = "Which side can commit its write?";
 
 const revealedAnswer = (page) => page.locator(".present-options .correct");
 
@@ -17,7 +17,7 @@ async function openBuiltInLecture(page) {
   await page.goto("./");
   await page.getByTestId("library").click();
   await page.getByTestId("lecture").click();
-  await expectSlideQuestion(page, "Five nodes keep one value");
+  await expectSlideQuestion(page, "A majority quorum");
   await press(page, "2", "Enter");
   await expectVerdict(page, "quiz");
 }
@@ -35,8 +35,8 @@ async function openPartitionLesson(page) {
 test("a lecture can be presented with a clicker", async ({ page }) => {
   await openBuiltInLecture(page);
   for (const [question, answer] of [
-    ["Is x = 7 written?", "No, one silent node stops it"],
-    ["What is x on the remaining nodes?", "4"],
+    ["Does the write x = 7 succeed?", "No, one crash blocks it"],
+    ["What happens to x = 7?", "It is lost"],
   ]) {
     await expectSlideQuestion(page, question);
     await expectVerdict(page, "quiz");
@@ -52,13 +52,14 @@ test("a lecture can be presented with a clicker", async ({ page }) => {
     await press(page, "PageDown");
   }
   await expectVerdict(page, "quiz");
-  await expectSlideQuestion(page, "Which loss stops the cluster?");
+  await expectSlideQuestion(page, "How many failures does it take to stop the cluster?");
   await press(page, "PageUp");
-  await expectSlideQuestion(page, "What is x on the remaining nodes?");
+  await expectSlideQuestion(page, "What happens to x = 7?");
 
   // Jumps to a slide by number and from the overview.
   await press(page, "1", "4", "Enter");
   await expectSlideQuestion(page, "Is this split brain?");
+  await expectText(page.getByTestId("step-counter"), "14 / 18");
   await press(page, "g");
   await page.getByTestId("go-to-slide-7").click();
   await expectSlideQuestion(page, PARTITION_QUESTION);
@@ -99,12 +100,12 @@ test("the speaker window mirrors and controls the presentation", async ({ page }
   await speaker.getByTestId("speaker-PageDown").click();
   await waitForRun(page, ({ at }) => at > 700_000);
   await press(speaker, "PageDown", "PageDown");
-  await expectSlideQuestion(page, "What is x on the remaining nodes?");
+  await expectSlideQuestion(page, "What happens to x = 7?");
   await expectText(slideNumber, "Slide 3 of 18");
 
   // Only navigation keys are forwarded.
   await press(speaker, "Control+f", "?", "r", "PageUp");
-  await expectSlideQuestion(page, "Is x = 7 written?");
+  await expectSlideQuestion(page, "Does the write x = 7 succeed?");
   await expect(page.locator("dialog[open]")).toHaveCount(0);
 
   await press(page, "l");
@@ -222,11 +223,11 @@ test("a lecture hosted next to the app opens by URL", SOAK, async ({ page, serve
   const slides = [{ content: "copies/2" }, { content: "even/1", notes: { en: "Ask the last row." } }];
   server.overrides.set("week6.json", JSON.stringify({ version: 1, title: { en: "Week 6" }, slides }));
   await page.goto("?lecture=week6.json&step=2");
-  await expectSlideQuestion(page, "How many can four nodes afford to lose?");
+  await expectSlideQuestion(page, "How many crashes can four nodes tolerate?");
   const speaker = await openSpeakerWindow(page);
   await expectText(speaker.getByTestId("speaker-notes"), "Ask the last row.");
   await page.reload();
-  await expectSlideQuestion(page, "How many can four nodes afford to lose?");
+  await expectSlideQuestion(page, "How many crashes can four nodes tolerate?");
 
   // The key that ends the presentation must not enter full screen.
   await press(page, "f");
