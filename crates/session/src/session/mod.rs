@@ -194,8 +194,9 @@ impl Session {
         let has_branched = self.active_run.panels.branches.len() > before.branches.len();
         if self.active_run.panels.position.step > before.position.step {
             self.playback.highlight_decision(&self.active_run, &before);
-            // A lesson plays on to its answer regardless.
-            if self.active_run.playing && self.lesson().stop_at().is_none() {
+            // A lesson plays on to its answer regardless, and a clicker to the next caption.
+            let has_stop = self.lesson().stop_at().is_some() || self.active_run.segment.is_some();
+            if self.active_run.playing && !has_stop {
                 playback::pause_at_violation(&mut self.active_run, &before);
             }
         }
