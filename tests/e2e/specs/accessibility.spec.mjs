@@ -87,7 +87,9 @@ test("Tab reaches the main controls, and a button and a node show their focus", 
   await openWithInspector(page);
   const reached = [];
   await forEachTabStop(page, async (element) => reached.push(await element.getAttribute("data-testid")));
-  const controls = ["library", "menu", "node-1", "tool-kill", "play", "speed", "timeline", "undo", "isolate"];
+  const controls = [
+    "library", "menu", "node-1", "cluster-nodes", "tool-kill", "write-A", "tab-state", "isolate", "play", "speed", "timeline",
+  ];
   expect(reached).toEqual(expect.arrayContaining(controls));
 
   for (const testId of ["play", "node-3"]) {

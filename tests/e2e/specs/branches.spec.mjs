@@ -1,7 +1,9 @@
 // The branches dialog: renaming, comparing, deleting and restoring.
 
 import { expectAccessible } from "../support/accessibility.mjs";
-import { expectNodeState, expectRun, expectText, openPaused, press, readRun, repeat, waitForRun } from "../support/app.mjs";
+import {
+  clickMoreTool, expandTimeline, expectNodeState, expectRun, expectText, openPaused, press, readRun, repeat, waitForRun,
+} from "../support/app.mjs";
 import { CHINESE_PHONE } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 import { expectNoHorizontalScroll } from "../support/layout.mjs";
@@ -12,7 +14,7 @@ const branchButton = (page, branch, action) => page.getByTestId(`branch-${branch
 test.beforeEach(async ({ page }) => {
   await openPaused(page);
   await press(page, ...repeat("ArrowRight", 25), ...repeat("ArrowLeft", 9), "2", "k", "Escape");
-  await page.getByTestId("branches").click();
+  await clickMoreTool(page, "branches");
   await expect(page.getByTestId("branch-1")).toBeVisible();
 });
 
@@ -40,6 +42,7 @@ test("a branch can be renamed, deleted and restored", async ({ page }) => {
   await expect(row).toBeVisible();
   await press(page, "Escape");
   await expect(row).toHaveCount(0);
+  await expandTimeline(page);
   await page.getByTestId("lane-1").press("Enter");
   await expectRun(page, { hash: original.hash, step: original.step });
 });
@@ -57,7 +60,7 @@ test("two branches can be compared side by side", SOAK, async ({ page }) => {
   await press(page, "Home");
   await expectText(page.getByTestId("fork-summary"), "No difference");
   await expectAccessible(page);
-  await page.getByTestId("compare").click();
+  await clickMoreTool(page, "compare");
   await expect(second).toHaveCount(0);
 });
 

@@ -1,9 +1,9 @@
 // Links and browser storage written by earlier builds still load. See tests/fixtures/compat/browser/README.md.
 
 import {
-  EXPLORE, expectCurrentBranch, expectLanguage, expectLessonStep, expectNodeState, expectPressed, expectRun, expectSearchStatus,
-  expectSlideQuestion, expectText, expectVerdict, expectView, openApp, openEditor, openLibraryRun, pause, press, shareLink,
-  skipAnimation,
+  EXPLORE, SINGLE_WRITE, expectCurrentBranch, expectLanguage, expectLessonStep, expectNodeState, expectPressed,
+  expectRun, expectSearchStatus, expectSlideQuestion, expectText, expectVerdict, expectView, openApp, openEditor,
+  openLibraryRun, pause, press, shareLink, skipAnimation,
 } from "../support/app.mjs";
 import { readRepositoryFile, readRepositoryJson } from "../support/data.mjs";
 import { test as base, expect } from "../support/fixtures.mjs";
@@ -108,7 +108,7 @@ test.describe("local storage", () => {
   });
 
   test("restores the coverage of a finished search", async ({ page, restore }) => {
-    await restore("storage-search-exhausted", EXPLORE);
+    await restore("storage-search-exhausted", SINGLE_WRITE);
     await page.getByTestId("search-open").click();
     await expectSearchStatus(page, "finished");
     await expectText(page.getByTestId("search-coverage"), /3,121 states, up to 14 steps.*3,121 states.*Restarts: 0/);
@@ -175,7 +175,7 @@ test.describe("a link", () => {
   test("with `say` shows the title and captions", async ({ page, followLink }) => {
     const { run } = await followLink("link-say-captions");
     await expectRun(page, run);
-    await expectText(page.getByTestId("about-open"), "One of five is gone");
+    await expectText(page.getByTestId("run-title"), "One of five is gone");
     await expectText(page.getByTestId("caption"), "Node 5 goes down.");
   });
 

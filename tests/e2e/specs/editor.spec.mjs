@@ -22,7 +22,7 @@ test("a program is edited, checked for counterexamples and shared", async ({ pag
   await expectText(status, /^Line 17: /);
   await press(page, ...repeat("Backspace", typo.length));
   await page.keyboard.type("return 1");
-  await expect(status).not.toContainClass("wrong");
+  await expect(status).not.toContainClass("error");
   await expectPlaying(page);
 
   // Tab normally indents, but after Escape it leaves the editor.

@@ -81,6 +81,7 @@ test("a malformed link is reported and leaves a working run", async ({ page }) =
     });
   }
   await page.getByTestId("notice-close").click();
+  await page.getByTestId("write-A").click();
   await setMaxSpeed(page);
   await expectVerdict(page, "committed");
 

@@ -24,18 +24,17 @@ test("the cluster blocks without a majority and commits once it is back", async 
   await expectVerdict(page, "committed");
   await page.getByTestId("tool-kill").click();
   await expect(page.getByTestId("tool-prompt")).toBeVisible();
-  await clickNode(page, 3);
-  await expectNodeState(page, 3, "down");
-  for (const node of [4, 5]) {
+  for (const node of [3, 4, 5]) {
     await clickNode(page, node);
-    await page.getByTestId("kill").click();
     await expectNodeState(page, node, "down");
   }
-  await page.getByTestId("request").click();
+  await page.getByTestId("write-A").click();
   await expectVerdict(page, "blocked");
   await expectText(page.getByTestId("status-body"), "2 so far, 3 needed");
 
-  await page.getByTestId("restart").click();
+  // Kill is still armed, and restarts a node that is down.
+  await expectPressed(page, "tool-kill");
+  await clickNode(page, 5);
   await expectNodeState(page, 5, "up");
   await expectVerdict(page, "committed");
 });

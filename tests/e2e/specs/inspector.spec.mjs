@@ -102,6 +102,7 @@ test.describe("in Chinese", () => {
     await tabToAndPress(page, skew, "ArrowUp");
     await expect(badge).toBeVisible();
     await expect(skew.locator("option:checked")).toHaveText("偏快：定时器缩短 20%");
+    await tabToAndPress(page, page.getByTestId("timeline-toggle"), "Enter");
     await tabToAndPress(page, page.getByTestId("undo"), "Enter");
     await expect(badge).toHaveCount(0);
   });

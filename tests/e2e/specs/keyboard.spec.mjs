@@ -10,12 +10,12 @@ test("nodes, links and messages can be selected and acted on with keys", async (
   await openPaused(page);
   const inspector = page.getByTestId("inspector");
   const activeTool = page.getByTestId("tool-prompt");
-  // Without a selection, a tool waits for its target until it is canceled.
+  // Without a selection, a tool stays armed until it is canceled.
   await press(page, "k");
   await expect(activeTool).toBeVisible();
   await press(page, "2");
   await expectNodeState(page, 2, "down");
-  await press(page, "k");
+  await press(page, "2");
   await expectNodeState(page, 2, "up");
   await press(page, "Escape", "x");
   await expect(activeTool).toBeVisible();
@@ -49,7 +49,7 @@ test("focus moves on when the focused button is replaced", SOAK, async ({ page }
   await expectPartitions(page, "1 2 3|4 5");
   await press(page, "h", "s", "4");
   await page.getByTestId("partition-confirm").press("Enter");
-  await expect(page.getByTestId("heal")).toBeFocused();
+  await expect(page.getByTestId("stage-footer").locator(":focus")).toBeVisible();
 
   await press(page, "4");
   await page.getByTestId("kill").press("Enter");

@@ -1,9 +1,9 @@
 // Presenting and editing lectures. A clicker sends only PageDown, PageUp, "b" or ".", F5 and Escape.
 
 import {
-  FAST_POLL, chooseFile, closeDialog, download, expectLanguage, expectNodeState, expectPaused, expectRun,
-  expectSlideQuestion, expectText, expectTimeFrozen, expectVerdict, expectView, openPaused, openScenario, press, readRun,
-  readText, repeat, waitForFrames, waitForRun,
+  FAST_POLL, chooseFile, clickMoreTool, closeDialog, download, expectLanguage, expectNodeState, expectPaused,
+  expectRun, expectSlideQuestion, expectText, expectTimeFrozen, expectVerdict, expectView, openPaused, openScenario,
+  press, readRun, readText, repeat, waitForFrames, waitForRun,
 } from "../support/app.mjs";
 import { LAPTOP, QUIZ_SCENARIO } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
@@ -141,7 +141,7 @@ test("a custom lecture is edited, stored, presented, saved and reopened", SOAK, 
     await press(page, ...repeat("ArrowLeft", 6));
     const { hash, step } = await readRun(page);
     firstSlide = { hash, step };
-    await page.getByTestId("add-slide").click();
+    await clickMoreTool(page, "add-slide");
     await openPartitionLesson(page);
     await press(page, "w");
     await page.getByTestId("notice-action").click();

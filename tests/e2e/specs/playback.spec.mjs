@@ -1,8 +1,8 @@
 // Stepping, seeking, undo and branching.
 
 import {
-  expectNodeState, expectPaused, expectPlaying, expectRun, expectTimeFrozen, expectVerdict, openApp, openPaused,
-  openSettings, pause, press, repeat, setMaxSpeed, waitForRun,
+  expandTimeline, expectNodeState, expectPaused, expectPlaying, expectRun, expectTimeFrozen, expectVerdict, openApp,
+  openPaused, openSettings, pause, press, repeat, setMaxSpeed, waitForRun,
 } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 
@@ -72,6 +72,7 @@ test("actions and settings can be undone and redone", async ({ page }) => {
   await openWithHistory(page);
   await press(page, "2", "k");
   await expectNodeState(page, 2, "down");
+  await expandTimeline(page);
   await page.getByTestId("undo").click();
   await expectNodeState(page, 2, "up");
   await page.getByTestId("redo").click();
@@ -95,6 +96,7 @@ test("acting in the past creates a branch and keeps the original", async ({ page
   await waitForRun(page, ({ step }) => step < 10);
   await press(page, "3", "k");
   await expectNodeState(page, 3, "down");
+  await expandTimeline(page);
   await page.getByTestId("lane-0").focus();
   await press(page, "Enter", "End");
   await expectRun(page, { step: end.step, hash: end.hash });

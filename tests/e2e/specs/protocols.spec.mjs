@@ -52,8 +52,7 @@ test("Raft handles a forced timeout, a leadership transfer and client requests",
   await page.getByTestId("request-append").click();
   await openProperties(page);
   await expect(historyRows(page, "committed").nth(1)).toBeVisible();
-  await page.getByTestId("panel-close").click();
-  await page.getByTestId("request-read").click();
+  await page.getByTestId("read-A").click();
   await openProperties(page);
   // The initial 7 with one digit appended.
   await expectText(historyRows(page, "answered"), /x = 7\d/);

@@ -2,8 +2,7 @@
 
 import {
   expectCurrentBranch, expectLessonStep, expectNodeState, expectPaused, expectPlaying, expectPressed, expectText,
-  expectVerdict, openLibraryRun, openPaused, openSettings, press, readRun, readText, repeat, setMaxSpeed, skipAnimation,
-  waitForRun,
+  expectVerdict, openLibraryRun, openPaused, press, readRun, readText, repeat, setMaxSpeed, skipAnimation, waitForRun,
 } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 
@@ -22,7 +21,7 @@ test("a reload restores branches, view settings, selection and undo history", as
   // Acting in the past creates a second branch.
   await press(page, ...repeat("ArrowRight", 6), "Home", ...repeat("ArrowRight", 3), "5", "k");
   await expectNodeState(page, 5, "down");
-  await expect(page.getByTestId("lane-1")).toBeVisible();
+  await expectCurrentBranch(page, 1);
   await speed.selectOption({ index: 1 });
   await page.getByTestId("layout-chart").click();
   await expectPressed(page, "layout-chart");
@@ -47,7 +46,7 @@ test("a reload restores branches, view settings, selection and undo history", as
   await page.reload();
   await waitForRun(page, ({ at }) => at > playing.at);
   await expectPlaying(page);
-  await expectText(page.getByTestId("about-open"), title);
+  await expectText(page.getByTestId("run-title"), title);
 });
 
 test("a reload restores the lesson step and the challenge", SOAK, async ({ page }) => {
@@ -69,7 +68,6 @@ test("a reload restores the lesson step and the challenge", SOAK, async ({ page 
   await expect(page.getByTestId("challenge")).toBeVisible();
   await press(page, "1", "k");
   await expectNodeState(page, 1, "down");
-  await openSettings(page);
   await page.getByTestId("reset").click();
   await expectNodeState(page, 1, "up");
   await page.reload();

@@ -3,7 +3,7 @@
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
   closeDialog, expectLinkFaults, expectNodeState, expectPartitions, expectVerdict, midpoint, nodeCenter, openApp,
-  openPaused, press, repeat, skipAnimation, waitForFrames,
+  openPaused, openTab, press, repeat, skipAnimation, waitForFrames,
 } from "../support/app.mjs";
 import { LAPTOP, PHONE } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
@@ -55,13 +55,14 @@ for (const { name, details, viewports, axe } of TIERS) {
       await expectPartitions(page, "3 4 5|1 2");
       await checkState(page, "a partition and a crashed node", LAPTOP, "light");
       await press(page, "3");
-      await expect(page.getByTestId("kill")).toBeVisible();
-      await checkState(page, "node inspector", PHONE, "dark");
-      for (const [button, viewport, colorScheme] of [["properties-open", LAPTOP, "dark"], ["settings-open", PHONE, "light"]]) {
-        await press(page, "Escape");
-        await page.getByTestId(button).click();
-        await expect(page.getByTestId("panel")).toBeVisible();
-        await checkState(page, button, viewport, colorScheme);
+      for (const [tab, viewport, colorScheme] of [
+        ["state", PHONE, "dark"],
+        ["sequence", LAPTOP, "light"],
+        ["properties", LAPTOP, "dark"],
+        ["settings", PHONE, "light"],
+      ]) {
+        await openTab(page, tab);
+        await checkState(page, `the ${tab} tab`, viewport, colorScheme);
       }
     });
 
@@ -113,7 +114,7 @@ test("the stage does not move while the run advances or nodes are selected", SOA
     await page.setViewportSize(viewport);
     await openPaused(page);
     const bounds = new Set();
-    for (const key of [...repeat("ArrowRight", 45), "s", "4", "Escape"]) {
+    for (const key of [...repeat("ArrowRight", 45), "3", "Escape", "s", "4", "Escape"]) {
       await press(page, key);
       bounds.add(await stageBounds());
     }

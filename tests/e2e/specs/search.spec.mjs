@@ -2,8 +2,8 @@
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  closeDialog, expectPaused, expectRun, expectSearchStatus, expectText, expectVerdict, openApp, openLibraryRun, openPaused,
-  openProperties, pause, press, readRun, readText, shareLink, submitField, waitForFrames,
+  clickMenuItem, closeDialog, expectPaused, expectRun, expectSearchStatus, expectText, expectVerdict, openApp,
+  openLibraryRun, openPaused, openProperties, pause, press, readRun, readText, shareLink, submitField, waitForFrames,
 } from "../support/app.mjs";
 import { CHINESE_PHONE } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
@@ -43,7 +43,7 @@ test("a counterexample is found, played, shared and undone", async ({ page, newU
   await expectRun(recipient, { hash });
   await expectViolated(recipient, "survival");
 
-  await page.getByTestId("undo").click();
+  await clickMenuItem(page, "menu-undo");
   await expectRun(page, { at: 0, hash: start.hash });
   await expect(caption).toHaveCount(0);
 });

@@ -42,7 +42,7 @@ async function openWithBranches(page) {
     await expectNodeState(page, node, "down");
     await press(page, ...repeat("ArrowRight", 12), "Escape");
   }
-  await expect(page.getByTestId("lane-2")).toBeVisible();
+  await expectCurrentBranch(page, 2);
 }
 
 test("a copied link opens the same run at the same position", async ({ page, context, newUserPage }) => {
@@ -95,7 +95,7 @@ test("a link contains all branches or only the current one", SOAK, async ({ page
   const recipient = await newUserPage();
   await openApp(recipient, fullLink);
   await expectPressed(recipient, "layout-chart");
-  await expect(recipient.getByTestId("lane-2")).toBeVisible();
+  await expectCurrentBranch(recipient, 2);
   await expectRun(recipient, shared);
   for (const branch of [0, 1]) {
     for (const tab of [page, recipient]) {
@@ -114,7 +114,7 @@ test("a link contains all branches or only the current one", SOAK, async ({ page
   // Returning from another run restores the branches too.
   await openLibraryRun(page, "peer");
   await page.getByTestId("notice-action").click();
-  await expect(page.getByTestId("lane-2")).toBeVisible();
+  await expectCurrentBranch(page, 2);
 });
 
 test("a link optionally contains the title, captions and question of a file", SOAK, async ({ page, newUserPage }) => {

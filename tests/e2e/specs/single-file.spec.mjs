@@ -2,14 +2,14 @@
 
 import { pathToFileURL } from "node:url";
 import {
-  EXPLORE, closeDialog, expectSearchStatus, expectVerdict, openApp, openLibraryRun, pause, press, shareLink,
+  SINGLE_WRITE, closeDialog, expectSearchStatus, expectVerdict, openApp, openLibraryRun, pause, press, shareLink,
 } from "../support/app.mjs";
 import { expect, test } from "../support/fixtures.mjs";
 
 test.skip(!process.env.ONE_FILE, "ONE_FILE is not set; `cargo xtask test e2e` builds the file and sets it");
 
 test("the single file plays a run, searches in a worker and shares links", async ({ page }) => {
-  await openApp(page, pathToFileURL(process.env.ONE_FILE).href + EXPLORE);
+  await openApp(page, pathToFileURL(process.env.ONE_FILE).href + SINGLE_WRITE);
   await expectVerdict(page, "committed");
   await pause(page);
   await openLibraryRun(page, "count-replies-only-leaderless");

@@ -36,7 +36,7 @@ test.describe("the quorum register", () => {
   test.use({ viewport: { width: 1440, height: 900 } });
 
   const expectQuorumsIntersect = (page, intersect) =>
-    expect(page.locator(`[data-testid=status-line] [data-testid=intersection-summary].${intersect ? "given" : "not-guaranteed"}`)).toBeVisible();
+    expect(page.locator(`[data-testid=status-line] [data-testid=intersection-summary].${intersect ? "guaranteed" : "not-guaranteed"}`)).toBeVisible();
 
   async function playToViolation(page, scenario) {
     await openApp(page);

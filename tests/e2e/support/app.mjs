@@ -13,15 +13,22 @@ export const expect = baseExpect.configure({ timeout: TIMEOUT_MS });
 
 // ---- Navigation ----
 
+/** The explore view with its idle five-node sandbox. */
 export const EXPLORE = "?view=explore";
 
+/** A playing five-node majority vote in which client A writes x = 7 at 60 ms. */
+export const SINGLE_WRITE =
+  `${EXPLORE}#s=AQEEdm90ZQIEbW9kZQELY29vcmRpbmF0b3IFbm9kZXMABQAHAaCcAYDxBAAAAQHgxlsAAeDUAw8AAAEABw&play`;
+
 /** Navigates to `url` and waits until the app has started and downloaded all its content. */
-export async function openApp(page, url = EXPLORE) {
+export async function openApp(page, url = SINGLE_WRITE) {
+  // A URL that differs only in its fragment would not reload the page.
+  if (url.includes("#") && page.url() !== "about:blank") await page.goto("about:blank");
   await page.goto(url);
   await page.locator("#page:not(:has(.boot, [data-has-all-content=false]))").waitFor();
 }
 
-/** Opens the default run, paused at time 0, and returns its state. */
+/** Opens `SINGLE_WRITE`, paused at time 0, and returns its state. */
 export async function openPaused(page) {
   await openApp(page);
   await pause(page);
@@ -32,6 +39,25 @@ export async function openPaused(page) {
 export async function clickMenuItem(page, testId) {
   await page.getByTestId("menu").click();
   await page.getByTestId(testId).click();
+}
+
+/** Clicks an item of the toolbar's More menu. */
+export async function clickMoreTool(page, testId) {
+  await page.getByTestId("more-tools").click();
+  await page.getByTestId(testId).click();
+}
+
+/** Shows a tab of the side panel, which is closed by default on narrow screens. */
+export async function openTab(page, name) {
+  const tab = page.getByTestId(`tab-${name}`);
+  if (!(await tab.isVisible())) await page.getByTestId("panel-open").click();
+  await tab.click();
+}
+
+/** Expands the timeline, which then shows the branches and the undo and redo buttons. */
+export async function expandTimeline(page) {
+  const toggle = page.getByTestId("timeline-toggle");
+  if ((await toggle.getAttribute("aria-pressed")) !== "true") await toggle.click();
 }
 
 export async function openLibraryRun(page, id) {
@@ -49,7 +75,7 @@ export async function openEditor(page) {
 }
 
 export async function openSettings(page) {
-  if (!(await page.getByTestId("settings").isVisible())) await page.getByTestId("settings-open").click();
+  await openTab(page, "settings");
   await expect(page.getByTestId("seed")).toBeAttached();
 }
 
@@ -236,7 +262,10 @@ export const expectView = (page, view) => expectVisibleWith(page, "run", "data-v
 
 export const expectPressed = (page, testId) => expectVisibleWith(page, testId, "aria-pressed", "true");
 
-export const expectCurrentBranch = (page, branch) => expectVisibleWith(page, `lane-${branch}`, "aria-current", "true");
+export async function expectCurrentBranch(page, branch) {
+  await expandTimeline(page);
+  await expectVisibleWith(page, `lane-${branch}`, "aria-current", "true");
+}
 
 /** Waits for a step of a lesson, counted from 1. */
 export const expectLessonStep = (page, lesson, step) =>
