@@ -12,7 +12,7 @@ use yew::prelude::*;
 
 use crate::context::{AppContext, Button, use_app_context};
 use crate::intersection::intersection_summary;
-use crate::stage::QuorumGaugeView;
+
 use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::{non_breaking, status_kind_id};
 
@@ -49,11 +49,6 @@ pub fn StatusLineView(props: &StatusLineProps) -> Html {
     } else {
         status_kind_id(status.kind)
     };
-    let tally = props
-        .summary
-        .tally
-        .clone()
-        .filter(|_| !props.awaiting_answer);
     let format = |message: &LocalizedMsg| non_breaking(&render(message, lang));
     let (heading, body) = match (props.awaiting_answer, props.audience_prompt) {
         (true, Some(prompt)) => (context.t(prompt).to_owned(), String::new()),
@@ -70,7 +65,6 @@ pub fn StatusLineView(props: &StatusLineProps) -> Html {
     let detail = detail.map(format).unwrap_or_default();
     html! {
         <div class={classes!("status-line", kind, props.hide_spoilers.then_some("no-spoilers"))} data-testid="status-line" data-kind={kind}>
-            <QuorumGaugeView {tally} size={116} />
             <div class="status-text">
                 <p class="status-main">
                     <b data-testid="status-headline">{ heading }</b>{ sentence_separator(lang) }

@@ -15,13 +15,13 @@ mod handlers;
 pub(crate) mod measure;
 mod painter;
 mod peer_button;
-mod quorum_gauge;
+
 mod svg;
 mod view;
 
 pub(crate) use aria_labels::{client_aria_label, node_aria_label};
 pub(crate) use client_buttons::ClientRequests;
 pub(crate) use handle::StageHandle;
-pub(crate) use quorum_gauge::QuorumGaugeView;
+
 pub(crate) use svg::format_coord;
 pub(crate) use view::StageView;

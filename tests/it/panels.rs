@@ -189,7 +189,7 @@ fn status_line_leads_with_violation() {
     run.advance_to(Micros::from_millis(5_000));
     let text = status_text(&run, Lang::En);
     assert!(text.contains("Guarantee violated."), "{text}");
-    assert!(text.contains("Meanwhile:"), "{text}");
+    assert!(!text.contains("Committed"), "{text}");
 }
 
 #[test]

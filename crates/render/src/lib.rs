@@ -4,7 +4,7 @@
 //! and no protocol-specific code, so it is tested natively and shared by the web app and the CLI.
 //!
 //! - `layout` positions nodes and clients on the *stage*, the main view of the cluster, and
-//!   `stage` builds the shapes for it. `blocktree`, `partition` and `quorum_gauge` compute
+//!   `stage` builds the shapes for it. `blocktree` and `partition` compute
 //!   the geometry of individual parts.
 //! - `diagram` draws the space-time diagram, `plot` the experiment charts and `intersection`
 //!   the quorum intersection animation.
@@ -26,7 +26,7 @@ mod partition;
 pub mod picture;
 pub mod plot;
 pub mod qr;
-pub mod quorum_gauge;
+
 pub mod stage;
 pub mod status_line;
 pub mod text_metrics;

@@ -5,7 +5,7 @@ use quorate_core::msg;
 
 use super::input::{ClusterSnapshot, LastDecision, Payload};
 use super::phases::PhaseChartState;
-use super::tally::{Tally, confirmation_sets};
+
 use super::{ClusterSummary, Phase, ProtocolInfo, StatusKind, StatusLine};
 use crate::Slot;
 use crate::inspect::Inspect;
@@ -25,41 +25,19 @@ pub(super) fn idle_summary<P: Inspect>(
         detail: None,
     };
     let message_progress = PhaseChartState::from_messages(protocol, &info.phases, cluster);
-    let (progress, status, tally) = match &cluster.last_decision {
+    let (progress, status) = match &cluster.last_decision {
         _ if info.has_leader && leader.is_none() => {
             let (headline, body) = (msg!("status.no_leader"), msg!("status.no_leader.body"));
             let status = status_line(StatusKind::Working, headline, body);
-            (PhaseChartState::NONE, status, None)
+            (PhaseChartState::NONE, status)
         }
         Some(decision) => {
             let command = decision.log_command.command;
             let leader_state = leader.map(|leader| cluster.nodes[leader.index()].durable);
-            let (members, required) = leader_state
-                .and_then(|durable| protocol.commit_quorum(durable))
-                .unwrap_or_else(|| {
-                    let is_replica = |node: &NodeId| {
-                        command
-                            .key()
-                            .is_none_or(|key| protocol.is_replica(*node, key))
-                    };
-                    let nodes = NodeSet::all(protocol.size());
-                    (
-                        nodes.iter().filter(is_replica).collect(),
-                        info.commit_quorum_size,
-                    )
-                });
+            let commit_quorum = leader_state.and_then(|durable| protocol.commit_quorum(durable));
+            let required = commit_quorum.map_or(info.commit_quorum_size, |(_, size)| size);
             let late = late_voters(protocol, decision, required, cluster);
             let may_lose_commits = info.may_lose_commits();
-            let tally = Tally {
-                title: msg!("tally.durable_copies", command = command),
-                members,
-                yes: decision.holders.difference(late).intersection(members),
-                no: NodeSet::EMPTY,
-                possible: late.intersection(members),
-                quorum_size: required,
-                weighted_voter: None,
-                counts_blocks: false,
-            };
             let body = match decision.holders {
                 NodeSet::EMPTY if info.has_opaque_storage => {
                     msg!("status.acknowledged", command = command)
@@ -81,8 +59,18 @@ pub(super) fn idle_summary<P: Inspect>(
             };
             // In a leader-based protocol, a decision that no node stores is lost.
             let is_lost = info.has_leader && decision.holders.is_empty();
+            // A leader without the write overwrites the other nodes' copies.
+            let leader_without_write =
+                leader.filter(|leader| may_lose_commits && !decision.holders.contains(*leader));
             let status = if is_lost {
                 status_line(StatusKind::Blocked, msg!("status.lost"), body)
+            } else if let Some(leader) = leader_without_write {
+                let body = msg!(
+                    "status.leader_lacks_write",
+                    leader = leader,
+                    command = command
+                );
+                status_line(StatusKind::Idle, msg!("status.about_to_be_lost"), body)
             } else {
                 status_line(StatusKind::Committed, msg!("status.committed"), body)
             };
@@ -91,7 +79,7 @@ pub(super) fn idle_summary<P: Inspect>(
             } else {
                 message_progress
             };
-            (progress, status, Some(tally))
+            (progress, status)
         }
         None => {
             let body = match leader {
@@ -99,64 +87,43 @@ pub(super) fn idle_summary<P: Inspect>(
                 None => msg!("status.idle.body"),
             };
             let status = status_line(StatusKind::Idle, msg!("status.idle"), body);
-            (message_progress, status, None)
+            (message_progress, status)
         }
     };
-    let (status, tally) = match (
-        protocol.capabilities().confirmation_depth,
-        &cluster.last_decision,
-    ) {
-        (Some(required), Some(decision)) => {
-            match chain_status(protocol, decision, required, cluster) {
-                Some((status, tally)) => (status, Some(tally)),
-                None => (status, None),
-            }
-        }
-        _ => (status, tally),
-    };
+    let is_blockchain = protocol.capabilities().confirmation_depth.is_some();
+    let decision = cluster.last_decision.filter(|_| is_blockchain);
+    let provisional =
+        decision.and_then(|decision| provisional_status(protocol, &decision, cluster));
     ClusterSummary {
         progress,
-        status,
-        tally,
+        status: provisional.unwrap_or(status),
+        tally: None,
         coordinator: leader,
     }
 }
 
-/// Returns the status and confirmation count of a blockchain decision. The decision is never final,
+/// Returns the status of a blockchain decision. The decision is never final,
 /// but becomes less likely to be reverted with each block.
-fn chain_status<P: Inspect>(
+fn provisional_status<P: Inspect>(
     protocol: &P,
     decision: &LastDecision,
-    required: u8,
     cluster: &ClusterSnapshot<'_, P>,
-) -> Option<(StatusLine, Tally)> {
+) -> Option<StatusLine> {
     let command = decision.log_command.command;
     let state = &cluster.nodes[decision.holders.iter().next()?.index()];
     let log = protocol.log_view(state.durable, state.volatile)?;
     let end = log.first_slot + log.entries.len() as Slot;
     let count = end.saturating_sub(decision.slot?);
-    let (yes, members) = confirmation_sets(count, required);
-    let tally = Tally {
-        title: msg!("tally.blocks", command = command),
-        members,
-        yes,
-        no: NodeSet::EMPTY,
-        possible: members.difference(yes),
-        quorum_size: required,
-        weighted_voter: None,
-        counts_blocks: true,
-    };
-    let status = StatusLine {
+    Some(StatusLine {
         kind: StatusKind::Committed,
         headline: msg!("status.provisional"),
         body: msg!("status.provisional.body", command = command, have = count),
         detail: None,
-    };
-    Some((status, tally))
+    })
 }
 
 /// Returns the nodes whose vote for the last decision is still in flight to the node that responded
-/// to the client. This lets the tally show votes as they arrive, even if all are already durable.
+/// to the client. The status line lists them only once they arrive, so that it matches the count.
 fn late_voters<P: Inspect>(
     protocol: &P,
     decision: &LastDecision,
@@ -243,17 +210,6 @@ pub(super) fn with_pending_requests<P: Inspect>(
                     (msg!("status.waiting"), body)
                 }
             };
-            // No node stores the new value yet, so show the previous tally without any votes.
-            summary.tally = summary.tally.map(|previous| Tally {
-                title: msg!("tally.durable_copies", command = *command),
-                yes: NodeSet::EMPTY,
-                possible: if previous.counts_blocks {
-                    previous.members
-                } else {
-                    cluster.running_nodes().intersection(previous.members)
-                },
-                ..previous
-            });
             summary.status = StatusLine {
                 kind: StatusKind::Working,
                 headline,

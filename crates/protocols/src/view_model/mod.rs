@@ -141,7 +141,7 @@ pub struct ClusterSummary {
     /// The current position in [`ProtocolInfo::phases`].
     pub progress: PhaseChartState,
     pub status: StatusLine,
-    /// The current or most recent vote, for the quorum gauge.
+    /// The vote in progress that the status line describes.
     pub tally: Option<Tally>,
     /// The node that collects those votes. The chart layout draws it as the coordinator.
     pub coordinator: Option<NodeId>,

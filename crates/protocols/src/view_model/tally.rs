@@ -3,7 +3,7 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 
-/// Progress toward one quorum, drawn as the quorum gauge and as arcs around the coordinator.
+/// Progress toward one quorum, drawn as arcs around the node that collects the votes.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Tally {
     pub title: LocalizedMsg,

@@ -11,7 +11,7 @@ use quorate_sim::scenario::file::LayoutName;
 use crate::geometry::{Rect, point};
 use crate::layout::{Arrangement, StageLayout};
 use crate::picture::{Anchor, ColorToken, Picture, TextStyle};
-use crate::quorum_gauge::QuorumGauge;
+
 use crate::stage::{self, DrawContext, MessageLayer, NetworkView};
 use crate::status_line::{merge_status, status_symbol};
 use crate::viewport::Viewport;
@@ -102,12 +102,6 @@ pub fn picture(
         .shapes
         .extend(static_shapes.chain(moving_shapes).chain(highlights.labels));
 
-    let status_origin = point(24.0, HEIGHT + 14.0);
-    if let Some(tally) = &cluster.summary.tally {
-        picture
-            .shapes
-            .extend(QuorumGauge::new(tally).translate(status_origin).shapes());
-    }
     let clock_position = point(WIDTH - 24.0, HEIGHT + 38.0);
     let now = format_duration(run.position().at, lang);
     picture.text(
@@ -115,7 +109,7 @@ pub fn picture(
         &now,
         TextStyle::new(14.0, Anchor::End, ColorToken::Muted),
     );
-    let text_origin = status_origin + point(176.0, 24.0);
+    let text_origin = point(24.0, HEIGHT + 38.0);
     let max_width = WIDTH - text_origin.x - 110.0;
     let color = match status.kind {
         StatusKind::Violated | StatusKind::Blocked => ColorToken::Danger,
@@ -145,6 +139,5 @@ fn hide_answer(summary: &mut ClusterSummary, is_asked: bool) {
         status.kind = StatusKind::Idle;
         status.headline = msg!("status.quiz");
         status.body = msg!("status.quiz.body");
-        summary.tally = None;
     }
 }

@@ -16,7 +16,7 @@ const ARC_CLEARANCE: f64 = 12.0;
 /// Space for a caption below a node.
 const CAPTION_HEIGHT: f64 = 34.0;
 const COMMIT_HEIGHT: f64 = 40.0;
-/// Wide enough for "✓ Commit · 101 votes, 51 needed".
+/// Wide enough for "51 of 101 · quorum reached".
 const COMMIT_WIDTH: f64 = 260.0;
 
 /// The grid of voters and their radius.

@@ -1,7 +1,6 @@
 //! The lines from the voters to the commit box in the chart layout.
 
-use quorate_core::ids::NodeId;
-use quorate_protocols::view_model::Tally;
+use quorate_core::ids::{NodeId, NodeSet};
 
 use super::{Arrangement, StageLayout};
 use crate::geometry::{Point, point};
@@ -17,16 +16,12 @@ pub(crate) struct VoteLine {
 }
 
 /// Returns one line per node, in node order. Empty for other layouts.
-pub(crate) fn vote_lines(layout: &StageLayout, tally: Option<&Tally>) -> Vec<VoteLine> {
+pub(crate) fn vote_lines(layout: &StageLayout, voters: NodeSet) -> Vec<VoteLine> {
     let (Some(chart), Arrangement::Chart { coordinator }) = (layout.chart, layout.arrangement)
     else {
         return Vec::new();
     };
     let (center_x, spread) = (chart.commit_box.center().x, chart.commit_box.w * SPREAD);
-    let voted_yes = |node: NodeId| {
-        let tally = tally.filter(|tally| !tally.counts_blocks);
-        tally.is_some_and(|tally| tally.yes.intersection(tally.members).contains(node))
-    };
     let line = |(index, disc)| {
         let id = NodeId(index as u8);
         // The coordinator's line starts at the placeholder for its own vote.
@@ -38,7 +33,7 @@ pub(crate) fn vote_lines(layout: &StageLayout, tally: Option<&Tally>) -> Vec<Vot
         VoteLine {
             from: voter.center + direction * voter.r,
             to,
-            voted_yes: voted_yes(id),
+            voted_yes: voters.contains(id),
         }
     };
     layout.nodes.iter().copied().enumerate().map(line).collect()
@@ -46,7 +41,6 @@ pub(crate) fn vote_lines(layout: &StageLayout, tally: Option<&Tally>) -> Vec<Vot
 
 #[cfg(test)]
 mod tests {
-    use quorate_core::ids::NodeSet;
 
     use super::*;
     use crate::viewport::Viewport;
@@ -65,17 +59,7 @@ mod tests {
     fn lines_end_at_commit_box_and_mark_yes_votes() {
         let coordinator = Some(NodeId(1));
         let layout = test_layout(Arrangement::Chart { coordinator });
-        let tally = Tally {
-            title: quorate_core::msg!("common.none"),
-            members: NodeSet::all(5),
-            yes: [NodeId(1), NodeId(3)].into_iter().collect(),
-            no: NodeSet::EMPTY,
-            possible: NodeSet::EMPTY,
-            quorum_size: 3,
-            weighted_voter: None,
-            counts_blocks: false,
-        };
-        let lines = vote_lines(&layout, Some(&tally));
+        let lines = vote_lines(&layout, [NodeId(1), NodeId(3)].into_iter().collect());
         let chart = layout.chart.expect("the layout is a chart");
         assert!(lines.iter().all(|line| line.to.y == chart.commit_box.y));
         let voted_yes = lines.iter().map(|line| line.voted_yes);
@@ -92,6 +76,9 @@ mod tests {
 
     #[test]
     fn ring_layout_has_no_vote_lines() {
-        assert_eq!(vote_lines(&test_layout(Arrangement::Ring), None), []);
+        assert_eq!(
+            vote_lines(&test_layout(Arrangement::Ring), NodeSet::EMPTY),
+            []
+        );
     }
 }

@@ -1,10 +1,12 @@
 //! Draws the backgrounds of the chart and log layouts.
 
 use quorate_core::i18n::{Lang, render, t};
+use quorate_core::ids::NodeSet;
 use quorate_core::{key, msg};
-use quorate_protocols::view_model::{ClusterSummary, StatusKind, Tally};
-use quorate_run::view_model::ClusterView;
+use quorate_protocols::view_model::Tally;
+use quorate_run::view_model::{ClusterView, QuorumFormation, QuorumState};
 
+use super::quorum_highlight::{count_label, outcome_label};
 use super::{GroupKind, GroupOwner, ShapeGroup};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
@@ -19,7 +21,7 @@ use crate::text_metrics::text_width;
 /// coordinator's own vote.
 pub(crate) fn draw_chart(
     layout: &StageLayout,
-    summary: &ClusterSummary,
+    cluster: &ClusterView,
     lang: Lang,
 ) -> Vec<ShapeGroup> {
     let (Some(chart), Arrangement::Chart { coordinator }) = (layout.chart, layout.arrangement)
@@ -27,7 +29,11 @@ pub(crate) fn draw_chart(
         return Vec::new();
     };
     let mut background = ShapeGroup::new(GroupOwner::Stage, GroupKind::Chart);
-    let vote_lines = vote_lines(layout, summary.tally.as_ref());
+    let quorum = cluster.current_quorum();
+    let vote_lines = vote_lines(
+        layout,
+        quorum.map_or(NodeSet::EMPTY, |quorum| quorum.members),
+    );
     // The lines of yes votes are highlighted.
     let paints = [
         Paint::line(ColorToken::Border, 1.4).dashed(&[2.0, 5.0]),
@@ -68,32 +74,40 @@ pub(crate) fn draw_chart(
             background.text(baseline, t(lang, key!("stage.own_vote")), style);
         }
     }
-    vec![background, draw_commit_box(chart.commit_box, summary, lang)]
+    vec![background, draw_commit_box(chart.commit_box, quorum, lang)]
 }
 
-fn draw_commit_box(rect: Rect, summary: &ClusterSummary, lang: Lang) -> ShapeGroup {
-    let is_reached = summary.status.kind == StatusKind::Committed
-        || summary.tally.as_ref().is_some_and(Tally::is_reached);
-    let (paint, color) = if is_reached {
-        (
-            Paint::fill(ColorToken::SuccessSoft).with_stroke(ColorToken::Success, 3.0),
-            ColorToken::Success,
-        )
-    } else {
-        let outline = Paint::fill(ColorToken::Panel).with_stroke(ColorToken::Border, 2.0);
-        (outline.dashed(&[6.0, 4.0]), ColorToken::Muted)
+/// Draws the box that the votes lead to, with the same count and colors as the ring's highlight.
+fn draw_commit_box(rect: Rect, quorum: Option<&QuorumFormation>, lang: Lang) -> ShapeGroup {
+    let solid = |color, soft_color| (Paint::fill(soft_color).with_stroke(color, 3.0), color);
+    let dashed = Paint::fill(ColorToken::Panel)
+        .with_stroke(ColorToken::Border, 2.0)
+        .dashed(&[6.0, 4.0]);
+    let (paint, color) = match quorum.map(|quorum| quorum.state) {
+        Some(QuorumState::Decided) => solid(ColorToken::Success, ColorToken::SuccessSoft),
+        Some(QuorumState::Reached) => solid(ColorToken::Accent, ColorToken::AccentSoft),
+        Some(QuorumState::Unreachable) => (dashed, ColorToken::Danger),
+        Some(QuorumState::Collecting) | None => (dashed, ColorToken::Muted),
     };
-    let mut text = t(lang, key!("stage.commit")).to_owned();
-    if let Some(tally) = &summary.tally {
-        text.push_str(" · ");
-        text.push_str(&tally_text(tally, lang));
-    }
-    let check_mark = if is_reached { "✓ " } else { "" };
+    let text = quorum.map_or_else(
+        || t(lang, key!("stage.commit")).to_owned(),
+        |quorum| {
+            let outcome = outcome_label(quorum).unwrap_or_else(|| match quorum.state {
+                QuorumState::Reached => msg!("area.reached"),
+                _ => msg!("area.needed", count = quorum.quorum_size),
+            });
+            format!(
+                "{} · {}",
+                render(&count_label(quorum), lang),
+                render(&outcome, lang)
+            )
+        },
+    );
     let style = TextStyle::new(14.0, Anchor::Middle, color).bold().halo(0.0);
     let baseline = rect.center() + point(0.0, 5.0);
     let mut group = ShapeGroup::new(GroupOwner::Stage, GroupKind::CommitBox)
         .with_shape(Outline::Rect(rect, 10.0), paint);
-    group.text(baseline, format!("{check_mark}{text}"), style);
+    group.text(baseline, text, style);
     group
 }
 

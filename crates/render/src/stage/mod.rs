@@ -14,6 +14,7 @@ mod messages;
 mod node;
 mod partitions;
 pub mod quorum_highlight;
+mod vote_arcs;
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{Endpoint, NodeId};
@@ -174,7 +175,7 @@ pub fn draw_cluster(cluster: &ClusterView, layout: &StageLayout, lang: Lang) -> 
     if layout.arrangement == Arrangement::Intro {
         return intro::draw(cluster, layout, lang);
     }
-    let mut groups = background::draw_chart(layout, &cluster.summary, lang);
+    let mut groups = background::draw_chart(layout, cluster, lang);
     groups.extend(background::draw_logs(layout, cluster, lang));
     groups.extend(blocktree::draw(layout, cluster.blocktree.as_ref(), lang));
     let clients = cluster.clients.iter();

@@ -5,14 +5,13 @@ use quorate_core::ids::NodeSet;
 use quorate_protocols::view_model::{NodeStatus, SemanticColor, Tally};
 use quorate_run::view_model::{ClusterView, NodeDetail, QuorumState};
 
+use super::vote_arcs::{VoteArcs, VoteState};
 use super::{Badge, GroupKind, ShapeGroup, blocktree};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
 use crate::layout::caption::{CAPTION_FONT_SIZE, CaptionLine, captions};
 use crate::layout::{Disc, Side, StageLayout};
 use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
-use crate::quorum_gauge::VoteState;
-use crate::quorum_gauge::arcs::VoteArcs;
 
 pub(crate) fn draw_all(cluster: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
     let formations = cluster.quorum_formations.iter();
@@ -29,15 +28,18 @@ pub(crate) fn draw_all(cluster: &ClusterView, layout: &StageLayout, lang: Lang) 
         let has_decided = deciding_nodes.contains(node.id);
         let branch_color = blocktree::node_border_color(layout, cluster, node.id);
         groups.push(draw_body(node, disc, branch_color, has_decided));
-        let is_running = node.status != NodeStatus::Down;
-        // The block tree layout shows votes through blocks and quorum highlights instead.
-        let tally = node.view.tally.as_ref();
-        let tally = tally.filter(|_| is_running && branch_color.is_none());
+        // The block tree layout shows votes through blocks instead.
+        let tally = cluster
+            .open_tally(node.id)
+            .filter(|_| branch_color.is_none());
         groups.extend(tally.map(|tally| draw_votes(node, disc, tally)));
-        // The check mark is redundant once the vote is part of a decision or the node is drawn at a
-        // block.
+        // After a decision, the check marks of late voters would contradict its count. A node drawn
+        // at a block needs none either.
+        let is_decided = cluster
+            .quorum_near(node.id)
+            .is_some_and(|quorum| quorum.state == QuorumState::Decided);
         let badge = Badge::for_node(node, cluster.has_leader)
-            .filter(|badge| *badge != Badge::Accepted || !(has_decided || branch_color.is_some()));
+            .filter(|badge| *badge != Badge::Accepted || !(is_decided || branch_color.is_some()));
         groups.extend(badge.map(|badge| badge.draw(node, disc)));
         if !lines.is_empty() {
             // Many lines pass behind captions in the chart layout, so use a wider halo.
@@ -132,7 +134,6 @@ fn draw_votes(node: &NodeDetail, disc: Disc, tally: &Tally) -> ShapeGroup {
     let mut group = ShapeGroup::new(node.id, GroupKind::Votes);
     for (vote, arc) in arcs.arcs {
         let paint = match vote {
-            VoteState::Yes if tally.is_reached() => Paint::line(ColorToken::Success, arcs.width),
             VoteState::Yes => Paint::line(ColorToken::Pending, arcs.width),
             VoteState::No => Paint::line(ColorToken::Danger, arcs.width).dashed(&[1.5, 5.0]),
             VoteState::Pending => Paint::line(ColorToken::Pending, 2.0),

@@ -180,7 +180,7 @@ fn lines_between_groups(
     lines.collect()
 }
 
-/// Draws a label such as "3 of 5 can decide" beside a component. Crashed nodes are not counted.
+/// Draws a label such as "3 nodes can commit" beside a component. Crashed nodes are not counted.
 fn draw_availability_label(
     layout: &StageLayout,
     network: &NetworkView,
@@ -194,8 +194,7 @@ fn draw_availability_label(
         .iter()
         .fold(point(0.0, 0.0), |sum, disc| sum + disc.center);
     let center = sum * (1.0 / (discs.len() as f64).max(1.0));
-    let (count, total) = (u32::from(running), layout.nodes.len() as u32);
-    let count = render(&msg!("stage.side", count = count, total = total), lang);
+    let count = render(&msg!("stage.side.size", count = running), lang);
     let color = if is_available {
         ColorToken::Success
     } else {

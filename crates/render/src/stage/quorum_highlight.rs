@@ -8,6 +8,7 @@ use std::f64::consts::TAU;
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_run::view_model::{QuorumFormation, QuorumState};
 
@@ -68,6 +69,28 @@ pub fn draw(formations: &[QuorumFormation], now: Micros, context: DrawContext) -
         occupied.extend(label_bounds);
     }
     highlights
+}
+
+/// Returns the vote count, such as "3 of 5".
+pub(super) fn count_label(formation: &QuorumFormation) -> LocalizedMsg {
+    msg!(
+        "area.count",
+        count = formation.votes,
+        total = formation.total
+    )
+}
+
+/// Returns the words below the count if the vote has decided a value or failed.
+pub(super) fn outcome_label(formation: &QuorumFormation) -> Option<LocalizedMsg> {
+    match (
+        formation.state,
+        formation.quorum_size.saturating_sub(formation.votes),
+    ) {
+        (QuorumState::Decided, _) => Some(msg!("area.decided")),
+        (QuorumState::Unreachable, 1) => Some(msg!("area.one_short")),
+        (QuorumState::Unreachable, missing) => Some(msg!("area.short", n = missing)),
+        (QuorumState::Collecting | QuorumState::Reached, _) => None,
+    }
 }
 
 struct HighlightPainter<'a> {
@@ -203,20 +226,14 @@ impl HighlightPainter<'_> {
         Some(origin.lerp(target, 0.45 * extension + vibration))
     }
 
-    /// Draws a label such as "3 of 5" inside the region, if there is space.
+    /// Draws a label such as "3 of 5" inside the region or next to it.
     fn draw_label(
         &self,
         shapes: &mut Vec<Shape>,
         (color, soft_color): (ColorToken, ColorToken),
         lang: Lang,
     ) -> Option<Rect> {
-        let QuorumFormation {
-            votes: have,
-            total,
-            state,
-            since,
-            ..
-        } = *self.formation;
+        let QuorumFormation { state, since, .. } = *self.formation;
         // Show the label only once the region has almost finished moving.
         let duration = match state {
             QuorumState::Unreachable => STRETCH_TIME,
@@ -227,19 +244,8 @@ impl HighlightPainter<'_> {
         if !is_settled || !self.uses_hull() {
             return None;
         }
-        let count = msg!(
-            "stage.side",
-            count = u32::from(have),
-            total = u32::from(total)
-        );
-        let status = match (state, self.formation.quorum_size.saturating_sub(have)) {
-            (QuorumState::Decided, _) => Some(msg!("area.decided")),
-            (QuorumState::Unreachable, 1) => Some(msg!("area.one_short")),
-            (QuorumState::Unreachable, missing) => Some(msg!("area.short", n = u32::from(missing))),
-            (QuorumState::Collecting | QuorumState::Reached, _) => None,
-        };
-        let count = render(&count, lang);
-        let status = status.map(|status| render(&status, lang));
+        let count = render(&count_label(self.formation), lang);
+        let status = outcome_label(self.formation).map(|status| render(&status, lang));
         let (rect, size) = self.place_label(&count, status.as_deref().unwrap_or_default())?;
         let center = point(rect.x + rect.w / 2.0, rect.y + size);
         let color = match state {
@@ -268,7 +274,7 @@ impl HighlightPainter<'_> {
     /// Returns the bounds and font size of the label, as close to the region's center as nodes and
     /// other text allow.
     fn place_label(&self, count: &str, status: &str) -> Option<(Rect, f64)> {
-        let members = self.formation.members.iter();
+        let members = self.formation.members.with(self.formation.collector).iter();
         let discs: Vec<_> = members.filter_map(|node| self.layout.node(node)).collect();
         let r = discs.first()?.r;
         let sum = discs
@@ -278,8 +284,8 @@ impl HighlightPainter<'_> {
         let default_size = (r * 0.85).max(17.0);
         // Try the center and slightly below it, then rings of increasing radius.
         let center_offsets = [0.0, 0.3, 0.6].map(|down| point(0.0, down * default_size));
-        let ring_offsets = (1..=6).flat_map(|ring| {
-            let distance = f64::from(ring) * r * 0.4;
+        let ring_offsets = (1..=10).flat_map(|ring| {
+            let distance = f64::from(ring) * (r * 0.4).max(12.0);
             (0..12).map(move |step| {
                 Point::polar(point(0.0, 0.0), f64::from(step) * TAU / 12.0, distance)
             })
@@ -297,8 +303,16 @@ impl HighlightPainter<'_> {
             corners,
             padding: r,
         };
-        // Relax the constraints step by step: first allow the caption areas, then shrink the font.
-        for (size, avoid_captions) in [(default_size, true), (default_size, false), (15.0, false)] {
+        // Relax the constraints step by step: allow the caption areas, shrink the font, and finally
+        // leave a region that is too small.
+        let attempts = [
+            (default_size, true, true),
+            (default_size, false, true),
+            (15.0, false, true),
+            (17.0, true, false),
+            (15.0, false, false),
+        ];
+        for (size, avoid_captions, stay_inside) in attempts {
             let (w, status_size) = (text_width(count, size), status_font_size(size));
             let status_lines = if status.is_empty() { 0.2 } else { 1.5 };
             let label_bounds = |center: Point| {
@@ -311,7 +325,8 @@ impl HighlightPainter<'_> {
                 }
             };
             let is_free = |rect: &Rect| {
-                hull.distance(rect.center()) == 0.0 && self.is_free(*rect, avoid_captions)
+                (!stay_inside || hull.distance(rect.center()) == 0.0)
+                    && self.is_free(*rect, avoid_captions)
             };
             let mut candidates = offsets.iter().map(|offset| label_bounds(center + *offset));
             if let Some(rect) = candidates.find(is_free) {
@@ -336,7 +351,9 @@ impl HighlightPainter<'_> {
                 && !(avoid_captions && caption_area(disc).overlaps(rect))
         };
         let mut obstacles = self.occupied.iter().chain(&self.layout.clients);
-        nodes.all(is_clear) && !obstacles.any(|other| other.overlaps(rect))
+        self.layout.viewport.bounds().contains_rect(rect)
+            && nodes.all(is_clear)
+            && !obstacles.any(|other| other.overlaps(rect))
     }
 }
 

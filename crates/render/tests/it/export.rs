@@ -226,9 +226,8 @@ fn stage_export_shows_property_violation() {
         3_000,
     );
     let text = export(&run, ExportFormat::Stage, default_options(&run));
-    for expected in ["✕ Guarantee violated.", "Meanwhile: Committed."] {
-        assert!(text.contains(expected), "{expected} is not in\n{text}");
-    }
+    assert!(text.contains("✕ Guarantee violated."), "{text}");
+    assert!(!text.contains("Committed"), "{text}");
 }
 
 #[test]

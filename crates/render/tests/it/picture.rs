@@ -92,7 +92,7 @@ impl DrawnStage<'_> {
             let (owner, id) = (GroupOwner::from(node.id), node.id.label());
             let has = |kind| self.group(owner, kind).is_some();
             require(self.has_text(owner, &id.to_string()), format!("node {id}"));
-            let is_running = node.status == NodeStatus::Up;
+
             let is_leader = self.cluster.has_leader && node.view.color == SemanticColor::Accent;
             let badge = match node.status {
                 NodeStatus::Down => Some(Badge::Down),
@@ -106,7 +106,7 @@ impl DrawnStage<'_> {
                 require(has(GroupKind::Badge(badge)), format!("{badge:?} of {id}"));
             }
             // The block tree layout has no vote arcs.
-            if node.view.tally.is_some() && is_running && self.layout.block_tree.is_none() {
+            if self.cluster.open_tally(node.id).is_some() && self.layout.block_tree.is_none() {
                 require(has(GroupKind::Votes), format!("the votes of {id}"));
             }
             if node

@@ -50,8 +50,9 @@ impl Run {
             world.network.components()
         };
         let info = self.protocol.info();
-        ClusterView {
-            quorum_formations: self.quorum_formations(&nodes, &components),
+        let summary = summary::summarize(&*self.protocol, &cluster);
+        let mut view = ClusterView {
+            quorum_formations: self.quorum_formations(&nodes, &components, &summary),
             received_values: self.received_values(&nodes),
             blocktree: self.blocktree(&components),
             nodes,
@@ -74,10 +75,12 @@ impl Run {
                 .collect(),
             faults: world.network.faults(),
             components,
-            summary: summary::summarize(&*self.protocol, &cluster),
+            summary,
             has_leader: info.has_leader,
             leader_commits_alone: info.leader_can_commit_alone(),
-        }
+        };
+        view.match_status_to_quorum();
+        view
     }
 
     /// Returns the key and value read, as a write command, if the client's last request was a

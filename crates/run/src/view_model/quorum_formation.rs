@@ -1,5 +1,8 @@
 //! Shows votes accumulating at a collector until they form a quorum.
 //!
+//! A [`QuorumFormation`] is the one source of the vote count: the stage draws it in every layout,
+//! and the status line is adjusted to match it.
+//!
 //! Completed quorums are read from the trace, because a node usually discards its tally as soon as
 //! it has one.
 //!
@@ -7,12 +10,13 @@
 //! of nodes that can reach each other. A step is the sequence number of an event.
 
 use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
+use quorate_core::msg;
 use quorate_core::op::Command;
 use quorate_protocols::ProtocolEvent;
-use quorate_protocols::view_model::NodeStatus;
+use quorate_protocols::view_model::{ClusterSummary, NodeStatus, StatusKind, Tally};
 use quorate_sim::action::Action;
 
-use super::{NodeDetail, QuorumFormation, QuorumState};
+use super::{ClusterView, NodeDetail, QuorumFormation, QuorumState};
 use crate::record::{MarkerEvent, TraceMarker, Vote};
 use crate::tree::Run;
 
@@ -30,6 +34,7 @@ impl Run {
         &self,
         nodes: &[NodeDetail],
         components: &[NodeSet],
+        summary: &ClusterSummary,
     ) -> Vec<QuorumFormation> {
         let is_up = |node: &&NodeDetail| node.status == NodeStatus::Up;
         let running: NodeSet = nodes.iter().filter(is_up).map(|node| node.id).collect();
@@ -43,12 +48,23 @@ impl Run {
             .map(|component| component.intersection(running));
         let formations = components.filter_map(|component| {
             let completed = self.last_quorum(component, since);
-            let pending = best_open_tally(nodes, component);
+            // Prefer the vote that the status line describes.
+            let described = summary
+                .coordinator
+                .filter(|node| component.contains(*node))
+                .zip(summary.tally.as_ref());
+            let pending = match described {
+                Some((collector, tally)) => {
+                    is_open(tally).then(|| open_formation(collector, tally))
+                }
+                None => best_open_tally(nodes, component),
+            };
+            let is_blocked = described.is_some() && summary.status.kind == StatusKind::Blocked;
             let is_recent = |formation: &QuorumFormation| {
                 self.cursor.at.saturating_sub(formation.since) < MIN_DISPLAY_TIME
             };
             match pending {
-                Some(pending) if !completed.as_ref().is_some_and(is_recent) => {
+                Some(pending) if is_blocked || !completed.as_ref().is_some_and(is_recent) => {
                     Some(self.with_vote_times(pending))
                 }
                 _ => completed,
@@ -120,7 +136,7 @@ impl Run {
     }
 
     /// Returns the last quorum formed in a component from step `since` on, provided that all its
-    /// voters are still in the component.
+    /// voters are still in the component and none has crashed since.
     fn last_quorum(&self, component: NodeSet, since: u64) -> Option<QuorumFormation> {
         let completing = |vote: &&Vote| vote.reaches_quorum() && component.contains(vote.collector);
         let votes = self.recent_votes().take_while(|vote| vote.step >= since);
@@ -136,7 +152,7 @@ impl Run {
             }
             last = earlier;
         }
-        if !last.yes.difference(component).is_empty() {
+        if !last.yes.difference(component).is_empty() || self.has_voter_crashed(last) {
             return None;
         }
         let state = if decides {
@@ -145,6 +161,15 @@ impl Run {
             QuorumState::Reached
         };
         Some(self.completed_formation(last, state))
+    }
+
+    fn has_voter_crashed(&self, vote: &Vote) -> bool {
+        let markers = &self.branch().trace.markers;
+        let start = markers.partition_point(|marker| marker.step < vote.step);
+        let steps = self.cursor.world.steps();
+        markers.range(start..).take_while(|marker| marker.step < steps).any(|marker| {
+            matches!(marker.event, MarkerEvent::Action(Action::Kill(node) | Action::LoseDisk(node)) if vote.yes.contains(node))
+        })
     }
 
     fn completed_formation(&self, vote: &Vote, state: QuorumState) -> QuorumFormation {
@@ -253,13 +278,21 @@ impl Run {
 fn best_open_tally(nodes: &[NodeDetail], component: NodeSet) -> Option<QuorumFormation> {
     let counts = component.iter().filter_map(|node| {
         let tally = nodes[node.index()].view.tally.as_ref()?;
-        let counts = !tally.counts_blocks && !tally.yes.is_empty() && !tally.is_reached();
-        counts.then_some((node, tally))
+        (is_open(tally) && !tally.yes.is_empty()).then_some((node, tally))
     });
     let lowest_id = |node| std::cmp::Reverse(node);
     let (collector, tally) = counts
         .max_by_key(|(node, tally)| (tally.is_reachable(), tally.yes_weight(), lowest_id(*node)))?;
-    Some(QuorumFormation {
+    Some(open_formation(collector, tally))
+}
+
+/// Returns whether `tally` counts the votes of nodes and is short of its quorum.
+fn is_open(tally: &Tally) -> bool {
+    !tally.counts_blocks && !tally.is_reached()
+}
+
+fn open_formation(collector: NodeId, tally: &Tally) -> QuorumFormation {
+    QuorumFormation {
         collector,
         members: tally.yes,
         recent_votes: Vec::new(),
@@ -272,5 +305,65 @@ fn best_open_tally(nodes: &[NodeDetail], component: NodeSet) -> Option<QuorumFor
             QuorumState::Unreachable
         },
         since: Micros::ZERO,
-    })
+    }
+}
+
+impl ClusterView {
+    /// Returns the quorum shown in the network component of `node`.
+    pub fn quorum_near(&self, node: NodeId) -> Option<&QuorumFormation> {
+        let component = self
+            .components
+            .iter()
+            .find(|component| component.contains(node))?;
+        self.quorum_formations
+            .iter()
+            .find(|formation| component.contains(formation.collector))
+    }
+
+    /// Returns the quorum that the status line is about: the coordinator's, or else the latest.
+    pub fn current_quorum(&self) -> Option<&QuorumFormation> {
+        match self.summary.coordinator {
+            Some(coordinator) => self.quorum_near(coordinator),
+            None => self
+                .quorum_formations
+                .iter()
+                .max_by_key(|formation| formation.since),
+        }
+    }
+
+    /// Returns the tally of a running node, unless it is complete or differs from the count that
+    /// is shown for the node.
+    pub fn open_tally(&self, node: NodeId) -> Option<&Tally> {
+        let detail = &self.nodes[node.index()];
+        let tally = detail
+            .view
+            .tally
+            .as_ref()
+            .filter(|tally| is_open(tally) && detail.status != NodeStatus::Down)?;
+        let shown = self
+            .quorum_formations
+            .iter()
+            .find(|formation| formation.collector == node);
+        shown
+            .is_none_or(|formation| formation.members == tally.yes)
+            .then_some(tally)
+    }
+
+    /// Makes the status line report a completed quorum for as long as the stage shows it, instead
+    /// of late votes or the count of the next phase.
+    pub(super) fn match_status_to_quorum(&mut self) {
+        let is_counting =
+            self.summary.tally.is_some() && self.summary.status.kind == StatusKind::Working;
+        if let Some(quorum) = self
+            .current_quorum()
+            .filter(|quorum| is_counting && quorum.votes >= quorum.quorum_size)
+        {
+            self.summary.status.body = msg!(
+                "status.quorum_reached",
+                count = quorum.votes,
+                total = quorum.total
+            );
+            self.summary.tally = None;
+        }
+    }
 }

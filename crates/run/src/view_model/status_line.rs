@@ -27,16 +27,11 @@ fn with_violation(summary: &ClusterSummary, properties: &[PropertyState]) -> Clu
         .find(|state| state.status == PropertyStatus::Violated && state.property.is_invariant());
     let mut summary = summary.clone();
     if let Some(state) = violated {
-        let previous = &summary.status;
         summary.status = StatusLine {
             kind: StatusKind::Violated,
             headline: msg!("status.violated"),
             body: state.reason.clone(),
-            detail: Some(msg!(
-                "status.broken.more",
-                head = previous.headline.clone(),
-                body = previous.body.clone()
-            )),
+            detail: None,
         };
     }
     summary

@@ -3,6 +3,7 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::key;
+use quorate_core::localized::MsgArg;
 use quorate_core::op::{Command, Key};
 use quorate_protocols::params::ParamValue;
 use quorate_protocols::view_model::phases::PhaseChartState;
@@ -174,10 +175,18 @@ fn replica_count_is_monotonic_with_delayed_messages() {
                 delayed = true;
             }
             let summary = run.cluster_view().summary;
-            let tally = summary
-                .tally
-                .filter(|tally| tally.title.key == key!("tally.durable_copies"));
-            let count = tally.map_or(previous, |tally| tally.yes.len());
+            let holders = summary
+                .status
+                .body
+                .args
+                .iter()
+                .find_map(|(_, arg)| match arg {
+                    MsgArg::Nodes(holders) if summary.status.kind == StatusKind::Committed => {
+                        Some(holders.len())
+                    }
+                    _ => None,
+                });
+            let count = holders.unwrap_or(previous);
             assert!(count >= previous, "{mode}: from {previous} to {count}");
             previous = count;
         }

@@ -1,34 +1,37 @@
-//! Tests that the quorum gauge and the phase chart advance without skipping states.
+//! Tests that the vote count is the same everywhere, and that it and the phase chart advance without
+//! skipping states.
 
-use quorate_core::ids::Micros;
+use quorate_core::ids::{Micros, NodeId};
 use quorate_protocols::view_model::phases::PhaseChartState;
 use quorate_run::{PROTOCOLS, open};
 use quorate_sim::scenario::{Scenario, catalog};
+use quorate_test_support::tier;
 
-/// Returns the gauge's subject and vote count, and the phase chart's state, after each event of the
+/// Returns the current vote's collector and count, and the phase chart's state, after each event of the
 /// first three seconds.
-fn first_three_seconds(scenario: &Scenario) -> (Vec<(String, u8)>, Vec<PhaseChartState>) {
+fn first_three_seconds(scenario: &Scenario) -> (Vec<(NodeId, u8)>, Vec<PhaseChartState>) {
     let mut run = open(scenario).expect("the scenario is valid");
-    let (mut gauge, mut chart) = (Vec::new(), Vec::new());
+    let (mut counts, mut chart) = (Vec::new(), Vec::new());
     run.advance_to(Micros::from_millis(3_000));
     let end = run.position().step;
     for step in 0..=end {
         run.seek_to_step(step);
-        let summary = run.cluster_view().summary;
-        chart.push(summary.progress);
-        if let Some(tally) = &summary.tally {
-            let subject = tally.title.args.iter().map(|(_, arg)| format!("{arg:?}"));
-            gauge.push((subject.collect::<Vec<_>>().join(" "), tally.yes.len()));
-        }
+        let cluster = run.cluster_view();
+        chart.push(cluster.summary.progress);
+        counts.extend(
+            cluster
+                .current_quorum()
+                .map(|quorum| (quorum.collector, quorum.votes)),
+        );
     }
-    (gauge, chart)
+    (counts, chart)
 }
 
 #[test]
-fn gauge_advances_one_vote_at_a_time() {
-    // The register's gauge switches from replies to replicas. PBFT and broadcast nodes count their
+fn count_advances_one_vote_at_a_time() {
+    // The register's count switches from replies to replicas. PBFT and broadcast nodes count their
     // own vote together with another's. The chain counts blocks, and the lock and the queue have no
-    // gauge.
+    // votes.
     let excluded = [
         "register",
         "pbft",
@@ -40,12 +43,12 @@ fn gauge_advances_one_vote_at_a_time() {
     let protocols = PROTOCOLS.iter().filter(|(id, ..)| !excluded.contains(id));
     for (protocol, ..) in protocols {
         for (id, _, scenario) in catalog::default_presets(protocol) {
-            let (gauge, _) = first_three_seconds(&scenario);
-            assert!(gauge.iter().any(|(_, yes)| *yes > 1), "{id}");
-            for pair in gauge.windows(2) {
-                let ((subject, before), (next_subject, after)) = (&pair[0], &pair[1]);
-                let jumps = subject == next_subject && *after > before + 1;
-                assert!(!jumps, "{id}: {subject} from {before} to {after}");
+            let (counts, _) = first_three_seconds(&scenario);
+            assert!(counts.iter().any(|(_, yes)| *yes > 1), "{id}");
+            for pair in counts.windows(2) {
+                let ((collector, before), (next_collector, after)) = (&pair[0], &pair[1]);
+                let jumps = collector == next_collector && *after > before + 1;
+                assert!(!jumps, "{id}: {collector:?} from {before} to {after}");
             }
         }
     }
@@ -66,4 +69,42 @@ fn phase_chart_visits_every_phase_and_finishes() {
         }
         assert_eq!(chart.last(), Some(&PhaseChartState::END), "{id}");
     }
+}
+
+#[test]
+fn status_line_and_stage_show_the_same_count() {
+    let mut counts_checked = 0;
+    for entry in catalog::EMBEDDED_SCENARIOS
+        .iter()
+        .step_by(tier::scaled(4, 1))
+    {
+        let mut run = open(&entry.scenario()).expect("the scenario is valid");
+        run.advance_to(Micros::from_millis(2_000));
+        for step in 0..=run.position().step.min(400) {
+            run.seek_to_step(step);
+            let cluster = run.cluster_view();
+            let context = format!("{} at step {step}", entry.id);
+            if let Some(tally) = cluster
+                .summary
+                .tally
+                .as_ref()
+                .filter(|tally| !tally.counts_blocks)
+                && let Some(quorum) = cluster.current_quorum()
+            {
+                assert_eq!(quorum.votes, tally.yes_weight(), "{context}");
+                counts_checked += 1;
+            }
+            for quorum in &cluster.quorum_formations {
+                let arcs = cluster.open_tally(quorum.collector);
+                assert!(
+                    arcs.is_none_or(|tally| tally.yes_weight() == quorum.votes),
+                    "{context}"
+                );
+            }
+        }
+    }
+    assert!(
+        counts_checked > 300,
+        "only {counts_checked} counts were shown"
+    );
 }

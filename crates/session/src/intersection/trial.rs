@@ -84,9 +84,12 @@ impl Trial {
                 }))
             }
             _ => {
-                let tally = run.cluster_view().summary.tally;
-                let (yes, quorum_size) =
-                    tally.map_or((NodeSet::EMPTY, 0), |tally| (tally.yes, tally.quorum_size));
+                let cluster = run.cluster_view();
+                let (yes, quorum_size) = cluster
+                    .current_quorum()
+                    .map_or((NodeSet::EMPTY, 0), |quorum| {
+                        (quorum.members, quorum.quorum_size)
+                    });
                 TrialOutcome::Votes { yes, quorum_size }
             }
         };

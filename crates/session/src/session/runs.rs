@@ -107,11 +107,9 @@ impl Session {
         if self.view == View::Learn {
             self.enter_view(View::Explore);
         }
-        self.toasts.offer_previous_run(if is_from_library {
-            msg!("toast.other_run")
-        } else {
-            msg!("toast.restarted")
-        });
+        if !is_from_library {
+            self.toasts.offer_previous_run(msg!("toast.restarted"));
+        }
     }
 
     /// Shows the run's description. For a program it appears under the editor instead of in a panel.

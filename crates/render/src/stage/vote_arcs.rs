@@ -1,14 +1,24 @@
-//! A quorum gauge drawn as a ring around the node that collects the votes. It fills clockwise from
+//! The votes that a node has collected so far, drawn as a ring around it. It fills clockwise from
 //! the top, and a notch marks the quorum size.
 
 use std::f64::consts::TAU;
 
+use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocols::view_model::Tally;
 
-use super::{VoteState, ordered_votes};
 use crate::geometry::Point;
 use crate::geometry::outline::CircularArc;
 use crate::layout::Disc;
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) enum VoteState {
+    Yes,
+    /// The node has not answered yet, but still can.
+    Pending,
+    /// The node has not answered and is unable to.
+    Unavailable,
+    No,
+}
 
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct VoteArcs {
@@ -27,7 +37,7 @@ impl VoteArcs {
         let count = votes.len().max(1) as f64;
         let width = (disc.r * 0.15).clamp(2.5, 5.0);
         let radius = disc.r + 2.5 + width;
-        let angle = |seat: usize| TOP_ANGLE + TAU * seat as f64 / count;
+        let angle = |index: usize| TOP_ANGLE + TAU * index as f64 / count;
         // Round caps extend each arc by half the stroke width at both ends.
         let gap = if votes.len() > 1 {
             ((width + 2.0) / radius).min(TAU / count * 0.45)
@@ -36,18 +46,18 @@ impl VoteArcs {
         };
         let mut arcs = Vec::new();
         let mut first = 0;
-        for seat in 0..votes.len() {
-            let vote = votes[seat].1;
-            let is_last_of_kind = votes.get(seat + 1).is_none_or(|next| next.1 != vote);
+        for index in 0..votes.len() {
+            let vote = votes[index].1;
+            let is_last_of_kind = votes.get(index + 1).is_none_or(|next| next.1 != vote);
             if votes.len() <= MAX_SEPARATE_ARCS || is_last_of_kind {
                 let arc = CircularArc {
                     center: disc.center,
                     r: radius,
                     from: angle(first) + gap / 2.0,
-                    to: angle(seat + 1) - gap / 2.0,
+                    to: angle(index + 1) - gap / 2.0,
                 };
                 arcs.push((vote, arc));
-                first = seat + 1;
+                first = index + 1;
             }
         }
         let notch = angle(usize::from(tally.quorum_size));
@@ -62,9 +72,33 @@ impl VoteArcs {
     }
 }
 
+/// Returns the votes in drawing order: yes, pending, unavailable, no. A weighted node appears once per
+/// vote.
+fn ordered_votes(tally: &Tally) -> Vec<(NodeId, VoteState)> {
+    let yes = tally.yes.intersection(tally.members);
+    let no = tally.no.intersection(tally.members).difference(yes);
+    let unanswered = tally.members.difference(yes).difference(no);
+    let pending = unanswered.intersection(tally.possible);
+    let weighted = tally.weighted_voter;
+    let votes_of = |set: NodeSet, vote| {
+        set.iter().flat_map(move |node| {
+            let weight = weighted.filter(|(weighted_node, _)| *weighted_node == node);
+            let weight = weight.map_or(1, |(_, weight)| weight.max(1));
+            std::iter::repeat_n((node, vote), weight.into())
+        })
+    };
+    votes_of(yes, VoteState::Yes)
+        .chain(votes_of(pending, VoteState::Pending))
+        .chain(votes_of(
+            unanswered.difference(pending),
+            VoteState::Unavailable,
+        ))
+        .chain(votes_of(no, VoteState::No))
+        .collect()
+}
+
 #[cfg(test)]
 mod tests {
-    use quorate_core::ids::{NodeId, NodeSet};
 
     use super::*;
     use crate::geometry::point;
