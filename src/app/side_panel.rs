@@ -96,14 +96,17 @@ impl App {
         let session = &self.session;
         let focused = session.active_run().focused();
         let panels = &focused.panels;
-        let message = match session.active_run().selection {
-            Selection::Message(number) => focused.run().message(number),
-            _ => None,
+        let run = focused.run();
+        let (node_state, message) = match session.active_run().selection {
+            Selection::Node(id) => (run.node_state(id), None),
+            Selection::Message(id) => (None, run.message(id).zip(run.message_contents(id))),
+            _ => (None, None),
         };
         let props = InspectorProps {
             selection: session.active_run().selection,
             cluster: panels.cluster.clone(),
             protocol: panels.protocol.clone(),
+            node_state,
             message,
             now: session.active_run().inspector_time,
             partitioning: session.active_run().pointer.is_partitioning(),

@@ -4,12 +4,14 @@
 use quorate_core::i18n::{Lang, format_duration, render, render_capitalized, t};
 use quorate_core::ids::Micros;
 use quorate_core::{key, msg};
+use quorate_protocols::view_model::details::MessageContents;
 use quorate_run::view_model::{DeliveryStatus, LossReason, MessageDetail};
 use quorate_session::Intent;
 use quorate_sim::action::Action;
 use yew::prelude::*;
 
-use super::{field_rows, row};
+use super::fields::field_list;
+use super::row;
 use crate::context::{Button, use_app_context};
 use crate::widgets::{color_class, peer_name};
 
@@ -18,6 +20,7 @@ const DELAY_BY: Micros = Micros::from_millis(200);
 #[derive(Properties, PartialEq)]
 pub(crate) struct MessagePanelProps {
     pub detail: MessageDetail,
+    pub contents: MessageContents,
     pub now: Micros,
 }
 
@@ -52,6 +55,7 @@ pub(crate) fn MessagePanel(props: &MessagePanelProps) -> Html {
                 { peer_name(key.to, lang) }
                 <span class="pill neutral" hidden={key.copy == 0}>{ t(lang, key!("message.copy")) }</span>
             </p>
+            <p class="muted" data-testid="message-explanation">{ t(lang, props.contents.explanation) }</p>
             <div class="actions">
                 <Button id="deliver" intent={Intent::ApplyAction(Action::DeliverNow(key))} class="primary"
                     disabled={is_immutable}>
@@ -68,8 +72,8 @@ pub(crate) fn MessagePanel(props: &MessagePanelProps) -> Html {
                     { t(lang, key!("message.duplicate")) }
                 </Button>
             </div>
+            { field_list(&props.contents.fields, lang) }
             <dl>
-                { field_rows(&detail.view.fields, lang) }
                 { row(t(lang, key!("message.sent")), format_duration(detail.sent_at, lang)) }
                 { row(t(lang, key!("message.due")), format_duration(detail.due, lang)) }
             </dl>

@@ -2,9 +2,11 @@
 
 mod byzantine;
 pub mod client;
+mod fields;
 mod link;
 pub mod message;
 pub mod node;
+mod node_list;
 pub mod properties;
 pub(crate) mod received_matrix;
 pub mod votes;
@@ -14,25 +16,29 @@ use std::rc::Rc;
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::ids::Micros;
 use quorate_core::{key, msg};
-use quorate_protocols::view_model::{InspectorField, ProtocolInfo};
+use quorate_protocols::view_model::ProtocolInfo;
+use quorate_protocols::view_model::details::{MessageContents, NodeState};
 use quorate_run::view_model::{ClusterView, MessageDetail};
 use quorate_session::Selection;
 use yew::prelude::*;
 
 use crate::context::use_app_context;
-use crate::widgets::{inline_markup, peer_name};
+use crate::widgets::peer_name;
 use client::ClientPanel;
 use link::LinkPanel;
 use message::MessagePanel;
 use node::NodePanel;
+use node_list::node_list;
 
 #[derive(Properties, PartialEq)]
 pub struct InspectorProps {
     pub selection: Selection,
     pub cluster: Rc<ClusterView>,
     pub protocol: Rc<ProtocolInfo>,
+    /// The variables of the selected node.
+    pub node_state: Option<NodeState>,
     /// The selected message, if the run still retains it.
-    pub message: Option<MessageDetail>,
+    pub message: Option<(MessageDetail, MessageContents)>,
     /// The current time for timer countdowns, updated a few times per second.
     pub now: Micros,
     /// The user is selecting nodes for a partition.
@@ -45,12 +51,12 @@ pub struct InspectorProps {
 pub fn Inspector(props: &InspectorProps) -> Html {
     let lang = use_app_context().lang;
     let (cluster, now) = (&props.cluster, props.now);
-    let empty = || empty_state(lang, props.partitioning);
+    let empty = || node_list(cluster, props.partitioning, lang);
     let content = match props.selection {
         Selection::Node(id) => {
-            let detail = cluster.nodes.get(id.index());
-            detail.map_or_else(empty, |detail| {
-                html! { <NodePanel detail={detail.clone()} {now} cluster={cluster.clone()} /> }
+            let detail = cluster.nodes.get(id.index()).zip(props.node_state.as_ref());
+            detail.map_or_else(empty, |(detail, state)| {
+                html! { <NodePanel detail={detail.clone()} state={state.clone()} {now} cluster={cluster.clone()} /> }
             })
         }
         Selection::Client(id) => cluster
@@ -64,7 +70,9 @@ pub fn Inspector(props: &InspectorProps) -> Html {
             }),
         Selection::Link(a, b) => html! { <LinkPanel {a} {b} faults={cluster.faults.clone()} /> },
         Selection::Message(_) => match &props.message {
-            Some(detail) => html! { <MessagePanel detail={detail.clone()} {now} /> },
+            Some((detail, contents)) => {
+                html! { <MessagePanel detail={detail.clone()} contents={contents.clone()} {now} /> }
+            }
             None => html! { <p class="muted">{ t(lang, key!("inspect.message_gone")) }</p> },
         },
         Selection::Nodes(nodes) if !nodes.is_empty() => html! {
@@ -83,20 +91,6 @@ pub fn Inspector(props: &InspectorProps) -> Html {
     }
 }
 
-fn empty_state(lang: Lang, partitioning: bool) -> Html {
-    let hint = if partitioning {
-        key!("inspect.partitioning")
-    } else {
-        key!("inspect.empty")
-    };
-    html! {
-        <div class="empty">
-            <h2 class="eyebrow">{ t(lang, key!("inspect.label")) }</h2>
-            <p class="muted">{ inline_markup(t(lang, hint)) }</p>
-        </div>
-    }
-}
-
 /// Returns a short description of the selection.
 pub(crate) fn title(selection: Selection, lang: Lang) -> String {
     match selection {
@@ -107,18 +101,6 @@ pub(crate) fn title(selection: Selection, lang: Lang) -> String {
         Selection::Link(a, b) => format!("{} – {}", peer_name(a, lang), peer_name(b, lang)),
         Selection::Message(_) => t(lang, key!("inspect.message")).to_owned(),
         Selection::Nodes(_) => render(&msg!("inspect.nodes", nodes = selection.nodes()), lang),
-    }
-}
-
-/// Renders protocol-defined fields.
-fn field_rows(fields: &[InspectorField], lang: Lang) -> Html {
-    html! {
-        for (index, field) in fields.iter().enumerate() {
-            <div key={index} class="field">
-                <dt>{ render(&field.name, lang) }</dt>
-                <dd>{ render(&field.value, lang) }</dd>
-            </div>
-        }
     }
 }
 

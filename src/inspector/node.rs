@@ -6,14 +6,15 @@ use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::{key, msg};
 use quorate_protocols::view_model::NodeStatus;
+use quorate_protocols::view_model::details::NodeState;
 use quorate_run::view_model::{ClusterView, NodeDetail};
 use quorate_session::Intent;
 use quorate_sim::action::Action;
 use yew::prelude::*;
 
 use super::byzantine::ByzantinePanel;
+use super::fields::node_state;
 use super::votes::vote_tally;
-use super::{field_rows, row};
 use crate::context::{AppContext, Button, use_app_context};
 use crate::widgets::{color_class, selected_index};
 
@@ -31,6 +32,7 @@ const SKEW_OPTIONS_PERMILLE: [i16; 5] = [-500, -200, 0, 500, 1_000];
 #[derive(Properties, PartialEq)]
 pub(crate) struct NodePanelProps {
     pub detail: NodeDetail,
+    pub state: NodeState,
     pub now: Micros,
     pub cluster: Rc<ClusterView>,
 }
@@ -93,8 +95,9 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
                     { t(lang, key!("node.isolate")) }
                 </Button>
             </div>
-            <dl>
-                { field_rows(&detail.view.fields, lang) }
+            { node_state(&props.state, detail.disk_lost, lang) }
+            <h3 class="eyebrow" hidden={detail.timers.is_empty()}>{ t(lang, key!("node.timers")) }</h3>
+            <dl hidden={detail.timers.is_empty()}>
                 for (index, (name, due_at)) in detail.timers.iter().enumerate() {
                     <div key={index} class="field timer">
                         <dt>{ render(name, lang) }</dt>
@@ -107,9 +110,6 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
                             </Button>
                         </dd>
                     </div>
-                }
-                if detail.status == NodeStatus::Down {
-                    { row(t(lang, key!("node.data")), t(lang, if detail.disk_lost { key!("stage.disk_lost") } else { key!("node.durable_only") })) }
                 }
             </dl>
             if !detail.admin_commands.is_empty() && detail.status == NodeStatus::Up {

@@ -60,6 +60,10 @@ fn macro_keys(code: &str) -> Vec<String> {
             }
         }
     }
+    // `message_report!` derives the key of a message's explanation from the key of its label.
+    for call in code.split("message_report!(").skip(1) {
+        keys.extend(call.split('"').nth(1).map(|label| format!("{label}.hint")));
+    }
     keys
 }
 

@@ -8,6 +8,7 @@ use quorate_core::op::{AdminCommand, Command, Key, RequestId};
 use crate::bracha::Bracha;
 use crate::extensions::DecisionLabels;
 use crate::fenced_lock::FencedLock;
+use crate::fields::{InspectorField, ListFields, forward_list_fields};
 use crate::inspect::{Inspect, LogView, MessageReport, NodeReport};
 use crate::kafka_isr::KafkaIsr;
 use crate::nakamoto::Nakamoto;
@@ -347,6 +348,8 @@ macro_rules! any_protocol {
                 }
             }
         }
+
+        forward_list_fields!($($name),*);
     };
 }
 

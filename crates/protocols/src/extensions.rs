@@ -9,13 +9,30 @@ use crate::any::{AnyDurable, AnyProtocol, AnyVolatile};
 use crate::view_model::blocktree::{BlockId, BlockView, ChainTip};
 use crate::{Protocol, Slot};
 
-/// Labels for slots and decided values, for use within a sentence.
+/// A protocol's words for slots, decided values and client messages.
 /// See [`Inspect::labels`](crate::inspect::Inspect::labels).
 pub trait DecisionLabels {
+    /// Names a slot, for use within a sentence.
     fn slot_label(&self, slot: Slot) -> LocalizedMsg {
         msg!("position.slot", slot = slot + 1)
     }
 
+    /// Returns the status line's headline for a decision.
+    fn decision_headline(&self) -> LocalizedMsg {
+        msg!("status.committed")
+    }
+
+    /// Returns the label of a client's request, given the label of its operation.
+    fn request_label(&self, operation: LocalizedMsg) -> LocalizedMsg {
+        operation
+    }
+
+    /// Returns the label of a response to a client, given the label of its result.
+    fn response_label(&self, result: LocalizedMsg) -> LocalizedMsg {
+        result
+    }
+
+    /// Names a decided value, for use within a sentence.
     fn decision_label(&self, log_command: LogCommand) -> LocalizedMsg {
         msg!("anomaly.value", value = log_command.command)
     }
@@ -25,6 +42,15 @@ pub trait DecisionLabels {
 pub(crate) struct LogLabels;
 
 impl DecisionLabels for LogLabels {}
+
+/// The labels of a log whose positions are called indices, as in Raft.
+pub(crate) struct LogIndexLabels;
+
+impl DecisionLabels for LogIndexLabels {
+    fn slot_label(&self, slot: Slot) -> LocalizedMsg {
+        msg!("position.index", index = slot + 1)
+    }
+}
 
 /// One node's view of a blockchain.
 /// See [`AnyProtocol::chain_view`].

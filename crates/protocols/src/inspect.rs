@@ -4,14 +4,18 @@
 //! tells which vote a message belongs to. `view_model::node` and
 //! `view_model::summary` derive everything on screen from these reports. Availability is
 //! not reported here; it is determined by simulation.
+//!
+//! These methods run for every event, so they must be cheap. The variables and message fields that
+//! only the inspector shows are listed by `fields`.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, RequestId};
 
 use crate::extensions::{DecisionLabels, LogLabels};
 use crate::view_model::input::LastDecision;
-use crate::view_model::{InspectorField, PropertyInfo, ProtocolInfo, SemanticColor};
+use crate::view_model::{PropertyInfo, ProtocolInfo, SemanticColor};
 use crate::{PropertyId, Protocol, Slot};
 
 /// A protocol that can describe its state for display.
@@ -24,7 +28,7 @@ pub trait Inspect: Protocol {
     /// `ParamReader` that built the protocol.
     fn info(&self) -> ProtocolInfo;
 
-    /// Returns the labels for slots and decided values.
+    /// Returns the protocol's words for slots, decided values and client messages.
     fn labels(&self) -> &dyn DecisionLabels {
         &LogLabels
     }
@@ -109,8 +113,6 @@ pub struct NodeReport<Subject> {
     pub caption: Option<LocalizedMsg>,
     /// The votes that the node is collecting, most important first.
     pub counts: Vec<VoteCount<Subject>>,
-    /// Protocol-specific rows for the inspector.
-    pub fields: Vec<InspectorField>,
 }
 
 impl<Subject> NodeReport<Subject> {
@@ -122,7 +124,6 @@ impl<Subject> NodeReport<Subject> {
             role: self.role,
             color: self.color,
             caption: self.caption,
-            fields: self.fields,
         }
     }
 }
@@ -133,7 +134,7 @@ pub struct LogView {
     pub first_slot: Slot,
     /// Each command with the term (or ballot or epoch) in which it was written.
     pub entries: Vec<(u32, Command)>,
-    /// Formats a term using the protocol's word for it: term, ballot or epoch.
+    /// Formats a term using the protocol's word for it, such as term or epoch.
     pub term_label: fn(u32) -> LocalizedMsg,
     /// The node knows that all slots below this one are committed.
     pub commit_index: Slot,
@@ -179,25 +180,32 @@ impl<Subject> VoteCount<Subject> {
 
 /// A protocol's description of one message.
 pub struct MessageReport {
-    pub text: LocalizedMsg,
+    /// A short label that starts with the name of the message.
+    pub label: LocalizedMsg,
+    /// Text key of a plain-language explanation.
+    pub explanation: TextKey,
     pub color: SemanticColor,
     /// Index into [`ProtocolInfo::phases`]. `None` marks background traffic such as heartbeats, which the
     /// UI may hide.
     pub phase: Option<usize>,
-    pub fields: Vec<InspectorField>,
 }
 
-/// Creates an inspector row that shows a number.
-pub fn number_field(name: LocalizedMsg, n: impl Into<i64>) -> InspectorField {
-    let value = quorate_core::msg!("plain.number", n = n.into());
-    InspectorField { name, value }
+/// Creates a [`MessageReport`] from a [`SemanticColor`] variant, a phase, and the key and arguments
+/// of the label. The explanation has the label's key with the suffix `.hint`.
+macro_rules! message_report {
+    ($color:ident, $phase:expr, $key:literal $(, $name:ident = $value:expr)* $(,)?) => {
+        $crate::inspect::MessageReport {
+            label: quorate_core::msg!($key $(, $name = $value)*),
+            explanation: quorate_core::key!(concat!($key, ".hint")),
+            color: $crate::view_model::SemanticColor::$color,
+            phase: $phase.into(),
+        }
+    };
 }
+pub(crate) use message_report;
 
-/// Creates an inspector row that shows a node.
-pub(crate) fn node_field(name: LocalizedMsg, node: NodeId) -> InspectorField {
-    let value = quorate_core::msg!("plain.node", node = node);
-    InspectorField { name, value }
-}
+/// The phase of background traffic such as heartbeats.
+pub(crate) const BACKGROUND: Option<usize> = None;
 
 /// Returns the time after the last fault within which every request should be answered, given the
 /// protocol's base timeout. It allows for many rounds of elections.

@@ -9,7 +9,7 @@
 //!   using the building blocks in `common`.
 //! - `registry` constructs a protocol from the `params` of a scenario, as an
 //!   `any::AnyProtocol`.
-//! - `inspect` and `view_model` describe protocol state for the UI.
+//! - `inspect`, `fields` and `view_model` describe protocol state for the UI.
 //!
 //! # Terms
 //!
@@ -48,6 +48,7 @@ mod capabilities;
 pub mod common;
 pub mod extensions;
 pub mod fenced_lock;
+pub mod fields;
 pub mod host;
 pub mod inspect;
 pub mod kafka_isr;

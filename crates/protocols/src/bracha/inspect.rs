@@ -10,7 +10,8 @@ use crate::any::AnyProtocol;
 use crate::common::intersection::QuorumIntersection;
 use crate::extensions::DecisionLabels;
 use crate::inspect::{
-    AGREEMENT, COMMITS, CONVERGES, Inspect, MessageReport, NodeReport, SURVIVAL, VoteCount,
+    AGREEMENT, BACKGROUND, COMMITS, CONVERGES, Inspect, MessageReport, NodeReport, SURVIVAL,
+    VoteCount, message_report,
 };
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
@@ -64,7 +65,18 @@ impl Inspect for Bracha {
                 key!("broadcast.simplified.byzantine"),
             ],
             phases: PHASES.to_vec(),
-            properties: vec![AGREEMENT, SURVIVAL, CONVERGES, COMMITS],
+            properties: vec![
+                AGREEMENT.renamed(
+                    key!("broadcast.property.consistency"),
+                    key!("broadcast.property.consistency.hint"),
+                ),
+                SURVIVAL,
+                CONVERGES.renamed(
+                    key!("broadcast.property.totality"),
+                    key!("broadcast.property.totality.hint"),
+                ),
+                COMMITS,
+            ],
             supports_read: false,
             has_leader: false,
             intersections: vec![QuorumIntersection {
@@ -104,34 +116,27 @@ impl Inspect for Bracha {
             color,
             caption: None,
             counts: counts.collect(),
-            fields: Vec::new(),
         }
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let (text, color, phase) = match message {
-            Message::CatchUp(_) => (msg!("message.catch_up"), SemanticColor::Neutral, None),
-            Message::Vote {
-                kind, log_command, ..
-            } => {
-                let command = log_command.command;
-                let text = match kind {
-                    VoteKind::Initial => msg!("broadcast.message.send", command = command),
-                    VoteKind::Echo => msg!("broadcast.message.echo", command = command),
-                    VoteKind::Ready => msg!("broadcast.message.ready", command = command),
-                };
-                match kind {
-                    VoteKind::Initial => (text, SemanticColor::Accent, Some(SEND)),
-                    VoteKind::Echo => (text, SemanticColor::Pending, Some(ECHO)),
-                    VoteKind::Ready => (text, SemanticColor::Success, Some(READY)),
-                }
-            }
+        let Message::Vote {
+            kind, log_command, ..
+        } = message
+        else {
+            return message_report!(Neutral, BACKGROUND, "message.catch_up");
         };
-        MessageReport {
-            text,
-            color,
-            phase,
-            fields: Vec::new(),
+        let command = log_command.command;
+        match kind {
+            VoteKind::Initial => {
+                message_report!(Accent, SEND, "broadcast.message.initial", command = command)
+            }
+            VoteKind::Echo => {
+                message_report!(Pending, ECHO, "broadcast.message.echo", command = command)
+            }
+            VoteKind::Ready => {
+                message_report!(Success, READY, "broadcast.message.ready", command = command)
+            }
         }
     }
 

@@ -21,6 +21,7 @@
 //! but these can lose messages, so each node periodically reports its delivered slots to one peer
 //! in round-robin order, and the peer retransmits what is missing.
 
+mod fields;
 mod inspect;
 
 use std::collections::BTreeMap;

@@ -248,16 +248,9 @@ fn report_discarded<'a, P: Protocol, Extra: 'a>(
     requests.for_each(|log_command| out.emit(ProtocolEvent::Discarded { log_command }));
 }
 
-/// Returns the label of a message that replicates `entries`, or `None` if there are none.
-pub(crate) fn append_label<Extra>(
-    entries: &[Entry<Extra>],
-    entry_label: impl Fn(&Entry<Extra>) -> LocalizedMsg,
-) -> Option<LocalizedMsg> {
-    match entries {
-        [] => None,
-        [entry] => Some(msg!("log.message.append", entry = entry_label(entry))),
-        many => Some(msg!("log.message.append_many", count = many.len() as u32)),
-    }
+/// Returns the label of an entry's command.
+pub(crate) fn command_label<Extra>(entry: &Entry<Extra>) -> LocalizedMsg {
+    msg!("plain.command", command = entry.log_command.command)
 }
 
 /// Returns the nodes known to store `slot`. `match_indices` yields the end of each node's matching prefix.

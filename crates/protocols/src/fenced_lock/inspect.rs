@@ -7,7 +7,7 @@ use quorate_core::{key, msg};
 
 use super::{Durable, FencedLock, Message, Timer, Volatile};
 use crate::any::AnyProtocol;
-use crate::inspect::{COMMITS, FENCED, Inspect, MessageReport, NodeReport, number_field};
+use crate::inspect::{COMMITS, FENCED, Inspect, MessageReport, NodeReport, message_report};
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
 use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
@@ -54,50 +54,36 @@ impl Inspect for FencedLock {
     }
 
     fn describe_node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport<()> {
-        let (role, color, caption, fields) = if me == self.service() {
+        let (role, color, caption) = if me == self.service() {
             let caption = match durable.holder {
                 Some(holder) => msg!(
                     "lock.caption.held",
                     node = holder,
-                    number = durable.last_token
+                    token = durable.last_token
                 ),
                 None => msg!("lock.caption.free"),
             };
-            let fields = vec![number_field(msg!("lock.field.number"), durable.last_token)];
             (
                 msg!("lock.role.service"),
                 SemanticColor::Neutral,
                 Some(caption),
-                fields,
             )
         } else if me == self.store() {
-            let fields = vec![number_field(msg!("lock.field.seen"), durable.highest_token)];
+            (msg!("lock.role.store"), SemanticColor::Neutral, None)
+        } else if let Some(token) = volatile.token {
             (
-                msg!("lock.role.store"),
-                SemanticColor::Neutral,
+                msg!("lock.role.holds", token = token),
+                SemanticColor::Accent,
                 None,
-                fields,
             )
         } else {
-            match volatile.token {
-                Some(token) => {
-                    let role = msg!("lock.role.holds", number = token);
-                    (role, SemanticColor::Accent, None, Vec::new())
-                }
-                None => (
-                    msg!("lock.role.program"),
-                    SemanticColor::Neutral,
-                    None,
-                    Vec::new(),
-                ),
-            }
+            (msg!("lock.role.worker"), SemanticColor::Neutral, None)
         };
         NodeReport {
             role,
             color,
             caption,
             counts: Vec::new(),
-            fields,
         }
     }
 
@@ -109,34 +95,25 @@ impl Inspect for FencedLock {
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let (text, color, phase) = match message {
-            Message::Acquire => (msg!("lock.message.ask"), SemanticColor::Pending, LOCK),
+        match *message {
+            Message::Acquire => message_report!(Pending, LOCK, "lock.message.acquire"),
             Message::Granted(token) => {
-                let text = msg!("lock.message.granted", number = *token);
-                (text, SemanticColor::Accent, LOCK)
+                message_report!(Accent, LOCK, "lock.message.granted", token = token)
             }
             Message::Release(token) => {
-                let text = msg!("lock.message.release", number = *token);
-                (text, SemanticColor::Neutral, LOCK)
+                message_report!(Neutral, LOCK, "lock.message.release", token = token)
             }
-            Message::Write { token, command, .. } => {
-                let text = msg!("lock.message.write", command = *command, number = *token);
-                (text, SemanticColor::Accent, WRITE)
-            }
-            Message::WriteResult(_, Response::Failed) => (
-                msg!("lock.message.stale_token"),
-                SemanticColor::Danger,
+            Message::Write { token, command, .. } => message_report!(
+                Accent,
                 WRITE,
+                "lock.message.write",
+                command = command,
+                token = token
             ),
-            Message::WriteResult(..) => {
-                (msg!("lock.message.written"), SemanticColor::Success, WRITE)
+            Message::WriteResult(_, Response::Failed) => {
+                message_report!(Danger, WRITE, "lock.message.stale_token")
             }
-        };
-        MessageReport {
-            text,
-            color,
-            phase: Some(phase),
-            fields: Vec::new(),
+            Message::WriteResult(..) => message_report!(Success, WRITE, "lock.message.written"),
         }
     }
 

@@ -10,6 +10,7 @@
 //! There are no quorums here. The lock service and the store are the last two nodes and never fail;
 //! in a real system each would be a replicated group. Only writes are supported.
 
+mod fields;
 mod inspect;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};

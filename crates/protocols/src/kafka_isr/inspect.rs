@@ -6,14 +6,15 @@ use quorate_core::{key, msg};
 
 use super::{DisabledRules, Durable, FollowerState, KafkaIsr, Message, Role, Timer, Volatile};
 use crate::any::AnyProtocol;
-use crate::common::log::{append_label, replicas_of};
+use crate::common::log::{command_label, replicas_of};
+use crate::extensions::{DecisionLabels, LogIndexLabels};
 use crate::inspect::{
-    AGREEMENT, COMMITS, Inspect, LogView, MessageReport, NodeReport, ONE_LEADER, SURVIVAL,
-    VoteCount, number_field,
+    AGREEMENT, BACKGROUND, COMMITS, Inspect, LogView, MessageReport, NodeReport, ONE_LEADER,
+    SURVIVAL, VoteCount, message_report,
 };
 use crate::param_reader::{ParamReader, SESSIONS};
 use crate::params::ParamError;
-use crate::view_model::{InspectorField, Phase, ProtocolInfo, SemanticColor};
+use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{PropertyId, Slot, param, phase, protocol_info, rule};
 
 const SAFETY_PROPERTIES: &[PropertyId] = &[PropertyId::Agreement, PropertyId::Survival];
@@ -77,6 +78,10 @@ impl Inspect for KafkaIsr {
         }
     }
 
+    fn labels(&self) -> &dyn DecisionLabels {
+        &LogIndexLabels
+    }
+
     fn describe_node(
         &self,
         me: NodeId,
@@ -108,19 +113,11 @@ impl Inspect for KafkaIsr {
             Role::Controller { .. } => Some(msg!("kafka_isr.caption.list", list = isr.join(", "))),
             _ => None,
         };
-        let fields = vec![
-            number_field(msg!("kafka_isr.field.epoch"), state.leader_epoch),
-            InspectorField {
-                name: msg!("kafka_isr.field.list"),
-                value: msg!("plain.nodes", nodes = state.isr),
-            },
-        ];
         NodeReport {
             role,
             color,
             caption,
             counts,
-            fields,
         }
     }
 
@@ -138,59 +135,55 @@ impl Inspect for KafkaIsr {
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let (text, color, phase) = match message {
-            Message::Fetch { fetch_offset, .. } => (
-                msg!("kafka_isr.message.fetch", end = *fetch_offset),
-                SemanticColor::Success,
-                Some(REPLICATE_PHASE),
+        match message {
+            Message::Fetch { fetch_offset, .. } => message_report!(
+                Success,
+                REPLICATE_PHASE,
+                "kafka_isr.message.fetch",
+                offset = *fetch_offset
             ),
-            Message::FetchResponse { entries, .. } => {
-                match append_label(entries, |entry| {
-                    msg!("plain.command", command = entry.log_command.command)
-                }) {
-                    Some(text) => (text, SemanticColor::Accent, Some(REPLICATE_PHASE)),
-                    None => (
-                        msg!("kafka_isr.message.nothing"),
-                        SemanticColor::Neutral,
-                        None,
-                    ),
-                }
+            Message::FetchResponse { entries, .. } => match entries.as_slice() {
+                [] => message_report!(Neutral, BACKGROUND, "kafka_isr.message.no_records"),
+                [entry] => message_report!(
+                    Accent,
+                    REPLICATE_PHASE,
+                    "kafka_isr.message.record",
+                    entry = command_label(entry)
+                ),
+                many => message_report!(
+                    Accent,
+                    REPLICATE_PHASE,
+                    "kafka_isr.message.records",
+                    count = many.len() as u32
+                ),
+            },
+            Message::Diverged { truncate_to, .. } => message_report!(
+                Danger,
+                REPLICATE_PHASE,
+                "kafka_isr.message.diverged",
+                offset = *truncate_to
+            ),
+            Message::InstallSnapshot { .. } => {
+                message_report!(Accent, REPLICATE_PHASE, "message.install_snapshot")
             }
-            Message::Diverged { truncate_to, .. } => (
-                msg!("kafka_isr.message.differs", end = *truncate_to),
-                SemanticColor::Danger,
-                Some(REPLICATE_PHASE),
-            ),
-            Message::InstallSnapshot { snapshot, .. } => {
-                let text = msg!("log.message.install", end = snapshot.end);
-                (text, SemanticColor::Accent, Some(REPLICATE_PHASE))
+            Message::Heartbeat { .. } => {
+                message_report!(Neutral, BACKGROUND, "kafka_isr.message.heartbeat")
             }
-            Message::Heartbeat { .. } => (
-                msg!("kafka_isr.message.alive"),
-                SemanticColor::Neutral,
-                None,
+            Message::AlterIsr { isr, .. } => message_report!(
+                Pending,
+                ISR_PHASE,
+                "kafka_isr.message.alter_isr",
+                isr = *isr
             ),
-            Message::AlterIsr { isr, .. } => (
-                msg!("kafka_isr.message.change", list = *isr),
-                SemanticColor::Pending,
-                Some(ISR_PHASE),
-            ),
-            Message::LeaderAndIsr(state) => {
-                let text = match state.leader {
-                    Some(leader) => {
-                        msg!("kafka_isr.message.follow", node = leader, list = state.isr)
-                    }
-                    None => msg!("kafka_isr.message.nobody", list = state.isr),
-                };
-                (text, SemanticColor::Accent, Some(ISR_PHASE))
-            }
-        };
-        let fields = Vec::new();
-        MessageReport {
-            text,
-            color,
-            phase,
-            fields,
+            Message::LeaderAndIsr(state) => match state.leader {
+                Some(leader) => message_report!(
+                    Accent,
+                    ISR_PHASE,
+                    "kafka_isr.message.leader_and_isr",
+                    node = leader
+                ),
+                None => message_report!(Accent, ISR_PHASE, "kafka_isr.message.no_leader"),
+            },
         }
     }
 

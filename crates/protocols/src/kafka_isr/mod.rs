@@ -22,6 +22,7 @@
 //! last node and never fails.
 
 mod controller;
+mod fields;
 mod inspect;
 mod replication;
 

@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::Command;
 use quorate_core::{key, msg};
 
 use super::finality::EPOCH_LENGTH;
@@ -14,7 +13,7 @@ use crate::common::intersection::QuorumIntersection;
 use crate::extensions::{ChainView, DecisionLabels, NodeRef};
 use crate::inspect::{
     AGREEMENT, COMMITS, CONVERGES, FINAL, Inspect, LogView, MessageReport, NodeReport, SPENT_ONCE,
-    SURVIVAL, VoteCount, number_field,
+    SURVIVAL, VoteCount, message_report,
 };
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
@@ -183,10 +182,6 @@ impl Inspect for Nakamoto {
             color,
             caption: private_fork.or_else(|| self.finality.then(finality_caption)),
             counts,
-            fields: vec![number_field(
-                msg!("blockchain.field.share"),
-                self.mining_share(me),
-            )],
         }
     }
 
@@ -210,33 +205,34 @@ impl Inspect for Nakamoto {
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let (text, color, phase) = match message {
-            Message::Payment(payment) => {
-                let text = msg!("blockchain.message.payment", command = payment.command());
-                (text, SemanticColor::Neutral, MINE_PHASE)
-            }
-            Message::Vote(target) => {
-                let text = msg!("blockchain.message.vote", height = target.height);
-                (text, SemanticColor::Success, CONFIRM_PHASE)
-            }
-            Message::Chain(tip) => {
-                let (height, command) = (tip.height, tip.log_command().command);
-                let text = match command {
-                    Command::Noop => msg!("blockchain.message.empty", height = height),
-                    _ => msg!(
-                        "blockchain.message.block",
-                        height = height,
-                        command = command
-                    ),
-                };
-                (text, SemanticColor::Accent, CONFIRM_PHASE)
-            }
-        };
-        MessageReport {
-            text,
-            color,
-            phase: Some(phase),
-            fields: Vec::new(),
+        match message {
+            Message::Payment(payment) => message_report!(
+                Neutral,
+                MINE_PHASE,
+                "blockchain.message.payment",
+                command = payment.command()
+            ),
+            Message::Vote(target) => message_report!(
+                Success,
+                CONFIRM_PHASE,
+                "blockchain.message.vote",
+                height = target.height
+            ),
+            Message::Chain(tip) => match tip.payment {
+                Some(payment) => message_report!(
+                    Accent,
+                    CONFIRM_PHASE,
+                    "blockchain.message.block",
+                    height = tip.height,
+                    command = payment.command()
+                ),
+                None => message_report!(
+                    Accent,
+                    CONFIRM_PHASE,
+                    "blockchain.message.empty",
+                    height = tip.height
+                ),
+            },
         }
     }
 
@@ -287,7 +283,7 @@ impl ChainView for NodeRef<'_, Nakamoto> {
 
 impl Nakamoto {
     /// Returns a node's share of the total mining power, in percent.
-    fn mining_share(&self, node: NodeId) -> u32 {
+    pub(super) fn mining_share(&self, node: NodeId) -> u32 {
         let (numerator, denominator) = self.hash_power(node);
         numerator * 100 / denominator
     }

@@ -16,6 +16,7 @@
 
 mod attack;
 pub mod block;
+mod fields;
 pub mod finality;
 mod inspect;
 

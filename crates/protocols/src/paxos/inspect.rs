@@ -3,8 +3,8 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{MAX_NODES, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
 use quorate_core::op::{LogCommand, RequestId};
+use quorate_core::{key, msg};
 
 use super::multi::MultiPaxos;
 use super::quorums::{QuorumSystem, Quorums};
@@ -12,6 +12,7 @@ use super::single::SinglePaxos;
 use super::{AcceptedValue, Ballot, Config, DisabledRules};
 use crate::any::AnyProtocol;
 use crate::common::quorum::{Quorum, majority};
+use crate::fields::FieldValue;
 use crate::inspect::{
     AGREEMENT, ANSWERED, COMMITS, LINEARIZABLE, SURVIVAL, VoteCount, response_deadline,
 };
@@ -118,10 +119,27 @@ impl Ballot {
     }
 }
 
+impl FieldValue for Ballot {
+    fn into_items(self) -> Vec<LocalizedMsg> {
+        (self != Ballot::NONE).then(|| self.label()).into_items()
+    }
+}
+
 impl Config {
     /// Returns the metadata common to both variants.
     pub(super) fn info(&self, description: TextKey) -> ProtocolInfo {
-        let mut properties = vec![AGREEMENT, SURVIVAL, LINEARIZABLE, COMMITS];
+        let mut properties = vec![
+            AGREEMENT.renamed(
+                key!("paxos.property.agreement"),
+                key!("paxos.property.agreement.hint"),
+            ),
+            SURVIVAL.renamed(
+                key!("paxos.property.survival"),
+                key!("paxos.property.survival.hint"),
+            ),
+            LINEARIZABLE,
+            COMMITS.renamed(key!("paxos.property.chosen"), key!("property.commits.hint")),
+        ];
         // Without backoff, dueling proposers can livelock.
         if self.back_off {
             properties.push(ANSWERED);

@@ -9,9 +9,10 @@ use super::normal_case::voters_for;
 use super::{DisabledRules, Durable, Message, Pbft, Timer, Volatile};
 use crate::any::AnyProtocol;
 use crate::common::intersection::QuorumIntersection;
+use crate::extensions::DecisionLabels;
 use crate::inspect::{
-    AGREEMENT, ANSWERED, COMMITS, Inspect, LINEARIZABLE, LogView, MessageReport, NodeReport,
-    SURVIVAL, VoteCount, number_field,
+    AGREEMENT, ANSWERED, BACKGROUND, COMMITS, Inspect, LINEARIZABLE, LogView, MessageReport,
+    NodeReport, SURVIVAL, VoteCount, message_report,
 };
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
@@ -83,6 +84,9 @@ impl Inspect for Pbft {
             simplifications: &[
                 key!("pbft.simplified.signatures"),
                 key!("pbft.simplified.checkpoints"),
+                key!("pbft.simplified.numbering"),
+                key!("pbft.simplified.reply"),
+                key!("pbft.simplified.recovery"),
                 key!("pbft.simplified.byzantine"),
             ],
             phases: PHASES.to_vec(),
@@ -98,6 +102,10 @@ impl Inspect for Pbft {
             leader_name: key!("pbft.role.primary"),
             ..protocol_info!(pbft)
         }
+    }
+
+    fn labels(&self) -> &dyn DecisionLabels {
+        self
     }
 
     fn describe_node(
@@ -120,61 +128,53 @@ impl Inspect for Pbft {
             color,
             caption: None,
             counts: self.vote_count(durable, volatile).into_iter().collect(),
-            fields: vec![number_field(msg!("pbft.field.view"), view)],
         }
     }
 
     fn log_view(&self, durable: &Durable, _: &Volatile) -> Option<LogView> {
         let log = &durable.log;
-        Some(log.to_view(|view| view, |view| msg!("log.view", view = view)))
+        Some(log.to_view(|view| view, view_label))
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let (text, color, phase) = match message {
-            Message::Request { command, .. } => (
-                msg!("message.request", command = *command),
-                SemanticColor::Client,
-                Some(REQUEST),
+        match message {
+            Message::Request { command, .. } => message_report!(
+                Client,
+                REQUEST,
+                "pbft.message.forwarded_request",
+                command = *command
             ),
-            Message::PrePrepare { log_command, .. } => {
-                let text = msg!("pbft.message.pre_prepare", command = log_command.command);
-                (text, SemanticColor::Accent, Some(PROPOSE))
-            }
-            Message::Prepare { log_command, .. } => {
-                let text = msg!("pbft.message.prepare", command = log_command.command);
-                (text, SemanticColor::Pending, Some(PREPARE))
-            }
-            Message::Commit { log_command, .. } => {
-                let text = msg!("pbft.message.commit", command = log_command.command);
-                (text, SemanticColor::Success, Some(COMMIT))
-            }
-            Message::ViewChange(view_change) => {
-                let text = msg!("pbft.message.view_change", view = view_change.view);
-                (text, SemanticColor::Pending, Some(VIEW))
-            }
+            Message::PrePrepare { log_command, .. } => message_report!(
+                Accent,
+                PROPOSE,
+                "pbft.message.pre_prepare",
+                command = log_command.command
+            ),
+            Message::Prepare { log_command, .. } => message_report!(
+                Pending,
+                PREPARE,
+                "pbft.message.prepare",
+                command = log_command.command
+            ),
+            Message::Commit { log_command, .. } => message_report!(
+                Success,
+                COMMIT,
+                "pbft.message.commit",
+                command = log_command.command
+            ),
+            Message::ViewChange(view_change) => message_report!(
+                Pending,
+                VIEW,
+                "pbft.message.view_change",
+                view = view_change.view
+            ),
             Message::NewView { view, .. } => {
-                let text = msg!("pbft.message.new_view", view = *view);
-                (text, SemanticColor::Accent, Some(VIEW))
+                message_report!(Accent, VIEW, "pbft.message.new_view", view = *view)
             }
-            Message::Status { .. } => (msg!("pbft.message.status"), SemanticColor::Neutral, None),
+            Message::Status { .. } => message_report!(Neutral, BACKGROUND, "pbft.message.status"),
             Message::StateTransfer { .. } => {
-                (msg!("message.decided"), SemanticColor::Neutral, None)
+                message_report!(Neutral, BACKGROUND, "pbft.message.state_transfer")
             }
-        };
-        let fields = match message {
-            Message::PrePrepare { view, slot, .. }
-            | Message::Prepare { view, slot, .. }
-            | Message::Commit { view, slot, .. } => vec![
-                number_field(msg!("pbft.field.view"), *view),
-                number_field(msg!("field.slot"), slot + 1),
-            ],
-            _ => Vec::new(),
-        };
-        MessageReport {
-            text,
-            color,
-            phase,
-            fields,
         }
     }
 
@@ -212,6 +212,24 @@ impl Inspect for Pbft {
             Timer::Status => msg!("pbft.timer.status"),
         }
     }
+}
+
+impl DecisionLabels for Pbft {
+    fn slot_label(&self, slot: Slot) -> LocalizedMsg {
+        msg!("pbft.position", n = slot + 1)
+    }
+
+    fn request_label(&self, operation: LocalizedMsg) -> LocalizedMsg {
+        msg!("pbft.request", operation = operation)
+    }
+
+    fn response_label(&self, result: LocalizedMsg) -> LocalizedMsg {
+        msg!("pbft.reply", result = result)
+    }
+}
+
+pub(super) fn view_label(view: u32) -> LocalizedMsg {
+    msg!("log.view", view = view)
 }
 
 impl Pbft {

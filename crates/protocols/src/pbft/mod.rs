@@ -20,6 +20,7 @@
 //! its signers. Replicas report their progress periodically and receive missing slots with their
 //! certificates, but checkpoints are accepted without one.
 
+mod fields;
 mod inspect;
 mod normal_case;
 mod view_change;

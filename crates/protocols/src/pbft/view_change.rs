@@ -352,7 +352,9 @@ impl StepContext<'_, Pbft> {
 ///
 /// A value that committed anywhere was prepared by more than f honest replicas, and every quorum of
 /// view-change messages includes one of them.
-fn compute_reproposals(view_changes: &[(NodeId, ViewChange)]) -> Vec<(Slot, LogCommand)> {
+pub(super) fn compute_reproposals(
+    view_changes: &[(NodeId, ViewChange)],
+) -> Vec<(Slot, LogCommand)> {
     let certificates = || {
         view_changes
             .iter()

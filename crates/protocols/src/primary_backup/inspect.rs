@@ -5,16 +5,17 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 
 use super::{
-    DisabledRules, Durable, Electorate, Entry, Message, MessageBody, PrimaryBackup, ReadConcern,
-    Role, Timer, Volatile,
+    DisabledRules, Durable, Electorate, Message, MessageBody, PrimaryBackup, ReadConcern, Role,
+    Timer, Volatile,
 };
 use crate::any::AnyProtocol;
 use crate::common::intersection::QuorumIntersection;
-use crate::common::log::{append_label, replicas_of};
+use crate::common::log::{command_label, replicas_of};
 use crate::common::quorum::majority;
+use crate::extensions::{DecisionLabels, LogIndexLabels};
 use crate::inspect::{
-    AGREEMENT, COMMITS, Inspect, LogView, MessageReport, NodeReport, ONE_LEADER, SURVIVAL,
-    VoteCount, node_field, number_field,
+    AGREEMENT, BACKGROUND, COMMITS, Inspect, LogView, MessageReport, NodeReport, ONE_LEADER,
+    SURVIVAL, VoteCount, message_report,
 };
 use crate::param_reader::{ParamReader, SESSIONS};
 use crate::params::ParamError;
@@ -143,6 +144,10 @@ impl Inspect for PrimaryBackup {
         }
     }
 
+    fn labels(&self) -> &dyn DecisionLabels {
+        &LogIndexLabels
+    }
+
     fn describe_node(
         &self,
         me: NodeId,
@@ -191,26 +196,19 @@ impl Inspect for PrimaryBackup {
                     _ => msg!("primary_backup.caption.silent"),
                 };
                 (
-                    msg!("primary_backup.role.watcher"),
+                    msg!("primary_backup.role.sentinel"),
                     SemanticColor::Neutral,
                     Some(caption),
                     None,
                 )
             }
         };
-        let mut fields = vec![number_field(msg!("field.term"), durable.term)];
-        fields.extend(
-            durable
-                .primary
-                .map(|node| node_field(msg!("field.primary"), node)),
-        );
         let counts = count.into_iter().collect();
         NodeReport {
             role,
             color,
             caption,
             counts,
-            fields,
         }
     }
 
@@ -227,63 +225,52 @@ impl Inspect for PrimaryBackup {
     }
 
     fn describe_message(&self, Message { term, body }: &Message) -> MessageReport {
-        let replication_phase = Some(self.replication_phase());
-        let (text, color, phase) = match body {
-            MessageBody::Heartbeat => (
-                msg!("message.leader_announcement", term = *term),
-                SemanticColor::Neutral,
-                None,
-            ),
-            MessageBody::HeartbeatAck => (msg!("message.heartbeat"), SemanticColor::Neutral, None),
+        let replicate = self.replication_phase();
+        match body {
+            MessageBody::Heartbeat => message_report!(Neutral, BACKGROUND, "message.heartbeat"),
+            MessageBody::HeartbeatAck => {
+                message_report!(Neutral, BACKGROUND, "primary_backup.message.heartbeat_ack")
+            }
             MessageBody::Fetch {
                 last_position: (_, end),
                 ..
-            } => (
-                msg!("primary_backup.message.have", end = *end),
-                SemanticColor::Success,
-                replication_phase,
+            } => message_report!(
+                Success,
+                replicate,
+                "primary_backup.message.fetch",
+                index = *end
             ),
-            MessageBody::Entries { entries, .. } => match append_label(entries, entry_label) {
-                Some(text) => (text, SemanticColor::Accent, replication_phase),
-                None => (
-                    msg!("kafka_isr.message.nothing"),
-                    SemanticColor::Neutral,
-                    None,
+            MessageBody::Entries { entries, .. } => match entries.as_slice() {
+                [] => message_report!(Neutral, BACKGROUND, "message.heartbeat"),
+                [entry] => message_report!(
+                    Accent,
+                    replicate,
+                    "primary_backup.message.entry",
+                    entry = command_label(entry)
+                ),
+                many => message_report!(
+                    Accent,
+                    replicate,
+                    "primary_backup.message.entries",
+                    count = many.len() as u32
                 ),
             },
-            MessageBody::FullResync(..) => (
-                msg!("primary_backup.message.full_resync"),
-                SemanticColor::Danger,
-                replication_phase,
-            ),
-            MessageBody::RequestVote { pre_vote, .. } => {
-                let (text, phase) = if *pre_vote {
-                    (msg!("raft.message.pre_vote", term = *term + 1), None)
-                } else {
-                    (msg!("message.elect", term = *term), Some(ELECT))
-                };
-                (text, SemanticColor::Pending, phase)
+            MessageBody::FullResync(..) => {
+                message_report!(Danger, replicate, "primary_backup.message.full_resync")
             }
-            MessageBody::Vote { granted: false, .. } => (
-                msg!("message.vote_denied"),
-                SemanticColor::Danger,
-                Some(ELECT),
-            ),
-            MessageBody::Vote { pre_vote, .. } => {
-                let text = if *pre_vote {
-                    msg!("raft.message.pre_vote_granted")
-                } else {
-                    msg!("message.vote_granted")
-                };
-                (text, SemanticColor::Success, Some(ELECT))
+            MessageBody::RequestVote { pre_vote: true, .. } => {
+                message_report!(Pending, BACKGROUND, "message.pre_vote", term = term + 1)
             }
-        };
-        let fields = Vec::new();
-        MessageReport {
-            text,
-            color,
-            phase,
-            fields,
+            MessageBody::RequestVote { .. } => {
+                message_report!(Pending, ELECT, "message.request_vote", term = *term)
+            }
+            MessageBody::Vote { granted: false, .. } => {
+                message_report!(Danger, ELECT, "message.vote_denied")
+            }
+            MessageBody::Vote { pre_vote: true, .. } => {
+                message_report!(Success, ELECT, "message.pre_vote_granted")
+            }
+            MessageBody::Vote { .. } => message_report!(Success, ELECT, "message.vote_granted"),
         }
     }
 
@@ -366,8 +353,4 @@ impl PrimaryBackup {
             weighted_voter: None,
         }
     }
-}
-
-fn entry_label(entry: &Entry) -> LocalizedMsg {
-    msg!("plain.command", command = entry.log_command.command)
 }

@@ -21,6 +21,7 @@
 //! acknowledged write depends on `required_acks`; see `preserves_acknowledged_writes`.
 
 mod failover;
+mod fields;
 mod handlers;
 mod inspect;
 mod replication;

@@ -6,7 +6,7 @@ use quorate_core::{key, msg};
 
 use super::{Durable, Message, Timer, Volatile, WorkQueue};
 use crate::any::AnyProtocol;
-use crate::inspect::{COMMITS, Inspect, MessageReport, NodeReport, ONCE, number_field};
+use crate::inspect::{COMMITS, Inspect, MessageReport, NodeReport, ONCE, message_report};
 use crate::param_reader::{ParamReader, SESSIONS};
 use crate::params::ParamError;
 use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
@@ -56,79 +56,49 @@ impl Inspect for WorkQueue {
     }
 
     fn describe_node(&self, me: NodeId, durable: &Durable, volatile: &Volatile) -> NodeReport<()> {
-        let (role, color, caption, fields) = if me == self.broker() {
+        let (role, color, caption) = if me == self.broker() {
             let count = durable.pending.len() as u32;
             let caption = match volatile.assigned_to {
                 Some(consumer) if count > 0 => {
-                    msg!("queue.caption.with", count = count, node = consumer)
+                    msg!("queue.caption.assigned", count = count, node = consumer)
                 }
                 _ => msg!("queue.caption.empty"),
             };
-            let fields = vec![number_field(msg!("queue.field.done"), durable.first_slot)];
             (
                 msg!("queue.role.queue"),
                 SemanticColor::Neutral,
                 Some(caption),
-                fields,
             )
         } else if me == self.store() {
-            let fields = vec![number_field(
-                msg!("queue.field.stored"),
-                durable.next_expected,
-            )];
+            (msg!("queue.role.store"), SemanticColor::Neutral, None)
+        } else if let Some((_, command)) = volatile.job {
+            let caption = msg!("queue.caption.running", command = command);
             (
-                msg!("queue.role.store"),
-                SemanticColor::Neutral,
-                None,
-                fields,
+                msg!("queue.role.consumer"),
+                SemanticColor::Accent,
+                Some(caption),
             )
         } else {
-            let caption = volatile
-                .job
-                .map(|(_, command)| msg!("queue.caption.at", command = command));
-            let color = match caption {
-                Some(_) => SemanticColor::Accent,
-                None => SemanticColor::Neutral,
-            };
-            (msg!("queue.role.consumer"), color, caption, Vec::new())
+            (msg!("queue.role.consumer"), SemanticColor::Neutral, None)
         };
         NodeReport {
             role,
             color,
             caption,
             counts: Vec::new(),
-            fields,
         }
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let (text, color, phase) = match message {
-            Message::Deliver(_, command) => (
-                msg!("queue.message.work", command = *command),
-                SemanticColor::Accent,
-                WORK,
-            ),
-            Message::Apply(_, command) => (
-                msg!("queue.message.effect", command = *command),
-                SemanticColor::Neutral,
-                WORK,
-            ),
-            Message::Applied(_) => (
-                msg!("queue.message.stored"),
-                SemanticColor::Success,
-                CONFIRM,
-            ),
-            Message::Ack(_) => (
-                msg!("queue.message.confirm"),
-                SemanticColor::Success,
-                CONFIRM,
-            ),
-        };
-        MessageReport {
-            text,
-            color,
-            phase: Some(phase),
-            fields: Vec::new(),
+        match *message {
+            Message::Deliver(_, command) => {
+                message_report!(Accent, WORK, "queue.message.deliver", command = command)
+            }
+            Message::Apply(_, command) => {
+                message_report!(Neutral, WORK, "queue.message.apply", command = command)
+            }
+            Message::Applied(_) => message_report!(Success, CONFIRM, "queue.message.applied"),
+            Message::Ack(_) => message_report!(Success, CONFIRM, "queue.message.ack"),
         }
     }
 

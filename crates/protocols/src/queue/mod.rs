@@ -10,6 +10,7 @@
 //! real system each would be a replicated group. Only one job is outstanding at a time, which
 //! preserves their order.
 
+mod fields;
 mod inspect;
 
 use std::collections::{BTreeMap, VecDeque};

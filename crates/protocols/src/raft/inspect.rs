@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::{AdminCommand, Command};
+use quorate_core::op::AdminCommand;
 use quorate_core::{key, msg};
 
 use super::config::{ElectionTimers, ReadMode};
@@ -10,13 +10,14 @@ use super::log::Entry;
 use super::membership::Membership;
 use super::{Durable, Leader, Message, Raft, Role, Timer, Volatile, VoteReason, VoteTally};
 use crate::common::intersection::QuorumIntersection;
-use crate::common::log::{append_label, replicas_of};
+use crate::common::log::{command_label, replicas_of};
 use crate::common::quorum::majority;
+use crate::extensions::{DecisionLabels, LogIndexLabels};
 use crate::inspect::{
-    AGREEMENT, ANSWERED, COMMITS, CONVERGES, Inspect, LINEARIZABLE, LogView, MessageReport,
-    NodeReport, ONE_LEADER, SURVIVAL, VoteCount, node_field, number_field, response_deadline,
+    AGREEMENT, ANSWERED, BACKGROUND, COMMITS, CONVERGES, Inspect, LINEARIZABLE, LogView,
+    MessageReport, NodeReport, ONE_LEADER, SURVIVAL, VoteCount, message_report, response_deadline,
 };
-use crate::view_model::{InspectorField, Phase, ProtocolInfo, SemanticColor};
+use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{Slot, phase, protocol_info};
 
 const PHASES: [Phase; 4] = [
@@ -41,7 +42,20 @@ impl Inspect for Raft {
     fn info(&self) -> ProtocolInfo {
         let config = &self.0;
         let quorum = majority(config.voters);
-        let mut properties = vec![ONE_LEADER, AGREEMENT, SURVIVAL];
+        let mut properties = vec![
+            ONE_LEADER.renamed(
+                key!("raft.property.election_safety"),
+                key!("raft.property.election_safety.hint"),
+            ),
+            AGREEMENT.renamed(
+                key!("raft.property.state_machine_safety"),
+                key!("raft.property.state_machine_safety.hint"),
+            ),
+            SURVIVAL.renamed(
+                key!("raft.property.leader_completeness"),
+                key!("raft.property.leader_completeness.hint"),
+            ),
+        ];
         // Stale reads and duplicated requests violate linearizability. Identical election timeouts
         // can prevent progress.
         if config.read_mode != ReadMode::Stale && config.sessions {
@@ -53,6 +67,9 @@ impl Inspect for Raft {
         properties.push(COMMITS);
         ProtocolInfo {
             simplifications: &[
+                key!("raft.simplified.last_applied"),
+                key!("raft.simplified.replies"),
+                key!("raft.simplified.properties"),
                 key!("raft.simplified.snapshot"),
                 key!("raft.simplified.batches"),
                 key!("raft.simplified.initial_members"),
@@ -72,6 +89,10 @@ impl Inspect for Raft {
             response_deadline: response_deadline(config.timeout),
             ..protocol_info!(raft)
         }
+    }
+
+    fn labels(&self) -> &dyn DecisionLabels {
+        &LogIndexLabels
     }
 
     fn describe_node(
@@ -137,7 +158,6 @@ impl Inspect for Raft {
             color,
             caption,
             counts,
-            fields: node_fields(durable, volatile),
         }
     }
 
@@ -164,128 +184,59 @@ impl Inspect for Raft {
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let label = |text, color, phase, fields| MessageReport {
-            text,
-            color,
-            phase,
-            fields,
-        };
-        let term_field = |value: u32| number_field(msg!("field.term"), value);
-        let index_field = |end: Slot| number_field(msg!("raft.field.last_index"), end);
         match message {
             Message::RequestVote {
                 term,
-                last_log_index,
-                last_log_term,
-                reason,
-            } => {
-                let (text, phase) = match reason {
-                    VoteReason::PreVote => (msg!("raft.message.pre_vote", term = *term), None),
-                    VoteReason::ElectionTimeout => {
-                        (msg!("message.elect", term = *term), Some(ELECT))
-                    }
-                    VoteReason::LeadershipTransfer => (
-                        msg!("raft.message.transfer_vote", term = *term),
-                        Some(ELECT),
-                    ),
-                };
-                let last_term_field = number_field(msg!("raft.field.last_term"), *last_log_term);
-                label(
-                    text,
-                    SemanticColor::Pending,
-                    phase,
-                    vec![
-                        term_field(*term),
-                        index_field(*last_log_index),
-                        last_term_field,
-                    ],
-                )
+                reason: VoteReason::PreVote,
+                ..
+            } => message_report!(Pending, BACKGROUND, "message.pre_vote", term = *term),
+            Message::RequestVote { term, .. } => {
+                message_report!(Pending, ELECT, "message.request_vote", term = *term)
             }
             Message::RequestVoteResponse {
-                term,
-                pre_vote,
-                vote_granted,
+                vote_granted: false,
                 ..
-            } => {
-                let (text, color) = match (vote_granted, pre_vote) {
-                    (true, false) => (msg!("message.vote_granted"), SemanticColor::Success),
-                    (true, true) => (
-                        msg!("raft.message.pre_vote_granted"),
-                        SemanticColor::Success,
-                    ),
-                    (false, _) => (msg!("message.vote_denied"), SemanticColor::Danger),
-                };
-                label(text, color, Some(ELECT), vec![term_field(*term)])
+            } => message_report!(Danger, ELECT, "message.vote_denied"),
+            Message::RequestVoteResponse { pre_vote: true, .. } => {
+                message_report!(Success, ELECT, "message.pre_vote_granted")
             }
-            Message::AppendEntries {
-                term,
-                prev_log_index,
-                prev_log_term,
-                entries,
-                leader_commit,
-                ..
-            } => {
-                let (text, color, phase) = match append_label(entries, entry_label) {
-                    Some(text) => (text, SemanticColor::Accent, Some(REPLICATE)),
-                    None => (
-                        msg!("message.leader_announcement", term = *term),
-                        SemanticColor::Neutral,
-                        None,
-                    ),
-                };
-                let mut fields = vec![
-                    term_field(*term),
-                    number_field(msg!("raft.field.prev"), *prev_log_index),
-                    number_field(msg!("raft.field.prev_term"), *prev_log_term),
-                    number_field(msg!("raft.field.commit"), *leader_commit),
-                ];
-                fields.extend((*prev_log_index..).zip(entries).take(4).map(entry_field));
-                label(text, color, phase, fields)
+            Message::RequestVoteResponse { .. } => {
+                message_report!(Success, ELECT, "message.vote_granted")
             }
-            Message::AppendAccepted {
-                term, match_index, ..
-            } => {
-                let text = msg!("raft.message.appended", end = *match_index);
-                label(
-                    text,
-                    SemanticColor::Success,
-                    Some(REPLICATE),
-                    vec![term_field(*term), index_field(*match_index)],
-                )
+            Message::AppendEntries { entries, .. } => match entries.as_slice() {
+                [] => message_report!(Neutral, BACKGROUND, "raft.message.heartbeat"),
+                [entry] => message_report!(
+                    Accent,
+                    REPLICATE,
+                    "raft.message.append",
+                    entry = entry_label(entry)
+                ),
+                many => message_report!(
+                    Accent,
+                    REPLICATE,
+                    "raft.message.append_many",
+                    count = many.len() as u32
+                ),
+            },
+            Message::AppendAccepted { .. } => {
+                message_report!(Success, REPLICATE, "raft.message.append_accepted")
             }
             Message::AppendRejected {
-                term,
                 prev_log_index,
                 conflict_index,
                 ..
-            } => {
-                let text = if conflict_index < prev_log_index {
-                    msg!("raft.message.mismatch", slot = *prev_log_index)
-                } else {
-                    msg!("message.outdated", term = *term)
-                };
-                label(
-                    text,
-                    SemanticColor::Danger,
-                    Some(REPLICATE),
-                    vec![term_field(*term), index_field(*conflict_index)],
-                )
+            } if conflict_index < prev_log_index => {
+                message_report!(Danger, REPLICATE, "raft.message.log_mismatch")
             }
-            Message::InstallSnapshot { term, snapshot, .. } => {
-                let text = msg!("log.message.install", end = snapshot.end);
-                label(
-                    text,
-                    SemanticColor::Accent,
-                    Some(REPLICATE),
-                    vec![term_field(*term), index_field(snapshot.end)],
-                )
+            Message::AppendRejected { .. } => {
+                message_report!(Danger, REPLICATE, "raft.message.stale_term")
             }
-            Message::TimeoutNow { term } => label(
-                msg!("raft.message.timeout_now"),
-                SemanticColor::Pending,
-                Some(ELECT),
-                vec![term_field(*term)],
-            ),
+            Message::InstallSnapshot { .. } => {
+                message_report!(Accent, REPLICATE, "message.install_snapshot")
+            }
+            Message::TimeoutNow { .. } => {
+                message_report!(Pending, ELECT, "raft.message.timeout_now")
+            }
         }
     }
 
@@ -422,32 +373,15 @@ fn vote_count(
     }
 }
 
-/// Returns the display text of an entry.
 fn entry_label(entry: &Entry) -> LocalizedMsg {
-    match (&entry.extra, entry.log_command.command) {
-        (Some(members), _) => membership_label(members),
-        (None, Command::Noop) => msg!("raft.entry.noop", term = entry.term),
-        (None, command) => msg!("plain.command", command = command),
-    }
-}
-
-fn term_label(term: u32) -> LocalizedMsg {
-    msg!("log.term", term = term)
-}
-
-fn entry_field((slot, log_entry): (Slot, &Entry)) -> InspectorField {
-    InspectorField {
-        name: msg!(
-            "field.log.entry",
-            slot = slot + 1,
-            attempt = term_label(log_entry.term)
-        ),
-        value: entry_label(log_entry),
+    match &entry.extra {
+        Some(members) => membership_label(members),
+        None => command_label(entry),
     }
 }
 
 /// Returns the display text of a configuration.
-fn membership_label(members: &Membership) -> LocalizedMsg {
+pub(super) fn membership_label(members: &Membership) -> LocalizedMsg {
     let (voters, learners) = (members.voters, members.learners);
     if members.is_joint() {
         msg!("raft.members.joint", old = voters, new = members.new_voters)
@@ -460,54 +394,4 @@ fn membership_label(members: &Membership) -> LocalizedMsg {
             learners = learners
         )
     }
-}
-
-/// Returns the inspector rows of a node.
-fn node_fields(durable: &Durable, volatile: &Volatile) -> Vec<InspectorField> {
-    let log = &durable.log;
-    let mut fields = vec![number_field(msg!("field.term"), durable.current_term)];
-    fields.extend(
-        durable
-            .voted_for
-            .map(|node| node_field(msg!("raft.field.voted_for"), node)),
-    );
-    if let Role::Leader(leader) = &volatile.role {
-        fields.extend(
-            leader
-                .transferee
-                .map(|node| node_field(msg!("raft.field.transferee"), node)),
-        );
-        fields.extend(
-            leader
-                .target_members
-                .as_deref()
-                .map(|target| InspectorField {
-                    name: msg!("raft.field.target_members"),
-                    value: membership_label(target),
-                }),
-        );
-        if !leader.pending_reads.is_empty() {
-            fields.push(number_field(
-                msg!("raft.field.reads"),
-                leader.pending_reads.len() as u32,
-            ));
-        }
-    } else {
-        fields.extend(
-            volatile
-                .leader
-                .map(|node| node_field(msg!("field.primary"), node)),
-        );
-    }
-    if volatile.has_recent_leader {
-        fields.push(InspectorField {
-            name: msg!("raft.field.leader_active"),
-            value: msg!("raft.yes"),
-        });
-    }
-    fields.push(InspectorField {
-        name: msg!("raft.field.members"),
-        value: membership_label(log.members()),
-    });
-    fields
 }

@@ -42,6 +42,7 @@
 mod commit;
 mod config;
 pub mod election;
+mod fields;
 mod inspect;
 pub mod log;
 pub mod membership;

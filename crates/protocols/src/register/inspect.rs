@@ -11,10 +11,10 @@ use super::{Durable, Message, OpPhase, Register, Timer, Versioning, Volatile, ke
 use crate::common::intersection::QuorumIntersection;
 use crate::common::quorum::Quorum;
 use crate::inspect::{
-    ANSWERED, COMMITS, CONVERGES, Inspect, LINEARIZABLE, MessageReport, NodeReport, SEQUENTIAL,
-    VoteCount, response_deadline,
+    ANSWERED, BACKGROUND, COMMITS, CONVERGES, Inspect, LINEARIZABLE, MessageReport, NodeReport,
+    SEQUENTIAL, VoteCount, message_report, response_deadline,
 };
-use crate::view_model::{InspectorField, Phase, ProtocolInfo, SemanticColor};
+use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{phase, protocol_info};
 
 const PHASES: [Phase; 4] = [
@@ -118,33 +118,29 @@ impl Inspect for Register {
             color,
             caption: self.caption(durable),
             counts,
-            fields: self.fields(durable),
         }
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let (text, color, phase) = match message {
-            Message::Query { key, .. } => {
-                let command = Command::Read { key: *key };
-                (
-                    msg!("register.message.query", command = command),
-                    SemanticColor::Accent,
-                    Some(QUERY_PHASE),
-                )
-            }
-            Message::QueryReply { versioned, .. } => {
-                let text = match versioned {
-                    Some(versioned) => {
-                        let version = self.version_label(versioned.version);
-                        msg!(
-                            "register.message.query_reply",
-                            value = versioned.value,
-                            version = version
-                        )
-                    }
-                    None => msg!("register.message.no_value"),
-                };
-                (text, SemanticColor::Success, Some(QUERY_PHASE))
+        match message {
+            Message::Query { key, .. } => message_report!(
+                Accent,
+                QUERY_PHASE,
+                "register.message.query",
+                key = key.letter().to_string()
+            ),
+            Message::QueryReply {
+                versioned: Some(stored),
+                ..
+            } => message_report!(
+                Success,
+                QUERY_PHASE,
+                "register.message.query_reply",
+                value = stored.value,
+                version = self.version_label(stored.version)
+            ),
+            Message::QueryReply { .. } => {
+                message_report!(Success, QUERY_PHASE, "register.message.no_value")
             }
             Message::Store {
                 key,
@@ -152,50 +148,52 @@ impl Inspect for Register {
                 intended_for,
                 ..
             } => {
-                let label = self.value_label(*key, *versioned);
-                let text = match intended_for {
-                    Some(node) => msg!("register.hinted_value", value = label, node = *node),
-                    None => label,
-                };
-                (text, SemanticColor::Accent, Some(STORE_PHASE))
-            }
-            Message::StoreAck { version, .. } => {
-                let version = self.version_label(*version);
-                let text = msg!("register.message.stored", version = version);
-                (text, SemanticColor::Success, Some(STORE_PHASE))
-            }
-            Message::Repair(values) => {
-                let text = match values.as_slice() {
-                    [(key, versioned)] => msg!(
-                        "register.message.newer",
-                        value = self.value_label(*key, *versioned)
+                let value = self.value_label(*key, *versioned);
+                match *intended_for {
+                    Some(node) => message_report!(
+                        Accent,
+                        STORE_PHASE,
+                        "register.message.hint_store",
+                        value = value,
+                        node = node
                     ),
-                    many => msg!("register.message.newer_many", count = many.len() as u32),
-                };
-                (text, SemanticColor::Neutral, Some(STORE_PHASE))
+                    None => message_report!(
+                        Accent,
+                        STORE_PHASE,
+                        "register.message.store",
+                        value = value
+                    ),
+                }
             }
-            Message::Handoff { key, versioned } => {
-                let label = self.value_label(*key, *versioned);
-                let text = msg!("register.message.handoff", value = label);
-                (text, SemanticColor::Neutral, Some(STORE_PHASE))
+            Message::StoreAck { .. } => {
+                message_report!(Success, STORE_PHASE, "register.message.ack")
             }
-            Message::HandoffAck { .. } => (
-                msg!("register.message.handoff_ack"),
-                SemanticColor::Success,
-                Some(STORE_PHASE),
+            Message::Repair(values) => match values.as_slice() {
+                [(key, versioned)] => message_report!(
+                    Neutral,
+                    STORE_PHASE,
+                    "register.message.repair",
+                    value = self.value_label(*key, *versioned)
+                ),
+                many => message_report!(
+                    Neutral,
+                    STORE_PHASE,
+                    "register.message.repair_many",
+                    count = many.len() as u32
+                ),
+            },
+            Message::Handoff { key, versioned } => message_report!(
+                Neutral,
+                STORE_PHASE,
+                "register.message.handoff",
+                value = self.value_label(*key, *versioned)
             ),
-            Message::AntiEntropy { .. } => (
-                msg!("register.message.compare"),
-                SemanticColor::Neutral,
-                None,
-            ),
-        };
-        let fields = Vec::new();
-        MessageReport {
-            text,
-            color,
-            phase,
-            fields,
+            Message::HandoffAck { .. } => {
+                message_report!(Success, STORE_PHASE, "register.message.handoff_ack")
+            }
+            Message::AntiEntropy { .. } => {
+                message_report!(Neutral, BACKGROUND, "register.message.anti_entropy")
+            }
         }
     }
 
@@ -240,31 +238,8 @@ impl Register {
         })
     }
 
-    /// Lists the versions of all stored values, and all hints.
-    fn fields(&self, durable: &Durable) -> Vec<InspectorField> {
-        let mut fields = Vec::new();
-        for key in (0..Key::COUNT).map(Key) {
-            let siblings = &durable.values[key_index(key)];
-            for versioned in siblings.newest().iter().chain(siblings.siblings()) {
-                let value = versioned.value;
-                fields.push(InspectorField {
-                    name: msg!(
-                        "register.field.version",
-                        command = Command::Write { key, value }
-                    ),
-                    value: self.version_label(versioned.version),
-                });
-            }
-        }
-        fields.extend(durable.hints.iter().map(|hint| InspectorField {
-            name: msg!("register.field.hint", node = hint.intended_for),
-            value: self.value_label(hint.key, hint.versioned),
-        }));
-        fields
-    }
-
     /// Formats a version as `v3.2`, or as a time and a node.
-    fn version_label(&self, version: Version) -> LocalizedMsg {
+    pub(super) fn version_label(&self, version: Version) -> LocalizedMsg {
         let (timestamp, node) = (version.timestamp, version.node);
         match self.versioning {
             Versioning::Counter => msg!("register.version", n = timestamp, node = node),
@@ -277,7 +252,7 @@ impl Register {
     }
 
     /// Formats a value as `x = 7 (v3.2)`.
-    fn value_label(&self, key: Key, versioned: VersionedValue) -> LocalizedMsg {
+    pub(super) fn value_label(&self, key: Key, versioned: VersionedValue) -> LocalizedMsg {
         let value = versioned.value;
         let (command, version) = (
             Command::Write { key, value },

@@ -25,6 +25,7 @@
 
 mod config;
 mod coordinator;
+mod fields;
 mod inspect;
 mod operation;
 mod replica;

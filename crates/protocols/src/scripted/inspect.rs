@@ -2,8 +2,8 @@
 
 use quorate_core::ids::{MAX_NODES, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand, RequestId};
+use quorate_core::{key, msg};
 use quorate_python::bytecode::{Program, line_column};
 use quorate_python::compiler::compile;
 use quorate_python::introspect::{PendingRpc, ReplyFilter};
@@ -19,7 +19,7 @@ use crate::inspect::{
 };
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
-use crate::view_model::{InspectorField, Phase, ProtocolInfo, SemanticColor};
+use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{Protocol, Slot, param, phase, protocol_info};
 
 /// The default program. Links that omit the program rely on it, so its behavior must not change.
@@ -151,39 +151,15 @@ impl Inspect for ScriptedProtocol {
     ) -> NodeReport<(u32, ReplyFilter)> {
         let memory = &volatile.memory;
         let program = &self.program;
-        let heap = memory.combined_heap(durable);
-        let attributes = memory.attributes.iter();
-        let attributes =
-            attributes.map(|(name, value)| (program.resolve(*name), display_string(&heap, value)));
-        let (role, attributes): (Vec<_>, Vec<_>) =
-            attributes.partition(|(name, _)| *name == "role");
-        let role = role.first().map(|(_, role)| role.as_str());
+        let mut attributes = memory.attributes.iter();
+        let role = attributes.find(|(name, _)| program.resolve(*name) == "role");
+        let role = role.map(|(_, role)| display_string(&memory.combined_heap(durable), role));
+        let role = role.as_deref();
         let pending_calls = memory.pending_rpcs(program, durable, me.0, self.nodes);
         let counts: Vec<_> = pending_calls
             .iter()
             .filter_map(|call| reply_count(program, call))
             .collect();
-        let field = |name, value: &str| InspectorField {
-            name,
-            value: verbatim(value),
-        };
-        let attributes = attributes.into_iter();
-        let mut fields: Vec<_> = attributes
-            .map(|(name, value)| field(verbatim(&format!("self.{name}")), &value))
-            .collect();
-        if let Some(printed) = &memory.last_printed {
-            fields.push(field(verbatim("print"), printed));
-        }
-        for coroutine in memory.coroutine_views(program, durable) {
-            let locals = coroutine.locals.iter();
-            let locals = locals.map(|(name, value)| format!("{name} = {value}"));
-            let location = msg!(
-                "editor.task_position",
-                method = coroutine.method,
-                line = coroutine.line as u32
-            );
-            fields.push(field(location, &locals.collect::<Vec<_>>().join(", ")));
-        }
         NodeReport {
             role: role.map_or(msg!("editor.role"), verbatim),
             color: if role == Some("leader") || !counts.is_empty() {
@@ -204,7 +180,6 @@ impl Inspect for ScriptedProtocol {
                 }
             }),
             counts,
-            fields,
         }
     }
 
@@ -239,10 +214,13 @@ impl Inspect for ScriptedProtocol {
             }
         };
         MessageReport {
-            text: verbatim(&text),
+            label: verbatim(&text),
+            explanation: match message {
+                Message::Call { .. } => key!("scripted.call"),
+                Message::Reply { .. } => key!("scripted.reply"),
+            },
             color,
             phase: Some(CALL_PHASE),
-            fields: Vec::new(),
         }
     }
 

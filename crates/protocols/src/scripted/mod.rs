@@ -9,6 +9,7 @@
 //!
 //! Quorum rules and failure assumptions are up to the program. Membership is fixed.
 
+mod fields;
 mod inspect;
 mod source;
 

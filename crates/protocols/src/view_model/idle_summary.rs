@@ -72,7 +72,11 @@ pub(super) fn idle_summary<P: Inspect>(
                 );
                 status_line(StatusKind::Idle, msg!("status.about_to_be_lost"), body)
             } else {
-                status_line(StatusKind::Committed, msg!("status.committed"), body)
+                status_line(
+                    StatusKind::Committed,
+                    protocol.labels().decision_headline(),
+                    body,
+                )
             };
             let progress = if cluster.pending_requests.is_empty() {
                 message_progress.complete_inactive()

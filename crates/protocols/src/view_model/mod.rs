@@ -2,6 +2,7 @@
 //! renders these types without any protocol-specific code.
 
 pub mod blocktree;
+pub mod details;
 mod idle_summary;
 pub mod input;
 pub mod node;
@@ -48,13 +49,6 @@ pub enum NodeStatus {
     Down,
 }
 
-/// A row in the inspector panel.
-#[derive(Clone, PartialEq, Debug)]
-pub struct InspectorField {
-    pub name: LocalizedMsg,
-    pub value: LocalizedMsg,
-}
-
 /// The display data of a node.
 #[derive(Clone, PartialEq, Debug)]
 pub struct NodeViewModel {
@@ -64,7 +58,6 @@ pub struct NodeViewModel {
     pub caption: Option<LocalizedMsg>,
     /// The votes that the node is collecting, drawn as arcs around it.
     pub tally: Option<Tally>,
-    pub fields: Vec<InspectorField>,
     pub log: Option<LogViewModel>,
 }
 
@@ -107,7 +100,6 @@ impl LogViewModel {
 pub struct MessageViewModel {
     pub label: LocalizedMsg,
     pub color: SemanticColor,
-    pub fields: Vec<InspectorField>,
     /// The message is periodic, like a heartbeat, and may be hidden or collapsed.
     pub is_background: bool,
 }
@@ -195,6 +187,11 @@ pub struct PropertyInfo {
 }
 
 impl PropertyInfo {
+    /// Returns the same property under the name and explanation that a protocol gives it.
+    pub(crate) fn renamed(self, name: TextKey, hint: TextKey) -> PropertyInfo {
+        PropertyInfo { name, hint, ..self }
+    }
+
     /// Returns the same property, guaranteed only if `guaranteed` is true.
     pub(crate) fn guaranteed_if(self, guaranteed: bool) -> PropertyInfo {
         PropertyInfo { guaranteed, ..self }

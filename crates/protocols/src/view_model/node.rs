@@ -9,16 +9,11 @@ use quorate_core::op::{AdminCommand, Command, Key, Response};
 use super::input::{ClusterSnapshot, Payload};
 use super::tally::Tally;
 use super::{
-    InspectorField, LogEntryView, LogViewModel, MessageViewModel, NodeStatus, NodeViewModel,
-    SemanticColor,
+    LogEntryView, LogViewModel, MessageViewModel, NodeStatus, NodeViewModel, SemanticColor,
 };
-use crate::inspect::{Inspect, LogView, VoteCount, number_field};
+use crate::inspect::{Inspect, LogView, MessageReport, VoteCount, message_report};
 use crate::{MessageBody, Slot};
 
-/// The maximum number of vote counts that the inspector lists per node.
-const MAX_LISTED_COUNTS: usize = 3;
-/// The maximum number of log entries that the inspector lists.
-const MAX_LISTED_ENTRIES: usize = 4;
 /// The number of log slots that fit in the widest layout.
 const MAX_VISIBLE_SLOTS: usize = 32;
 
@@ -45,7 +40,6 @@ pub fn node_view<P: Inspect>(
             color: SemanticColor::Inactive,
             caption: stored_values().next(),
             tally: None,
-            fields: Vec::new(),
             log: protocol
                 .log_view(state.durable, state.volatile)
                 .as_ref()
@@ -55,28 +49,7 @@ pub fn node_view<P: Inspect>(
     let report = protocol.describe_node(node, state.durable, state.volatile);
     let log = protocol.log_view(state.durable, state.volatile);
     let uncommitted = log.as_ref().and_then(uncommitted_caption);
-    let mut fields = report.fields;
-    fields.extend(log.iter().flat_map(log_fields));
-    let counts = report.counts.iter().take(MAX_LISTED_COUNTS);
-    let tallies: Vec<Tally> = counts
-        .map(|count| build_tally(protocol, node, count, cluster))
-        .collect();
-    for tally in &tallies {
-        let value = msg!(
-            "field.collecting.value",
-            yes = tally.yes,
-            have = tally.yes_weight(),
-            need = tally.quorum_size
-        );
-        fields.push(InspectorField {
-            name: msg!("field.counts", title = tally.title.clone()),
-            value,
-        });
-    }
-    fields.extend(stored_values().map(|value| InspectorField {
-        name: msg!("field.stored"),
-        value,
-    }));
+    let count = report.counts.first();
     NodeViewModel {
         role: report.role,
         color: match report.color {
@@ -87,8 +60,7 @@ pub fn node_view<P: Inspect>(
             .caption
             .or(uncommitted)
             .or_else(|| stored_values().next()),
-        tally: tallies.into_iter().next(),
-        fields,
+        tally: count.map(|count| build_tally(protocol, node, count, cluster)),
         log: log.as_ref().map(log_view_model),
     }
 }
@@ -108,64 +80,68 @@ pub fn admin_commands<P: Inspect>(
     }
 }
 
-/// Builds the view model of a message. For a response, `request_command` is the original command, if known.
+/// Builds the view model of a message. For a response, `request_command` is the original command,
+/// if known.
 pub fn message_view<P: Inspect>(
     protocol: &P,
     body: &MessageBody<P>,
     request_command: Option<Command>,
 ) -> MessageViewModel {
-    let (label, color, is_background, fields) = match body {
-        MessageBody::Protocol(message) => {
-            let report = protocol.describe_message(message);
-            (
-                report.text,
-                report.color,
-                report.phase.is_none(),
-                report.fields,
-            )
-        }
-        MessageBody::Request { id, command } => {
-            let label = msg!("message.request", command = *command);
-            let request_field = number_field(msg!("field.request"), id.number);
-            (label, SemanticColor::Client, false, vec![request_field])
-        }
-        MessageBody::Response { id, response } => {
-            let (label, color) = response_label(*response, request_command);
-            let request_field = number_field(msg!("field.request"), id.number);
-            (label, color, false, vec![request_field])
-        }
+    let MessageReport {
+        label,
+        color,
+        phase,
+        ..
+    } = describe_body(protocol, body, request_command);
+    let (label, is_background) = match body {
+        MessageBody::Protocol(_) => (label, phase.is_none()),
+        MessageBody::Request { .. } => (protocol.labels().request_label(label), false),
+        MessageBody::Response { .. } => (protocol.labels().response_label(label), false),
     };
     MessageViewModel {
         label,
         color,
-        fields,
         is_background,
     }
 }
 
-fn response_label(
-    response: Response,
+/// Describes a message. Messages to and from clients have no phase, and the same labels in all
+/// protocols.
+pub(super) fn describe_body<P: Inspect>(
+    protocol: &P,
+    body: &MessageBody<P>,
     request_command: Option<Command>,
-) -> (LocalizedMsg, SemanticColor) {
-    match response {
-        Response::Done { value: None } if matches!(request_command, Some(Command::Read { .. })) => {
-            (msg!("history.no_value"), SemanticColor::Success)
-        }
-        Response::Done { value: None } => (msg!("message.done"), SemanticColor::Success),
-        Response::Done { value: Some(value) } => {
-            (msg!("message.value", value = value), SemanticColor::Success)
-        }
-        Response::Redirect(node) => (
-            msg!("message.redirect", node = node),
-            SemanticColor::Pending,
+) -> MessageReport {
+    match body {
+        MessageBody::Protocol(message) => protocol.describe_message(message),
+        MessageBody::Request { command, .. } => message_report!(
+            Client,
+            None,
+            "message.request",
+            operation = command.with_verb()
         ),
-        Response::Busy => (msg!("message.busy"), SemanticColor::Pending),
-        Response::Swapped { succeeded: true } => (msg!("message.swapped"), SemanticColor::Success),
-        Response::Swapped { succeeded: false } => {
-            (msg!("message.not_swapped"), SemanticColor::Danger)
+        MessageBody::Response { response, .. } => describe_response(*response, request_command),
+    }
+}
+
+fn describe_response(response: Response, request_command: Option<Command>) -> MessageReport {
+    let is_read = matches!(request_command, Some(Command::Read { .. }));
+    match response {
+        Response::Done { value: None } if is_read => {
+            message_report!(Success, None, "message.no_value")
         }
-        Response::Failed => (msg!("message.failed"), SemanticColor::Danger),
-        Response::Indeterminate => (msg!("message.outcome_unknown"), SemanticColor::Danger),
+        Response::Done { value: None } => message_report!(Success, None, "message.ok"),
+        Response::Done { value: Some(value) } => {
+            message_report!(Success, None, "message.value", value = value)
+        }
+        Response::Redirect(node) => message_report!(Pending, None, "message.redirect", node = node),
+        Response::Busy => message_report!(Pending, None, "message.busy"),
+        Response::Swapped { succeeded: true } => message_report!(Success, None, "message.swapped"),
+        Response::Swapped { succeeded: false } => {
+            message_report!(Danger, None, "message.not_swapped")
+        }
+        Response::Failed => message_report!(Danger, None, "message.failed"),
+        Response::Indeterminate => message_report!(Danger, None, "message.outcome_unknown"),
     }
 }
 
@@ -188,28 +164,6 @@ fn uncommitted_caption(log: &LogView) -> Option<LocalizedMsg> {
     let end = log.first_slot + log.entries.len() as Slot;
     let (_, command) = log.entries.last().filter(|_| end > log.commit_index)?;
     (*command != Command::Noop).then(|| msg!("caption.uncommitted", command = *command))
-}
-
-/// Returns the inspector rows for the log's length and its last entries.
-fn log_fields(log: &LogView) -> Vec<InspectorField> {
-    let entries = (log.first_slot..).zip(&log.entries);
-    let end = log.first_slot + log.entries.len() as Slot;
-    let value = msg!("field.log.value", end = end, commit = log.commit_index);
-    let mut fields = vec![InspectorField {
-        name: msg!("field.log"),
-        value,
-    }];
-    let tail = entries.skip(log.entries.len().saturating_sub(MAX_LISTED_ENTRIES));
-    let tail = tail.filter(|(_, (term, _))| *term > 0);
-    fields.extend(tail.map(|(slot, (term, command))| InspectorField {
-        name: msg!(
-            "field.log.entry",
-            slot = slot + 1,
-            attempt = (log.term_label)(*term)
-        ),
-        value: msg!("plain.command", command = *command),
-    }));
-    fields
 }
 
 /// Extends a vote count with the nodes that can still vote yes: those that are connected to `node`,

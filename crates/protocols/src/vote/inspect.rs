@@ -165,7 +165,6 @@ pub(super) fn voter_report<Subject>(
         },
         caption: undecided.map(|log_command| msg!("caption.voted", command = log_command.command)),
         counts: Vec::new(),
-        fields: Vec::new(),
     }
 }
 

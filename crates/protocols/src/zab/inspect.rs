@@ -12,9 +12,10 @@ use crate::any::AnyProtocol;
 use crate::common::intersection::QuorumIntersection;
 use crate::common::log::replicas_of;
 use crate::common::quorum::majority;
+use crate::extensions::{DecisionLabels, LogIndexLabels};
 use crate::inspect::{
-    AGREEMENT, ANSWERED, COMMITS, CONVERGES, Inspect, LINEARIZABLE, LogView, MessageReport,
-    NodeReport, ONE_LEADER, SURVIVAL, VoteCount, node_field, number_field,
+    AGREEMENT, ANSWERED, BACKGROUND, COMMITS, CONVERGES, Inspect, LINEARIZABLE, LogView,
+    MessageReport, NodeReport, ONE_LEADER, SURVIVAL, VoteCount, message_report,
 };
 use crate::param_reader::{ParamReader, SESSIONS};
 use crate::params::ParamError;
@@ -108,6 +109,10 @@ impl Inspect for Zab {
         }
     }
 
+    fn labels(&self) -> &dyn DecisionLabels {
+        &LogIndexLabels
+    }
+
     fn describe_node(
         &self,
         me: NodeId,
@@ -177,19 +182,11 @@ impl Inspect for Zab {
             Some(command) => Some(msg!("zab.caption.observer", command = command)),
             None => Some(msg!("zab.role.observer")),
         };
-        let mut fields = vec![number_field(
-            msg!("zab.field.epoch"),
-            durable.accepted_epoch,
-        )];
-        if let Role::Follower(leader) = volatile.role {
-            fields.push(node_field(msg!("field.primary"), leader));
-        }
         NodeReport {
             role,
             color,
             caption,
             counts: counts.into_iter().collect(),
-            fields,
         }
     }
 
@@ -208,50 +205,48 @@ impl Inspect for Zab {
     }
 
     fn describe_message(&self, Message { epoch, body }: &Message) -> MessageReport {
-        let text = match body {
-            MessageBody::Notification(last_zxid) => {
-                msg!("zab.message.looking", zxid = zxid_label(*last_zxid))
+        match body {
+            MessageBody::Notification(last_zxid) => message_report!(
+                Pending,
+                ELECT,
+                "zab.message.notification",
+                zxid = zxid_label(*last_zxid)
+            ),
+            MessageBody::CurrentEpoch => {
+                message_report!(Success, ELECT, "zab.message.current_epoch", epoch = *epoch)
             }
-            MessageBody::CurrentEpoch => msg!("zab.message.join", epoch = *epoch),
-            MessageBody::NewEpoch => msg!("zab.message.new_epoch", epoch = *epoch),
-            MessageBody::AckEpoch(last_zxid) => {
-                msg!("zab.message.accepted", zxid = zxid_label(*last_zxid))
+            MessageBody::NewEpoch => {
+                message_report!(Pending, DISCOVER, "zab.message.new_epoch", epoch = *epoch)
             }
-            MessageBody::NewLeader(log) => msg!("zab.message.history", end = log.end()),
-            MessageBody::Propose(_, entry) => {
-                msg!("message.propose", command = entry.log_command.command)
+            MessageBody::AckEpoch(_) => message_report!(Success, DISCOVER, "zab.message.ack_epoch"),
+            MessageBody::NewLeader(_) => message_report!(Accent, SYNC, "zab.message.new_leader"),
+            MessageBody::AckLeader(_) => message_report!(Success, SYNC, "zab.message.ack_leader"),
+            MessageBody::Propose(_, entry) => message_report!(
+                Accent,
+                BROADCAST,
+                "zab.message.propose",
+                command = entry.log_command.command
+            ),
+            MessageBody::Ack(end) => message_report!(
+                Success,
+                BROADCAST,
+                "zab.message.ack",
+                zxid = zxid_label((*epoch, *end))
+            ),
+            MessageBody::Commit(end) => message_report!(
+                Accent,
+                BROADCAST,
+                "zab.message.commit",
+                zxid = zxid_label((*epoch, *end))
+            ),
+            MessageBody::Ping { .. } => message_report!(Neutral, BACKGROUND, "zab.message.ping"),
+            MessageBody::Forward(_, command) => {
+                message_report!(Client, REQUEST, "zab.message.request", command = *command)
             }
-            MessageBody::AckLeader(end) | MessageBody::Ack(end) => {
-                msg!("zab.message.ack", end = *end)
+            MessageBody::Sync(..) => message_report!(Client, REQUEST, "zab.message.sync"),
+            MessageBody::SyncReply(..) => {
+                message_report!(Client, REQUEST, "zab.message.sync_reply")
             }
-            MessageBody::Commit(up_to) => msg!("zab.message.commit", end = *up_to),
-            MessageBody::Ping { .. } => msg!("zab.message.ping", epoch = *epoch),
-            MessageBody::Forward(_, command) => msg!("message.request", command = *command),
-            MessageBody::Sync(..) => msg!("zab.message.sync"),
-            MessageBody::SyncReply(.., up_to) => msg!("zab.message.synced", end = *up_to),
-        };
-        let (color, phase) = match body {
-            MessageBody::Notification(_) => (SemanticColor::Pending, Some(ELECT)),
-            MessageBody::CurrentEpoch => (SemanticColor::Success, Some(ELECT)),
-            MessageBody::NewEpoch => (SemanticColor::Pending, Some(DISCOVER)),
-            MessageBody::AckEpoch(_) => (SemanticColor::Success, Some(DISCOVER)),
-            MessageBody::NewLeader(_) => (SemanticColor::Accent, Some(SYNC)),
-            MessageBody::AckLeader(_) => (SemanticColor::Success, Some(SYNC)),
-            MessageBody::Propose(..) | MessageBody::Commit(_) => {
-                (SemanticColor::Accent, Some(BROADCAST))
-            }
-            MessageBody::Ack(_) => (SemanticColor::Success, Some(BROADCAST)),
-            MessageBody::Ping { .. } => (SemanticColor::Neutral, None),
-            MessageBody::Forward(..) | MessageBody::Sync(..) | MessageBody::SyncReply(..) => {
-                (SemanticColor::Client, Some(REQUEST))
-            }
-        };
-        let fields = Vec::new();
-        MessageReport {
-            text,
-            color,
-            phase,
-            fields,
         }
     }
 
@@ -275,6 +270,6 @@ impl Inspect for Zab {
     }
 }
 
-fn zxid_label((epoch, end): Zxid) -> LocalizedMsg {
+pub(super) fn zxid_label((epoch, end): Zxid) -> LocalizedMsg {
     msg!("zab.zxid", epoch = epoch, end = end)
 }

@@ -25,6 +25,7 @@
 
 mod activation;
 mod broadcast;
+mod fields;
 mod inspect;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};

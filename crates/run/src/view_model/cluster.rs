@@ -211,19 +211,22 @@ impl Run {
         }
     }
 
-    /// Returns the display form of a message. An empty response is labeled differently for a read
-    /// than for a write.
+    /// Returns the display form of a message.
     pub(crate) fn message_view(&self, message: &RecordedMessage) -> MessageViewModel {
-        let response = Response::Done { value: None };
-        let request = match message.body {
+        let request = self.request_of_empty_response(message);
+        node::message_view(&*self.protocol, &message.body, request)
+    }
+
+    /// Returns the command that a successful response without a value answers. Such a response is
+    /// labeled differently for a read than for a write.
+    pub(super) fn request_of_empty_response(&self, message: &RecordedMessage) -> Option<Command> {
+        match message.body {
             MessageBody::Response {
                 id,
-                response: actual,
-            } if actual == response => self.operation(id),
+                response: Response::Done { value: None },
+            } => Some(self.operation(id)?.command),
             _ => None,
-        };
-        let request = request.map(|operation| operation.command);
-        node::message_view(&*self.protocol, &message.body, request)
+        }
     }
 
     /// Returns a message's color and whether it is background traffic. A plain reply to background

@@ -8,8 +8,9 @@
 
 pub mod blocktree;
 mod cluster;
+pub mod details;
 mod fault_intervals;
-pub mod history;
+mod history;
 pub(crate) mod property_status;
 mod quorum_formation;
 mod received_values;

@@ -2,7 +2,6 @@
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
-use quorate_core::key;
 use quorate_protocols::PropertyId;
 use quorate_protocols::common::quorum::majority;
 use quorate_protocols::params::ParamValue;
@@ -198,15 +197,11 @@ fn restarted_node_catches_up() {
         let latest = caption(&run, 0).expect("the write was committed");
         assert_eq!(latest == value, mode == "coordinator");
         assert_eq!(caption(&run, 4), Some(latest), "{mode}");
-        let decided = |node: usize| {
-            let report = &run.cluster_view().nodes[node].view;
-            let is_decision_field = |key| [key!("field.decided"), key!("field.log")].contains(&key);
-            let mut fields = report.fields.iter();
-            let field = fields.find(|field| is_decision_field(field.name.key));
-            field
-                .expect("every node reports its decisions")
-                .value
-                .clone()
+        let decided = |node: u8| {
+            let state = run.node_state(NodeId(node)).expect("the node exists");
+            let mut fields = state.durable.into_iter();
+            let field = fields.find(|field| field.name == "committed");
+            field.expect("every node reports its decisions").values
         };
         assert_eq!(decided(4), decided(0), "{mode}");
     }

@@ -5,13 +5,14 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 
 use super::{Durable, Message, MultiPaxos, Timer, Volatile};
+use crate::extensions::DecisionLabels;
 use crate::inspect::{
-    CONVERGES, Inspect, LogView, MessageReport, NodeReport, node_field, number_field,
+    BACKGROUND, CONVERGES, Inspect, LogView, MessageReport, NodeReport, message_report,
 };
 use crate::paxos::MAX_ELECTION_PERCENT;
 use crate::paxos::inspect::{ACCEPT, CHOSEN, ELECT, PaxosVote, accepted_label};
-use crate::view_model::{InspectorField, Phase, ProtocolInfo, SemanticColor};
-use crate::{Slot, phase};
+use crate::phase;
+use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 
 impl Inspect for MultiPaxos {
     type VoteSubject = PaxosVote;
@@ -24,6 +25,8 @@ impl Inspect for MultiPaxos {
             properties,
             simplifications: &[
                 key!("paxos.simplified.roles"),
+                key!("paxos.simplified.learners"),
+                key!("paxos.simplified.window"),
                 key!("paxos.simplified.reads"),
                 key!("paxos.simplified.compaction"),
                 key!("paxos.simplified.members"),
@@ -42,20 +45,14 @@ impl Inspect for MultiPaxos {
         }
     }
 
-    fn describe_node(
-        &self,
-        _: NodeId,
-        durable: &Durable,
-        volatile: &Volatile,
-    ) -> NodeReport<PaxosVote> {
-        let mut fields = vec![InspectorField {
-            name: msg!("paxos.field.promised"),
-            value: durable.promised.label(),
-        }];
+    fn labels(&self) -> &dyn DecisionLabels {
+        self
+    }
+
+    fn describe_node(&self, _: NodeId, _: &Durable, volatile: &Volatile) -> NodeReport<PaxosVote> {
         let mut counts = Vec::new();
         let (role, color, ballot) = match volatile {
-            Volatile::Follower { leader } => {
-                fields.extend(leader.map(|node| node_field(msg!("field.primary"), node)));
+            Volatile::Follower { .. } => {
                 (msg!("paxos.role.acceptor"), SemanticColor::Neutral, None)
             }
             Volatile::Candidate {
@@ -98,7 +95,6 @@ impl Inspect for MultiPaxos {
             color,
             caption: ballot.map(|ballot| msg!("paxos.caption.ballot", ballot = ballot.label())),
             counts,
-            fields,
         }
     }
 
@@ -110,67 +106,48 @@ impl Inspect for MultiPaxos {
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let slot_field = |slot: &Slot| vec![number_field(msg!("field.slot"), slot + 1)];
-        let (text, color, phase, fields) = match message {
-            Message::Prepare { ballot, .. } => {
-                let text = msg!("paxos.message.prepare", ballot = ballot.label());
-                (text, SemanticColor::Pending, Some(ELECT), Vec::new())
-            }
-            Message::Promise {
-                ballot, entries, ..
-            } => {
-                let text = msg!("paxos.message.promise", ballot = ballot.label());
-                let entries = entries.iter().take(3).map(|(slot, entry)| InspectorField {
-                    name: msg!("paxos.field.slot", slot = slot + 1),
-                    value: accepted_label((entry.ballot, entry.log_command)),
-                });
-                (text, SemanticColor::Success, Some(ELECT), entries.collect())
-            }
+        match message {
+            Message::Prepare { ballot, .. } => message_report!(
+                Pending,
+                ELECT,
+                "paxos.message.prepare",
+                ballot = ballot.label()
+            ),
+            Message::Promise { ballot, .. } => message_report!(
+                Success,
+                ELECT,
+                "paxos.message.promise",
+                ballot = ballot.label()
+            ),
             Message::Accept {
                 ballot,
-                slot,
                 log_command,
+                ..
             } => {
-                let label = accepted_label((*ballot, *log_command));
-                let text = msg!("paxos.message.accept", value = label);
-                (text, SemanticColor::Accent, Some(ACCEPT), slot_field(slot))
+                let proposal = accepted_label((*ballot, *log_command));
+                message_report!(Accent, ACCEPT, "paxos.message.accept", proposal = proposal)
             }
-            Message::Accepted { ballot, slot } => {
-                let text = msg!("paxos.message.accepted", ballot = ballot.label());
-                (text, SemanticColor::Success, Some(ACCEPT), slot_field(slot))
-            }
-            Message::Rejected { promised, .. } => {
-                let text = msg!("paxos.message.rejected", promised = promised.label());
-                (text, SemanticColor::Danger, Some(ELECT), Vec::new())
-            }
-            Message::Chosen { slot, .. } => {
-                let text = msg!("paxos.message.chosen_slot", slot = slot + 1);
-                (text, SemanticColor::Neutral, Some(CHOSEN), Vec::new())
-            }
-            Message::Heartbeat { .. } => (
-                msg!("message.heartbeat"),
-                SemanticColor::Neutral,
-                None,
-                Vec::new(),
+            Message::Accepted { ballot, .. } => message_report!(
+                Success,
+                ACCEPT,
+                "paxos.message.accepted",
+                ballot = ballot.label()
             ),
-            Message::CatchUp { from_slot } => (
-                msg!("message.catch_up"),
-                SemanticColor::Neutral,
-                None,
-                slot_field(from_slot),
+            Message::Rejected { promised, .. } => message_report!(
+                Danger,
+                ELECT,
+                "paxos.message.rejected",
+                promised = promised.label()
             ),
-            Message::Decided { .. } => (
-                msg!("message.decided"),
-                SemanticColor::Neutral,
-                Some(CHOSEN),
-                Vec::new(),
+            Message::Chosen { slot, .. } => message_report!(
+                Neutral,
+                CHOSEN,
+                "paxos.message.chosen_slot",
+                slot = slot + 1
             ),
-        };
-        MessageReport {
-            text,
-            color,
-            phase,
-            fields,
+            Message::Heartbeat { .. } => message_report!(Neutral, BACKGROUND, "message.heartbeat"),
+            Message::CatchUp { .. } => message_report!(Neutral, BACKGROUND, "message.catch_up"),
+            Message::Decided { .. } => message_report!(Neutral, CHOSEN, "message.catch_up_reply"),
         }
     }
 
@@ -198,5 +175,11 @@ impl Inspect for MultiPaxos {
 
     fn max_election_timeout(&self, timer: Timer) -> Option<Micros> {
         (timer == Timer::Election).then(|| self.0.scaled_timeout(MAX_ELECTION_PERCENT))
+    }
+}
+
+impl DecisionLabels for MultiPaxos {
+    fn decision_headline(&self) -> LocalizedMsg {
+        msg!("paxos.status.chosen")
     }
 }

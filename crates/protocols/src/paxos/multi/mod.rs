@@ -16,6 +16,7 @@
 //! The assumptions, quorum rule and simplifications are those of the [parent module](super). In
 //! addition, reads always go through the log.
 
+mod fields;
 mod inspect;
 mod phase1;
 mod phase2;

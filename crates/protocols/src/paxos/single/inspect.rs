@@ -7,10 +7,10 @@ use quorate_core::{key, msg};
 
 use super::{Durable, Message, ProposerPhase, SinglePaxos, Timer, Volatile};
 use crate::extensions::DecisionLabels;
-use crate::inspect::{Inspect, MessageReport, NodeReport};
+use crate::inspect::{Inspect, MessageReport, NodeReport, message_report};
 use crate::paxos::Ballot;
 use crate::paxos::inspect::{ACCEPT, CHOSEN, PREPARE, PaxosVote, accepted_label};
-use crate::view_model::{InspectorField, Phase, ProtocolInfo, SemanticColor};
+use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{Slot, phase};
 
 impl Inspect for SinglePaxos {
@@ -80,77 +80,65 @@ impl Inspect for SinglePaxos {
             Some(_) => (msg!("paxos.role.acceptor"), SemanticColor::Success),
             None => (msg!("paxos.role.acceptor"), SemanticColor::Neutral),
         };
-        let mut fields = Vec::new();
-        for (key, instance) in (0..).map(Key).zip(&durable.instances) {
-            if instance.promised > Ballot::NONE {
-                let name = msg!("paxos.field.promised_for", key = key_name(key).as_str());
-                let value = instance.promised.label();
-                fields.push(InspectorField { name, value });
-            }
-            fields.extend(instance.accepted.map(|accepted| InspectorField {
-                name: msg!("paxos.field.accepted"),
-                value: accepted_label(accepted),
-            }));
-        }
         NodeReport {
             role,
             color,
             caption,
             counts,
-            fields,
         }
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let (text, color, phase, key) = match *message {
-            Message::Prepare { key, ballot } => {
-                let text = msg!("paxos.message.prepare", ballot = ballot.label());
-                (text, SemanticColor::Pending, PREPARE, key)
-            }
+        match *message {
+            Message::Prepare { ballot, .. } => message_report!(
+                Pending,
+                PREPARE,
+                "paxos.message.prepare",
+                ballot = ballot.label()
+            ),
             Message::Promise {
-                key,
-                ballot,
-                accepted,
-            } => {
-                let text = match accepted {
-                    None => msg!("paxos.message.promise", ballot = ballot.label()),
-                    Some(accepted) => msg!(
-                        "paxos.message.promise_with_value",
-                        ballot = ballot.label(),
-                        accepted = accepted_label(accepted)
-                    ),
-                };
-                (text, SemanticColor::Success, PREPARE, key)
-            }
+                ballot, accepted, ..
+            } => match accepted {
+                None => message_report!(
+                    Success,
+                    PREPARE,
+                    "paxos.message.promise",
+                    ballot = ballot.label()
+                ),
+                Some(accepted) => message_report!(
+                    Success,
+                    PREPARE,
+                    "paxos.message.promise_with_value",
+                    ballot = ballot.label(),
+                    accepted = accepted_label(accepted)
+                ),
+            },
             Message::Accept {
-                key,
                 ballot,
                 log_command,
+                ..
             } => {
-                let label = accepted_label((ballot, log_command));
-                let text = msg!("paxos.message.accept", value = label);
-                (text, SemanticColor::Accent, ACCEPT, key)
+                let proposal = accepted_label((ballot, log_command));
+                message_report!(Accent, ACCEPT, "paxos.message.accept", proposal = proposal)
             }
-            Message::Accepted { key, ballot } => {
-                let text = msg!("paxos.message.accepted", ballot = ballot.label());
-                (text, SemanticColor::Success, ACCEPT, key)
-            }
-            Message::Rejected { key, promised, .. } => {
-                let text = msg!("paxos.message.rejected", promised = promised.label());
-                (text, SemanticColor::Danger, PREPARE, key)
-            }
-            Message::Chosen { key, log_command } => {
-                let text = msg!("paxos.message.chosen", command = log_command.command);
-                (text, SemanticColor::Neutral, CHOSEN, key)
-            }
-        };
-        let name = msg!("paxos.field.key");
-        let value = msg!("paxos.field.key.value", key = key_name(key).as_str());
-        MessageReport {
-            text,
-            color,
-            phase: Some(phase),
-            fields: vec![InspectorField { name, value }],
+            Message::Accepted { ballot, .. } => message_report!(
+                Success,
+                ACCEPT,
+                "paxos.message.accepted",
+                ballot = ballot.label()
+            ),
+            Message::Rejected { promised, .. } => message_report!(
+                Danger,
+                PREPARE,
+                "paxos.message.rejected",
+                promised = promised.label()
+            ),
+            Message::Chosen { log_command, .. } => message_report!(
+                Neutral,
+                CHOSEN,
+                "paxos.message.chosen",
+                command = log_command.command
+            ),
         }
     }
 
@@ -179,6 +167,10 @@ impl Inspect for SinglePaxos {
 }
 
 impl DecisionLabels for SinglePaxos {
+    fn decision_headline(&self) -> LocalizedMsg {
+        msg!("paxos.status.chosen")
+    }
+
     fn slot_label(&self, slot: Slot) -> LocalizedMsg {
         let key = Key(u8::try_from(slot).unwrap_or(u8::MAX) % Key::COUNT);
         msg!(
@@ -186,8 +178,4 @@ impl DecisionLabels for SinglePaxos {
             key = key.letter().to_string().as_str()
         )
     }
-}
-
-fn key_name(key: Key) -> String {
-    key.letter().to_string()
 }

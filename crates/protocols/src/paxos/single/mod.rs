@@ -11,6 +11,7 @@
 //!
 //! The assumptions, quorum rule and simplifications are those of the [parent module](super).
 
+mod fields;
 mod inspect;
 mod phase1;
 mod phase2;

@@ -7,7 +7,7 @@ use quorate_core::op::LogCommand;
 
 use super::{BallotlessVote, Durable, Message, Timer, Volatile};
 use crate::Slot;
-use crate::inspect::{Inspect, MessageReport, NodeReport, number_field};
+use crate::inspect::{BACKGROUND, Inspect, MessageReport, NodeReport, message_report};
 use crate::view_model::input::LastDecision;
 use crate::view_model::{ProtocolInfo, SemanticColor};
 use crate::vote::inspect::{
@@ -80,12 +80,6 @@ impl Inspect for BallotlessVote {
                 );
             }
         }
-        let entries = ledger.entries_from(ledger.first_slot());
-        let decided = entries.filter(|(_, entry)| entry.decided).count() as u32;
-        report.fields.push(number_field(
-            msg!("field.decided"),
-            ledger.first_slot() + decided,
-        ));
         report
     }
 
@@ -95,50 +89,31 @@ impl Inspect for BallotlessVote {
         } else {
             [COLLECT, COLLECT, COMMIT]
         };
-        let (text, color, phase, slot) = match message {
-            Message::Join => (
-                msg!("message.join"),
-                SemanticColor::Neutral,
-                Some(JOIN),
-                None,
+        match message {
+            Message::Join => message_report!(Neutral, JOIN, "vote.message.join"),
+            Message::Propose { log_command, .. } => message_report!(
+                Accent,
+                propose_phase,
+                "vote.message.propose",
+                command = log_command.command
             ),
-            Message::Propose { slot, log_command } => {
-                let text = msg!("message.propose", command = log_command.command);
-                (text, SemanticColor::Accent, Some(propose_phase), Some(slot))
+            Message::Confirm { log_command, .. } => message_report!(
+                Success,
+                vote_phase,
+                "vote.message.vote",
+                command = log_command.command
+            ),
+            Message::Closed { .. } => message_report!(Danger, vote_phase, "vote.message.closed"),
+            Message::Decided { log_command, .. } => message_report!(
+                Neutral,
+                decide_phase,
+                "vote.message.commit_value",
+                command = log_command.command
+            ),
+            Message::SyncRequest(_) => message_report!(Neutral, BACKGROUND, "vote.message.sync"),
+            Message::SyncResponse(_) => {
+                message_report!(Neutral, BACKGROUND, "vote.message.sync_reply")
             }
-            Message::Confirm { slot, log_command } => {
-                let text = msg!("message.confirm", command = log_command.command);
-                (text, SemanticColor::Success, Some(vote_phase), Some(slot))
-            }
-            Message::Closed { slot } => (
-                msg!("message.closed"),
-                SemanticColor::Danger,
-                Some(vote_phase),
-                Some(slot),
-            ),
-            Message::Decided { slot, log_command } => {
-                let text = msg!("message.is_decided", command = log_command.command);
-                (text, SemanticColor::Neutral, Some(decide_phase), Some(slot))
-            }
-            Message::SyncRequest(_) => (
-                msg!("vote.message.compare"),
-                SemanticColor::Neutral,
-                None,
-                None,
-            ),
-            Message::SyncResponse(_) => (
-                msg!("vote.message.known"),
-                SemanticColor::Neutral,
-                None,
-                None,
-            ),
-        };
-        let slot = slot.map(|slot| number_field(msg!("field.slot"), slot + 1));
-        MessageReport {
-            text,
-            color,
-            phase,
-            fields: slot.into_iter().collect(),
         }
     }
 

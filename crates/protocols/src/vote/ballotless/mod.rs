@@ -19,6 +19,7 @@
 //! There are no reads, and competing proposals are not ordered, which would need ballots as in
 //! Paxos. A request sent to two nodes may be decided in two slots, but takes effect once.
 
+mod fields;
 mod inspect;
 mod ledger;
 mod steps;

@@ -9,10 +9,10 @@ use super::{CoordinatorVote, Durable, Message, Timer, Volatile};
 use crate::Slot;
 use crate::common::quorum::majority;
 use crate::inspect::{
-    Inspect, LogView, MessageReport, NodeReport, VoteCount, node_field, number_field,
+    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, VoteCount, message_report,
 };
 use crate::view_model::input::LastDecision;
-use crate::view_model::{InspectorField, ProtocolInfo, SemanticColor};
+use crate::view_model::{ProtocolInfo, SemanticColor};
 use crate::vote::MAX_ELECTION_PERCENT;
 use crate::vote::inspect::{COLLECT, COMMIT, shared_info, vote_count, voter_report};
 
@@ -45,12 +45,8 @@ impl Inspect for CoordinatorVote {
             msg!("role.backup"),
             undecided.map(|(_, entry)| entry.log_command),
         );
-        report.fields.push(number_field(msg!("field.term"), term));
         match volatile {
-            Volatile::Backup { primary } => {
-                let primary = primary.map(|node| node_field(msg!("field.primary"), node));
-                report.fields.extend(primary);
-            }
+            Volatile::Backup { .. } => {}
             Volatile::Primary { proposals } => {
                 (report.role, report.color) = (msg!("role.coordinator"), SemanticColor::Accent);
                 for proposal in proposals {
@@ -82,12 +78,8 @@ impl Inspect for CoordinatorVote {
                     ..vote_count(&self.0, subject, LogCommand::NOOP, COLLECT, voters)
                 });
             }
-            Volatile::Polling { claims } => {
+            Volatile::Polling { .. } => {
                 (report.role, report.color) = (msg!("role.polling"), SemanticColor::Pending);
-                report.fields.push(InspectorField {
-                    name: msg!("field.claims"),
-                    value: msg!("plain.nodes", nodes = *claims),
-                });
             }
         }
         report
@@ -102,65 +94,27 @@ impl Inspect for CoordinatorVote {
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let (text, color, phase) = match message {
-            Message::Propose { log_command, .. } => {
-                let text = msg!("message.vote_request", command = log_command.command);
-                (text, SemanticColor::Accent, Some(COLLECT))
-            }
-            Message::Vote { .. } => (msg!("message.yes"), SemanticColor::Success, Some(COLLECT)),
-            Message::Reject { .. } => (
-                msg!("message.vote_denied"),
-                SemanticColor::Danger,
-                Some(COLLECT),
+        match message {
+            Message::Propose { log_command, .. } => message_report!(
+                Accent,
+                COLLECT,
+                "vote.message.propose",
+                command = log_command.command
             ),
-            Message::Commit { .. } => {
-                (msg!("message.commit"), SemanticColor::Neutral, Some(COMMIT))
-            }
-            Message::Heartbeat { .. } => (msg!("message.heartbeat"), SemanticColor::Neutral, None),
-            Message::CatchUp { .. } => (msg!("message.catch_up"), SemanticColor::Neutral, None),
-            Message::Decided { .. } => (
-                msg!("message.decided"),
-                SemanticColor::Neutral,
-                Some(COMMIT),
-            ),
+            Message::Vote { .. } => message_report!(Success, COLLECT, "vote.message.yes"),
+            Message::Reject { .. } => message_report!(Danger, COLLECT, "vote.message.no"),
+            Message::Commit { .. } => message_report!(Neutral, COMMIT, "vote.message.commit"),
+            Message::Heartbeat { .. } => message_report!(Neutral, BACKGROUND, "message.heartbeat"),
+            Message::CatchUp { .. } => message_report!(Neutral, BACKGROUND, "message.catch_up"),
+            Message::Decided { .. } => message_report!(Neutral, COMMIT, "message.catch_up_reply"),
             Message::RequestSupport { term, .. } => {
-                let text = msg!("message.elect", term = *term);
-                (text, SemanticColor::Pending, Some(COLLECT))
+                message_report!(Pending, COLLECT, "message.request_vote", term = *term)
             }
-            Message::Support { .. } => (
-                msg!("message.vote_granted"),
-                SemanticColor::Success,
-                Some(COLLECT),
-            ),
-            Message::LeaderQuery => (
-                msg!("message.leader_query"),
-                SemanticColor::Pending,
-                Some(COLLECT),
-            ),
-            Message::LeaderClaim { term } => {
-                let text = msg!("message.leader_announcement", term = *term);
-                (text, SemanticColor::Pending, Some(COLLECT))
+            Message::Support { .. } => message_report!(Success, COLLECT, "vote.message.support"),
+            Message::LeaderQuery => message_report!(Pending, COLLECT, "vote.message.leader_query"),
+            Message::LeaderClaim { .. } => {
+                message_report!(Pending, COLLECT, "vote.message.leader_claim")
             }
-        };
-        let (term, slot) = match *message {
-            Message::Propose { term, slot, .. }
-            | Message::Vote { term, slot }
-            | Message::Commit { term, slot } => (Some(term), Some(slot)),
-            Message::Reject { term }
-            | Message::Heartbeat { term, .. }
-            | Message::RequestSupport { term, .. }
-            | Message::Support { term, .. }
-            | Message::LeaderClaim { term } => (Some(term), None),
-            Message::CatchUp { from_slot } => (None, Some(from_slot)),
-            Message::Decided { .. } | Message::LeaderQuery => (None, None),
-        };
-        let term = term.map(|term| number_field(msg!("field.term"), term));
-        let slot = slot.map(|slot| number_field(msg!("field.slot"), slot + 1));
-        MessageReport {
-            text,
-            color,
-            phase,
-            fields: term.into_iter().chain(slot).collect(),
         }
     }
 

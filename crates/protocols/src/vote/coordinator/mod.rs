@@ -18,6 +18,7 @@
 //! The primary is always the coordinator. There are no membership changes, leases or batches.
 
 mod election;
+mod fields;
 mod inspect;
 mod normal;
 

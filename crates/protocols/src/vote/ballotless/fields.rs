@@ -1,0 +1,58 @@
+//! The variables and message fields of peer and leaderless voting. Slots are shown starting at 1.
+
+use quorate_core::ids::NodeId;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_core::op::LogCommand;
+
+use super::{BallotlessVote, Durable, Message, Volatile};
+use crate::Slot;
+use crate::fields::{InspectorField, ListFields, fields, stored_values};
+
+impl ListFields for BallotlessVote {
+    fn durable_fields(&self, _: NodeId, ledger: &Durable) -> Vec<InspectorField> {
+        let entries = || ledger.entries_from(ledger.first_slot());
+        let votes = entries().map(|(slot, entry)| slot_item(slot, entry.log_command));
+        let committed = entries().filter(|(_, entry)| entry.decided).count() as u32;
+        fields! {
+            "values": "vote.field.values" => stored_values(|key| ledger.value(key)),
+            "votes[]": "vote.field.votes" => votes.collect::<Vec<_>>(),
+            "committed": "vote.field.committed" => ledger.first_slot() + committed,
+        }
+    }
+
+    fn volatile_fields(&self, _: NodeId, _: &Durable, volatile: &Volatile) -> Vec<InspectorField> {
+        let oldest = volatile.proposals.first();
+        let proposal = oldest.map(|oldest| slot_item(oldest.slot, oldest.log_command));
+        fields! {
+            "proposal": "vote.field.proposal" => proposal,
+            "yesVotes": "vote.field.yes_votes" => oldest.map(|oldest| oldest.votes_for),
+        }
+    }
+
+    fn message_fields(&self, _: NodeId, message: &Message) -> Vec<InspectorField> {
+        match message {
+            Message::Join => Vec::new(),
+            Message::Propose { slot, log_command }
+            | Message::Confirm { slot, log_command }
+            | Message::Decided { slot, log_command } => fields! {
+                "value": "field.proposed_value" => log_command.command,
+                "slot": "field.slot" => slot + 1,
+            },
+            Message::Closed { slot } => fields! { "slot": "field.slot" => slot + 1 },
+            Message::SyncRequest(decisions) | Message::SyncResponse(decisions) => {
+                let decided = decisions.decided.iter();
+                let items = decided.map(|&(slot, log_command)| slot_item(slot, log_command));
+                fields! { "committed[]": "vote.field.committed_slots" => items.collect::<Vec<_>>() }
+            }
+        }
+    }
+}
+
+fn slot_item(slot: Slot, log_command: LogCommand) -> LocalizedMsg {
+    msg!(
+        "field.value.numbered",
+        index = slot + 1,
+        command = log_command.command
+    )
+}

@@ -1,0 +1,88 @@
+//! The variables and message fields of coordinator voting. Slots are shown starting at 1.
+
+use quorate_core::ids::NodeId;
+use quorate_core::localized::LocalizedMsg;
+
+use super::{CoordinatorVote, Durable, Message, Volatile};
+use crate::Slot;
+use crate::common::slots::Entry;
+use crate::fields::{InspectorField, ListFields, entry_item, fields, term_label};
+
+impl ListFields for CoordinatorVote {
+    fn durable_fields(&self, _: NodeId, durable: &Durable) -> Vec<InspectorField> {
+        let log = &durable.log;
+        fields! {
+            "values": "vote.field.values" => log.state_machine(),
+            "votes[]": "vote.field.votes" => log.to_view(|term| term, term_label),
+            "committed": "vote.field.committed" => log.applied_end(),
+            "currentTerm": "field.current_term" => durable.current_term,
+            "votedFor": "field.voted_for" => durable.voted_for,
+        }
+    }
+
+    fn volatile_fields(&self, _: NodeId, _: &Durable, volatile: &Volatile) -> Vec<InspectorField> {
+        match volatile {
+            Volatile::Backup { primary } => {
+                fields! { "coordinator": "vote.field.coordinator" => *primary }
+            }
+            Volatile::Candidate { supporters, .. } => fields! {
+                "votesGranted": "field.votes_granted" => *supporters,
+            },
+            Volatile::Polling { claims } => fields! { "claims": "vote.field.claims" => *claims },
+            Volatile::Primary { proposals } => fields! {
+                "yesVotes": "vote.field.yes_votes" => proposals.first().map(|oldest| oldest.voters),
+            },
+        }
+    }
+
+    fn message_fields(&self, _: NodeId, message: &Message) -> Vec<InspectorField> {
+        match message {
+            Message::Propose {
+                term,
+                slot,
+                log_command,
+            } => fields! {
+                "value": "field.proposed_value" => log_command.command,
+                "slot": "field.slot" => slot + 1,
+                "term": "field.sender_term" => *term,
+            },
+            Message::Vote { term, slot } | Message::Commit { term, slot } => fields! {
+                "slot": "field.slot" => slot + 1,
+                "term": "field.sender_term" => *term,
+            },
+            Message::Reject { term } | Message::LeaderClaim { term } => fields! {
+                "term": "field.sender_term" => *term,
+            },
+            Message::Heartbeat { term, applied_end } => fields! {
+                "term": "field.sender_term" => *term,
+                "committed": "vote.field.committed" => *applied_end,
+            },
+            Message::CatchUp { from_slot } => {
+                fields! { "fromSlot": "field.from_slot" => from_slot + 1 }
+            }
+            Message::Decided { entries, .. } => fields! {
+                "entries[]": "field.missed_entries" => vote_items(entries),
+            },
+            Message::RequestSupport { term, from_slot } => fields! {
+                "term": "field.sender_term" => *term,
+                "fromSlot": "field.from_slot" => from_slot + 1,
+            },
+            Message::Support { term, entries, .. } => fields! {
+                "term": "field.sender_term" => *term,
+                "votes[]": "vote.field.votes" => vote_items(entries),
+            },
+            Message::LeaderQuery => Vec::new(),
+        }
+    }
+}
+
+fn vote_items(entries: &[(Slot, Entry<u32>)]) -> Vec<LocalizedMsg> {
+    let items = entries.iter().map(|(slot, entry)| {
+        entry_item(
+            slot + 1,
+            entry.log_command.command,
+            term_label(entry.ballot),
+        )
+    });
+    items.collect()
+}

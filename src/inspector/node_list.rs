@@ -1,0 +1,35 @@
+//! The list of nodes that the inspector shows while nothing is selected.
+
+use quorate_core::i18n::{Lang, render, render_capitalized, t};
+use quorate_core::{key, msg};
+use quorate_run::view_model::ClusterView;
+use quorate_session::{Intent, Selection};
+use yew::prelude::*;
+
+use crate::context::Button;
+use crate::widgets::{color_class, inline_markup};
+
+/// Renders a button for each node, with its role and caption. While the user is selecting the nodes
+/// of a partition, renders instructions instead.
+pub(super) fn node_list(cluster: &ClusterView, partitioning: bool, lang: Lang) -> Html {
+    if partitioning {
+        return html! { <p class="muted">{ inline_markup(t(lang, key!("inspect.partitioning"))) }</p> };
+    }
+    html! {
+        <>
+            <p class="muted">{ inline_markup(t(lang, key!("inspect.empty"))) }</p>
+            <div class="node-list">
+                for node in &cluster.nodes {
+                    <Button key={node.id.0} id={format!("inspect-node-{}", node.id.label())}
+                        intent={Intent::Select(Selection::Node(node.id))}>
+                        <span>{ render_capitalized(&msg!("peer.node", node = node.id), lang) }</span>
+                        <span class={classes!("pill", color_class(node.view.color))}>{ render(&node.view.role, lang) }</span>
+                        if let Some(caption) = &node.view.caption {
+                            <span class="node-list-caption muted">{ render(caption, lang) }</span>
+                        }
+                    </Button>
+                }
+            </div>
+        </>
+    }
+}
