@@ -206,8 +206,8 @@ mod tests {
     #[test]
     fn placeholders_become_ellipses() {
         assert_eq!(
-            elide_placeholders("vote for me, term {term}"),
-            "vote for me, term …"
+            elide_placeholders("RequestVote, term {term}"),
+            "RequestVote, term …"
         );
         assert_eq!(elide_placeholders("{ballot}: {what}?"), "…: …?");
         assert_eq!(elide_placeholders("yes"), "yes");

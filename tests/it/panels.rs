@@ -74,10 +74,15 @@ fn default_run(actions: &[Action], millis: u64) -> Run {
 fn inspector(selection: Selection, run: &Run, lang: Lang) -> String {
     let panel_data = PanelData::capture(run, Some(Rc::new(diagnose(run))));
     let now = panel_data.position.at;
+    let node_state = match selection {
+        Selection::Node(id) => run.node_state(id),
+        _ => None,
+    };
     let props = InspectorProps {
         selection,
         cluster: panel_data.cluster,
         protocol: panel_data.protocol,
+        node_state,
         message: None,
         now,
         partitioning: false,
@@ -126,19 +131,23 @@ fn node_panel_shows_state_and_actions() {
         crashed.contains("Restart") && !crashed.contains("Kill"),
         "{crashed}"
     );
-    assert!(crashed.contains("persistent state only"), "{crashed}");
+    for text in ["Persistent state", "Volatile state Lost in the crash."] {
+        assert!(crashed.contains(text), "{crashed}");
+    }
     let leader = inspector(Selection::Node(NodeId(0)), &run, Lang::Zh);
     assert!(leader.starts_with("节点 1 协调者 "), "{leader}");
 }
 
 #[test]
-fn missing_or_empty_selection_shows_hint() {
+fn missing_or_empty_selection_lists_the_nodes() {
     let run = default_run(&[], 100);
     let missing_node = Selection::Node(NodeId(60));
     let empty_set = Selection::Nodes(NodeSet::EMPTY);
     for selection in [missing_node, empty_set] {
-        let hint = inspector(selection, &run, Lang::En);
-        assert!(hint.starts_with("Inspector Click a"), "{hint}");
+        let text = inspector(selection, &run, Lang::En);
+        assert!(text.starts_with("Select a node"), "{text}");
+        assert!(text.contains("Node 1 coordinator"), "{text}");
+        assert!(text.contains("Node 5"), "{text}");
     }
 }
 
@@ -166,7 +175,7 @@ fn history_distinguishes_pending_from_acknowledged() {
 fn property_list_shows_each_status() {
     let run = default_run(&[], 400);
     let text = properties_text(&run);
-    assert!(text.contains("All nodes agree holds"), "{text}");
+    assert!(text.contains("Agreement holds"), "{text}");
     assert!(text.contains("Something is committed observed"), "{text}");
 }
 

@@ -123,7 +123,7 @@ test.describe("reload state", () => {
     await expectCurrentBranch(page, 1);
     await expectPressed(page, "layout-chart");
     await expect(page.getByTestId("speed")).toHaveJSProperty("selectedIndex", 1);
-    await expectText(page.getByTestId("inspector"), /node 5/i);
+    await expectText(page.getByTestId("inspector").locator("h2").first(), /node 5/i);
   });
 
   test("restores an answered lesson step", async ({ page, restore }) => {

@@ -49,11 +49,11 @@ test("the mouse selects a message, filters kinds, zooms, pans and seeks", SOAK, 
     await waitForFrames(page, 2);
     if (await tooltip.isVisible()) tooltipText = await readText(tooltip);
   }
-  expect(tooltipText).toContain("x = 7, please: client A to node 1");
+  expect(tooltipText).toContain("write x = 7: client A to node 1");
   await page.mouse.down();
   await page.mouse.up();
   await expectText(page.getByTestId("diagram-description"), "causal future");
-  await expectText(page.getByTestId("inspector"), "x = 7, please");
+  await expectText(page.getByTestId("inspector"), "write x = 7");
   await page.getByTestId("panel-close").click();
 
   const total = await countMessages(page);

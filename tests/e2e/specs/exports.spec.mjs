@@ -39,7 +39,7 @@ test("Mermaid renders a saved sequence diagram", async ({ page, newUserPage }) =
   expect(file.name).toBe("quorate-vote-sequence.mmd");
   const viewer = await loadMermaid(await newUserPage());
   const svg = await viewer.evaluate(async (text) => (await globalThis.mermaid.render("diagram", text)).svg, file.text);
-  for (const label of ["Client A", "Node 5", "commit x = 7?"]) expect(svg).toContain(label);
+  for (const label of ["Client A", "Node 5", "Propose x = 7"]) expect(svg).toContain(label);
 });
 
 // One eventful scenario per protocol.

@@ -24,10 +24,10 @@ test("nodes, links and messages can be selected and acted on with keys", async (
 
   await press(page, "3", "n", "n", "x");
   await expectLinkFaults(page, 2);
-  await expectText(inspector, /2.*3|3.*2/);
+  await expectText(inspector.locator("h2").first(), /2.*3|3.*2/);
   await press(page, "n", "n", "Shift+N", "x");
   await expectLinkFaults(page, 4);
-  await expectText(inspector, /3.*4|4.*3/);
+  await expectText(inspector.locator("h2").first(), /3.*4|4.*3/);
   await press(page, "h");
   await expectLinkFaults(page, 0);
 

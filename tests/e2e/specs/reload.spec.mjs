@@ -33,7 +33,7 @@ test("a reload restores branches, view settings, selection and undo history", as
   await expectPressed(page, "layout-chart");
   await expect(speed).toHaveJSProperty("selectedIndex", 1);
   await expectPaused(page);
-  await expectText(page.getByTestId("inspector"), "5");
+  await expectText(page.getByTestId("inspector").locator("h2").first(), "5");
   await press(page, "z");
   await expectNodeState(page, 5, "up");
   await expectCurrentBranch(page, 0);

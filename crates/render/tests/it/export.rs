@@ -166,9 +166,9 @@ fn sequence_diagram_shows_default_scenario() {
         "sequenceDiagram",
         "    actor clientA as Client A",
         "    participant n5 as Node 5",
-        "    clientA->>n1: x = 7, please",
-        "    n1->>n2: commit x = 7?",
-        "    n1->>clientA: done",
+        "    clientA->>n1: write x = 7",
+        "    n1->>n2: Propose x = 7",
+        "    n1->>clientA: ok",
     ] {
         assert!(
             text.lines().any(|actual| actual == line),
