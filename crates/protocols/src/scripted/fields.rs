@@ -12,7 +12,7 @@ use crate::fields::{InspectorField, ListFields, fields};
 impl ListFields for ScriptedProtocol {
     fn durable_fields(&self, _: NodeId, durable: &DurableState) -> Vec<InspectorField> {
         let mut items = Vec::new();
-        if let Some(Obj::Dict(pairs)) = durable.heap.first() {
+        if let Some(Obj::Dict(pairs, _)) = durable.heap.first() {
             for (key, value) in pairs.iter() {
                 let (mut item, quoted) = (String::new(), true);
                 write_display(&durable.heap, key, quoted, &mut item);
