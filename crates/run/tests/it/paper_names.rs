@@ -9,8 +9,7 @@ use quorate_protocols::fields::InspectorField;
 use quorate_run::{PROTOCOLS, Run};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::catalog;
-use quorate_test_support::read_repo_file;
-use quorate_test_support::scenarios::{open_scenario, scenario_with};
+use quorate_test_support::{open_scenario, read_repo_file, scenario_with};
 
 const END_MILLIS: u64 = 8_000;
 const SAMPLE_INTERVAL_MILLIS: usize = 50;

@@ -21,7 +21,7 @@ pub struct DisplayLabels;
 
 impl<P: Inspect> Labels<P> for DisplayLabels {
     fn message(&self, protocol: &P, message: &P::Message) -> String {
-        render(&protocol.describe_message(message).text, Lang::En)
+        render(&protocol.describe_message(message).label, Lang::En)
     }
 
     fn timer(&self, protocol: &P, timer: P::Timer) -> String {
