@@ -18,6 +18,8 @@
 //!   Contains `client-A`… and `node-1`…, whose `data-status` is `up`, `paused` or `down`.
 //! - `status-line`: the status line. `data-kind` is `idle`, `working`, `committed`, `blocked`,
 //!   `broken`, or `quiz` while a quiz question is open.
+//! - `sequence-row`: a row of the sequence diagram. `data-kind` is `message`, `reply`, `decision`,
+//!   `note`, `folded` or `omitted`, and `data-lost` counts its lost messages.
 //! - `play`, `step-forward`, `step-back`, `speed` and `timeline` (a slider in milliseconds).
 //! - `card`, with `data-lesson` and `data-step`; `option-1`…, `learn-skip` and `learn-next`.
 //! - `learn`, `explore`, `present`, `library`, and `menu`, which contains `share`, `files` and
@@ -37,6 +39,7 @@ pub mod inspector;
 pub mod intersection;
 mod library;
 mod search;
+mod sequence;
 pub mod settings;
 pub mod shell;
 pub mod speaker;

@@ -98,6 +98,7 @@ impl App {
         if session.has_diagram() {
             self.diagram.paint(run);
         }
+        self.sequence.paint(session.active_run().focused().run());
         self.timeline.paint(session.active_run().focused().run());
         // Changing text forces a layout, so the clock updates less often than the canvases.
         let now_ms = performance_now();

@@ -31,10 +31,11 @@ use yew::html::Scope;
 use yew::prelude::*;
 
 use crate::browser::file_io::FilePicker;
-use crate::browser::{crash, download, prefs, url};
+use crate::browser::{clipboard, crash, download, prefs, url};
 use crate::diagram::DiagramHandle;
 use crate::files::export::Exporter;
 use crate::search::worker_handle::WorkerHandle;
+use crate::sequence::SequenceHandle;
 use crate::shell;
 use crate::speaker::SpeakerMessage;
 use crate::stage::StageHandle;
@@ -61,6 +62,8 @@ pub enum Msg {
     Speaker(SpeakerMessage),
     /// The options in the export dialog have changed.
     ExportOptionsChanged(ExportOptions),
+    /// Copies the sequence diagram as Mermaid text, and reports whether that succeeded.
+    CopySequence(Callback<bool>),
     /// A canvas needs repainting.
     Repaint,
     FullscreenChanged,
@@ -85,6 +88,8 @@ pub struct App {
     second_stage: StageHandle,
     timeline: DiagramHandle,
     diagram: DiagramHandle,
+    sequence: SequenceHandle,
+    on_copy_sequence: Callback<Callback<bool>>,
     clock: NodeRef,
     clock_updated_ms: f64,
 
@@ -158,6 +163,8 @@ impl Component for App {
             second_stage: StageHandle::default(),
             timeline: DiagramHandle::default(),
             diagram: DiagramHandle::default(),
+            sequence: SequenceHandle::default(),
+            on_copy_sequence: scope.callback(Msg::CopySequence),
             clock: NodeRef::default(),
             clock_updated_ms: f64::NEG_INFINITY,
             is_wide_screen: prefs::media_matches(prefs::WIDE_SCREEN_QUERY),
@@ -256,6 +263,12 @@ impl App {
                 self.exporter.set_options(options);
                 true
             }
+            Msg::CopySequence(on_done) => {
+                let run = self.session.active_run().focused().run();
+                let text = self.sequence.mermaid(run, self.session.lang());
+                clipboard::copy(&text, move |copied| on_done.emit(copied));
+                false
+            }
             Msg::Repaint => false,
             Msg::PointerActivity(active) => return self.on_pointer_activity(active),
             Msg::EmbedCommand(command) => self.on_embed_command(&command),
@@ -292,6 +305,7 @@ impl App {
         for diagram in [&self.timeline, &self.diagram] {
             diagram.on_repaint(repaint.clone());
         }
+        self.sequence.on_repaint(repaint);
         let diagram = self.diagram.clone();
         let highlight = Callback::from(move |target| diagram.highlight(target));
         self.stage.on_hover(highlight);

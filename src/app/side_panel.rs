@@ -10,6 +10,7 @@ use crate::context::Button;
 use crate::dialogs::experiments::experiments_panel;
 use crate::inspector::received_matrix::ReceivedMatrix;
 use crate::inspector::{Inspector, InspectorProps, properties};
+use crate::sequence::SequenceView;
 use crate::shell::{TabList, tab_id};
 use crate::widgets::icons::{Icon, outline_icon};
 
@@ -74,12 +75,11 @@ impl App {
     }
 
     fn sequence_tab(&self) -> Html {
-        let panels = &self.session.active_run().focused().panels;
-        properties::history(
-            &panels.history,
-            panels.cluster.clients.len() > 1,
-            self.session.lang(),
-        )
+        let cluster = &self.session.active_run().focused().panels.cluster;
+        html! {
+            <SequenceView handle={self.sequence.clone()} nodes={cluster.nodes.len()} clients={cluster.clients.len()}
+                on_copy={self.on_copy_sequence.clone()} />
+        }
     }
 
     /// Renders the details of the selection or, without one, an overview of a Byzantine run.

@@ -21,6 +21,9 @@ use crate::stage::measure::{font_scale, use_size};
 /// The longest window chosen automatically, in microseconds. Longer ones are unreadable.
 const MAX_AUTO_SPAN_US: u64 = 4_000_000;
 
+/// Sizes the full-size diagram's window if no message has been sent yet.
+const ASSUMED_MESSAGE_DELAY: Micros = Micros::from_millis(40);
+
 /// Factors for [`TimeAxis::zoom`].
 pub(crate) const ZOOM_IN: f64 = 0.5;
 pub(crate) const ZOOM_OUT: f64 = 2.0;
@@ -97,6 +100,10 @@ impl TimeAxis {
             self.window = TimeWindow::fit(self.start, self.end, u64::MAX);
             return cursor_moved;
         }
+        if self.size == DiagramSize::Large {
+            self.follow_closely(run);
+            return cursor_moved;
+        }
         let fitting = TimeWindow::fit(self.start, self.end, MAX_AUTO_SPAN_US);
         if std::mem::take(&mut self.needs_fit) {
             self.window = fitting;
@@ -107,6 +114,24 @@ impl TimeAxis {
             self.window = self.window.following(self.now, self.start);
         }
         cursor_moved
+    }
+
+    /// Keeps the full-size diagram on a window in which individual messages are legible.
+    fn follow_closely(&mut self, run: &Run) {
+        // While the run idles, stay with its last event instead of showing empty lifelines.
+        let is_at_end = self.now == self.end;
+        let focus = if is_at_end {
+            run.cursor().world.now()
+        } else {
+            self.now
+        };
+        if std::mem::take(&mut self.needs_fit) {
+            let delay = run.typical_message_delay().unwrap_or(ASSUMED_MESSAGE_DELAY);
+            self.window = TimeWindow::readable(self.start, focus, delay);
+        }
+        if !self.pinned {
+            self.window = self.window.following(focus, self.start);
+        }
     }
 
     /// Returns the time at `x`, clamped to the window and the run.

@@ -22,6 +22,5 @@ mod view;
 pub(crate) use aria_labels::{client_aria_label, node_aria_label};
 pub(crate) use client_buttons::ClientRequests;
 pub(crate) use handle::StageHandle;
-
-pub(crate) use svg::format_coord;
+pub(crate) use svg::{draw as draw_shape, format_coord};
 pub(crate) use view::StageView;

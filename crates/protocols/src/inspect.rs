@@ -253,6 +253,8 @@ macro_rules! protocol_info {
             response_deadline: quorate_core::ids::Micros::from_millis(30_000),
             has_leader: true,
             leader_name: quorate_core::key!("raft.role.leader"),
+            term_name: quorate_core::key!("term_name.term"),
+            decided_name: quorate_core::key!("decided_name.committed"),
             commit_quorum_size: 1,
             has_opaque_storage: false,
         }

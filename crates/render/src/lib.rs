@@ -6,6 +6,7 @@
 //! - `layout` positions nodes and clients on the *stage*, the main view of the cluster, and
 //!   `stage` builds the shapes for it. `blocktree` and `partition` compute
 //!   the geometry of individual parts.
+//! - `sequence` lays out the live sequence diagram.
 //! - `diagram` draws the space-time diagram, `plot` the experiment charts and `intersection`
 //!   the quorum intersection animation.
 //! - `picture` defines the display list, which is rendered as SVG or on a canvas.
@@ -26,7 +27,7 @@ mod partition;
 pub mod picture;
 pub mod plot;
 pub mod qr;
-
+pub mod sequence;
 pub mod stage;
 pub mod status_line;
 pub mod text_metrics;

@@ -70,7 +70,7 @@ fn captions_are_listed_up_to_the_end_of_the_run() {
     let early = captions("500", "en");
     assert_eq!(early.len(), 2, "{early:?}");
     assert!(
-        early[1].contains("Node 2 becomes leader in term 2"),
+        early[1].contains("Node 2 becomes leader of term 2"),
         "{early:?}"
     );
     let all = captions("12000", "zh");

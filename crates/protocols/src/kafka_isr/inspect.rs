@@ -74,6 +74,7 @@ impl Inspect for KafkaIsr {
             phases: PHASES.to_vec(),
             properties: vec![ONE_LEADER, AGREEMENT, SURVIVAL, COMMITS],
             supports_append: true,
+            term_name: key!("term_name.epoch"),
             ..protocol_info!(kafka_isr)
         }
     }

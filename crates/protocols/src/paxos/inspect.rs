@@ -149,6 +149,8 @@ impl Config {
             intersections: vec![self.quorums.intersection()],
             response_deadline: response_deadline(self.timeout),
             commit_quorum_size: self.quorums.phase2().min_size(),
+            term_name: key!("term_name.round"),
+            decided_name: key!("decided_name.chosen"),
             ..protocol_info!(paxos, description)
         }
     }

@@ -100,6 +100,7 @@ impl Inspect for Pbft {
             }],
             commit_quorum_size: self.quorum(),
             leader_name: key!("pbft.role.primary"),
+            term_name: key!("term_name.view"),
             ..protocol_info!(pbft)
         }
     }

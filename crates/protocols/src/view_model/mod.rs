@@ -231,6 +231,10 @@ pub struct ProtocolInfo {
     pub has_leader: bool,
     /// Text key of the protocol's word for its leader.
     pub leader_name: TextKey,
+    /// Text key of the protocol's word for a period of leadership, such as "term" or "view".
+    pub term_name: TextKey,
+    /// Text key of the protocol's word for a decided value: "committed" or "chosen".
+    pub decided_name: TextKey,
     /// The number of nodes that must store a decision for it to be durable.
     pub commit_quorum_size: u8,
     /// A decision may be stored in a form that cannot be inspected, as in a user's program.

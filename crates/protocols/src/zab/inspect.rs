@@ -105,6 +105,7 @@ impl Inspect for Zab {
             supports_swap: true,
             supports_append: true,
             intersections: vec![QuorumIntersection::for_leader(quorum, quorum, voters)],
+            term_name: key!("term_name.epoch"),
             ..protocol_info!(zab)
         }
     }

@@ -17,6 +17,9 @@ const MAX_SPAN: u64 = 365 * 24 * 3_600_000_000;
 /// The span of a fitted window at the start of a run, in microseconds.
 const INITIAL_SPAN: u64 = 100_000;
 
+/// The span of a readable window, in message delays: enough for a write and an election.
+const DELAYS_PER_READABLE_WINDOW: u64 = 16;
+
 /// Returns the part of a span used for the past. The rest is left for upcoming events.
 fn past_span(span: u64) -> u64 {
     span * 9 / 10
@@ -44,6 +47,17 @@ impl TimeWindow {
             end.saturating_sub(Micros(past_span(span))).max(run_start),
             span,
         )
+    }
+
+    /// Returns a window in which individual messages can be told apart, given the time that they
+    /// typically take. It has `focus` right of its center, to show what led there.
+    pub fn readable(run_start: Micros, focus: Micros, message_delay: Micros) -> TimeWindow {
+        let span = message_delay
+            .0
+            .saturating_mul(DELAYS_PER_READABLE_WINDOW)
+            .clamp(MIN_SPAN, MAX_SPAN);
+        let from = focus.saturating_sub(Micros(span / 4 * 3));
+        TimeWindow::new(from.max(run_start), span)
     }
 
     /// Returns the length in microseconds, at least 1.
@@ -133,6 +147,16 @@ mod tests {
         let window = TimeWindow::new(Micros(130 * MS), 1_000 * MS);
         let ticks: Vec<u64> = window.ticks(8).iter().map(|t| t.0 / MS).collect();
         assert_eq!(ticks, [200, 400, 600, 800, 1000]);
+    }
+
+    #[test]
+    fn readable_window_surrounds_focus_however_long_the_run() {
+        let delay = Micros(30 * MS);
+        for focus in [0, 100, 3_600_000].map(|millis| Micros(millis * MS)) {
+            let window = TimeWindow::readable(Micros::ZERO, focus, delay);
+            assert!((0.0..=0.75).contains(&window.fraction_of(focus)));
+            assert_eq!(window.span(), 480 * MS);
+        }
     }
 
     #[test]

@@ -1,146 +1,101 @@
 //! Exports sequence diagrams and flowcharts in [Mermaid](https://mermaid.js.org) syntax.
 
 use std::fmt::Write;
+use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
-use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
+use quorate_core::ids::{Endpoint, Micros, NodeSet};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_run::Run;
-use quorate_run::view_model::MarkerKind;
-
-use super::TimeSpan;
+use quorate_run::view_model::sequence::{
+    ArrowState, MessageGroup, NoteAnchor, RowContent, SequenceRow,
+};
+use quorate_run::view_model::spacetime::peer_label;
 
 /// Longer diagrams are unreadable, and Mermaid refuses to render them.
 const MAX_STATEMENTS: usize = 400;
 
-/// The number of collapsed background messages that must accumulate before a note reports them.
-const MIN_COLLAPSED: u32 = 5;
-
-enum Statement {
-    Message(String),
-    Note(String),
-    /// A count of collapsed background messages.
-    Collapsed(u32),
-}
-
-/// Returns a sequence diagram of `span`. With `collapse_background`, background messages such as heartbeats are
-/// summarized in notes.
-pub(crate) fn sequence_diagram(
-    run: &Run,
-    span: TimeSpan,
-    collapse_background: bool,
-    lang: Lang,
-) -> String {
-    let mut out = String::from("sequenceDiagram\n");
+/// Returns `rows` as a sequence diagram, with each message in the state it has at `time`. If there
+/// are too many rows, the oldest are omitted.
+pub fn sequence_diagram(run: &Run, rows: &[Rc<SequenceRow>], time: Micros, lang: Lang) -> String {
     let cluster = run.cluster_view();
-    for client in 0..cluster.clients.len() as u8 {
-        let participant = Endpoint::Client(ClientId(client));
-        let name = render_capitalized(&msg!("peer.client", client = ClientId(client)), lang);
-        let _ = writeln!(
-            out,
-            "    actor {} as {}",
-            participant_id(participant),
-            escape(&name)
-        );
+    let clients = cluster
+        .clients
+        .iter()
+        .map(|client| ("actor", client.id.into()));
+    let nodes = cluster
+        .nodes
+        .iter()
+        .map(|node| ("participant", node.id.into()));
+    let mut lines = vec!["sequenceDiagram".to_owned()];
+    lines.extend(clients.chain(nodes).map(|(keyword, participant)| {
+        let name = escape(&render_capitalized(&peer_label(participant), lang));
+        format!("{keyword} {} as {name}", participant_id(participant))
+    }));
+    let all_nodes = NoteAnchor::Nodes(NodeSet::all(cluster.nodes.len() as u8));
+    let omitted = note_statement(all_nodes, &msg!("sequence.export_omitted"), lang);
+    let first_row = first_exported_row(rows);
+    if first_row > 0 {
+        lines.push(omitted.clone());
     }
-    for node in 0..cluster.nodes.len() as u8 {
-        let name = render_capitalized(&msg!("peer.node", node = NodeId(node)), lang);
-        let participant = participant_id(Endpoint::Node(NodeId(node)));
-        let _ = writeln!(out, "    participant {participant} as {}", escape(&name));
-    }
-    let mut body = statements(run, span, collapse_background, lang);
-    let omitted = body.len().saturating_sub(MAX_STATEMENTS);
-    body.truncate(MAX_STATEMENTS);
-    for statement in &body {
-        match statement {
-            Statement::Message(text) | Statement::Note(text) => {
-                let _ = writeln!(out, "    {text}");
+    for row in &rows[first_row..] {
+        match &row.content {
+            RowContent::Messages(group) => lines.extend(message_statements(run, group, time, lang)),
+            RowContent::Note(note) => lines.push(note_statement(note.anchor, &note.text, lang)),
+            RowContent::Folded(folded) => {
+                let text = folded.text(cluster.has_leader);
+                lines.push(note_statement(all_nodes, &text, lang));
             }
-            Statement::Collapsed(count) => {
-                let text = render(&msg!("export.folded", count = *count), lang);
-                note_over_all(&mut out, cluster.nodes.len(), &text);
-            }
+            RowContent::Omitted => lines.push(omitted.clone()),
         }
     }
-    if omitted > 0 {
-        let text = render(&msg!("export.omitted", count = omitted as u32), lang);
-        note_over_all(&mut out, cluster.nodes.len(), &text);
-    }
-    out
+    lines.join("\n    ") + "\n"
 }
 
-fn note_over_all(out: &mut String, nodes: usize, text: &str) {
-    let first = participant_id(Endpoint::Node(NodeId(0)));
-    let last = participant_id(Endpoint::Node(NodeId(nodes.saturating_sub(1) as u8)));
-    let over = if first == last {
-        first
-    } else {
-        format!("{first},{last}")
-    };
-    let _ = writeln!(out, "    Note over {over}: {}", escape(text));
+/// Returns the index of the oldest row that fits within the statement limit.
+fn first_exported_row(rows: &[Rc<SequenceRow>]) -> usize {
+    let mut statements = 0;
+    let first_excess = rows.iter().rposition(|row| {
+        statements += match &row.content {
+            RowContent::Messages(group) => group.arrows.len(),
+            _ => 1,
+        };
+        statements > MAX_STATEMENTS
+    });
+    first_excess.map_or(0, |index| index + 1)
 }
 
-/// Returns the messages and markers in `span` as statements, in chronological order.
-fn statements(run: &Run, span: TimeSpan, collapse_background: bool, lang: Lang) -> Vec<Statement> {
-    let arrows = run.arrows(span.from, span.to);
-    let markers = run.timeline(span.from, span.to).markers;
-    // Entries are (time, 0 for a message or 1 for a marker, index), so markers sort last at equal
-    // times. A delivered message is listed at its arrival, before its effects. A lost or in-flight
-    // message is listed when it was sent.
-    let mut events: Vec<(Micros, u8, usize)> = Vec::new();
-    for (index, arrow) in arrows.iter().enumerate() {
-        let arrives = !arrow.lost && arrow.end <= span.to;
-        let when = if arrives { arrow.end } else { arrow.sent_at };
-        if when >= span.from {
-            events.push((when, 0, index));
-        }
-    }
-    for (index, marker) in markers.iter().enumerate() {
-        let is_client_marker = matches!(marker.kind, MarkerKind::Requested | MarkerKind::Answered);
-        if !is_client_marker {
-            events.push((marker.position.at, 1, index));
-        }
-    }
-    events.sort();
-    let mut body = Vec::new();
-    let mut collapsed = 0;
-    for (_, kind, index) in events {
-        if collapse_background && kind == 0 && arrows[index].background {
-            collapsed += 1;
-            continue;
-        }
-        // Smaller counts carry over to the next note.
-        if collapsed >= MIN_COLLAPSED {
-            body.push(Statement::Collapsed(std::mem::take(&mut collapsed)));
-        }
-        if kind == 1 {
-            let marker = &markers[index];
-            let text = escape(&render_capitalized(&marker.description, lang));
-            let over = marker.peer.unwrap_or(Endpoint::Node(NodeId(0)));
-            body.push(Statement::Note(format!(
-                "Note over {}: {text}",
-                participant_id(over)
-            )));
-            continue;
-        }
-        let arrow = &arrows[index];
-        let label = run.message(arrow.message).map(|detail| detail.view.label);
-        let label = label.map_or_else(String::new, |label| render(&label, lang));
-        let arrow_syntax = match (arrow.lost, arrow.end <= span.to) {
-            (true, _) => "-x",
-            (false, true) => "->>",
-            (false, false) => "--)",
+/// Returns one statement per message. Mermaid has no broadcasts, so each repeats the label.
+fn message_statements(run: &Run, group: &MessageGroup, time: Micros, lang: Lang) -> Vec<String> {
+    let label = escape(&render(&group.label, lang));
+    let line = if group.is_reply { "--" } else { "-" };
+    let statements = group.arrows.iter().map(|arrow| {
+        let head = match run.arrow_state(arrow.message, time) {
+            ArrowState::Delivered => ">>",
+            ArrowState::Lost => "x",
+            ArrowState::InFlight => ")",
         };
         let (from, to) = (participant_id(arrow.from), participant_id(arrow.to));
-        let text = escape(&label);
-        body.push(Statement::Message(format!(
-            "{from}{arrow_syntax}{to}: {text}"
-        )));
+        format!("{from}{line}{head}{to}: {label}")
+    });
+    let mut statements: Vec<String> = statements.collect();
+    if let (Some(last), Some(tally)) = (statements.last_mut(), group.tally) {
+        let _ = write!(last, " ({}/{})", tally.votes, tally.total);
     }
-    if collapsed > 0 {
-        body.push(Statement::Collapsed(collapsed));
+    statements
+}
+
+fn note_statement(anchor: NoteAnchor, text: &LocalizedMsg, lang: Lang) -> String {
+    let (first, last) = anchor.ends();
+    let mut over = participant_id(first);
+    if last != first {
+        over = format!("{over},{}", participant_id(last));
     }
-    body
+    format!(
+        "Note over {over}: {}",
+        escape(&render_capitalized(text, lang))
+    )
 }
 
 /// Returns a flowchart of the protocol's phases, with completed phases checked and active ones

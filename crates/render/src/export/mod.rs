@@ -6,7 +6,7 @@ pub mod animation;
 mod csv;
 mod diagram;
 mod json;
-mod mermaid;
+pub mod mermaid;
 pub mod options;
 pub mod stage;
 pub mod svg;
@@ -15,6 +15,7 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
 use quorate_run::Run;
 use quorate_run::probe::diagnose;
+use quorate_run::view_model::sequence::Folding;
 use quorate_sim::scenario::file::LayoutName;
 
 use crate::picture::{Picture, Theme};
@@ -89,7 +90,13 @@ pub fn export(run: &Run, format: ExportFormat, options: RenderOptions) -> String
     debug_assert!(span.from <= span.to, "the time span is reversed");
     match format {
         ExportFormat::Sequence => {
-            mermaid::sequence_diagram(run, span, options.collapse_background, lang)
+            let folding = if options.collapse_background {
+                Folding::Fold
+            } else {
+                Folding::ShowAll
+            };
+            let rows = run.sequence_rows(span.from, span.to, folding);
+            mermaid::sequence_diagram(run, &rows, span.to, lang)
         }
         ExportFormat::Phases => mermaid::phase_flowchart(run, lang),
         ExportFormat::Json => json::run_json(run, span, lang),

@@ -168,7 +168,7 @@ fn sequence_diagram_shows_default_scenario() {
         "    participant n5 as Node 5",
         "    clientA->>n1: write x = 7",
         "    n1->>n2: Propose x = 7",
-        "    n1->>clientA: ok",
+        "    n1-->>clientA: ok",
     ] {
         assert!(
             text.lines().any(|actual| actual == line),
@@ -199,7 +199,7 @@ fn heartbeats_can_be_collapsed_into_notes() {
             ..default_options(&run)
         };
         let text = export(&run, ExportFormat::Sequence, options);
-        let notes = text.matches("background message").count();
+        let notes = text.matches("heartbeat message").count();
         (text.lines().count(), notes)
     };
     let ((collapsed_lines, notes), (expanded_lines, expanded_notes)) =

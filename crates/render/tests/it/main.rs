@@ -3,4 +3,5 @@
 mod blocktree;
 mod export;
 mod picture;
+mod sequence;
 mod status_oracle;

@@ -37,6 +37,8 @@ const MAX_SNAPSHOTS: usize = 256;
 /// One linear execution within a run.
 #[derive(Debug)]
 pub(crate) struct Branch {
+    /// Lets a cache recognize this branch by pointer equality. Branch indices are reused.
+    pub identity: Rc<()>,
     /// `None` for the root branch.
     pub fork_point: Option<ForkPoint>,
     /// The name given by the user.
@@ -71,6 +73,7 @@ impl Branch {
         }
         let end = Cursor::new(Rc::clone(protocol), scenario, &mut trace);
         Branch {
+            identity: Rc::new(()),
             fork_point: None,
             name: None,
             schedule: scenario.schedule.clone(),
@@ -100,6 +103,7 @@ impl Branch {
         let mut trace = self.trace.rewound_to(&cursor.world, cursor.at);
         trace.blocks.rewind_to(&cursor.world);
         Branch {
+            identity: Rc::new(()),
             fork_point: Some(fork_point),
             name: None,
             schedule: inherited.map(|i| self.schedule[i]).collect(),

@@ -180,6 +180,20 @@ impl Run {
             .collect()
     }
 
+    /// Returns the median network delay of the messages sent shortly before the cursor, if any.
+    pub fn typical_message_delay(&self) -> Option<Micros> {
+        const SAMPLE_SIZE: usize = 64;
+        let recent = self
+            .branch()
+            .trace
+            .latest_messages(self.cursor.at, SAMPLE_SIZE);
+        let mut delays: Vec<Micros> = recent
+            .map(|message| message.due.saturating_sub(message.sent_at))
+            .collect();
+        delays.sort();
+        delays.get(delays.len() / 2).copied()
+    }
+
     /// Returns the markers, fault intervals and leader terms that overlap `from..=to`.
     pub fn timeline(&self, from: Micros, to: Micros) -> Timeline {
         let branch = self.branch();

@@ -14,6 +14,7 @@ mod history;
 pub(crate) mod property_status;
 mod quorum_formation;
 mod received_values;
+pub mod sequence;
 pub mod spacetime;
 pub mod status_line;
 pub(crate) mod timeline;

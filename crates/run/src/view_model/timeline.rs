@@ -112,6 +112,18 @@ pub fn describe_action(action: &Action) -> LocalizedMsg {
     }
 }
 
+/// Describes an election in the protocol's own terms, such as "primary of view 2".
+fn describe_election(protocol: &AnyProtocol, node: NodeId, term: u32) -> LocalizedMsg {
+    let info = protocol.info();
+    msg!(
+        "marker.elected",
+        node = node,
+        role = info.leader_name(),
+        term_name = info.term_name,
+        term = term
+    )
+}
+
 /// Converts a trace marker for display, or returns `None` if the timeline does not show it.
 pub(crate) fn timeline_marker(
     marker: &TraceMarker,
@@ -157,7 +169,7 @@ pub(crate) fn timeline_marker(
         MarkerEvent::Protocol(node, ProtocolEvent::BecameLeader { term }) => (
             at_node(node),
             MarkerKind::Elected,
-            msg!("marker.elected", node = node, term = term),
+            describe_election(protocol, node, term),
         ),
         MarkerEvent::Protocol(
             node,

@@ -1,0 +1,129 @@
+//! The scroll position and keyboard focus of a sequence diagram, and the rows that they expose.
+
+use quorate_run::Run;
+
+use super::{PlacedRow, SequenceDiagram};
+
+/// Rows this far outside the viewport are rendered too, so that scrolling shows no gap.
+const OVERSCAN: f64 = 120.0;
+/// Scrolling to within this distance of the end resumes following.
+const END_TOLERANCE: f64 = 4.0;
+/// The number of rows that Page Up and Page Down move the focus by.
+const ROWS_PER_PAGE: usize = 10;
+
+/// A scrollable view of a [`SequenceDiagram`]. It follows the newest row until the user scrolls
+/// away from it.
+#[derive(Default)]
+pub struct SequenceViewport {
+    diagram: SequenceDiagram,
+    height: f64,
+    /// The scroll offset chosen by the user, or `None` while following.
+    scroll_top: Option<f64>,
+    /// The index of the row with the keyboard focus.
+    focused_row: Option<usize>,
+    /// Whether `scroll_top` was set to reveal the focused row, so that the page must scroll there.
+    must_scroll: bool,
+}
+
+/// Everything that the page renders. It needs rendering only if this has changed.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct SequenceFrame {
+    /// The rows in or near the viewport.
+    pub rows: Vec<PlacedRow>,
+    /// The height of all rows.
+    pub content_height: f64,
+    /// The offset that the page must scroll to, if it is not up to the user.
+    pub scroll_to: Option<f64>,
+    pub is_scrolled_away: bool,
+    pub focused_row: Option<usize>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum FocusMove {
+    Up,
+    Down,
+    PageUp,
+    PageDown,
+    First,
+    Last,
+}
+
+impl SequenceViewport {
+    pub fn diagram(&self) -> &SequenceDiagram {
+        &self.diagram
+    }
+
+    pub fn set_height(&mut self, height: f64) {
+        self.height = height;
+    }
+
+    /// Records that the page has scrolled to `top`, out of a possible `max_top`.
+    pub fn on_scroll(&mut self, top: f64, max_top: f64) {
+        self.scroll_top = (top < max_top - END_TOLERANCE).then_some(top);
+        self.must_scroll = false;
+    }
+
+    /// Returns to the newest row and follows it.
+    pub fn follow(&mut self) {
+        self.scroll_top = None;
+        self.focused_row = None;
+    }
+
+    /// Moves the keyboard focus, which starts at the newest row, and scrolls it into view.
+    pub fn move_focus(&mut self, movement: FocusMove) {
+        let Some(last) = self.diagram.rows().len().checked_sub(1) else {
+            return;
+        };
+        let index = match (movement, self.focused_row) {
+            (FocusMove::First, _) => 0,
+            (FocusMove::Last, _) | (_, None) => last,
+            (FocusMove::Up, Some(index)) => index.saturating_sub(1),
+            (FocusMove::Down, Some(index)) => index + 1,
+            (FocusMove::PageUp, Some(index)) => index.saturating_sub(ROWS_PER_PAGE),
+            (FocusMove::PageDown, Some(index)) => index + ROWS_PER_PAGE,
+        };
+        let index = index.min(last);
+        let top = self.top().min(self.diagram.top_of(index));
+        let top = top.max(self.diagram.top_of(index + 1) - self.height);
+        self.scroll_top = (index < last && top < self.max_top()).then_some(top);
+        self.focused_row = Some(index);
+        self.must_scroll = true;
+    }
+
+    /// Returns the step that the focused row seeks to.
+    pub fn focused_step(&self) -> Option<u64> {
+        let row = self.diagram.rows().get(self.focused_row?)?;
+        Some(row.position.step)
+    }
+
+    fn max_top(&self) -> f64 {
+        (self.diagram.height() - self.height).max(0.0)
+    }
+
+    fn top(&self) -> f64 {
+        self.scroll_top.unwrap_or_else(|| self.max_top())
+    }
+
+    /// Brings the diagram up to the run's cursor and returns what to render.
+    pub fn frame(&mut self, run: &Run) -> SequenceFrame {
+        if !self.diagram.is_for(run) {
+            self.follow();
+        }
+        self.diagram.update(run);
+        // A rewind may have removed the rows that the user was looking at.
+        self.scroll_top = self.scroll_top.filter(|top| *top < self.max_top());
+        let row_count = self.diagram.rows().len();
+        self.focused_row = self.focused_row.filter(|index| *index < row_count);
+        let top = self.top();
+        let bottom = top + self.height;
+        SequenceFrame {
+            rows: self
+                .diagram
+                .rows_between(run, top - OVERSCAN, bottom + OVERSCAN),
+            content_height: self.diagram.height(),
+            scroll_to: (self.scroll_top.is_none() || self.must_scroll).then_some(top),
+            is_scrolled_away: self.scroll_top.is_some(),
+            focused_row: self.focused_row,
+        }
+    }
+}

@@ -1,0 +1,170 @@
+//! Turns a run's events into the rows of a sequence diagram, one event at a time.
+//!
+//! Only the last row ever changes, which keeps checkpoints small.
+
+use std::rc::Rc;
+
+use quorate_protocols::Protocol;
+
+use super::{FoldedMessages, Folding, RowContent, SequenceRow};
+use crate::record::{RecordedEvent, Vote};
+use crate::tree::Run;
+use crate::view_model::{MessageId, RunPosition};
+
+#[derive(Default)]
+pub(super) struct RowBuilder {
+    rows: Vec<Rc<SequenceRow>>,
+    pub folding: Folding,
+    /// The step number of the next event to read.
+    next_step: u64,
+    /// Messages in flight that will be listed when they arrive or are lost.
+    pub awaited: Vec<AwaitedMessage>,
+    /// The messages folded since the last row of another kind.
+    pub folded: FoldedMessages,
+}
+
+#[derive(Clone, Copy)]
+pub(super) enum AwaitedMessage {
+    Reply(MessageId),
+    /// A retransmission, which is listed only if it is delivered.
+    Retry(MessageId),
+}
+
+impl AwaitedMessage {
+    pub fn id(self) -> MessageId {
+        let (AwaitedMessage::Reply(id) | AwaitedMessage::Retry(id)) = self;
+        id
+    }
+}
+
+/// The state of a [`RowBuilder`] between two events.
+pub(super) struct Checkpoint {
+    row_count: usize,
+    last_row: Option<Rc<SequenceRow>>,
+    next_step: u64,
+    awaited: Vec<AwaitedMessage>,
+    folded: FoldedMessages,
+}
+
+/// The event being read.
+#[derive(Clone, Copy)]
+pub(super) struct EventContext<'a> {
+    pub run: &'a Run,
+    pub step: u64,
+    pub event: &'a RecordedEvent,
+    /// The vote that a node counted in this event.
+    pub vote: Option<&'a Vote>,
+}
+
+impl EventContext<'_> {
+    fn position_after(self) -> RunPosition {
+        RunPosition {
+            step: self.step + 1,
+            at: self.event.at,
+        }
+    }
+}
+
+impl RowBuilder {
+    pub fn new(first_step: u64, folding: Folding) -> RowBuilder {
+        RowBuilder {
+            next_step: first_step,
+            folding,
+            ..RowBuilder::default()
+        }
+    }
+
+    pub fn rows(&self) -> &[Rc<SequenceRow>] {
+        &self.rows
+    }
+
+    pub fn next_step(&self) -> u64 {
+        self.next_step
+    }
+
+    pub fn checkpoint(&self) -> Checkpoint {
+        Checkpoint {
+            row_count: self.rows.len(),
+            last_row: self.rows.last().cloned(),
+            next_step: self.next_step,
+            awaited: self.awaited.clone(),
+            folded: self.folded,
+        }
+    }
+
+    pub fn restore(&mut self, checkpoint: &Checkpoint) {
+        self.rows.truncate(checkpoint.row_count.saturating_sub(1));
+        self.rows.extend(checkpoint.last_row.clone());
+        self.next_step = checkpoint.next_step;
+        self.awaited.clone_from(&checkpoint.awaited);
+        self.folded = checkpoint.folded;
+    }
+
+    /// Adds the row that stands for the events before the next one.
+    pub fn mark_omitted(&mut self, run: &Run) {
+        let event = run.branch().trace.event(self.next_step);
+        let position = RunPosition {
+            step: self.next_step,
+            at: event.map_or(run.position().at, |event| event.at),
+        };
+        let content = RowContent::Omitted;
+        self.rows.push(Rc::new(SequenceRow { position, content }));
+    }
+
+    /// Adds the rows for the next event: the message received, the notes, then the messages sent.
+    pub fn read_event(&mut self, run: &Run) {
+        let step = self.next_step;
+        self.next_step += 1;
+        let trace = &run.branch().trace;
+        let Some(event) = trace.event(step) else {
+            return;
+        };
+        let next_vote = trace.votes.partition_point(|vote| vote.step < step);
+        let context = EventContext {
+            run,
+            step,
+            event,
+            vote: trace.votes.get(next_vote).filter(|vote| vote.step == step),
+        };
+        let folded_before = self.folded;
+        self.add_arrival(context);
+        self.add_notes(context);
+        self.add_dropped_messages(context);
+        self.add_sent_messages(context);
+        if self.folded != folded_before {
+            self.show_folded(context);
+        }
+    }
+
+    /// Adds or updates the row of folded messages. Less than about two rounds of heartbeats get no
+    /// row, so that they do not interrupt an exchange.
+    fn show_folded(&mut self, context: EventContext<'_>) {
+        let messages_per_round =
+            2 * u32::from(context.run.protocol.size().saturating_sub(1).max(1));
+        let content = RowContent::Folded(self.folded);
+        if matches!(self.last_content(), Some(RowContent::Folded(_))) {
+            self.replace_last(context, content);
+        } else if self.folded.background >= 2 * messages_per_round || self.folded.lost_retries > 0 {
+            let position = context.position_after();
+            self.rows.push(Rc::new(SequenceRow { position, content }));
+        }
+    }
+
+    pub fn last_content(&self) -> Option<&RowContent> {
+        self.rows.last().map(|row| &row.content)
+    }
+
+    /// Appends a row of messages or a note.
+    pub fn push(&mut self, context: EventContext<'_>, content: RowContent) {
+        let position = context.position_after();
+        self.rows.push(Rc::new(SequenceRow { position, content }));
+        self.folded = FoldedMessages::default();
+    }
+
+    /// Replaces the last row with one that also covers the current event.
+    pub fn replace_last(&mut self, context: EventContext<'_>, content: RowContent) {
+        let position = context.position_after();
+        self.rows.pop();
+        self.rows.push(Rc::new(SequenceRow { position, content }));
+    }
+}

@@ -1,0 +1,150 @@
+//! The live sequence diagram. [`quorate_render::sequence`] decides which rows are in view and draws
+//! them; this module puts them in a scrolling list.
+//!
+//! The list is a listbox: the arrow keys move between rows, and Enter or a click seeks to one.
+
+mod footer;
+mod handle;
+mod row;
+
+use std::rc::Rc;
+
+use quorate_core::key;
+use quorate_render::sequence::{Columns, FocusMove, SequenceFrame, SequenceViewport};
+use quorate_session::Intent;
+use web_sys::Element;
+use yew::prelude::*;
+
+use crate::context::{AppContext, use_app_context};
+use crate::stage::measure::use_size;
+use crate::stage::{draw_shape, format_coord};
+use footer::Footer;
+pub(crate) use handle::SequenceHandle;
+use row::{Header, Row, row_id};
+
+#[derive(PartialEq, Properties)]
+pub(crate) struct SequenceProps {
+    pub handle: SequenceHandle,
+    pub nodes: usize,
+    pub clients: usize,
+    /// Copies the diagram as Mermaid text, and calls its argument with whether that succeeded.
+    pub on_copy: Callback<Callback<bool>>,
+}
+
+#[component]
+pub(crate) fn SequenceView(props: &SequenceProps) -> Html {
+    let context = use_app_context();
+    let handle = &props.handle;
+    let list = use_node_ref();
+    let (width, height) = use_size(list.clone()).unwrap_or_default();
+    let frame = use_frame(handle, height);
+    let scroll_target = (list.clone(), frame.scroll_to, frame.content_height);
+    use_effect_with(scroll_target, |(list, scroll_to, _)| {
+        if let (Some(list), Some(top)) = (list.cast::<Element>(), scroll_to) {
+            list.set_scroll_top(top.ceil() as i32);
+        }
+    });
+
+    let onscroll = use_callback(
+        (handle.clone(), list.clone()),
+        |_: Event, (handle, list)| {
+            if let Some(list) = list.cast::<Element>() {
+                let (top, max_top) = (
+                    list.scroll_top(),
+                    list.scroll_height() - list.client_height(),
+                );
+                handle.update_viewport(|viewport| viewport.on_scroll(top.into(), max_top.into()));
+            }
+        },
+    );
+    let onkeydown = use_callback(
+        (handle.clone(), context.clone()),
+        |event: KeyboardEvent, (handle, context)| on_key_down(&event, handle, context),
+    );
+    let follow = use_callback(
+        (handle.clone(), list.clone()),
+        |_: MouseEvent, (handle, list)| {
+            handle.update_viewport(SequenceViewport::follow);
+            // The button is about to disappear.
+            if let Some(list) = list.cast::<web_sys::HtmlElement>() {
+                list.focus().ok();
+            }
+        },
+    );
+
+    let columns = Columns {
+        width,
+        clients: props.clients,
+        nodes: props.nodes,
+    };
+    let is_empty = frame.rows.is_empty();
+    let is_rendered = |index: &usize| frame.rows.iter().any(|row| row.index == *index);
+    let focused_id = frame.focused_row.filter(is_rendered).map(row_id);
+    let rows = frame.rows.iter().map(|row| {
+        let is_focused = frame.focused_row == Some(row.index);
+        html! { <Row key={row.index} row={row.clone()} {columns} {is_focused} /> }
+    });
+    let svg_height = frame.content_height.max(height);
+    html! {
+        <section class="sequence" data-testid="sequence">
+            <Header {columns} />
+            <div class="sequence-list" data-testid="sequence-list" ref={list} tabindex="0"
+                role={if is_empty { "group" } else { "listbox" }} aria-label={context.t(key!("sequence.label"))}
+                aria-activedescendant={focused_id} {onscroll} {onkeydown}>
+                <svg role="presentation" width={format_coord(width)} height={format_coord(svg_height)}>
+                    { draw_shape(&columns.lifelines(svg_height)) }
+                    <g>{ for rows }</g>
+                </svg>
+            </div>
+            <p class="sequence-empty" data-testid="sequence-empty" hidden={!is_empty}>
+                { context.t(key!("sequence.empty")) }
+            </p>
+            <button type="button" class="small sequence-follow" data-testid="sequence-follow"
+                hidden={!frame.is_scrolled_away} onclick={follow}>
+                { context.t(key!("sequence.follow")) }
+            </button>
+            <Footer on_copy={props.on_copy.clone()} />
+        </section>
+    }
+}
+
+/// Returns the latest frame for a list that is `height` pixels high.
+#[hook]
+fn use_frame(handle: &SequenceHandle, height: f64) -> Rc<SequenceFrame> {
+    let frame = use_state(Rc::<SequenceFrame>::default);
+    let set_frame = frame.setter();
+    use_effect_with(handle.clone(), move |handle| {
+        handle.on_frame(Some(Callback::from(move |frame| set_frame.set(frame))));
+        let handle = handle.clone();
+        move || handle.on_frame(None)
+    });
+    use_effect_with((handle.clone(), height), |(handle, height)| {
+        handle.update_viewport(|viewport| viewport.set_height(*height));
+    });
+    Rc::clone(&*frame)
+}
+
+fn on_key_down(event: &KeyboardEvent, handle: &SequenceHandle, context: &AppContext) {
+    if event.ctrl_key() || event.alt_key() || event.meta_key() {
+        return;
+    }
+    let movement = match event.key().as_str() {
+        "ArrowUp" => FocusMove::Up,
+        "ArrowDown" => FocusMove::Down,
+        "PageUp" => FocusMove::PageUp,
+        "PageDown" => FocusMove::PageDown,
+        "Home" => FocusMove::First,
+        "End" => FocusMove::Last,
+        "Enter" => {
+            if let Some(step) = handle.focused_step() {
+                event.prevent_default();
+                context.dispatch(Intent::GoToStep(step));
+            }
+            return;
+        }
+        _ => return,
+    };
+    // This also keeps the key from acting as a global shortcut.
+    event.prevent_default();
+    handle.update_viewport(|viewport| viewport.move_focus(movement));
+}
