@@ -129,7 +129,7 @@ fn incorrect_programs_get_an_explanation() {
         ("decide(key, 4)", "At 2000 ms: A has never received “done”."),
         (
             "decide(key, value)\n        return True",
-            "Node 1 decided 4 about “x”, and node 1 decided 7.",
+            "Node 1 decided 4 for “x”, but node 1 decided 7.",
         ),
     ] {
         let feedback = feedback(&format!("{write}{body}\n")).unwrap_or_default();

@@ -161,7 +161,7 @@ fn invalid_parameters_are_rejected_with_explanation() {
             ParamValue::Text("dictator".to_owned()),
             "Expected one of",
         ),
-        ("nods", number(5), "no such setting"),
+        ("nods", number(5), "Unknown setting"),
     ];
     for (id, value, expected) in cases {
         let scenario = with_params(one_write_scenario("peer", 7), &[(id, value)]);
