@@ -15,7 +15,6 @@ use crate::layout::logs::{SlotState, log_table};
 use crate::layout::vote_lines::vote_lines;
 use crate::layout::{Arrangement, MAX_CAPTIONED_NODES, StageLayout};
 use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
-use crate::text_metrics::text_width;
 
 /// Draws the vote lines, the commit box, and the placeholders for a missing coordinator or for the
 /// coordinator's own vote.
@@ -189,11 +188,6 @@ pub(crate) fn draw_logs(
                 continue;
             };
             let center = rect.center();
-            if log_cell.state == SlotState::Conflicting {
-                let half = point(text_width(&text, CAPTION_FONT_SIZE) / 2.0, 0.0);
-                let strikethrough = Outline::line(center - half, center + half);
-                group.draw(strikethrough, Paint::line(color, 1.4));
-            }
             let style = style(Anchor::Middle, color)
                 .bold()
                 .with_opacity(paint.opacity);
@@ -209,7 +203,11 @@ fn cell_style(state: SlotState, color: ColorToken) -> (Paint, ColorToken) {
     let filled_with = |fill| Paint::fill(fill).with_stroke(color, 2.0);
     match state {
         SlotState::Committed => (filled_with(color), ColorToken::Panel),
-        SlotState::Uncommitted | SlotState::Conflicting => (filled_with(ColorToken::Panel), color),
+        SlotState::Uncommitted => (filled_with(ColorToken::Panel), color),
+        SlotState::Conflicting => (
+            Paint::fill(ColorToken::DangerSoft).with_stroke(ColorToken::Danger, 2.0),
+            color,
+        ),
         SlotState::Missing => (
             filled_with(ColorToken::None)
                 .dashed(&[5.0, 4.0])
