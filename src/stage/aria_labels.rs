@@ -1,6 +1,7 @@
 //! Accessible names for nodes and clients.
 
 use quorate_core::i18n::{Lang, render, t};
+use quorate_core::op::Response;
 use quorate_core::{key, msg};
 use quorate_protocols::view_model::NodeStatus;
 use quorate_render::layout::caption::down_label;
@@ -18,8 +19,8 @@ pub(crate) fn node_aria_label(
     parts(node, cluster, in_selection, lang).join(", ")
 }
 
-/// Like [`node_aria_label`], but with the visible text first, so that voice control users can say what
-/// they see.
+/// Like [`node_aria_label`], but with the visible text first, so that voice control users can say
+/// what they see.
 pub(crate) fn drawn_node_aria_label(
     groups: &[ShapeGroup],
     node: &NodeDetail,
@@ -84,6 +85,9 @@ pub(crate) fn client_aria_label(client: &ClientDetail, lang: Lang) -> String {
                 &msg!("stage.pending_request", command = command, node = node),
                 lang,
             ));
+        }
+        None if matches!(client.last_result, Some((_, Response::Indeterminate))) => {
+            parts.push(t(lang, key!("client.outcome_unknown")).to_owned())
         }
         None => parts.push(t(lang, key!("stage.idle")).to_owned()),
     }

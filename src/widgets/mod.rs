@@ -104,7 +104,7 @@ pub(crate) fn status_kind_id(kind: StatusKind) -> &'static str {
         StatusKind::Idle => "idle",
         StatusKind::Working => "working",
         StatusKind::Committed => "committed",
-        StatusKind::Blocked => "blocked",
+        StatusKind::Blocked | StatusKind::TimedOut => "blocked",
         StatusKind::Violated => "broken",
     }
 }

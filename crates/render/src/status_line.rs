@@ -10,6 +10,7 @@ pub(crate) fn status_symbol(kind: StatusKind) -> &'static str {
         StatusKind::Working => "◔",
         StatusKind::Committed => "✓",
         StatusKind::Blocked => "■",
+        StatusKind::TimedOut => "?",
         StatusKind::Violated => "✕",
     }
 }

@@ -2,7 +2,7 @@
 //!
 //! Permalinks and run hashes depend on the order of the variants and fields, so never reorder them.
 
-use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
+use quorate_core::ids::{ClientId, Endpoint, EndpointSet, MAX_CLIENTS, Micros, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command};
 use serde::{Deserialize, Serialize};
 
@@ -122,9 +122,37 @@ pub enum Action {
     /// The node becomes Byzantine: from now on these peers talk to a separate copy of it.
     #[serde(alias = "lie")]
     Equivocate { node: NodeId, to: EndpointSet },
+    /// Makes a client send a request that it does not retry. If no response arrives in time, the
+    /// outcome is unknown. While nodes refuse the request because they know no reachable leader, the
+    /// client asks again. Without `node`, it chooses a running node that it can reach.
+    RequestOnce {
+        client: ClientId,
+        node: Option<NodeId>,
+        command: Command,
+    },
+    /// Places a client next to a node, so that it is on that node's side of any partition. Naming the
+    /// first client that does not exist yet adds it.
+    PlaceClient { client: ClientId, node: NodeId },
 }
 
 impl Action {
+    /// Returns the client, the target node and the command if this is a client request.
+    pub fn as_request(&self) -> Option<(ClientId, Option<NodeId>, Command)> {
+        match *self {
+            Action::Request {
+                client,
+                node,
+                command,
+            }
+            | Action::RequestOnce {
+                client,
+                node,
+                command,
+            } => Some((client, node, command)),
+            _ => None,
+        }
+    }
+
     /// Returns whether every node and client that the action refers to exists in a cluster of this
     /// size, and no link connects a peer to itself.
     pub fn has_valid_targets(&self, nodes: u8, clients: usize) -> bool {
@@ -157,7 +185,10 @@ impl Action {
             | Action::Heal { from, to, .. }
             | Action::Degrade { a: from, b: to, .. } => exists(from) && exists(to) && from != to,
             Action::Partition(group) => group.difference(NodeSet::all(nodes)).is_empty(),
-            Action::Request { client, node, .. } => {
+            Action::PlaceClient { client, node } => {
+                client.index() <= clients && client.0 < MAX_CLIENTS && exists(node.into())
+            }
+            Action::Request { client, node, .. } | Action::RequestOnce { client, node, .. } => {
                 exists(client.into()) && node.is_none_or(|node| exists(node.into()))
             }
             Action::Drop(key) | Action::Duplicate(key) | Action::DeliverNow(key) => {

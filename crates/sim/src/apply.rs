@@ -170,12 +170,19 @@ impl<P: Protocol> World<P> {
                 self.clients[client.index()].client.enqueue(command, node);
                 self.start_next_request(client, observer);
             }
+            Action::RequestOnce {
+                client,
+                node,
+                command,
+            } => self.request_once(client, node, command, observer),
+            Action::PlaceClient { client, node } => self.place_client(client, node),
             Action::FireTimer { node, timer } => self.fire_timer(node, timer, observer),
             Action::Admin { node, command } => {
                 self.step_all_twins(node, &Input::Admin(command), observer);
             }
             Action::LoseDisk(node) => self.lose_disk(node, observer),
         }
+        self.drop_separated_client_messages(observer);
         self.discard_cancelled_events();
         Ok(())
     }
@@ -318,7 +325,12 @@ impl<P: Protocol> World<P> {
         found.map(|index| index as u32)
     }
 
-    fn drop_message(&mut self, index: u32, reason: LossReason, observer: &mut impl Observer<P>) {
+    pub(crate) fn drop_message(
+        &mut self,
+        index: u32,
+        reason: LossReason,
+        observer: &mut impl Observer<P>,
+    ) {
         let message = self.in_flight[index as usize]
             .take()
             .expect("the message is in flight");

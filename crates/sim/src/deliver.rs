@@ -65,6 +65,7 @@ impl<P: Protocol> World<P> {
                 let MessageBody::Response { id, response } = message.body else {
                     unreachable!("nodes only send responses to clients")
                 };
+                let response = self.refuse_dead_redirect(client, response);
                 let receiver = &mut self.clients[client.index()].client;
                 let response = if self.protocol.capabilities().rejection_is_final {
                     response
@@ -204,7 +205,7 @@ impl<P: Protocol> World<P> {
         }
         // A lost message travels halfway, so that the animation shows where it was going.
         let halfway = Micros(self.now.0 + (transmission.due.0 - self.now.0) / 2);
-        let lost = match (self.network.is_cut(from, to), transmission.lost) {
+        let lost = match (self.network.is_blocked(from, to), transmission.lost) {
             (true, _) => Some((halfway, LossReason::Cut)),
             (false, true) => Some((halfway, LossReason::Random)),
             (false, false) => None,
@@ -330,7 +331,10 @@ impl<P: Protocol> World<P> {
             ClientAction::Complete(id, response) => {
                 sim_client.timeout_seq = 0;
                 observer.on_response(id, response);
-                if let Some(interval) = self.client_settings.request_interval {
+                // Clients that were added during the run generate no requests.
+                if let Some(interval) = self.client_settings.request_interval
+                    && client.0 < self.client_settings.count
+                {
                     self.queue.push(
                         self.now.saturating_add(interval),
                         PendingEvent::NextRequest { client },

@@ -40,6 +40,7 @@ pub mod action;
 mod apply;
 pub mod byzantine;
 pub mod client;
+mod client_routing;
 pub mod delay;
 mod deliver;
 mod digest;

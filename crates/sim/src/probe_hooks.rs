@@ -1,5 +1,5 @@
-//! Changes that availability probes make to a cloned world: stopping the workload, adding a client
-//! and steering its requests. They are never applied to a recorded run.
+//! Changes that availability probes make to a cloned world: stopping the workload and steering
+//! requests. They are never applied to a recorded run.
 //!
 //! A probe simulates a copy of the world to find out whether a request would be answered. See
 //! `probe` in `quorate-run`.
@@ -8,9 +8,9 @@ use quorate_core::ids::{ClientId, Micros, NodeSet};
 use quorate_core::op::{Command, Key};
 use quorate_protocols::Protocol;
 
-use crate::client::Client;
+use crate::client::RetryPolicy;
 use crate::observer::Observer;
-use crate::world::{SimClient, World};
+use crate::world::World;
 
 /// The longest client timeout in a probe, if writes can be retried.
 const MAX_RETRY_TIMEOUT: Micros = Micros::from_millis(500);
@@ -18,10 +18,15 @@ const MAX_RETRY_TIMEOUT: Micros = Micros::from_millis(500);
 const MIN_GIVE_UP_TIMEOUT: Micros = Micros::from_millis(5_000);
 
 impl<P: Protocol> World<P> {
-    /// Stops the generated workload and adjusts the client timeout, so that a probe measures the
-    /// cluster and not the clients' settings.
+    /// Stops the generated workload, enables retries and adjusts the client timeout, so that a
+    /// probe measures the cluster and not the clients' settings.
     pub fn prepare_clients_for_probe(&mut self) {
         self.client_settings.request_interval = None;
+        for sim_client in &mut self.clients {
+            if let Some(pending) = &mut sim_client.client.pending {
+                pending.retry_policy = RetryPolicy::UntilAnswered;
+            }
+        }
         let write = Command::Write {
             key: Key(0),
             value: 0,
@@ -32,21 +37,6 @@ impl<P: Protocol> World<P> {
             self.client_settings.timeout.max(MIN_GIVE_UP_TIMEOUT)
         };
         self.discard_cancelled_events();
-    }
-
-    /// Adds a client with healthy links.
-    pub fn add_client(&mut self) -> ClientId {
-        let id = ClientId(self.clients.len() as u8);
-        self.network.add_client();
-        self.clients.push(SimClient {
-            client: Client::new(id, self.protocol.default_node(id))
-                .with_replies_needed(self.protocol.capabilities().replies_needed),
-            retry_nodes: NodeSet::all(self.protocol.size()),
-            timeout_seq: 0,
-            rng_counter: 0,
-            requests: 0,
-        });
-        id
     }
 
     /// Restricts a client's retries to `nodes`. A pending request is retried at once if that is

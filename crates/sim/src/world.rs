@@ -255,16 +255,7 @@ impl<P: Protocol> World<P> {
                 }
             }
             PendingEvent::ClientTimeout { client } => {
-                let sim_client = &mut self.clients[client.index()];
-                let client_state = &mut sim_client.client;
-                let is_retryable = client_state
-                    .pending
-                    .is_some_and(|pending| self.protocol.is_retryable(pending.command));
-                let client_action = if is_retryable {
-                    client_state.retry(sim_client.retry_nodes)
-                } else {
-                    client_state.give_up(self.protocol.size())
-                };
+                let client_action = self.on_client_timeout(client);
                 self.begin_event(SimEvent::ClientRequest(client), observer);
                 self.apply_client_action(client, client_action, observer);
             }

@@ -103,19 +103,26 @@ fn build_model<P: Inspect>(
     properties: &[PropertyId],
     from: Option<Micros>,
 ) -> Cluster<P, ScriptedClients> {
+    let nodes = protocol.size();
+    let client_count = from.map_or(scenario.clients.count, |from| {
+        scenario.client_count_at(from, nodes)
+    });
     // Skip actions that precede `from` or refer to a node or client that does not exist.
-    let (nodes, client_count) = (protocol.size(), scenario.clients.count.into());
+
     let schedule = scenario.schedule.iter().filter(|timed_action| {
         from.is_none_or(|from| timed_action.at > from)
-            && timed_action.action.has_valid_targets(nodes, client_count)
+            && timed_action
+                .action
+                .has_valid_targets(nodes, client_count.into())
     });
-    let remaining = Scenario {
+    let mut remaining = Scenario {
         schedule: schedule.copied().collect(),
         ..scenario.clone()
     };
+    remaining.clients.count = client_count;
     let clients = ScriptedClients {
         nodes: protocol.size(),
-        default_nodes: (0..scenario.clients.count)
+        default_nodes: (0..client_count)
             .map(|client| protocol.default_node(ClientId(client)))
             .collect(),
         replies_needed: protocol.capabilities().replies_needed,
@@ -149,11 +156,7 @@ fn admin_commands(scenario: &Scenario) -> Vec<(NodeId, AdminCommand)> {
 fn scripts(scenario: &Scenario, add_default_writes: bool) -> Vec<Vec<(Command, Option<NodeId>)>> {
     let mut scripts = vec![Vec::new(); scenario.clients.count.into()];
     for timed_action in &scenario.schedule {
-        if let Action::Request {
-            client,
-            node,
-            command,
-        } = timed_action.action
+        if let Some((client, node, command)) = timed_action.action.as_request()
             && let Some(script) = scripts.get_mut(client.index())
         {
             script.push((command, node));

@@ -31,8 +31,8 @@ pub struct Challenge {
     #[serde(default)]
     #[serde(rename = "par")]
     pub min_actions: usize,
-    /// A solution with `min_actions` actions, which proves that the goal is reachable. Empty if the goal is
-    /// meant to be unreachable, which the learner can confirm with the model checker.
+    /// A solution with `min_actions` actions, which proves that the goal is reachable. Empty if the
+    /// goal is meant to be unreachable, which the learner can confirm with the model checker.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub solution: Vec<TimedAction>,
     /// The challenge that follows once this one is solved.
@@ -120,7 +120,7 @@ impl Challenge {
 /// Returns the category of an action, or `None` for a client request.
 fn category_of(action: Action) -> Option<ActionCategory> {
     Some(match action {
-        Action::Request { .. } => return None,
+        Action::Request { .. } | Action::RequestOnce { .. } => return None,
         Action::Kill(_) | Action::Restart(_) => ActionCategory::Crashes,
         Action::LoseDisk(_) => ActionCategory::DiskLoss,
         Action::Pause(_) | Action::Resume(_) => ActionCategory::Pause,
@@ -129,6 +129,7 @@ fn category_of(action: Action) -> Option<ActionCategory> {
         | Action::Partition(_)
         | Action::Isolate(_)
         | Action::HealAll
+        | Action::PlaceClient { .. }
         | Action::Degrade { .. } => ActionCategory::Links,
         Action::Drop(_) | Action::Duplicate(_) | Action::Delay { .. } | Action::DeliverNow(_) => {
             ActionCategory::Messages

@@ -115,6 +115,8 @@ pub enum StatusKind {
     Blocked,
     #[serde(alias = "broken")]
     Violated,
+    /// A request that is not retried got no response, so its outcome is unknown.
+    TimedOut,
 }
 
 /// A short explanation of what the cluster is doing and why.
@@ -178,8 +180,8 @@ pub struct SafetyRule {
 #[non_exhaustive]
 pub struct PropertyInfo {
     pub id: PropertyId,
-    /// Whether the protocol guarantees the property with its current parameters. If not, a violation
-    /// is shown but does not count as a failure.
+    /// Whether the protocol guarantees the property with its current parameters. If not, a
+    /// violation is shown but does not count as a failure.
     pub guaranteed: bool,
     pub name: TextKey,
     /// Text key of a sentence that explains the property.

@@ -43,8 +43,8 @@ pub enum FrameKind<'a> {
 /// Space for two lines of caption.
 const CAPTION_HEIGHT: f64 = 46.0;
 
-/// Draws the stage and its status line. If `pending_quiz_at` gives the time of an unanswered quiz question,
-/// anything that would reveal the answer is hidden.
+/// Draws the stage and its status line. If `pending_quiz_at` gives the time of an unanswered quiz
+/// question, anything that would reveal the answer is hidden.
 pub fn picture(
     run: &Run,
     diagnosis: &Diagnosis,
@@ -112,7 +112,7 @@ pub fn picture(
     let text_origin = point(24.0, HEIGHT + 38.0);
     let max_width = WIDTH - text_origin.x - 110.0;
     let color = match status.kind {
-        StatusKind::Violated | StatusKind::Blocked => ColorToken::Danger,
+        StatusKind::Violated | StatusKind::Blocked | StatusKind::TimedOut => ColorToken::Danger,
         StatusKind::Committed => ColorToken::Success,
         StatusKind::Working => ColorToken::Pending,
         StatusKind::Idle => ColorToken::Foreground,

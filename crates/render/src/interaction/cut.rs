@@ -59,7 +59,7 @@ pub fn classify_cut(layout: &StageLayout, crossed: Vec<(Endpoint, Endpoint)>) ->
     let mut cut_from = vec![NodeSet::EMPTY; usize::from(nodes)];
     for &(a, b) in &crossed {
         let (Endpoint::Node(a), Endpoint::Node(b)) = (a, b) else {
-            return CutEffect::Links(crossed);
+            continue; // A client's link does not keep the line from being a partition.
         };
         cut_from[a.index()].insert(b);
         cut_from[b.index()].insert(a);

@@ -1,7 +1,8 @@
-//! Draws a client as a rounded box that shows its pending request or latest read result.
+//! Draws a client as a rounded box that shows its pending request or the outcome of its last one.
 
-use quorate_core::i18n::{Lang, format_command, render};
-use quorate_core::msg;
+use quorate_core::i18n::{Lang, format_command, render, t};
+use quorate_core::op::{Command, Response};
+use quorate_core::{key, msg};
 use quorate_run::view_model::ClientDetail;
 
 use super::{GroupKind, GroupOwner, ShapeGroup};
@@ -13,6 +14,7 @@ use crate::text_metrics::{ellipsize, text_width};
 
 const NAME_FONT_SIZE: f64 = 14.0;
 const REQUEST_FONT_SIZE: f64 = 13.0;
+const MIN_OUTCOME_FONT_SIZE: f64 = 10.0;
 /// Shorter boxes have one line of text instead of two.
 const MIN_TWO_LINE_HEIGHT: f64 = 40.0;
 /// The largest count that fits in the queue badge.
@@ -41,20 +43,19 @@ fn draw_text(body: &mut ShapeGroup, client: &ClientDetail, bounds: Rect, lang: L
 
     let is_single_line = bounds.h < MIN_TWO_LINE_HEIGHT;
     let max_width = bounds.w - 14.0;
-    let letter = || client.id.letter().to_string();
-    let name = render(&msg!("stage.client", client = client.id), lang);
-    let name = if text_width(&name, NAME_FONT_SIZE) > max_width
-        || is_single_line && (client.pending.is_some() || client.last_read.is_some())
-    {
-        letter()
-    } else {
-        name
-    };
+    let letter = client.id.letter().to_string();
+    let mut name = render(&msg!("stage.client", client = client.id), lang);
+    let activity = activity(client, lang);
+    if text_width(&name, NAME_FONT_SIZE) > max_width || is_single_line && activity.is_some() {
+        name.clone_from(&letter);
+    }
     let name_style = style(NAME_FONT_SIZE, ColorToken::Client).bold();
-    let pending = client
-        .pending
-        .map(|(request, _, attempts)| (request, attempts));
-    let Some((request, attempts)) = pending.or(client.last_read.map(|result| (result, 0))) else {
+    let Some(Activity {
+        request,
+        suffix,
+        color,
+    }) = activity
+    else {
         body.text(center + point(0.0, 5.0), name, name_style);
         return;
     };
@@ -71,21 +72,67 @@ fn draw_text(body: &mut ShapeGroup, client: &ClientDetail, bounds: Rect, lang: L
             max_width,
         )
     };
-    let request_text = format_command(request, lang);
-    // Show the number of attempts once the request has been retried.
-    let with_attempts = format!("{request_text} ({attempts}×)");
-    let request_text = if attempts > 1 && text_width(&with_attempts, REQUEST_FONT_SIZE) <= max_width
-    {
-        with_attempts
-    } else {
-        ellipsize(&request_text, REQUEST_FONT_SIZE, max_width)
-    };
+    let fits = |text: &str, size| text_width(text, size) <= max_width;
+    let (mut text, mut size) = (format!("{request}{suffix}"), REQUEST_FONT_SIZE);
+    if !fits(&text, size) {
+        text = ellipsize(&request, size, max_width);
+        // A failure matters more than the client's name, so the request moves up to make room for it.
+        if color == ColorToken::Danger && !is_single_line {
+            name = ellipsize(&format!("{letter}: {request}"), NAME_FONT_SIZE, max_width);
+            let outcome = suffix.trim_start_matches([':', ' ']);
+            let max_width = bounds.w - 6.0;
+            size = size
+                .min(size * max_width / text_width(outcome, size))
+                .max(MIN_OUTCOME_FONT_SIZE);
+            text = ellipsize(outcome, size, bounds.w);
+        }
+    }
     body.text(name_position, name, name_style);
-    body.text(
-        request_position,
-        request_text,
-        style(REQUEST_FONT_SIZE, ColorToken::Foreground),
-    );
+    body.text(request_position, text, style(size, color));
+}
+
+/// The text below a client's name.
+struct Activity {
+    /// The pending or last request. For a successful read, its result.
+    request: String,
+    /// The outcome or the number of attempts, with a leading separator. Omitted if space is short.
+    suffix: String,
+    color: ColorToken,
+}
+
+fn activity(client: &ClientDetail, lang: Lang) -> Option<Activity> {
+    let outcome = |key| format!(": {}", t(lang, key));
+    let (command, suffix, color) = match (client.pending, client.last_result) {
+        (Some((command, _, 1)), _) => (command, String::new(), ColorToken::Foreground),
+        (Some((command, _, attempts)), _) => {
+            (command, format!(" ({attempts}×)"), ColorToken::Foreground)
+        }
+        (None, Some((command, Response::Indeterminate))) => (
+            command,
+            outcome(key!("client.outcome_unknown")),
+            ColorToken::Danger,
+        ),
+        (None, Some((command, Response::Failed | Response::Swapped { succeeded: false }))) => {
+            (command, outcome(key!("client.failed")), ColorToken::Danger)
+        }
+        (None, Some((Command::Read { key }, Response::Done { value: Some(value) }))) => (
+            Command::Write { key, value },
+            String::new(),
+            ColorToken::Foreground,
+        ),
+        (None, Some((command @ Command::Read { .. }, _))) => (
+            command,
+            outcome(key!("client.no_value")),
+            ColorToken::Foreground,
+        ),
+        (None, Some((command, _))) => (command, outcome(key!("client.ok")), ColorToken::Foreground),
+        (None, None) => return None,
+    };
+    Some(Activity {
+        request: format_command(command, lang),
+        suffix,
+        color,
+    })
 }
 
 /// Draws the badge that counts queued requests.

@@ -63,8 +63,12 @@ impl NetworkView {
         let mut formations = cluster.quorum_formations.iter();
         let has_decided = formations.any(|formation| formation.state == QuorumState::Decided);
         let pending_requests = cluster.clients.iter();
-        let pending_requests = pending_requests
-            .filter_map(|client| Some((client.id.into(), client.pending?.1.into())));
+        let pending_requests = pending_requests.filter_map(|client| {
+            // During a partition, the link also shows which side an idle client is on.
+            let side = client.position.filter(|_| cluster.is_partitioned());
+            let node = client.pending.map(|(_, node, _)| node).or(side)?;
+            Some((client.id.into(), node.into()))
+        });
         let mut twin_links: Vec<Vec<LinkEnds>> = Vec::new();
         for node in &cluster.nodes {
             for (twin, (peers, _)) in node.twins.iter().enumerate() {

@@ -92,7 +92,12 @@ impl Run {
         let trace = &self.branch().trace;
         let action_times = trace.markers.iter().take(MAX_MARKERS);
         let action_times = action_times.filter_map(|marker| match marker.event {
-            MarkerEvent::Action(Action::Request { .. } | Action::FireTimer { .. }) => None,
+            MarkerEvent::Action(
+                Action::Request { .. }
+                | Action::RequestOnce { .. }
+                | Action::FireTimer { .. }
+                | Action::PlaceClient { .. },
+            ) => None,
             MarkerEvent::Action(_) => Some(marker.at),
             _ => None,
         });
@@ -284,7 +289,10 @@ fn action_highlight(action: &Action) -> Option<Highlight> {
             Highlight::Other(msg!("narration.slow", from = from, to = to))
         }
         // Only the consequences of these actions are narrated.
-        Action::Request { .. } | Action::FireTimer { .. } => return None,
+        Action::Request { .. }
+        | Action::RequestOnce { .. }
+        | Action::FireTimer { .. }
+        | Action::PlaceClient { .. } => return None,
         _ => Highlight::Action(timeline::describe_action(action)),
     })
 }

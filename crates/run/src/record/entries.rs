@@ -85,9 +85,9 @@ pub struct Operation {
     pub invoked_at: Micros,
     pub answered: Option<(Micros, Response)>,
     /// The step number of the invocation.
-    pub(super) invoke_step: u64,
+    pub(crate) invoke_step: u64,
     /// The step number of the response; meaningful only once answered.
-    pub(super) response_step: u64,
+    pub(crate) response_step: u64,
 }
 
 impl Operation {

@@ -27,7 +27,7 @@ pub(crate) struct Recorder<'a> {
 impl Observer<AnyProtocol> for Recorder<'_> {
     fn on_event(&mut self, at: Micros, event: SimEvent<AnyProtocol>) {
         if let SimEvent::Action(action) = event
-            && !matches!(action, Action::Request { .. })
+            && action.as_request().is_none()
         {
             self.monitor_events.push(MonitorEvent::ActionApplied);
         }

@@ -172,8 +172,12 @@ impl CounterexampleSearch {
     }
 
     pub fn coverage(&self) -> Coverage {
-        let ignored = actions_after(&self.scenario, self.job.from)
-            .filter(|entry| !matches!(entry.action, Action::Request { .. } | Action::Admin { .. }));
+        let ignored = actions_after(&self.scenario, self.job.from).filter(|entry| {
+            !matches!(
+                entry.action,
+                Action::Request { .. } | Action::RequestOnce { .. } | Action::Admin { .. }
+            )
+        });
         Coverage {
             passes: self.reports.clone(),
             budgets: self.job.budgets,

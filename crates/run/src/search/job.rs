@@ -90,8 +90,8 @@ impl SearchJob {
                 job.budgets = job.budgets.with(*kind, limit);
             }
         }
-        let scheduled_requests = actions_after(scenario, from)
-            .filter(|entry| matches!(entry.action, Action::Request { .. }));
+        let scheduled_requests =
+            actions_after(scenario, from).filter(|entry| entry.action.as_request().is_some());
         let missing = MIN_REQUESTS.saturating_sub(scheduled_requests.count());
         job.extra_requests = missing.div_ceil(usize::from(scenario.clients.count)) as u8;
         Ok(job)
@@ -183,11 +183,8 @@ pub(super) fn actions_after(
 }
 
 fn written_value(entry: &TimedAction) -> Option<u32> {
-    match entry.action {
-        Action::Request {
-            command: Command::Write { value, .. },
-            ..
-        } => Some(value),
+    match entry.action.as_request()? {
+        (.., Command::Write { value, .. }) => Some(value),
         _ => None,
     }
 }

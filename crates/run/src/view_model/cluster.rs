@@ -70,7 +70,9 @@ impl Run {
                     last_seen: (0..Key::COUNT)
                         .map(|key| sim_client.client.last_seen(Key(key)))
                         .collect(),
-                    last_read: self.last_read(sim_client.client.id),
+                    last_result: self.last_result(sim_client.client.id),
+                    position: world.network.client_position(sim_client.client.id),
+                    reachable: world.nodes_reachable_from(sim_client.client.id),
                 })
                 .collect(),
             faults: world.network.faults(),
@@ -80,22 +82,19 @@ impl Run {
             leader_commits_alone: info.leader_can_commit_alone(),
         };
         view.match_status_to_quorum();
+        if let Some(status) = self.timed_out_status() {
+            view.summary.status = status;
+            view.summary.tally = None;
+        }
         view
     }
 
-    /// Returns the key and value read, as a write command, if the client's last request was a
-    /// successful read.
-    fn last_read(&self, id: ClientId) -> Option<Command> {
+    /// Returns the client's last request and its response, unless that request is still pending.
+    fn last_result(&self, id: ClientId) -> Option<(Command, Response)> {
         let steps = self.cursor.world.steps();
-        let operations = self.branch().trace.operations.iter().rev();
-        let mut client_ops = operations.filter(|op| op.id.client == id && op.is_invoked_by(steps));
-        let last = client_ops.next()?;
-        match (last.command, last.answered_by(steps)?.1) {
-            (Command::Read { key }, Response::Done { value: Some(value) }) => {
-                Some(Command::Write { key, value })
-            }
-            _ => None,
-        }
+        let mut operations = self.branch().trace.operations.iter().rev();
+        let last = operations.find(|op| op.id.client == id && op.is_invoked_by(steps))?;
+        Some((last.command, last.answered_by(steps)?.1))
     }
 
     /// Returns the node that a client contacts first in the scenario. User actions are ignored so

@@ -17,6 +17,7 @@ mod received_values;
 pub mod sequence;
 pub mod spacetime;
 pub mod status_line;
+mod timed_out;
 pub(crate) mod timeline;
 
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
@@ -139,8 +140,12 @@ pub struct ClientDetail {
     pub queued: usize,
     /// The last value observed for each key.
     pub last_seen: Vec<Option<u32>>,
-    /// The key and value returned, as a write command, if the last request was a successful read.
-    pub last_read: Option<Command>,
+    /// The last request and its response, unless that request is still pending.
+    pub last_result: Option<(Command, Response)>,
+    /// The node on whose side of a partition the client is, or `None` if it reaches all sides.
+    pub position: Option<NodeId>,
+    /// The running nodes to which the client can send a request.
+    pub reachable: NodeSet,
 }
 
 /// The votes collected by one node toward a quorum.
@@ -228,11 +233,11 @@ impl ClusterView {
         }
     }
 
-    /// Returns the node that each client contacts first.
+    /// Returns the node near which each client is drawn.
     pub fn default_nodes(&self) -> Vec<NodeId> {
         self.clients
             .iter()
-            .map(|client| client.default_node)
+            .map(|client| client.position.unwrap_or(client.default_node))
             .collect()
     }
 

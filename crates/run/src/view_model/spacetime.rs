@@ -131,7 +131,9 @@ fn endpoint_of(event: &RecordedEvent, trace: &Trace) -> Option<Endpoint> {
             | Action::FireTimer { node, .. }
             | Action::Admin { node, .. }
             | Action::Equivocate { node, .. } => Some(Endpoint::Node(node)),
-            Action::Request { client, .. } => Some(Endpoint::Client(client)),
+            Action::Request { client, .. } | Action::RequestOnce { client, .. } => {
+                Some(Endpoint::Client(client))
+            }
             _ => None,
         },
     }

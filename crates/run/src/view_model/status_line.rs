@@ -51,6 +51,8 @@ fn with_diagnosis(summary: &ClusterSummary, diagnosis: Option<&Diagnosis>) -> Cl
         return summary;
     };
     match (diagnosis.blocked, status.kind, diagnosis.request) {
+        // The second line explains why the request timed out.
+        (_, StatusKind::TimedOut, _) => {}
         (true, previous, _) => {
             // A blocked tally explains the problem; any other status is out of date.
             if previous != StatusKind::Blocked {

@@ -96,7 +96,13 @@ pub fn describe_action(action: &Action) -> LocalizedMsg {
             from = endpoint_label(key.from),
             to = endpoint_label(key.to)
         ),
+        Action::PlaceClient { client, node } => {
+            msg!("action.place_client", client = client, node = node)
+        }
         Action::Request {
+            client, command, ..
+        }
+        | Action::RequestOnce {
             client, command, ..
         } => {
             msg!("action.request", client = client, command = command)
@@ -145,7 +151,8 @@ pub(crate) fn timeline_marker(
                 | Action::Isolate(node)
                 | Action::Equivocate { node, .. } => (at_node(node), MarkerKind::Fault),
                 Action::Heal { .. } | Action::HealAll => (None, MarkerKind::Healed),
-                Action::Request { .. } => return None, // The invocation has its own marker.
+                Action::Request { .. } | Action::RequestOnce { .. } => return None, // The invocation has its own marker.
+                Action::PlaceClient { .. } => return None, // So does the partition that it accompanies.
                 Action::FireTimer { node, .. } => (at_node(node), MarkerKind::Fault),
                 Action::Admin { node, .. } => (at_node(node), MarkerKind::AdminCommand),
                 _ => (None, MarkerKind::Fault),

@@ -31,6 +31,8 @@ pub struct Network {
     sent: Vec<u32>,
     /// The latest arrival time on each link if links are FIFO; otherwise empty.
     last_arrival: Vec<Micros>,
+    /// For each client, the node next to which it has been placed.
+    client_positions: Vec<Option<NodeId>>,
 }
 
 /// One direction of a link that is cut or degraded.
@@ -66,6 +68,7 @@ impl Network {
             cut: vec![0; usize::from(peers)],
             overrides: Vec::new(),
             sent: vec![0; links],
+            client_positions: vec![None; clients.into()],
             last_arrival: if settings.reorder {
                 Vec::new()
             } else {
@@ -80,6 +83,7 @@ impl Network {
         self.sent = grow_matrix(&self.sent, peers);
         self.last_arrival = grow_matrix(&self.last_arrival, peers);
         self.cut.push(0);
+        self.client_positions.push(None);
         self.peer_count += 1;
         assert!(
             self.peer_count <= MAX_PEERS,
@@ -160,6 +164,33 @@ impl Network {
         self.cut[usize::from(self.peer_index(from))] >> self.peer_index(to) & 1 == 1
     }
 
+    /// Puts a client on the same side of any partition as `node`.
+    pub(crate) fn place_client(&mut self, client: ClientId, node: NodeId) {
+        self.client_positions[client.index()] = Some(node);
+    }
+
+    /// Returns the node next to which a client has been placed. Other clients reach all sides.
+    pub fn client_position(&self, client: ClientId) -> Option<NodeId> {
+        self.client_positions[client.index()]
+    }
+
+    /// Returns whether the link joins a placed client and a node on another side of a partition.
+    pub(crate) fn is_separated_by_placement(&self, from: Endpoint, to: Endpoint) -> bool {
+        let ((Endpoint::Client(client), Endpoint::Node(node))
+        | (Endpoint::Node(node), Endpoint::Client(client))) = (from, to)
+        else {
+            return false;
+        };
+        self.client_position(client).is_some_and(|position| {
+            !self.is_linked(position, node) && !self.component_of(position).contains(node)
+        })
+    }
+
+    /// Returns whether the link is cut or leads to another side of a partition.
+    pub(crate) fn is_blocked(&self, from: Endpoint, to: Endpoint) -> bool {
+        self.is_cut(from, to) || self.is_separated_by_placement(from, to)
+    }
+
     pub fn set_cut(&mut self, from: Endpoint, to: Endpoint, cut: bool) {
         let bit = 1u128 << self.peer_index(to);
         let from = usize::from(self.peer_index(from));
@@ -238,7 +269,7 @@ impl Network {
     pub(crate) fn can_deliver(&self, from: Endpoint, to: Endpoint) -> bool {
         let loss = self.link_override(from, to).loss_permille;
         let loss = loss.unwrap_or(self.settings.loss_permille);
-        !self.is_cut(from, to) && loss < TOTAL_LOSS_PERMILLE
+        !self.is_blocked(from, to) && loss < TOTAL_LOSS_PERMILLE
     }
 
     /// Returns `true` if no link has a fault and the loss rate is below 100%. Faster than testing
@@ -270,22 +301,30 @@ impl Network {
         let mut rest = NodeSet::all(self.node_count);
         let mut components = Vec::new();
         while let Some(first) = rest.iter().next() {
-            let mut component = NodeSet::EMPTY.with(first);
-            let mut stack = vec![first];
-            while let Some(node) = stack.pop() {
-                for other in rest.difference(component).iter() {
-                    let is_separated = self.is_cut(node.into(), other.into())
-                        || self.is_cut(other.into(), node.into());
-                    if !is_separated && component.insert(other) {
-                        stack.push(other);
-                    }
-                }
-            }
+            let component = self.component_of(first);
             rest = rest.difference(component);
             components.push(component);
         }
         components.sort_by_key(|component| (std::cmp::Reverse(component.len()), *component));
         components
+    }
+
+    fn component_of(&self, first: NodeId) -> NodeSet {
+        let mut component = NodeSet::EMPTY.with(first);
+        let mut stack = vec![first];
+        while let Some(node) = stack.pop() {
+            for other in NodeSet::all(self.node_count).difference(component).iter() {
+                if self.is_linked(node, other) && component.insert(other) {
+                    stack.push(other);
+                }
+            }
+        }
+        component
+    }
+
+    /// Returns whether neither direction between two nodes is cut.
+    fn is_linked(&self, a: NodeId, b: NodeId) -> bool {
+        !self.is_cut(a.into(), b.into()) && !self.is_cut(b.into(), a.into())
     }
 }
 

@@ -17,7 +17,7 @@ use quorate_protocols::aliases::{self, IdForm};
 use quorate_protocols::params::{ParamValue, Params};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::action::TimedAction;
+use crate::action::{Action, TimedAction};
 use crate::delay::Delay;
 
 /// The format version that this program writes. Scenarios of older versions keep their original
@@ -90,6 +90,20 @@ impl Scenario {
         let mut param = Params::from([(id.to_owned(), value)]);
         aliases::convert(IdForm::Current, &mut self.protocol, &mut param, &mut []);
         self.params.extend(param);
+    }
+
+    /// Returns the number of clients at `time` in a cluster of `nodes` nodes, including those that
+    /// the schedule has added.
+    pub fn client_count_at(&self, time: Micros, nodes: u8) -> u8 {
+        let executed = self.schedule.iter().filter(|entry| entry.at <= time);
+        executed.fold(self.clients.count, |count, entry| match entry.action {
+            Action::PlaceClient { client, .. }
+                if entry.action.has_valid_targets(nodes, count.into()) =>
+            {
+                count.max(client.0 + 1)
+            }
+            _ => count,
+        })
     }
 
     /// Returns whether both scenarios produce the same run up to and including `time`.

@@ -154,25 +154,12 @@ pub fn validate_version(version: u16) -> Result<(), LocalizedMsg> {
 pub(super) fn validate_timed_action(timed_action: &TimedAction) -> Result<(), LocalizedMsg> {
     ensure_time_in_range("/plan/at", timed_action.at, Micros::ZERO, MAX_TIME)?;
     match timed_action.action {
-        Action::Request {
-            command: Command::Append { digit, .. },
-            ..
-        } if !(1..=9).contains(&digit) => {
-            ensure_in_range("/plan/action/request/command/append/digit", digit, 1, 9)
+        Action::Request { command, .. } => {
+            validate_command("/plan/action/request/command", command)
         }
-        Action::Request { command, .. } => match command.key() {
-            Some(key) => ensure_in_range(
-                "/plan/action/request/command/key",
-                key.0.into(),
-                0,
-                u32::from(Key::COUNT) - 1,
-            ),
-            None => Err(msg!(
-                "error.param",
-                field = "/plan/action/request/command",
-                reason = msg!("error.invalid_choice")
-            )),
-        },
+        Action::RequestOnce { command, .. } => {
+            validate_command("/plan/action/request_once/command", command)
+        }
         Action::Delay { by, .. } => {
             ensure_time_in_range("/plan/action/delay/by", by, Micros::ZERO, MAX_DELAY)
         }
@@ -194,6 +181,17 @@ pub(super) fn validate_timed_action(timed_action: &TimedAction) -> Result<(), Lo
         }
         _ => Ok(()),
     }
+}
+
+fn validate_command(path: &str, command: Command) -> Result<(), LocalizedMsg> {
+    if let Command::Append { digit, .. } = command {
+        ensure_in_range(&format!("{path}/append/digit"), digit, 1, 9)?;
+    }
+    ensure_field(path, command.key().is_some(), || {
+        msg!("error.invalid_choice")
+    })?;
+    let key = command.key().map_or(0, |key| key.0.into());
+    ensure_in_range(&format!("{path}/key"), key, 0, u32::from(Key::COUNT) - 1)
 }
 
 /// Returns an error for the field at the given JSON Pointer unless the condition holds.

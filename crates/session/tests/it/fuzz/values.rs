@@ -146,6 +146,8 @@ impl<'a> Generator<'a> {
             1 => FireTimer { node: self.node(session), timer: self.below(3) as u8 },
             1 => Admin { node: self.node(session), command: self.admin_command(session) },
             1 => LoseDisk(self.node(session)),
+            1 => RequestOnce { client: self.client(session), node: None, command: self.command() },
+            1 => PlaceClient { client: self.client(session), node: self.node(session) },
             1 => Equivocate { node: self.node(session), to: EndpointSet::default().with(self.peer(session)) },
         })
     }

@@ -10,13 +10,36 @@ use quorate_core::op::{Command, Key, RequestId, Response};
 /// After this many consecutive redirects, a client waits for its timeout.
 const MAX_REDIRECTS: u8 = 3;
 
+/// A request without retries times out after this many refusals, which leaves time for an election
+/// with a split vote.
+const MAX_REFUSALS: u8 = 12;
+
+/// A client's behavior when a request gets no response in time.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum RetryPolicy {
+    /// Resend the request to other nodes, if the protocol makes that safe.
+    UntilAnswered,
+    /// Give up and leave the outcome unknown.
+    Never,
+}
+
+/// A request that has not been sent yet.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub struct QueuedRequest {
+    command: Command,
+    /// The node to send it to, or `None` for the client's preferred node.
+    node: Option<NodeId>,
+    retry_policy: RetryPolicy,
+}
+
 /// A client's state.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Client {
     pub id: ClientId,
     pub pending: Option<PendingRequest>,
-    /// Commands that have not been sent yet, each with an optional target node.
-    pub queued: VecDeque<(Command, Option<NodeId>)>,
+    pub queued: VecDeque<QueuedRequest>,
+    /// The last request with [`RetryPolicy::Never`] that ended with an unknown outcome.
+    pub timed_out: Option<RequestId>,
     /// The number of matching responses that complete a request.
     replies_needed: u8,
     /// The responses to the pending request, if more than one is needed.
@@ -44,6 +67,19 @@ pub struct PendingRequest {
     redirects: u8,
     /// The request was resent or duplicated, so nodes may receive it more than once.
     maybe_duplicated: bool,
+    pub retry_policy: RetryPolicy,
+    /// The node refused the request, so sending it again cannot execute it twice. Tracked only for
+    /// [`RetryPolicy::Never`].
+    is_refused: bool,
+    /// The number of times that the request was sent again after a refusal.
+    refusals: u8,
+}
+
+impl PendingRequest {
+    /// Returns whether the request was refused and may be sent again.
+    pub(crate) fn should_ask_again(&self) -> bool {
+        self.is_refused && self.refusals < MAX_REFUSALS
+    }
 }
 
 /// The action that the caller must take after a client step.
@@ -65,6 +101,7 @@ impl Client {
             id,
             pending: None,
             queued: VecDeque::new(),
+            timed_out: None,
             replies_needed: 1,
             replies: Vec::new(),
             preferred_node,
@@ -80,7 +117,25 @@ impl Client {
     }
 
     pub fn enqueue(&mut self, command: Command, node: Option<NodeId>) {
-        self.queued.push_back((command, node));
+        let retry_policy = RetryPolicy::UntilAnswered;
+        self.queued.push_back(QueuedRequest {
+            command,
+            node,
+            retry_policy,
+        });
+    }
+
+    /// Queues a request that is not retried.
+    pub(crate) fn enqueue_once(&mut self, command: Command, node: NodeId) {
+        self.queued.push_back(QueuedRequest {
+            command,
+            node: Some(node),
+            retry_policy: RetryPolicy::Never,
+        });
+    }
+
+    pub(crate) fn preferred_node(&self) -> NodeId {
+        self.preferred_node
     }
 
     /// Starts the next queued request if the client is idle.
@@ -88,7 +143,12 @@ impl Client {
         if self.pending.is_some() {
             return ClientAction::Wait;
         }
-        let Some((command, node)) = self.queued.pop_front() else {
+        let Some(QueuedRequest {
+            command,
+            node,
+            retry_policy,
+        }) = self.queued.pop_front()
+        else {
             return ClientAction::Wait;
         };
         let id = RequestId {
@@ -106,6 +166,9 @@ impl Client {
             retry_cursor: node,
             redirects: 0,
             maybe_duplicated: false,
+            retry_policy,
+            is_refused: false,
+            refusals: 0,
         });
         ClientAction::Send
     }
@@ -124,6 +187,18 @@ impl Client {
         ClientAction::Send
     }
 
+    /// Sends a refused request to `node`. This is not a new attempt, since no node has accepted it.
+    pub(crate) fn ask_again(&mut self, node: NodeId) -> ClientAction {
+        let Some(pending) = &mut self.pending else {
+            return ClientAction::Wait;
+        };
+        pending.node = node;
+        pending.redirects = 0;
+        pending.is_refused = false;
+        pending.refusals += 1;
+        ClientAction::Send
+    }
+
     /// Records that the network duplicated the request, so one copy may succeed while another is
     /// rejected.
     pub fn mark_duplicated(&mut self, id: RequestId) {
@@ -136,6 +211,9 @@ impl Client {
     pub fn give_up(&mut self, nodes: u8) -> ClientAction {
         match self.pending.take() {
             Some(pending) => {
+                if pending.retry_policy == RetryPolicy::Never {
+                    self.timed_out = Some(pending.id);
+                }
                 // The node may be down, so send the next request elsewhere.
                 self.preferred_node = NodeId((pending.node.0 + 1) % nodes);
                 ClientAction::Complete(pending.id, Response::Indeterminate)
@@ -181,6 +259,10 @@ impl Client {
                 ClientAction::Complete(id, response)
             }
             Response::Failed | Response::Indeterminate => {
+                if response == Response::Indeterminate && pending.retry_policy == RetryPolicy::Never
+                {
+                    self.timed_out = Some(id);
+                }
                 self.pending = None;
                 ClientAction::Complete(id, response)
             }
@@ -191,7 +273,10 @@ impl Client {
                 self.preferred_node = to;
                 ClientAction::Send
             }
-            Response::Busy if from == pending.node => ClientAction::RetrySoon,
+            Response::Busy if from == pending.node => {
+                pending.is_refused = pending.retry_policy == RetryPolicy::Never;
+                ClientAction::RetrySoon
+            }
             Response::Redirect(_) | Response::Busy => ClientAction::Wait,
         }
     }
@@ -213,114 +298,4 @@ impl Client {
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-
-    const WRITE: Command = Command::Write {
-        key: Key(0),
-        value: 7,
-    };
-
-    fn pending(client: &Client) -> (u8, u32) {
-        let pending = client.pending.expect("a request is pending");
-        (pending.node.0, pending.attempts)
-    }
-
-    #[test]
-    fn retries_elsewhere_and_prefers_responding_node() {
-        let mut client = Client::new(ClientId(0), NodeId(0));
-        client.enqueue(WRITE, None);
-        client.enqueue(WRITE, None);
-        assert_eq!(client.start_next(), ClientAction::Send);
-        assert_eq!(
-            client.start_next(),
-            ClientAction::Wait,
-            "only one request may be pending"
-        );
-        assert_eq!(client.retry(NodeSet::all(5)), ClientAction::Send);
-        assert_eq!(pending(&client), (1, 2));
-        let id = client.pending.expect("a request is pending").id;
-        assert_eq!(
-            client.on_response(NodeId(1), id, Response::Redirect(NodeId(4))),
-            ClientAction::Send
-        );
-        assert_eq!(pending(&client), (4, 2));
-        assert_eq!(
-            client.on_response(NodeId(0), id, Response::Redirect(NodeId(3))),
-            ClientAction::Wait
-        );
-        let done = Response::Done { value: None };
-        assert_eq!(
-            client.on_response(NodeId(4), id, done),
-            ClientAction::Complete(id, done)
-        );
-        assert_eq!(
-            client.on_response(NodeId(4), id, done),
-            ClientAction::Wait,
-            "a duplicate response is ignored"
-        );
-        assert_eq!(client.start_next(), ClientAction::Send);
-        assert_eq!(
-            pending(&client),
-            (4, 1),
-            "the next request goes to the node that answered"
-        );
-    }
-
-    #[test]
-    fn rejection_of_repeated_request_is_unknown_outcome() {
-        let mut client = Client::new(ClientId(0), NodeId(0));
-        client.enqueue(WRITE, None);
-        client.start_next();
-        assert_eq!(client.qualify_rejection(Response::Failed), Response::Failed);
-        client.retry(NodeSet::all(5));
-        assert_eq!(
-            client.qualify_rejection(Response::Failed),
-            Response::Indeterminate
-        );
-        assert_eq!(client.qualify_rejection(Response::Busy), Response::Busy);
-
-        let mut client = Client::new(ClientId(0), NodeId(0));
-        client.enqueue(WRITE, None);
-        client.start_next();
-        client.mark_duplicated(client.pending.expect("a request is pending").id);
-        assert_eq!(
-            client.qualify_rejection(Response::Failed),
-            Response::Indeterminate
-        );
-    }
-
-    #[test]
-    fn redirect_loop_is_bounded() {
-        let mut client = Client::new(ClientId(0), NodeId(0));
-        client.enqueue(WRITE, None);
-        client.start_next();
-        let id = client.pending.expect("a request is pending").id;
-        let mut sent = 0;
-        for i in 0..20 {
-            let from = client.pending.expect("a request is pending").node;
-            let to = NodeId(1 - i % 2);
-            sent += u32::from(
-                client.on_response(from, id, Response::Redirect(to)) == ClientAction::Send,
-            );
-        }
-        assert_eq!(sent, u32::from(MAX_REDIRECTS));
-    }
-
-    #[test]
-    fn retries_reach_all_nodes_despite_redirects() {
-        let mut client = Client::new(ClientId(0), NodeId(0));
-        client.enqueue(WRITE, None);
-        client.start_next();
-        let id = client.pending.expect("a request is pending").id;
-        let mut contacted = vec![0];
-        for _ in 0..4 {
-            client.retry(NodeSet::all(5));
-            let node = client.pending.expect("a request is pending").node;
-            contacted.push(node.0);
-            // Every node redirects to node 0, which never responds.
-            client.on_response(node, id, Response::Redirect(NodeId(0)));
-        }
-        assert_eq!(contacted, [0, 1, 2, 3, 4]);
-    }
-}
+mod tests;

@@ -1,0 +1,94 @@
+//! Predicts when the consequences of an action will become visible, by simulating a copy of the
+//! world.
+
+use quorate_core::ids::{Micros, NodeId};
+use quorate_core::op::{RequestId, Response};
+use quorate_protocols::ProtocolEvent;
+use quorate_protocols::any::AnyProtocol;
+use quorate_sim::observer::Observer;
+
+use crate::Deadline;
+use crate::tree::Run;
+
+/// How far a forecast looks ahead.
+const HORIZON: Micros = Micros::from_millis(20_000);
+/// Limit on the events simulated.
+const MAX_EVENTS: u32 = 20_000;
+
+/// The next results that a run will produce if no further action is applied.
+#[derive(Clone, PartialEq, Debug, Default)]
+pub struct Forecast {
+    /// The times at which a request is answered or, if none is pending, a leader is elected or the
+    /// replicas converge. In ascending order.
+    pub results: Vec<Micros>,
+    /// The time of the last result or client timeout, if there is any.
+    pub end: Option<Micros>,
+}
+
+/// Collects what happened during one event.
+#[derive(Default)]
+struct ResultObserver {
+    response: Option<Response>,
+    has_new_leader: bool,
+}
+
+impl Observer<AnyProtocol> for ResultObserver {
+    fn on_response(&mut self, _: RequestId, response: Response) {
+        self.response = Some(response);
+    }
+
+    fn on_protocol_event(&mut self, _: NodeId, event: ProtocolEvent) {
+        self.has_new_leader |= matches!(event, ProtocolEvent::BecameLeader { .. });
+    }
+}
+
+impl Run {
+    /// Looks ahead from the cursor until the pending requests have ended. If there are none, looks for
+    /// the convergence of diverged replicas, or else for the next election.
+    /// The forecast is incomplete if `deadline` passes first.
+    pub fn forecast(&self, deadline: Deadline) -> Forecast {
+        let (mut world, monitor) = (self.cursor.world.clone(), &self.cursor.monitor);
+        let horizon = self.cursor.at.saturating_add(HORIZON);
+        let awaits_responses = self.oldest_pending_request().is_some();
+        let awaits_convergence =
+            world.network.is_healthy() && monitor.find_divergence(&world).is_some();
+        let mut forecast = Forecast::default();
+        for _ in 0..MAX_EVENTS {
+            if world.next_event_time().is_none_or(|next| next > horizon) || deadline.has_passed() {
+                break;
+            }
+            let mut observer = ResultObserver::default();
+            world.step(&mut observer);
+            let now = world.now();
+            if awaits_responses {
+                let Some(response) = observer.response else {
+                    continue;
+                };
+                forecast
+                    .results
+                    .extend((response != Response::Indeterminate).then_some(now));
+                forecast.end = Some(now);
+                if world
+                    .clients
+                    .iter()
+                    .all(|sim_client| sim_client.client.pending.is_none())
+                {
+                    break;
+                }
+                continue;
+            }
+            let has_result = if awaits_convergence {
+                monitor.find_divergence(&world).is_none()
+            } else {
+                observer.has_new_leader
+            };
+            if has_result {
+                return Forecast {
+                    results: vec![now],
+                    end: Some(now),
+                };
+            }
+        }
+        forecast
+    }
+}

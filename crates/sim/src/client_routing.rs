@@ -1,0 +1,128 @@
+//! Places clients in the network, and routes the requests that are sent without retries.
+//!
+//! Such a request must never be executed twice or move to another side of a partition. Its client
+//! sends it again only after a node has refused it, and otherwise gives up when its timeout
+//! expires.
+
+use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
+use quorate_core::op::{Command, Response};
+use quorate_protocols::Protocol;
+use quorate_protocols::view_model::NodeStatus;
+
+use crate::client::{Client, ClientAction, RetryPolicy};
+use crate::observer::{LossReason, Observer};
+use crate::world::{SimClient, World};
+
+impl<P: Protocol> World<P> {
+    /// Returns the running nodes that accept requests and that a client is connected to.
+    pub fn nodes_reachable_from(&self, client: ClientId) -> NodeSet {
+        let is_reachable = |node: &NodeId| {
+            self.nodes[node.index()].status == NodeStatus::Up
+                && self.protocol.accepts_requests(*node)
+                && self.network.is_connected(client.into(), (*node).into())
+        };
+        NodeSet::all(self.protocol.size())
+            .iter()
+            .filter(is_reachable)
+            .collect()
+    }
+
+    /// Adds a client with healthy links.
+    pub fn add_client(&mut self) -> ClientId {
+        let id = ClientId(self.clients.len() as u8);
+        self.network.add_client();
+        self.clients.push(SimClient {
+            client: Client::new(id, self.protocol.default_node(id))
+                .with_replies_needed(self.protocol.capabilities().replies_needed),
+            retry_nodes: NodeSet::all(self.protocol.size()),
+            timeout_seq: 0,
+            rng_counter: 0,
+            requests: 0,
+        });
+        id
+    }
+
+    pub(crate) fn place_client(&mut self, client: ClientId, node: NodeId) {
+        if client.index() == self.clients.len() {
+            self.add_client();
+        }
+        self.network.place_client(client, node);
+    }
+
+    /// Drops the messages in flight between a placed client and the other sides of a partition.
+    pub(crate) fn drop_separated_client_messages(&mut self, observer: &mut impl Observer<P>) {
+        for index in 0..self.in_flight.len() {
+            let is_separated = self.in_flight[index].as_ref().is_some_and(|message| {
+                !message.deferred
+                    && self
+                        .network
+                        .is_separated_by_placement(message.key.from, message.key.to)
+            });
+            if is_separated {
+                self.drop_message(index as u32, LossReason::Cut, observer);
+            }
+        }
+    }
+
+    pub(crate) fn request_once(
+        &mut self,
+        client: ClientId,
+        node: Option<NodeId>,
+        command: Command,
+        observer: &mut impl Observer<P>,
+    ) {
+        let preferred = self.clients[client.index()].client.preferred_node();
+        let node = node.unwrap_or_else(|| self.reachable_node(client, preferred));
+        self.clients[client.index()]
+            .client
+            .enqueue_once(command, node);
+        self.start_next_request(client, observer);
+    }
+
+    /// Returns `preferred` if the client can reach it, and otherwise another node that it can reach, if
+    /// there is one.
+    fn reachable_node(&self, client: ClientId, preferred: NodeId) -> NodeId {
+        let reachable = self.nodes_reachable_from(client);
+        if reachable.contains(preferred) {
+            return preferred;
+        }
+        reachable.iter().next().unwrap_or(preferred)
+    }
+
+    /// Turns a redirect into a refusal if the request is not retried and the client could not connect
+    /// to the named node. Following the redirect would waste the request's only attempt.
+    pub(crate) fn refuse_dead_redirect(&self, client: ClientId, response: Response) -> Response {
+        let pending = self.clients[client.index()].client.pending;
+        let is_single_attempt =
+            pending.is_some_and(|pending| pending.retry_policy == RetryPolicy::Never);
+        let can_connect = |node: NodeId| {
+            self.nodes[node.index()].status != NodeStatus::Down
+                && self
+                    .network
+                    .is_connected(Endpoint::Client(client), node.into())
+        };
+        match response {
+            Response::Redirect(node) if is_single_attempt && !can_connect(node) => Response::Busy,
+            _ => response,
+        }
+    }
+
+    /// Handles the timeout of a client's pending request.
+    pub(crate) fn on_client_timeout(&mut self, client: ClientId) -> ClientAction {
+        let Some(pending) = self.clients[client.index()].client.pending else {
+            return ClientAction::Wait;
+        };
+        if pending.should_ask_again() {
+            let node = self.reachable_node(client, pending.node);
+            return self.clients[client.index()].client.ask_again(node);
+        }
+        let sim_client = &mut self.clients[client.index()];
+        if pending.retry_policy == RetryPolicy::UntilAnswered
+            && self.protocol.is_retryable(pending.command)
+        {
+            sim_client.client.retry(sim_client.retry_nodes)
+        } else {
+            sim_client.client.give_up(self.protocol.size())
+        }
+    }
+}
