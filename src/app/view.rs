@@ -264,7 +264,7 @@ impl App {
         }
         let panels = &self.session.active_run().panels;
         let sizes = ClusterSizes::new(&panels.protocol, panels.cluster.nodes.len());
-        html! { <ClusterControls protocol_id={panels.protocol.id} {sizes} scenario={self.session.active_run().base.clone()} /> }
+        html! { <ClusterControls protocol_id={panels.protocol.id} {sizes} /> }
     }
 
     fn toolbar(&self) -> Html {

@@ -1,14 +1,10 @@
 //! The top bar's controls for the protocol, the cluster size and the quorum sizes.
 
-use std::rc::Rc;
-
 use quorate_core::i18n::render;
 use quorate_core::{key, msg};
-use quorate_protocols::params::ParamValue;
 use quorate_run::PROTOCOLS;
 use quorate_session::Intent;
 use quorate_session::cluster_controls::{ClusterSizes, SizeStepper};
-use quorate_sim::scenario::Scenario;
 use yew::prelude::*;
 
 use crate::context::{Button, use_app_context};
@@ -19,19 +15,15 @@ use crate::widgets::selected_index;
 pub(crate) struct ClusterControlsProps {
     pub protocol_id: &'static str,
     pub sizes: ClusterSizes,
-    pub scenario: Rc<Scenario>,
 }
 
 #[component]
 pub(crate) fn ClusterControls(props: &ClusterControlsProps) -> Html {
     let context = use_app_context();
     let sizes = &props.sizes;
-    let scenario = props.scenario.clone();
     let on_protocol = context.on_intent.reform(move |event: Event| {
         let (id, ..) = PROTOCOLS[selected_index(&event)];
-        let mut scenario = (*scenario).clone();
-        scenario.change_protocol(id);
-        Intent::OpenScenario(Rc::new(scenario))
+        Intent::OpenSandbox(id)
     });
     let selected = PROTOCOLS
         .iter()
@@ -45,14 +37,9 @@ pub(crate) fn ClusterControls(props: &ClusterControlsProps) -> Html {
             max,
             value,
         } = *stepper;
-        let scenario = props.scenario.clone();
-        let on_change = context.on_intent.reform(move |value| {
-            let mut scenario = (*scenario).clone();
-            scenario
-                .params
-                .insert(param.to_owned(), ParamValue::Number(value));
-            Intent::OpenScenario(Rc::new(scenario))
-        });
+        let on_change = context
+            .on_intent
+            .reform(move |value| Intent::SetParam(param, value));
         html! {
             <NumberField key={param} id={format!("cluster-{param}")} label={symbol} hint={context.t(name)}
                 {min} {max} {value} {on_change} />

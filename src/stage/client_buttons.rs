@@ -2,11 +2,10 @@
 
 use quorate_core::i18n::{format_assignment, render};
 use quorate_core::ids::ClientId;
-use quorate_core::op::{Command, Key};
+use quorate_core::op::Key;
 use quorate_core::{key, msg};
 use quorate_render::geometry::Rect;
 use quorate_session::Intent;
-use quorate_sim::action::Action;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
@@ -59,23 +58,16 @@ pub(super) fn ClientButtons(props: &ClientButtonsProps) -> Html {
     let write = context.t(key!("client.write"));
     let write_value = format!("{write} {}", format_assignment(Key(0), requests.next_value));
     let read = context.t(key!("client.read"));
-    let request = |command| {
-        Intent::ApplyAction(Action::Request {
-            client,
-            node: None,
-            command,
-        })
-    };
     html! {
         <div class="client-buttons" role="group" ref={root}
             aria-label={render(&msg!("stage.client", client = client), context.lang)}>
-            <Button id={format!("write-{}", client.letter())} class="primary" intent={request(Command::Write { key: Key(0), value: requests.next_value })}
+            <Button id={format!("write-{}", client.letter())} class="primary" intent={Intent::Write(client)}
                 hint={write_value.clone()}>
                 // There is no room for the value beside a second button.
                 { if requests.supports_read { write } else { write_value.as_str() } }
             </Button>
             if requests.supports_read {
-                <Button id={format!("read-{}", client.letter())} intent={request(Command::Read { key: Key(0) })}>{ read }</Button>
+                <Button id={format!("read-{}", client.letter())} intent={Intent::Read(client)}>{ read }</Button>
             }
         </div>
     }

@@ -21,7 +21,8 @@ use crate::{ActiveRun, Intent, LearnIntent, RunMode, Selection, Tool, View};
 const NODE_COUNT: u8 = 5;
 /// The nodes that the partition key separates from the rest.
 const MINORITY: [NodeId; 2] = [NodeId(3), NodeId(4)];
-/// Longer frames are clamped, so that a tab returning from the background does not skip the demonstration.
+/// Longer frames are clamped, so that a tab returning from the background does not skip the
+/// demonstration.
 const MAX_FRAME_MS: f64 = 100.0;
 /// Simulated time at which the intro starts, so that the counter is already well above zero.
 const START_TIME: Micros = Micros::from_millis(2_500);
@@ -111,6 +112,7 @@ pub(crate) enum IntroResponse {
     Forward(Intent),
     Ignore,
     StartCourse,
+    OpenSandbox,
     /// Resume playback and apply these actions one by one.
     ApplyActions(Vec<Action>),
 }
@@ -208,6 +210,7 @@ impl Intro {
         let is_partitioned = cluster.is_partitioned();
         let action = match intent {
             Intent::View(View::Learn) => return IntroResponse::StartCourse,
+            Intent::View(View::Explore) => return IntroResponse::OpenSandbox,
             Intent::View(View::Present) => {
                 return IntroResponse::Forward(Intent::Learn(LearnIntent::StartLecture(None)));
             }
@@ -231,7 +234,8 @@ impl Intro {
         IntroResponse::ApplyActions([restart, heal, action].into_iter().flatten().collect())
     }
 
-    /// Advances the demonstration that runs until the user interacts. Returns its next action when due.
+    /// Advances the demonstration that runs until the user interacts. Returns its next action when
+    /// due.
     pub(crate) fn tick(
         &mut self,
         frame_ms: f64,

@@ -9,6 +9,7 @@ pub mod mode;
 mod panel_data;
 pub mod presets;
 pub(crate) mod replay;
+pub(crate) mod sandbox;
 
 use std::rc::Rc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -30,6 +31,7 @@ use crate::files::OpenedScenario;
 use crate::intersection::IntersectionOverlay;
 use crate::playback::Segment;
 use crate::playback::narration::CaptionCache;
+use crate::playback::pacing::Pacing;
 use crate::playback::probe_driver::ProbeDriver;
 use crate::program::ProgramEditor;
 use crate::search::CounterexampleReplay;
@@ -53,8 +55,8 @@ impl RunId {
 /// The sole owner of a [`Run`].
 ///
 /// The run is held by value, so mutating it takes `&mut self` and the borrow checker rejects any
-/// overlapping read. Do not put it behind a `RefCell`: UI code that outlives a render, such as Yew props
-/// and callbacks, must be given data derived from the run instead.
+/// overlapping read. Do not put it behind a `RefCell`: UI code that outlives a render, such as Yew
+/// props and callbacks, must be given data derived from the run instead.
 pub struct ActiveRun {
     pub(crate) id: RunId,
     pub(crate) run: Run,
@@ -69,6 +71,8 @@ pub struct ActiveRun {
     pub playing: bool,
     /// The part of the run that a clicker press is playing.
     pub(crate) segment: Option<Segment>,
+    /// The minimum playback speed until the result of the user's last action.
+    pub(crate) pacing: Pacing,
     pub(crate) caption_cache: CaptionCache,
     pub panels: PanelData,
     /// The time shown in the inspector, updated a few times per second.
@@ -107,6 +111,7 @@ impl ActiveRun {
             mode: RunMode::Normal,
             playing: false,
             segment: None,
+            pacing: Pacing::default(),
             caption_cache: CaptionCache::default(),
             inspector_time: panels.position.at,
             panels,
@@ -125,12 +130,14 @@ impl ActiveRun {
         }
     }
 
-    /// Returns a copy of the current branch in which `action` can be tried without affecting this run.
+    /// Returns a copy of the current branch in which `action` can be tried without affecting this
+    /// run.
     pub(crate) fn detour_for(&self, action: &Action) -> ActiveRun {
         let cursor = self.run.position();
         let run = self.run.copy_to_cursor();
         ActiveRun {
             layout: self.layout,
+            pointer: self.pointer,
             source_file: self.source_file.clone(),
             mode: RunMode::Detour(Detour {
                 description: quorate_run::describe_action(action),
@@ -234,12 +241,9 @@ impl ActiveRun {
             .iter()
             .map(|operation| operation.command);
         let schedule = self.run.schedule().iter();
-        let planned = schedule.filter_map(|planned| match planned.action {
-            Action::Request { command, .. } => Some(command),
-            _ => None,
-        });
+        let scheduled = schedule.filter_map(|entry| Some(entry.action.as_request()?.2));
         let values = requested
-            .chain(planned)
+            .chain(scheduled)
             .filter_map(|command| match command {
                 Command::Write { value, .. } | Command::CompareAndSwap { to: value, .. } => {
                     Some(value)
@@ -249,8 +253,8 @@ impl ActiveRun {
         values.max().map_or(1, |max| max.saturating_add(1))
     }
 
-    /// Returns `true` while the availability probe, which simulates ahead to find out whether requests
-    /// can succeed, has work left.
+    /// Returns `true` while the availability probe, which simulates ahead to find out whether
+    /// requests can succeed, has work left.
     pub fn is_probing(&self) -> bool {
         self.probe_driver.is_busy(&self.run)
     }
@@ -278,6 +282,7 @@ impl ActiveRun {
     /// Undoes the last action in the run.
     pub(crate) fn undo(&mut self) -> Result<(), LocalizedMsg> {
         self.run.undo()?;
+        self.pacing = Pacing::default();
         self.grader = Grader::default();
         // Undo can create a branch. Recording it now suppresses the "new branch" toast.
         self.panels.branches = Rc::new(self.run.branch_summaries());

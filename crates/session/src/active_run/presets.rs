@@ -11,6 +11,7 @@ use quorate_run::PROTOCOLS;
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_sim::scenario::{Scenario, catalog};
 
+use super::sandbox;
 use crate::program::PROGRAM_PARAM;
 
 /// A run that can be opened from the library.
@@ -33,7 +34,7 @@ pub struct Preset {
 pub struct PresetGroup {
     pub protocol: &'static str,
     pub name: TextKey,
-    /// Fault-free runs, one for each configuration of the protocol.
+    /// Sandboxes, one for each configuration of the protocol.
     pub defaults: Vec<Preset>,
     /// Scripted scenarios from the catalog.
     pub scenarios: Vec<Preset>,
@@ -73,7 +74,7 @@ impl Presets {
                         description: localize(description),
                         is_known_failure: false,
                         narration_end: None,
-                        scenario: Rc::new(scenario),
+                        scenario: Rc::new(sandbox::from_preset(scenario)),
                         comparison_file: None,
                     })
                     .collect(),

@@ -1,27 +1,14 @@
 //! Turns commands and the current selection into cluster actions.
 
-use quorate_core::ids::{ClientId, Endpoint, NodeId};
+use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::{Command, Key};
+
 use quorate_protocols::view_model::NodeStatus;
 use quorate_run::view_model::ClusterView;
 use quorate_sim::action::Action;
 
-use crate::{PendingTool, Selection};
-
-/// Returns the action of `tool` on `selection`, or `None` if the tool does not apply to it.
-pub(crate) fn apply_tool(
-    cluster: &ClusterView,
-    tool: PendingTool,
-    selection: Selection,
-) -> Option<Action> {
-    match (tool, selection) {
-        (PendingTool::Kill, Selection::Node(node)) => toggle_crash(cluster, node),
-        (PendingTool::Cut, Selection::Link(from, to)) => Some(toggle_link(cluster, from, to)),
-        _ => None,
-    }
-}
+use crate::Selection;
 
 /// Kills a node, or restarts it if it is down.
 pub(crate) fn toggle_crash(cluster: &ClusterView, node: NodeId) -> Option<Action> {
@@ -40,7 +27,7 @@ pub(crate) fn toggle_pause(cluster: &ClusterView, node: NodeId) -> Option<Action
 }
 
 /// Cuts a link, or restores it if both directions are cut.
-fn toggle_link(cluster: &ClusterView, from: Endpoint, to: Endpoint) -> Action {
+pub(crate) fn toggle_link(cluster: &ClusterView, from: Endpoint, to: Endpoint) -> Action {
     let is_cut = |a, b| {
         let mut faults = cluster.faults.iter();
         faults.any(|fault| fault.from == a && fault.to == b && fault.cut)
@@ -63,25 +50,6 @@ pub(crate) fn partition(
         return Err(msg!("toast.choose_some"));
     }
     Ok(Action::Partition(nodes))
-}
-
-/// Writes `value` from the selected or first idle client, to the selected node if that is up.
-pub(crate) fn write(cluster: &ClusterView, selection: Selection, value: u32) -> Action {
-    let idle = cluster
-        .clients
-        .iter()
-        .find(|client| client.pending.is_none());
-    let idle = idle.map_or(ClientId(0), |client| client.id);
-    let (client, node) = match selection {
-        Selection::Client(client) => (client, None),
-        Selection::Node(node) if cluster.running_nodes().contains(node) => (idle, Some(node)),
-        _ => (idle, None),
-    };
-    Action::Request {
-        client,
-        node,
-        command: Command::Write { key: Key(0), value },
-    }
 }
 
 /// Returns the actions that bring all nodes and links back up.

@@ -149,10 +149,12 @@ pub enum Menu {
     Tools,
 }
 
-/// A tool that is applied to the next node or link the user selects.
+/// A tool that is applied to the nodes or the link that the user selects next.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum PendingTool {
+    /// Kills or restarts each node that is clicked, and stays armed.
     Kill,
+    /// Cuts or heals one link.
     Cut,
 }
 
@@ -215,12 +217,16 @@ pub enum Intent {
     Layout(LayoutName),
     /// Enters or leaves the mode in which nodes are selected for a partition.
     PartitionMode(bool),
-    /// Applies a tool to the selection, or else to the next object selected.
+    /// Arms a tool, or disarms it if it is armed. The cut tool applies at once to a selected link.
     ArmTool(PendingTool),
     DisarmTool,
     /// Partitions the selected nodes from the others.
     PartitionSelection,
     /// Makes a client write a value that has not been written yet.
+    Write(ClientId),
+    /// Makes a client read the key that [`Intent::Write`] writes.
+    Read(ClientId),
+    /// Like [`Intent::Write`], for the selected client or one that can reach the selected node.
     WriteNextValue,
     /// Selects the next or previous link of the selected node.
     NextLink {
@@ -257,11 +263,15 @@ pub enum Intent {
     Task(TaskIntent),
     /// Starts a new run from this scenario. Rejected if its parameters are invalid.
     OpenScenario(Rc<Scenario>),
+    /// Opens the sandbox of the protocol with this id, keeping the number of nodes if possible.
+    OpenSandbox(&'static str),
+    /// Restarts the run with a new value for a numeric parameter, such as `nodes`, `read` or `write`.
+    SetParam(&'static str, u32),
     /// Opens the captioned run that presents a real system.
     OpenRealSystem(&'static RealSystem),
     /// Disables (`true`) or re-enables the protocol rule with this id.
     DisableRule(&'static str, bool),
-    /// Restarts the run without the user's actions.
+    /// Restarts the run without the user's actions. A lesson's run is replaced by a sandbox.
     ResetRun,
     /// Returns to the run that the current one replaced.
     RestorePreviousRun,

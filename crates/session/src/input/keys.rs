@@ -80,6 +80,9 @@ pub(crate) fn default_binding(
         "a" => Intent::AutoSpeed(!speed_control.automatic),
         "z" if shift => Intent::Redo,
         "z" => Intent::Undo,
+        "k" if node.is_some() => {
+            act_on_node(node.and_then(|node| commands::toggle_crash(cluster, node)))
+        }
         "k" => Intent::ArmTool(PendingTool::Kill),
         "p" => act_on_node(node.and_then(|node| commands::toggle_pause(cluster, node))),
         "i" => act_on_node(node.map(Action::Isolate)),

@@ -1,6 +1,7 @@
 //! Advances the run in real time.
 
 pub mod narration;
+pub(crate) mod pacing;
 pub mod presentation;
 pub(crate) mod probe_driver;
 pub mod speed;
@@ -88,6 +89,8 @@ impl Playback {
             .any(|message| !message.background && message.lost.is_none())
             || active.panels.cluster.is_animating();
         let has_traffic = !active.in_flight.is_empty();
+        let paced_ms = self.speed_control.paced_frame_ms(frame_ms);
+        let paced_time = active.pacing.min_time(active.now(), paced_ms);
         let run = &mut active.run;
         for _ in 0..MAX_SPEED_STEPS {
             let activity = Activity {
@@ -99,6 +102,7 @@ impl Playback {
             };
             let target = self.speed_control.next_time(frame_ms * factor, activity);
             let target = target.max(run.position().at.saturating_add(min_step));
+            let target = target.max(paced_time);
             let target = stop.map_or(target, |stop| target.min(stop));
             let is_reached = run.advance_until(target, deadline);
             if !is_reached || self.speed_control.speed != Speed::Max || deadline.has_passed() {

@@ -122,6 +122,16 @@ impl SpeedControl {
         self.slow_motion_ms = DECISION_MS;
     }
 
+    /// Returns the length of a frame for pacing: scaled by the speed, and zero unless the speed is
+    /// automatic.
+    pub(crate) fn paced_frame_ms(&self, frame_ms: f64) -> f64 {
+        if self.automatic {
+            frame_ms.clamp(0.0, MAX_FRAME_MS) * self.speed.factor()
+        } else {
+            0.0
+        }
+    }
+
     /// Returns the simulated time to advance to after a frame of `frame_ms` real milliseconds.
     pub(crate) fn next_time(&mut self, frame_ms: f64, activity: Activity) -> Micros {
         let frame_ms = frame_ms.clamp(0.0, MAX_FRAME_MS);

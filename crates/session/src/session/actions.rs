@@ -1,34 +1,52 @@
 //! Selects objects on the stage and applies the user's actions to the cluster.
 
+use quorate_core::ids::{ClientId, NodeSet};
 use quorate_core::msg;
+use quorate_core::op::{Command, Key};
+use quorate_run::Deadline;
 use quorate_sim::action::Action;
 
 use super::Session;
-use crate::input::commands;
-use crate::{Announcement, BrowserEffect, PendingTool, PointerMode, Selection, ToastKind, View};
+use crate::input::{clients, commands};
+use crate::playback::pacing::Pacing;
+use crate::{
+    Announcement, BrowserEffect, PendingTool, PointerMode, RunMode, Selection, ToastKind, View,
+};
+
+/// Real time for simulating ahead after an action, which delays the response to the click.
+const FORECAST_BUDGET_MS: f64 = 40.0;
 
 impl Session {
     pub(super) fn select(&mut self, selection: Selection) {
-        self.active_run.selection = selection;
+        let active = &mut self.active_run;
+        let tool = active.pointer.armed();
+        if let (Some(PendingTool::Kill), Selection::Node(node)) = (tool, selection) {
+            let action = commands::toggle_crash(&active.panels.cluster, node);
+            return self.apply_actions(action.as_slice());
+        }
+        active.selection = selection;
         let is_inspecting = self.active_run.pointer == PointerMode::Select;
         self.side_panel.follow_selection(is_inspecting);
         self.effects
             .push(BrowserEffect::Announce(Announcement::Selection));
-        if let Some(tool) = self.active_run.pointer.armed() {
-            self.use_tool(tool);
+        if tool == Some(PendingTool::Cut) {
+            self.use_tool(PendingTool::Cut);
         }
     }
 
-    /// Applies a tool to the selection, or arms it until something suitable is selected.
+    /// Arms or disarms a tool. The cut tool applies to a selected link instead.
     pub(super) fn use_tool(&mut self, tool: PendingTool) {
         let active = &mut self.active_run;
-        if let Some(action) = commands::apply_tool(&active.panels.cluster, tool, active.selection) {
+        let is_armed = active.pointer.armed() == Some(tool);
+        if let (PendingTool::Cut, Selection::Link(from, to)) = (tool, active.selection) {
+            let action = commands::toggle_link(&active.panels.cluster, from, to);
             active.pointer.disarm();
             self.apply_actions(&[action]);
             if self.view == View::Present {
                 self.active_run.selection = Selection::Nothing;
             }
-        } else if active.pointer.armed() == Some(tool) && active.selection == Selection::Nothing {
+        } else if is_armed && (tool == PendingTool::Kill || active.selection == Selection::Nothing)
+        {
             active.pointer.disarm();
         } else if self.view == View::Learn {
             // This view has no toolbar to show that a tool is armed.
@@ -39,10 +57,85 @@ impl Session {
                 active.set_partitioning(false);
             }
             active.pointer = PointerMode::Armed(tool);
+            if tool == PendingTool::Kill {
+                active.selection = Selection::Nothing;
+            }
             if self.view == View::Present {
                 self.toasts
                     .add(ToastKind::Info, msg!("presentation.select_node"), None);
             }
+        }
+    }
+
+    /// Makes a client write a value that has not been written yet.
+    pub(super) fn write(&mut self, client: ClientId) {
+        let value = self.active_run.next_value();
+        self.request(client, Command::Write { key: Key(0), value });
+    }
+
+    pub(super) fn request(&mut self, client: ClientId, command: Command) {
+        let active = &self.active_run;
+        let action = clients::request(&active.panels.cluster, active.selection, client, command);
+        self.apply_actions(&[action]);
+    }
+
+    /// Returns `true` if the user is experimenting freely. The intro, lessons, challenges and tasks
+    /// rely on the clients of their scenarios.
+    fn is_experimenting(&self) -> bool {
+        let active = &self.active_run;
+        self.view != View::Learn
+            && active.position.challenge.is_none()
+            && matches!(active.mode, RunMode::Normal | RunMode::Detour(_))
+    }
+
+    /// Adapts the actions of an experimenting user: requests are not retried, and each side of a
+    /// partition gets a client.
+    fn adapt_actions(&self, actions: &[Action]) -> Vec<Action> {
+        let cluster = &self.active_run.panels.cluster;
+        let with_clients =
+            |action, group| [vec![action], clients::place_clients(cluster, group)].concat();
+        let adapted = actions.iter().flat_map(|&action| match action {
+            Action::Request {
+                client,
+                node,
+                command,
+            } => vec![Action::RequestOnce {
+                client,
+                node,
+                command,
+            }],
+            Action::Partition(group) => with_clients(action, group),
+            Action::Isolate(node) => with_clients(action, NodeSet::EMPTY.with(node)),
+            _ => vec![action],
+        });
+        adapted.collect()
+    }
+
+    /// Plays towards the result of `actions`. Outside a sandbox, only a request resumes a paused run,
+    /// so that faults can be placed step by step.
+    fn play_to_result(&mut self, actions: &[Action]) {
+        let is_request = |action: &Action| action.as_request().is_some();
+        let is_on_cluster = |action: &Action| {
+            matches!(
+                action,
+                Action::Kill(_)
+                    | Action::Restart(_)
+                    | Action::Partition(_)
+                    | Action::Isolate(_)
+                    | Action::HealAll
+            )
+        };
+        let starts_playback = actions.iter().any(is_request)
+            || (self.is_sandbox() && actions.iter().any(is_on_cluster));
+        let is_asking = self.lesson().is_asking();
+        let active = &mut self.active_run;
+        active.playing |= starts_playback && !is_asking;
+        // Under continuous load, there is no single result to wait for.
+        if active.base.clients.request_interval.is_none() {
+            let forecast = active
+                .run
+                .forecast(Deadline::after(FORECAST_BUDGET_MS, self.clock));
+            active.pacing = Pacing::new(active.now(), &forecast);
         }
     }
 
@@ -57,8 +150,17 @@ impl Session {
             self.active_run.selection = Selection::Nothing;
             self.load(self.active_run.detour_for(first));
         }
-        match self.active_run.run.act_as_group(actions) {
+        let is_experimenting = self.is_experimenting();
+        let actions = if is_experimenting {
+            self.adapt_actions(actions)
+        } else {
+            actions.to_vec()
+        };
+        match self.active_run.run.act_as_group(&actions) {
             Ok(()) => {
+                if is_experimenting {
+                    self.play_to_result(&actions);
+                }
                 self.history.record_action();
                 self.effects
                     .push(BrowserEffect::Announce(Announcement::LastEvent));

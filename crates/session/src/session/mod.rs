@@ -1,7 +1,7 @@
 //! [`Session`], which routes intents to features and coordinates them.
 //!
-//! This file has the state, read access and the per-frame update. Its fields are private to this module
-//! tree, so neither features nor the UI can reach into them.
+//! This file has the state, read access and the per-frame update. Its fields are private to this
+//! module tree, so neither features nor the UI can reach into them.
 
 mod actions;
 mod course;
@@ -10,6 +10,7 @@ mod navigation;
 mod open;
 mod replay;
 mod runs;
+mod sandbox;
 mod update;
 
 use std::rc::Rc;
@@ -83,7 +84,8 @@ pub struct Session {
 }
 
 impl Session {
-    /// Advances time by one frame. Returns `true` if more than the messages in flight must be redrawn.
+    /// Advances time by one frame. Returns `true` if more than the messages in flight must be
+    /// redrawn.
     pub fn tick(&mut self, frame_ms: f64) -> bool {
         let mut changed = self.toasts.tick(frame_ms);
         if self.active_run.is_replaying() {

@@ -5,11 +5,12 @@ use std::rc::Rc;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::ClientId;
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::{Command, Key};
 use quorate_core::{key, msg};
 use quorate_run::Run;
 
 use super::{Session, replay};
-use crate::input::{commands, keyboard_selection};
+use crate::input::{clients, commands, keyboard_selection};
 use crate::intersection::{self, IntersectionIntent, IntersectionOverlay};
 use crate::intro::{self, IntroResponse};
 use crate::playback::presentation::Presentation;
@@ -30,8 +31,8 @@ impl Session {
     /// Handles a key press.
     pub fn on_key(&mut self, key: &str, shift: bool) -> Vec<BrowserEffect> {
         let intent = self.intent_for_key(key, shift);
-        // A presentation returns to full screen on a key press, the only time browsers allow it. They
-        // permit one such request per press, and Escape always leaves full screen.
+        // A presentation returns to full screen on a key press, the only time browsers allow it.
+        // They permit one such request per press, and Escape always leaves full screen.
         let opens_window = intent == Some(Intent::Learn(LearnIntent::OpenSpeakerWindow));
         let may_fill_screen = self.view == View::Present && !opens_window && key != "Escape";
         let mut effects = match intent {
@@ -149,13 +150,11 @@ impl Session {
                 self.apply_actions(&[action]);
                 self.active_run.set_partitioning(false);
             }
+            Intent::Write(client) => self.write(client),
+            Intent::Read(client) => self.request(client, Command::Read { key: Key(0) }),
             Intent::WriteNextValue => {
-                let action = commands::write(
-                    &active.panels.cluster,
-                    active.selection,
-                    active.next_value(),
-                );
-                self.apply_actions(&[action]);
+                let client = clients::client_for(&active.panels.cluster, active.selection);
+                self.write(client);
             }
             Intent::Undo => self.undo()?,
             Intent::Redo => self.redo()?,
@@ -210,13 +209,12 @@ impl Session {
                 self.effects.push(BrowserEffect::InstallUpdate);
             }
 
-            Intent::OpenScenario(scenario) => self.reopen(scenario),
+            Intent::OpenScenario(scenario) => self.open_scenario(scenario),
+            Intent::OpenSandbox(protocol) => self.open_sandbox(protocol),
+            Intent::SetParam(id, value) => self.set_param(id, value),
             Intent::OpenRealSystem(system) => self.open_real_system(system),
             Intent::DisableRule(id, disabled) => self.disable_rule(id, disabled),
-            Intent::ResetRun => match active.position.challenge {
-                Some(index) => self.start_challenge(index),
-                None => self.reopen(Rc::clone(&self.active_run.base)),
-            },
+            Intent::ResetRun => self.reset_run(),
             Intent::RestorePreviousRun => self.restore_previous_run(),
             Intent::Configure(side, intent) => self.change_setup(side, *intent),
             Intent::OpenProgramEditor => {
@@ -252,6 +250,7 @@ impl Session {
         ) {
             IntroResponse::Forward(intent) => return Some(intent),
             IntroResponse::Ignore => {}
+            IntroResponse::OpenSandbox => self.leave_intro_for_sandbox(),
             IntroResponse::StartCourse => self.go_to_step(course::progress::resume(&*self.storage)),
             IntroResponse::ApplyActions(actions) => {
                 active.playing = true;

@@ -14,6 +14,7 @@ use quorate_course::task::{self, Task};
 use quorate_sim::scenario::{catalog, permalink};
 
 use crate::active_run::replay::RunLink;
+use crate::active_run::sandbox;
 use crate::course::lesson::open_step;
 use crate::course::position::CoursePosition;
 use crate::course::{lecture, progress};
@@ -122,9 +123,14 @@ impl StartupParams {
         {
             return active;
         }
-        let scenario = catalog::default_scenario();
-        let run = quorate_run::open(&scenario).expect("the default scenario is valid");
-        let mut active = ActiveRun::new(Rc::new(scenario), run, position);
+        let mut active = if self.embedded.is_some() {
+            // An embedded page has no controls for sending a request.
+            let scenario = catalog::default_scenario();
+            let run = quorate_run::open(&scenario).expect("the default scenario is valid");
+            ActiveRun::new(Rc::new(scenario), run, position)
+        } else {
+            sandbox::open_default(position)
+        };
         active.playing = !paused;
         active
     }
@@ -191,9 +197,9 @@ pub(crate) enum QueryRequest<'a> {
 }
 
 impl QueryRequest<'_> {
-    /// Parses `open=FILE`, or `lesson=`, `lecture=` or `task=` with a file or a built-in name. `step=`
-    /// counts from 1, and `minutes=` shortens the built-in lecture. `step_index` overrides `step=` and
-    /// counts from 0.
+    /// Parses `open=FILE`, or `lesson=`, `lecture=` or `task=` with a file or a built-in name.
+    /// `step=` counts from 1, and `minutes=` shortens the built-in lecture. `step_index` overrides
+    /// `step=` and counts from 0.
     pub(crate) fn parse(query: &Query, step_index: Option<usize>) -> Option<QueryRequest<'_>> {
         let get = |name: &str| query.get(name).map(String::as_str);
         // Older links spell the parameter `beat`.

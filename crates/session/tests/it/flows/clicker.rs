@@ -21,7 +21,7 @@ use quorate_session::{BrowserEffect, Intent, Selection, Session, View};
 use quorate_sim::scenario::file::LayoutName;
 use quorate_sim::scenario::{Scenario, catalog};
 
-use super::user::{Launch, MemoryStorage, TestUser, open_with_query};
+use super::user::{Launch, MemoryStorage, TestUser, open_example_run, open_with_query};
 use crate::sample;
 
 /// Opens a scenario from the library, enters the projector view and rewinds.
@@ -30,7 +30,7 @@ fn present(scenario: Rc<Scenario>) -> TestUser {
 }
 
 fn present_with(open: Intent) -> TestUser {
-    let mut user = open_with_query(&[("view", "explore")]);
+    let mut user = open_example_run();
     user.press_keys(&["/"]);
     user.dispatch(open);
     user.wait_for("playback to start", |session| {
@@ -190,7 +190,7 @@ fn slide_keeps_captions_of_its_run() {
 
 #[test]
 fn shared_link_uses_public_url() {
-    let mut user = open_with_query(&[("view", "explore")]);
+    let mut user = open_example_run();
     user.press_keys(&["q"]);
     let typed = "https://course.example/q/?lesson=split#at".to_owned();
     user.dispatch(Intent::Share(ShareIntent::SetPublicUrl(typed)));

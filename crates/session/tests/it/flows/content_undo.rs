@@ -4,7 +4,7 @@ use quorate_session::files::FilesIntent;
 use quorate_session::{Intent, LearnIntent};
 use serde_json::json;
 
-use super::user::{TestUser, open_with_query};
+use super::user::{TestUser, open_example_run, open_with_query};
 
 fn open(user: &mut TestUser, file: &str) {
     user.dispatch(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
@@ -46,7 +46,7 @@ fn assert_shows_question(user: &mut TestUser, name: &str, protocol: &str) {
 
 #[test]
 fn undo_after_second_file_restores_run_title_and_question() {
-    let mut user = open_with_query(&[("view", "explore")]);
+    let mut user = open_example_run();
     open(&mut user, &scenario_with_question("A", "register"));
     open(&mut user, &scenario_with_question("B", "raft"));
     assert_shows_question(&mut user, "B", "raft");

@@ -8,7 +8,7 @@ use quorate_session::files::FilesIntent;
 use quorate_session::{BrowserEffect, Intent, LearnIntent, View};
 use quorate_sim::scenario::catalog;
 
-use crate::flows::user::{Launch, TestUser, open_with_query};
+use crate::flows::user::{Launch, TestUser, open_example_run, open_with_query};
 
 /// Students, who load the lesson through a URL, see no warnings.
 #[test]
@@ -95,7 +95,7 @@ fn link_to_step_loads_whole_lesson_file() {
 fn scenario_file_narration_is_played_and_shared() {
     let file = r#"{"version": 2, "protocol": "register", "title": {"en": "Mine"},
         "captions": [{"at": "200ms", "en": "Look"}, {"at": "400ms", "en": "There"}]}"#;
-    let mut user = open_with_query(&[("view", "explore")]);
+    let mut user = open_example_run();
     let read = FilesIntent::Read(file.as_bytes().into());
     user.dispatch(Intent::Files(read));
     assert_eq!(user.session.run_name(), "Mine");

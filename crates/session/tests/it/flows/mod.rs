@@ -4,6 +4,7 @@
 pub mod browser_history;
 mod clicker;
 mod content_undo;
+mod demo;
 mod download;
 mod files;
 mod intersection;
@@ -16,5 +17,6 @@ mod navigation;
 mod programs;
 mod replay;
 mod runs;
+mod sandbox;
 mod slides;
 pub mod user;

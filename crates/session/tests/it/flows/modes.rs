@@ -23,7 +23,6 @@ fn arming_a_tool_ends_partition_mode() {
     assert_eq!(user.session.active_run().selection, Selection::Nothing);
     user.dispatch(Intent::Select(Selection::Node(NodeId(1))));
     assert_eq!(user.node_status(1), NodeStatus::Down);
-    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
 }
 
 #[test]

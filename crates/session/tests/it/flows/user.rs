@@ -12,6 +12,7 @@ use quorate_session::share::embed::EmbedConfig;
 use quorate_session::share::url::UrlFragment;
 use quorate_session::startup::StartupParams;
 use quorate_session::{BrowserEffect, Intent, LearnIntent, SavedState, Session, Storage, Theme};
+use quorate_sim::scenario::{catalog, permalink};
 
 use super::browser_history::BrowserHistory;
 
@@ -133,6 +134,16 @@ pub fn open_with_query(query: &[(&str, &str)]) -> TestUser {
     .open()
 }
 
+/// Opens Explore with a majority vote in which a write is scheduled.
+pub fn open_example_run() -> TestUser {
+    let scenario = permalink::encode(&catalog::default_scenario());
+    Launch {
+        link: Some(&format!("#s={scenario}&play")),
+        ..Launch::default()
+    }
+    .open()
+}
+
 impl TestUser {
     pub fn dispatch(&mut self, intent: Intent) {
         let effects = self.session.update(intent);
@@ -190,11 +201,12 @@ impl TestUser {
         }
     }
 
-    /// Advances frames until `condition` holds. Panics with `description` after 20,000 frames.
-    pub fn wait_for(&mut self, description: &str, condition: impl Fn(&Session) -> bool) {
-        for _ in 0..20_000 {
+    /// Advances frames until `condition` holds. Returns the real time that this took, in
+    /// milliseconds. Panics with `description` after 20,000 frames.
+    pub fn wait_for(&mut self, description: &str, condition: impl Fn(&Session) -> bool) -> f64 {
+        for frame in 0..20_000 {
             if condition(&self.session) {
-                return;
+                return f64::from(frame) * FRAME_MS;
             }
             NOW_MS.set(NOW_MS.get() + FRAME_MS);
             self.session.tick(FRAME_MS);

@@ -1,0 +1,114 @@
+//! Sandboxes: idle clusters that are ready for the user's first write.
+//!
+//! A sandbox is an ordinary run with an empty schedule. It opens just after its first election,
+//! which the user can see by rewinding.
+
+use std::rc::Rc;
+
+use quorate_core::ids::Micros;
+use quorate_protocols::params::ParamValue;
+use quorate_protocols::view_model::StatusKind;
+use quorate_run::Run;
+use quorate_sim::scenario::{Scenario, catalog};
+
+use crate::ActiveRun;
+use crate::course::position::CoursePosition;
+
+/// The protocol of the sandbox that Explore starts with.
+pub(crate) const DEFAULT_PROTOCOL: &str = "vote";
+const NODES_PARAM: &str = "nodes";
+/// The interval at which a starting cluster is checked for readiness.
+const READY_POLL_INTERVAL: Micros = Micros::from_millis(20);
+/// Some settings never elect a leader. Such a sandbox opens at its start once either limit is
+/// reached.
+const MAX_STARTUP_TIME: Micros = Micros::from_millis(10_000);
+const MAX_STARTUP_EVENTS: u64 = 20_000;
+
+/// Returns a protocol's sandbox scenario.
+pub(crate) fn scenario(protocol: &str) -> Scenario {
+    from_preset(catalog::default_for_protocol(protocol))
+}
+
+/// Turns a protocol's default scenario into a sandbox. The parameter defaults stay as they are,
+/// since links depend on them.
+pub(crate) fn from_preset(mut scenario: Scenario) -> Scenario {
+    scenario.schedule.clear();
+    let mut set = |id: &str, value| scenario.params.insert(id.to_owned(), value);
+    match scenario.protocol.as_str() {
+        // Single-decree Paxos would accept only one write.
+        "paxos" => {
+            set("mode", ParamValue::Text("multi".to_owned()));
+        }
+        "register" => {
+            // Without anti-entropy, a replica that missed a write would stay stale.
+            set("anti_entropy", ParamValue::switch(true));
+            // The client times out before its coordinator gives up, as with the other protocols.
+            scenario.clients.timeout = Micros::from_millis(750);
+        }
+        // These protocols recover from a failure without the client's help, but take longer.
+        "pbft" | "lock" | "queue" => scenario.clients.timeout = Micros::from_millis(6_000),
+        "blockchain" => scenario.clients.timeout = Micros::from_millis(15_000),
+        _ => {}
+    }
+    scenario
+}
+
+/// Returns a protocol's sandbox with as many nodes as `current` has, if the protocol allows that.
+pub(crate) fn scenario_like(protocol: &str, current: &ActiveRun) -> Scenario {
+    let sandbox = scenario(protocol);
+    let mut params = current.panels.protocol.params.iter();
+    let Some(nodes) = params.find(|param| param.id == NODES_PARAM) else {
+        return sandbox;
+    };
+    let mut resized = sandbox.clone();
+    resized
+        .params
+        .insert(NODES_PARAM.to_owned(), nodes.value.clone());
+    if quorate_run::protocol_info(&resized).is_ok() {
+        resized
+    } else {
+        sandbox
+    }
+}
+
+/// Returns `scenario` with a numeric parameter changed. Other numbers that this puts out of range,
+/// such as a quorum size above a new node count, return to their defaults.
+pub(crate) fn with_param(mut scenario: Scenario, id: &str, value: u32) -> Scenario {
+    scenario
+        .params
+        .insert(id.to_owned(), ParamValue::Number(value));
+    while let Err(error) = quorate_run::protocol_info(&scenario)
+        && error.id != id
+        && scenario.params.remove(&error.id).is_some()
+    {}
+    scenario
+}
+
+/// Returns `true` if nothing happens in the scenario until the user acts.
+pub(crate) fn is_idle(scenario: &Scenario) -> bool {
+    scenario.schedule.is_empty() && scenario.clients.request_interval.is_none()
+}
+
+/// Opens the sandbox that Explore starts with.
+pub(crate) fn open_default(position: CoursePosition) -> ActiveRun {
+    let scenario = scenario(DEFAULT_PROTOCOL);
+    let mut run = quorate_run::open(&scenario).expect("the default sandbox is valid");
+    advance_until_ready(&mut run);
+    ActiveRun::new(Rc::new(scenario), run, position)
+}
+
+/// Advances a new run until it has a leader, if it needs one, and only heartbeats are in flight.
+pub(crate) fn advance_until_ready(run: &mut Run) {
+    let mut in_flight = Vec::new();
+    while run.position().at < MAX_STARTUP_TIME && run.position().step < MAX_STARTUP_EVENTS {
+        run.in_flight_messages(&mut in_flight);
+        if in_flight.iter().all(|message| message.background) {
+            let status = run.cluster_view().summary.status;
+            if matches!(status.kind, StatusKind::Idle | StatusKind::Committed) {
+                return;
+            }
+        }
+        run.advance_to(run.position().at.saturating_add(READY_POLL_INTERVAL));
+    }
+    run.seek_to_time(Micros::ZERO);
+}

@@ -1,0 +1,115 @@
+//! Chooses the client and the node for a request, and gives each side of a partition a client.
+
+use quorate_core::ids::{ClientId, MAX_CLIENTS, NodeId, NodeSet};
+use quorate_core::op::Command;
+use quorate_protocols::view_model::SemanticColor;
+use quorate_run::view_model::{ClientDetail, ClusterView};
+use quorate_sim::action::Action;
+
+use crate::Selection;
+
+/// Returns the selected client, or else one that can reach the selected node, preferably an idle
+/// one.
+pub(crate) fn client_for(cluster: &ClusterView, selection: Selection) -> ClientId {
+    let reaches_selection = |client: &ClientDetail| match selection {
+        Selection::Client(id) => client.id == id,
+        Selection::Node(node) => client.reachable.contains(node),
+        _ => true,
+    };
+    let clients = cluster.clients.iter();
+    let best = clients.min_by_key(|client| (!reaches_selection(client), client.pending.is_some()));
+    best.map_or(ClientId(0), |client| client.id)
+}
+
+/// Returns a request to the selected node if the client can reach it, and otherwise to a leader
+/// that it can reach. If there is neither, the client chooses.
+pub(crate) fn request(
+    cluster: &ClusterView,
+    selection: Selection,
+    client: ClientId,
+    command: Command,
+) -> Action {
+    let detail = cluster.clients.get(client.index());
+    let reachable = detail.map_or(NodeSet::EMPTY, |detail| detail.reachable);
+    let selected = match selection {
+        Selection::Node(node) => Some(node),
+        _ => None,
+    };
+    let is_leader = |node: &NodeId| {
+        cluster.has_leader && cluster.nodes[node.index()].view.color == SemanticColor::Accent
+    };
+    // A deposed leader may not know it yet, so the one that the status line reports comes first.
+    let leaders = cluster
+        .summary
+        .coordinator
+        .into_iter()
+        .chain(reachable.iter());
+    let mut candidates = selected.into_iter().chain(leaders.filter(is_leader));
+    Action::Request {
+        client,
+        node: candidates.find(|node| reachable.contains(*node)),
+        command,
+    }
+}
+
+/// Returns the actions that put a client on each side once `group` is partitioned from the other
+/// nodes.
+///
+/// A client stays with the node that it is drawn next to, unless it is idle and another side needs
+/// it. Clients are added if there are too few.
+pub(crate) fn place_clients(cluster: &ClusterView, group: NodeSet) -> Vec<Action> {
+    let is_member = |node: &NodeId| !cluster.nodes[node.index()].is_service;
+    let sides = cluster
+        .components
+        .iter()
+        .flat_map(|component| [component.intersection(group), component.difference(group)]);
+    let sides: Vec<NodeSet> = sides
+        .filter(|side| side.iter().any(|node| is_member(&node)))
+        .collect();
+    let mut positions = cluster.default_nodes();
+    for side in &sides {
+        if positions.iter().any(|node| side.contains(*node)) {
+            continue;
+        }
+        let shares_side = |node: NodeId| {
+            let mut side = sides.iter().filter(|side| side.contains(node));
+            side.any(|side| {
+                positions
+                    .iter()
+                    .filter(|other| side.contains(**other))
+                    .count()
+                    > 1
+            })
+        };
+        let mut clients = cluster.clients.iter().zip(&positions);
+        let spare =
+            clients.rposition(|(client, node)| client.pending.is_none() && shares_side(*node));
+        match spare {
+            Some(index) => positions[index] = middle_node(*side),
+            None if positions.len() < MAX_CLIENTS.into() => positions.push(middle_node(*side)),
+            None => {}
+        }
+    }
+    let placements = (0..)
+        .map(ClientId)
+        .zip(positions)
+        .filter_map(|(client, node)| {
+            let node = middle_node(*sides.iter().find(|side| side.contains(node))?);
+            let current = cluster
+                .clients
+                .get(client.index())
+                .and_then(|detail| detail.position);
+            (current != Some(node)).then_some(Action::PlaceClient { client, node })
+        });
+    placements.collect()
+}
+
+/// Returns the node in the middle of a side's arc of the ring, which may wrap around node 1.
+fn middle_node(side: NodeSet) -> NodeId {
+    let mut nodes: Vec<NodeId> = side.iter().collect();
+    if side.contains(NodeId(0)) {
+        let gap = nodes.windows(2).position(|pair| pair[1].0 > pair[0].0 + 1);
+        nodes.rotate_left(gap.map_or(0, |index| index + 1));
+    }
+    nodes[nodes.len() / 2]
+}

@@ -1,0 +1,76 @@
+//! Opens, resizes and resets sandboxes: idle clusters that are ready for the user's first write.
+
+use std::rc::Rc;
+
+use quorate_sim::scenario::Scenario;
+
+use super::Session;
+use crate::active_run::sandbox;
+use crate::{Modal, View};
+
+impl Session {
+    /// Returns `true` if the run started idle and tells no prepared story.
+    pub(super) fn is_sandbox(&self) -> bool {
+        let active = &self.active_run;
+        self.is_sandbox_scenario(&active.base)
+            && active.source_file.is_none()
+            && active.position.challenge.is_none()
+            && active.mode.task_attempt().is_none()
+    }
+
+    fn is_sandbox_scenario(&self, scenario: &Scenario) -> bool {
+        let preset = self.presets.find_by_scenario(scenario);
+        let is_scripted = preset.is_some_and(|preset| preset.narration_end.is_some());
+        sandbox::is_idle(scenario) && !is_scripted && !self.is_lesson_scenario(scenario)
+    }
+
+    fn is_lesson_scenario(&self, scenario: &Scenario) -> bool {
+        let step = self.active_run.position.step();
+        step.is_some_and(|step| step.run == *scenario)
+    }
+
+    /// Starts over with another scenario. If that is a sandbox, skips its first election.
+    pub(super) fn open_scenario(&mut self, scenario: Rc<Scenario>) {
+        let offers_previous_run =
+            self.modal == Modal::Library || self.active_run.is_modified() || !self.is_sandbox();
+        self.reopen(Rc::clone(&scenario));
+        let was_accepted =
+            Rc::ptr_eq(&self.active_run.base, &scenario) && self.active_run.param_error.is_none();
+        if was_accepted && self.is_sandbox() {
+            sandbox::advance_until_ready(&mut self.active_run.run);
+            // Replacing an untouched sandbox loses nothing.
+            if !offers_previous_run {
+                self.toasts.clear();
+            }
+        }
+    }
+
+    pub(super) fn open_sandbox(&mut self, protocol: &str) {
+        let scenario = sandbox::scenario_like(protocol, &self.active_run);
+        self.open_scenario(Rc::new(scenario));
+    }
+
+    pub(super) fn set_param(&mut self, id: &str, value: u32) {
+        let scenario = sandbox::with_param((*self.active_run.base).clone(), id, value);
+        self.open_scenario(Rc::new(scenario));
+    }
+
+    pub(super) fn reset_run(&mut self) {
+        let active = &self.active_run;
+        if let Some(index) = active.position.challenge {
+            self.start_challenge(index);
+        } else if self.is_lesson_scenario(&active.base) {
+            self.open_sandbox(active.panels.protocol.id);
+        } else {
+            self.open_scenario(Rc::clone(&active.base));
+        }
+    }
+
+    pub(super) fn leave_intro_for_sandbox(&mut self) {
+        self.load(sandbox::open_default(self.active_run.position.clone()));
+        self.history.clear_undo();
+        self.switch_view(View::Explore);
+        self.active_run.playing = !self.reduced_motion();
+        self.refresh();
+    }
+}

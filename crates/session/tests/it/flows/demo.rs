@@ -1,0 +1,329 @@
+//! The central demo: choose a cluster size, write, partition, write on both sides, and heal.
+
+use quorate_core::i18n::{Lang, render};
+use quorate_core::ids::{ClientId, NodeId, NodeSet};
+use quorate_core::op::{Command, Key, Response};
+use quorate_protocols::Protocol;
+use quorate_protocols::view_model::StatusKind;
+use quorate_run::view_model::{ClientDetail, ClusterView, PropertyStatus};
+use quorate_session::input::commands::heal_all;
+use quorate_session::{Intent, PendingTool, Selection, Session, View};
+use quorate_sim::action::Action;
+
+use super::user::{Launch, TestUser, open_with_query};
+
+const PROTOCOLS: [&str; 4] = ["vote", "raft", "paxos", "register"];
+const NODE_COUNT: u8 = 7;
+const MAX_INPUTS: u32 = 14;
+const MAX_DEMO_MS: f64 = 40_000.0;
+const MAX_OUTCOME_MS: f64 = 5_000.0;
+const MAX_OUTCOME_WITH_ELECTION_MS: f64 = 8_000.0;
+const OK: Response = Response::Done { value: None };
+
+/// A user who counts their clicks and the time spent watching.
+struct Presenter {
+    user: TestUser,
+    inputs: u32,
+    playback_ms: f64,
+}
+
+fn cluster(session: &Session) -> &ClusterView {
+    &session.active_run().panels.cluster
+}
+
+/// Returns each node's value of `x`.
+fn values(session: &Session) -> Vec<Option<u32>> {
+    let world = &session.active_run().run().cursor().world;
+    let nodes = world.nodes.iter();
+    nodes
+        .map(|node| {
+            world
+                .protocol
+                .local_value(&node.durable, &node.volatile, Key(0))
+        })
+        .collect()
+}
+
+fn status_text(session: &Session) -> String {
+    let status = &cluster(session).summary.status;
+    [&status.headline, &status.body]
+        .map(|text| render(text, Lang::En))
+        .join(" ")
+}
+
+impl Presenter {
+    /// Goes from the intro to a protocol's sandbox.
+    fn open(protocol: &'static str) -> Presenter {
+        let mut presenter = Presenter {
+            user: open_with_query(&[]),
+            inputs: 0,
+            playback_ms: 0.0,
+        };
+        presenter.click(Intent::View(View::Explore));
+        presenter.click(Intent::OpenSandbox(protocol));
+        presenter
+    }
+
+    fn click(&mut self, intent: Intent) {
+        self.inputs += 1;
+        self.user.dispatch(intent);
+    }
+
+    fn watch(&mut self, description: &str, condition: impl Fn(&Session) -> bool) -> f64 {
+        let elapsed_ms = self.user.wait_for(description, condition);
+        self.playback_ms += elapsed_ms;
+        elapsed_ms
+    }
+
+    fn cluster(&self) -> &ClusterView {
+        cluster(&self.user.session)
+    }
+
+    fn leader(&self) -> Option<NodeId> {
+        let cluster = self.cluster();
+        cluster.summary.coordinator.filter(|_| cluster.has_leader)
+    }
+
+    fn client_on(&self, side: NodeSet) -> ClientId {
+        let mut clients = self.cluster().clients.iter();
+        clients
+            .find(|client| client.reachable == side)
+            .expect("each side has a client that reaches only that side")
+            .id
+    }
+
+    /// Clicks Write and checks that the client shows `expected` within `limit_ms`. Returns the value.
+    fn write(&mut self, client: ClientId, expected: Response, limit_ms: f64) -> u32 {
+        let value = self.user.session.active_run().next_value();
+        self.click(Intent::Write(client));
+        let result = |session: &Session| cluster(session).clients[client.index()].last_result;
+        let elapsed_ms = self.watch("the outcome", |session| result(session).is_some());
+        let context = self.context();
+        assert_eq!(
+            result(&self.user.session),
+            Some((Command::Write { key: Key(0), value }, expected)),
+            "{context}"
+        );
+        assert!(elapsed_ms <= limit_ms, "{elapsed_ms} ms: {context}");
+        value
+    }
+
+    fn heal(&mut self) {
+        self.click(Intent::ApplyActions(heal_all(self.cluster())));
+    }
+
+    /// Watches until all nodes store `value` and the status line starts with `headline`.
+    fn watch_convergence(&mut self, value: u32, headline: &str) {
+        let description = format!("x = {value} and {headline:?}: {}", self.context());
+        self.watch(&description, |session| {
+            values(session).iter().all(|stored| *stored == Some(value))
+                && status_text(session).starts_with(headline)
+        });
+        let properties = self.user.session.active_run().panels.properties.iter();
+        let mut statuses = properties.map(|state| state.status);
+        assert!(
+            statuses.all(|status| status != PropertyStatus::Violated),
+            "{description}"
+        );
+    }
+
+    /// Describes the run for a failure message.
+    fn context(&self) -> String {
+        let run = self.user.session.active_run().run();
+        format!(
+            "{} at {:?} after {:?}",
+            run.protocol_info().id,
+            run.position().at,
+            run.schedule()
+        )
+    }
+
+    /// Writes to seven nodes and partitions three of them from the rest. Returns the three.
+    fn partition_seven(&mut self, leader_side: Side) -> NodeSet {
+        for nodes in [6, NODE_COUNT] {
+            self.click(Intent::SetParam("nodes", nodes.into()));
+        }
+        self.write(ClientId(0), OK, MAX_OUTCOME_MS);
+        let leader = self.leader().unwrap_or(NodeId(0)).0;
+        let first = if leader_side == Side::Minority {
+            leader
+        } else {
+            leader + 1
+        };
+        let minority = (first..first + 3)
+            .map(|index| NodeId(index % NODE_COUNT))
+            .collect();
+        self.click(Intent::ApplyAction(Action::Partition(minority)));
+        minority
+    }
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Side {
+    Majority,
+    Minority,
+}
+
+fn run_demo(protocol: &'static str, leader_side: Side, write_order: [Side; 2]) {
+    let mut presenter = Presenter::open(protocol);
+    let minority = presenter.partition_seven(leader_side);
+    let majority = NodeSet::all(NODE_COUNT).difference(minority);
+    let needs_election = leader_side == Side::Minority && presenter.cluster().has_leader;
+    let (mut committed, mut blocked) = (0, 0);
+    for side in write_order {
+        if side == Side::Majority {
+            let limit_ms = if needs_election {
+                MAX_OUTCOME_WITH_ELECTION_MS
+            } else {
+                MAX_OUTCOME_MS
+            };
+            committed = presenter.write(presenter.client_on(majority), OK, limit_ms);
+            let status = &presenter.cluster().summary.status;
+            assert_eq!(
+                status.kind,
+                StatusKind::Committed,
+                "{status:?}: {}",
+                presenter.context()
+            );
+        } else {
+            blocked = presenter.write(
+                presenter.client_on(minority),
+                Response::Indeterminate,
+                MAX_OUTCOME_MS,
+            );
+            let status = status_text(&presenter.user.session);
+            assert!(
+                status.starts_with("Outcome unknown."),
+                "{protocol}: {status}"
+            );
+        }
+    }
+    presenter.heal();
+    presenter.watch("the fate of the blocked write", |session| {
+        cluster(session).summary.status.kind != StatusKind::TimedOut
+    });
+    // A register's coordinator keeps trying for a moment after its client has timed out, so the
+    // write can still succeed. A write that is not in the new leader's log cannot.
+    if protocol == "register" && presenter.cluster().summary.status.kind == StatusKind::Committed {
+        presenter.watch_convergence(blocked, "Committed. Client");
+    } else {
+        presenter.watch_convergence(committed, "Discarded.");
+    }
+    assert!(presenter.inputs <= MAX_INPUTS);
+    assert!(
+        presenter.playback_ms <= MAX_DEMO_MS,
+        "{protocol}: {} ms",
+        presenter.playback_ms
+    );
+}
+
+#[test]
+fn only_the_majority_commits_when_it_has_the_leader() {
+    for protocol in PROTOCOLS {
+        run_demo(protocol, Side::Majority, [Side::Majority, Side::Minority]);
+        run_demo(protocol, Side::Majority, [Side::Minority, Side::Majority]);
+    }
+}
+
+#[test]
+fn only_the_majority_commits_when_the_minority_has_the_leader() {
+    for protocol in PROTOCOLS {
+        run_demo(protocol, Side::Minority, [Side::Majority, Side::Minority]);
+        run_demo(protocol, Side::Minority, [Side::Minority, Side::Majority]);
+    }
+}
+
+#[test]
+fn concurrent_writes_stay_on_their_sides() {
+    for protocol in PROTOCOLS {
+        let mut presenter = Presenter::open(protocol);
+        let minority = presenter.partition_seven(Side::Minority);
+        let sides = [minority, NodeSet::all(NODE_COUNT).difference(minority)];
+        let clients = sides.map(|side| presenter.client_on(side));
+        for client in clients {
+            presenter.click(Intent::Write(client));
+        }
+        let is_idle = |client: &ClientDetail| client.pending.is_none();
+        let elapsed_ms = presenter.watch("both outcomes", |session| {
+            cluster(session).clients.iter().all(is_idle)
+        });
+        assert!(
+            elapsed_ms <= MAX_OUTCOME_WITH_ELECTION_MS,
+            "{protocol}: {elapsed_ms} ms"
+        );
+        let responses =
+            clients.map(|client| Some(presenter.cluster().clients[client.index()].last_result?.1));
+        assert_eq!(
+            responses,
+            [Some(Response::Indeterminate), Some(OK)],
+            "{protocol}"
+        );
+    }
+}
+
+#[test]
+fn partition_with_its_clients_is_one_undo_step_and_survives_a_link() {
+    let mut presenter = Presenter::open("raft");
+    let minority = presenter.partition_seven(Side::Minority);
+    presenter.write(
+        presenter.client_on(minority),
+        Response::Indeterminate,
+        MAX_OUTCOME_MS,
+    );
+
+    let link = presenter.user.link();
+    let mut recipient = Launch {
+        link: Some(&link),
+        ..Launch::default()
+    }
+    .open();
+    assert_eq!(recipient.hash(), presenter.user.hash());
+    assert_eq!(
+        status_text(&recipient.session),
+        status_text(&presenter.user.session)
+    );
+    recipient.dispatch(Intent::Undo);
+    assert_eq!(cluster(&recipient.session).clients.len(), 2);
+    recipient.dispatch(Intent::Undo);
+    let cluster = cluster(&recipient.session);
+    assert!(!cluster.is_partitioned() && cluster.clients.len() == 1);
+}
+
+#[test]
+fn write_blocks_once_a_majority_is_killed() {
+    for protocol in PROTOCOLS {
+        let mut presenter = Presenter::open(protocol);
+        let leader = presenter.leader().unwrap_or(NodeId(0));
+        let followers: Vec<NodeId> = NodeSet::all(5).without(leader).iter().collect();
+        presenter.click(Intent::ArmTool(PendingTool::Kill));
+        for &node in &followers[..2] {
+            presenter.click(Intent::Select(Selection::Node(node)));
+            presenter.write(ClientId(0), OK, MAX_OUTCOME_MS);
+        }
+        presenter.click(Intent::Select(Selection::Node(followers[2])));
+        let blocked = presenter.write(ClientId(0), Response::Indeterminate, MAX_OUTCOME_MS);
+        assert_eq!(presenter.cluster().running_nodes().len(), 2);
+        assert_eq!(
+            presenter.cluster().summary.status.kind,
+            StatusKind::TimedOut
+        );
+
+        // A leader keeps the write and commits it as soon as it has a quorum again.
+        if presenter.cluster().has_leader {
+            presenter.heal();
+            presenter.watch_convergence(blocked, "Committed. Client A timed out");
+            presenter.write(ClientId(0), OK, MAX_OUTCOME_MS);
+            assert!(!status_text(&presenter.user.session).contains("timed out"));
+        }
+    }
+}
+
+#[test]
+fn write_succeeds_right_after_the_leader_is_killed() {
+    for protocol in PROTOCOLS {
+        let mut presenter = Presenter::open(protocol);
+        let leader = presenter.leader().unwrap_or(NodeId(0));
+        presenter.click(Intent::ApplyAction(Action::Kill(leader)));
+        presenter.write(ClientId(0), OK, MAX_OUTCOME_WITH_ELECTION_MS);
+    }
+}

@@ -1,0 +1,182 @@
+//! Opening, resizing and resetting sandboxes, and their direct controls.
+
+use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::op::{Command, Key, Response};
+use quorate_course::lesson::StepIndex;
+use quorate_protocols::view_model::{NodeStatus, StatusKind};
+use quorate_run::PROTOCOLS;
+use quorate_run::search::{CounterexampleSearch, SearchJob};
+use quorate_run::view_model::ClusterView;
+use quorate_session::{Intent, LearnIntent, PendingTool, PointerMode, Selection, View};
+use quorate_sim::action::Action;
+
+use super::user::{TestUser, open_with_query};
+
+const CLIENT_A: ClientId = ClientId(0);
+
+fn open_explore() -> TestUser {
+    open_with_query(&[("view", "explore")])
+}
+
+fn cluster(user: &TestUser) -> &ClusterView {
+    &user.session.active_run().panels.cluster
+}
+
+/// Dispatches a request of client A and returns its response.
+fn await_response(user: &mut TestUser, request: Intent) -> Option<Response> {
+    user.dispatch(request);
+    user.wait_for("the response", |session| {
+        session.active_run().panels.cluster.clients[0]
+            .pending
+            .is_none()
+    });
+    Some(cluster(user).clients[0].last_result?.1)
+}
+
+fn assert_ready(user: &TestUser, name: &str) {
+    let cluster = cluster(user);
+    assert_eq!(
+        cluster.summary.status.kind,
+        StatusKind::Idle,
+        "{name}: {:?}",
+        cluster.summary.status
+    );
+    assert_eq!(
+        cluster.summary.coordinator.is_some(),
+        cluster.has_leader,
+        "{name}"
+    );
+    assert!(
+        user.session.active_run().run().schedule().is_empty(),
+        "{name}"
+    );
+}
+
+#[test]
+fn explore_opens_idle_majority_vote_from_intro_and_url() {
+    let mut from_intro = open_with_query(&[]);
+    from_intro.dispatch(Intent::View(View::Explore));
+    for user in [from_intro, open_explore()] {
+        assert_eq!(user.session.view(), View::Explore);
+        assert_eq!(user.session.active_run().panels.protocol.id, "vote");
+        assert_eq!(cluster(&user).nodes.len(), 5);
+        assert_ready(&user, "vote");
+    }
+}
+
+#[test]
+fn explore_keeps_lesson_run_until_reset() {
+    let mut user = open_explore();
+    user.dispatch_learn(LearnIntent::GoTo(StepIndex { lesson: 2, step: 0 }));
+    let hash = user.hash();
+    user.dispatch(Intent::View(View::Explore));
+    assert_eq!(user.hash(), hash);
+    user.dispatch(Intent::ResetRun);
+    assert_ready(&user, "after a reset");
+}
+
+#[test]
+fn every_sandbox_is_ready_and_accepts_a_write_at_two_sizes() {
+    for &(protocol, ..) in PROTOCOLS {
+        let mut user = open_explore();
+        user.dispatch(Intent::OpenSandbox(protocol));
+        assert_eq!(user.session.active_run().panels.protocol.id, protocol);
+        let has_fault_bound = ["pbft", "broadcast"].contains(&protocol);
+        let resize = if has_fault_bound {
+            Intent::SetParam("f", 2)
+        } else {
+            Intent::SetParam("nodes", 7)
+        };
+        for intent in [Intent::ResetRun, resize] {
+            user.dispatch(intent);
+            assert_ready(&user, protocol);
+            let response = await_response(&mut user, Intent::Write(CLIENT_A));
+            assert!(
+                matches!(response, Some(Response::Done { .. })),
+                "{protocol}: {response:?}"
+            );
+        }
+        assert!(cluster(&user).nodes.len() >= 7, "{protocol}");
+    }
+}
+
+#[test]
+fn first_election_can_be_rewound_to() {
+    let mut user = open_explore();
+    user.dispatch(Intent::OpenSandbox("raft"));
+    assert!(user.now() > Micros::ZERO);
+    user.dispatch(Intent::GoToStart);
+    assert_eq!(cluster(&user).summary.coordinator, None);
+}
+
+#[test]
+fn shrinking_the_cluster_resets_only_quorum_sizes_that_no_longer_fit() {
+    let mut user = open_explore();
+    user.dispatch(Intent::OpenSandbox("register"));
+    for (param, value) in [("read", 1), ("write", 5), ("nodes", 3)] {
+        user.dispatch(Intent::SetParam(param, value));
+    }
+    let params = &user.session.active_run().base.params;
+    assert_eq!(cluster(&user).nodes.len(), 3);
+    assert!(params.contains_key("read") && !params.contains_key("write"));
+}
+
+#[test]
+fn kill_stays_armed_and_toggles_each_clicked_node() {
+    let mut user = open_explore();
+    user.dispatch(Intent::Select(Selection::Node(NodeId(4))));
+    user.dispatch(Intent::ArmTool(PendingTool::Kill));
+    for node in [0, 1, 3, 1] {
+        user.dispatch(Intent::Select(Selection::Node(NodeId(node))));
+    }
+    let down: Vec<u8> = (0..5)
+        .filter(|node| user.node_status(*node) == NodeStatus::Down)
+        .collect();
+    assert_eq!(down, [0, 3]);
+    user.dispatch(Intent::ArmTool(PendingTool::Kill));
+    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
+}
+
+#[test]
+fn request_resumes_playback_and_goes_to_selected_node() {
+    let mut user = open_explore();
+    user.dispatch(Intent::OpenSandbox("register"));
+    user.dispatch(Intent::Play(false));
+    await_response(&mut user, Intent::Write(CLIENT_A));
+    user.dispatch(Intent::Select(Selection::Node(NodeId(3))));
+    user.dispatch(Intent::Read(CLIENT_A));
+    let read = Command::Read { key: Key(0) };
+    assert_eq!(
+        cluster(&user).clients[0].pending,
+        Some((read, NodeId(3), 1))
+    );
+}
+
+#[test]
+fn second_partition_reuses_the_added_client() {
+    let mut user = open_explore();
+    for node in [NodeId(3), NodeId(1)] {
+        user.dispatch(Intent::ApplyAction(Action::Isolate(node)));
+        let clients = cluster(&user).clients.iter();
+        let mut side_sizes: Vec<u8> = clients.map(|client| client.reachable.len()).collect();
+        side_sizes.sort_unstable();
+        assert_eq!(side_sizes, [1, 4]);
+        user.dispatch(Intent::ApplyAction(Action::HealAll));
+    }
+}
+
+#[test]
+fn model_checker_starts_from_a_run_with_an_added_client() {
+    let mut user = open_explore();
+    user.dispatch(Intent::ApplyAction(Action::Isolate(NodeId(3))));
+    user.dispatch(Intent::Write(ClientId(1)));
+    let scenario = user.session.active_run().run().scenario();
+    let job = SearchJob::for_scenario(&scenario, user.now()).expect("the scenario is valid");
+    let mut search = CounterexampleSearch::new(job).expect("the job is valid");
+    assert_eq!(search.run_for(100), []);
+    assert!(
+        search
+            .progress()
+            .is_some_and(|progress| progress.states > 100)
+    );
+}
