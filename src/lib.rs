@@ -24,6 +24,9 @@
 //! - `card`, with `data-lesson` and `data-step`; `option-1`…, `learn-skip` and `learn-next`.
 //! - `learn`, `explore`, `present`, `library`, and `menu`, which contains `share`, `files` and
 //!   `language`.
+//! - `cluster-protocol`, `cluster-nodes` and `reset` in the top bar; `tool-kill`, `tool-partition`,
+//!   `heal` and `more-tools` in the toolbar; `write-A` and `read-A` on a client.
+//! - `panel`: the side panel, with `data-panel` and the tabs `tab-sequence`, `tab-state`….
 //! - `properties`: the property list. Rows have `data-property` and `data-status`.
 //! - `search`: the counterexample search, with `data-status`.
 
@@ -34,6 +37,7 @@ mod course;
 mod diagram;
 mod dialogs;
 mod editor;
+mod experiments;
 pub mod files;
 pub mod inspector;
 pub mod intersection;

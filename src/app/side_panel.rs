@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::App;
 use crate::context::Button;
-use crate::dialogs::experiments::experiments_panel;
+use crate::experiments::experiments_panel;
 use crate::inspector::received_matrix::ReceivedMatrix;
 use crate::inspector::{Inspector, InspectorProps, properties};
 use crate::sequence::SequenceView;

@@ -252,7 +252,7 @@ impl App {
         let description = description
             .map(|preset| localized_text(session.lang(), &preset.description).to_owned());
         Some(html! {
-            <ProgramPanel {text} exercise={active.mode.task_attempt().cloned()} solved={session.solved_tasks().clone()} description={description.map(AttrValue::from)} verification_status={session.search().verification().status(session.active_run())} verifying={session.search().verification().is_running()} replaying={session.active_run().counterexample().is_some()} faulty_line={session.search().verification().faulty_line(session.active_run())} error={draft.and_then(|draft| draft.error.clone())} active_lines={active_lines.collect::<Vec<_>>()}
+            <ProgramPanel {text} attempt={active.mode.task_attempt().cloned()} solved={session.solved_tasks().clone()} description={description.map(AttrValue::from)} verification_status={session.search().verification().status(session.active_run())} verifying={session.search().verification().is_running()} replaying={session.active_run().counterexample().is_some()} faulty_line={session.search().verification().faulty_line(session.active_run())} error={draft.and_then(|draft| draft.error.clone())} active_lines={active_lines.collect::<Vec<_>>()}
                 examples={group.map(|group| group.scenarios.clone()).unwrap_or_default()} />
         })
     }

@@ -1,6 +1,5 @@
 //! Self-contained modal dialogs.
 
 pub(crate) mod branches;
-pub(crate) mod experiments;
 pub(crate) mod help;
 pub(crate) mod share;

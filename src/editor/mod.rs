@@ -32,7 +32,7 @@ pub(crate) struct ProgramPanelProps {
     /// Each node's current line, and whether the node is blocked there.
     pub active_lines: Vec<(NodeId, u32, bool)>,
     pub examples: Vec<Preset>,
-    pub exercise: Option<TaskAttempt>,
+    pub attempt: Option<TaskAttempt>,
     /// The solved programming tasks.
     pub solved: CompletedSet,
     /// The description of a built-in example.
@@ -85,7 +85,7 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
         let word = word.clone();
         Callback::from(move |new_word| word.set(new_word))
     };
-    let (intent, label) = match (props.verifying, &props.exercise) {
+    let (intent, label) = match (props.verifying, &props.attempt) {
         (true, _) => (SearchIntent::Stop, key!("editor.stop")),
         (false, Some(_)) => (SearchIntent::VerifyProgram, key!("editor.check")),
         (false, None) => (SearchIntent::VerifyProgram, key!("editor.search")),
@@ -157,7 +157,7 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
                 <Button id="program-verify" class={classes!((!props.verifying).then_some("primary"))} disabled={props.error.is_some()}
                     intent={Intent::Search(intent)}>{ context.t(label) }</Button>
             </div>
-            { props.exercise.as_ref().map(|exercise| task_card::card(exercise, &context)) }
+            { props.attempt.as_ref().map(|attempt| task_card::card(attempt, &context)) }
             <Editor text={props.text.clone()} label={context.t(key!("scripted.param.program"))}
                 error_line={props.error.as_ref().map(|(line, _)| *line)} active_lines={props.active_lines.clone()} {on_input} {on_word} />
             <div role="status">{ status }</div>

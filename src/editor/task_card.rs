@@ -9,18 +9,18 @@ use crate::context::{AppContext, Button};
 use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::inline_markup;
 
-pub(crate) fn card(exercise: &TaskAttempt, context: &AppContext) -> Html {
-    let task = &exercise.task;
-    let hint = exercise.hints.min(task.hints.len()).checked_sub(1);
-    let has_more_hints = exercise.hints < task.hints.len();
+pub(crate) fn card(attempt: &TaskAttempt, context: &AppContext) -> Html {
+    let task = &attempt.task;
+    let hint = attempt.hints.min(task.hints.len()).checked_sub(1);
+    let has_more_hints = attempt.hints < task.hints.len();
     html! {
-        <section class={classes!("task-card", exercise.solved.then_some("solved"))} data-testid="program-task">
+        <section class={classes!("task-card", attempt.solved.then_some("solved"))} data-testid="program-task">
             <Button id="program-task-leave" class="quiet square close" intent={Intent::Task(TaskIntent::Leave)}
                 label={context.t(key!("editor.task.leave"))}>{ outline_icon(Icon::Close) }</Button>
             <h2>{ task.title.in_lang(context.lang) }</h2>
-            if exercise.solved {
+            if attempt.solved {
                 <p>{ inline_markup(task.takeaway.in_lang(context.lang)) }</p>
-                if let Some(next) = exercise.next_index() {
+                if let Some(next) = attempt.next_index() {
                     <Button id="program-task-next" class="small" intent={Intent::Task(TaskIntent::Start(next))}>
                         { context.t(key!("editor.task.next")) }
                     </Button>
