@@ -56,4 +56,5 @@ test("the sequence diagram follows the run, seeks and copies itself as Mermaid",
 
   await page.getByTestId("sequence-spacetime").click();
   await expect(page.getByTestId("diagram")).toBeVisible();
+  await expect(list).toHaveCount(0);
 });

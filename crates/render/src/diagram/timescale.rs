@@ -17,8 +17,8 @@ const MAX_SPAN: u64 = 365 * 24 * 3_600_000_000;
 /// The span of a fitted window at the start of a run, in microseconds.
 const INITIAL_SPAN: u64 = 100_000;
 
-/// The span of a readable window, in message delays: enough for a write and an election.
-const DELAYS_PER_READABLE_WINDOW: u64 = 16;
+/// The span of a readable window, in message delays: enough for a write and what led to it.
+const DELAYS_PER_READABLE_WINDOW: u64 = 12;
 
 /// Returns the part of a span used for the past. The rest is left for upcoming events.
 fn past_span(span: u64) -> u64 {
@@ -155,7 +155,7 @@ mod tests {
         for focus in [0, 100, 3_600_000].map(|millis| Micros(millis * MS)) {
             let window = TimeWindow::readable(Micros::ZERO, focus, delay);
             assert!((0.0..=0.75).contains(&window.fraction_of(focus)));
-            assert_eq!(window.span(), 480 * MS);
+            assert_eq!(window.span(), 360 * MS);
         }
     }
 

@@ -20,10 +20,16 @@ const BOX_GAP: f64 = 5.0;
 const MAX_BOX_WIDTH: f64 = 88.0;
 const FONT_SIZE: f64 = 13.0;
 /// The font size in columns too narrow for boxes.
-const SMALL_FONT_SIZE: f64 = 10.0;
+const SMALL_FONT_SIZE: f64 = 11.0;
+const SMALL_LINE_HEIGHT: f64 = 14.0;
 const MIN_SPACING_FOR_BOXES: f64 = 24.0;
 /// Closer lifelines would merge into a gray area, so only the numbered ones are drawn.
 const MIN_LIFELINE_SPACING: f64 = 7.0;
+
+/// Returns the width that a name without a box needs, including the gap to the next.
+fn label_width(label: &str) -> f64 {
+    text_width(label, SMALL_FONT_SIZE) + 5.0
+}
 
 /// The participants, clients first, spread evenly over a width.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -53,11 +59,19 @@ impl Columns {
         clients.chain((0..self.nodes as u8).map(|index| NodeId(index).into()))
     }
 
+    /// Returns whether node numbers fit only if they alternate between two lines.
+    fn is_staggered(self) -> bool {
+        let widest = label_width(&self.nodes.to_string());
+        (widest / 2.0..widest).contains(&self.spacing())
+    }
+
     /// Returns the participants whose names fit in the header.
     fn named_participants(self) -> Vec<Endpoint> {
-        let label_width = |label: &str| text_width(label, SMALL_FONT_SIZE) + 1.5;
+        if self.is_staggered() {
+            return self.participants().collect();
+        }
         let widest = label_width(&self.nodes.to_string());
-        let mut strides = [1, 2, 5, 10, 20].into_iter();
+        let mut strides = [1, 5, 10, 20].into_iter();
         let stride = strides.find(|stride| self.spacing() * f64::from(*stride) >= widest);
         let stride = stride.unwrap_or(50);
         let mut next_free_x = f64::NEG_INFINITY;
@@ -85,7 +99,7 @@ impl Columns {
         let has_full_names = self
             .participants()
             .all(|participant| text_width(&full_name(participant), FONT_SIZE) <= box_width - 2.0);
-        for participant in self.named_participants() {
+        for (index, participant) in self.named_participants().into_iter().enumerate() {
             let (border, text_color) = match participant {
                 Endpoint::Client(_) => (ColorToken::Client, ColorToken::Client),
                 Endpoint::Node(_) => (ColorToken::Inactive, ColorToken::Foreground),
@@ -101,6 +115,8 @@ impl Columns {
                 let bounds = Rect::from_center(center, box_width, BOX_HEIGHT);
                 picture.rect(bounds, 6.0, ColorToken::Panel, border);
                 (FONT_SIZE, center.y + 4.5)
+            } else if self.is_staggered() && index % 2 == 1 {
+                (SMALL_FONT_SIZE, HEADER_HEIGHT - 5.0 - SMALL_LINE_HEIGHT)
             } else {
                 (SMALL_FONT_SIZE, HEADER_HEIGHT - 5.0)
             };

@@ -4,7 +4,9 @@ use quorate_core::i18n::{Lang, render_capitalized};
 use quorate_core::ids::{Endpoint, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_run::view_model::sequence::{ArrowState, MessageGroup, NoteAnchor, RowContent};
+use quorate_run::view_model::sequence::{
+    ArrowState, MessageGroup, Note, NoteAnchor, NoteKind, RowContent,
+};
 use quorate_run::view_model::spacetime::peer_label;
 
 use super::PlacedRow;
@@ -14,7 +16,13 @@ impl PlacedRow {
     pub fn description(&self, lang: Lang) -> String {
         let message = match &self.row.content {
             RowContent::Messages(group) => describe_messages(group, &self.arrow_states),
-            RowContent::Note(note) => {
+            // The text of these notes does not say whom they concern.
+            RowContent::Note(
+                note @ Note {
+                    kind: NoteKind::Timeout | NoteKind::Quorum | NoteKind::Decision,
+                    ..
+                },
+            ) => {
                 let participants = match note.anchor {
                     NoteAnchor::Nodes(nodes) => msg!("sequence.nodes", nodes = nodes),
                     NoteAnchor::Client(client) => peer_label(client.into()),
@@ -22,6 +30,7 @@ impl PlacedRow {
                 let text = render_capitalized(&note.text, lang);
                 msg!("sequence.note", text = text, participants = participants)
             }
+            RowContent::Note(note) => note.text.clone(),
             RowContent::Folded(folded) => folded.text(self.has_leader),
             RowContent::Omitted => msg!("sequence.omitted"),
         };

@@ -286,7 +286,10 @@ fn text_fits_a_phone_without_overlap() {
         for lang in [Lang::En, Lang::Zh] {
             let header = columns.header(lang);
             let names: Vec<Rect> = header.iter().filter_map(Shape::text_bounds).collect();
-            assert!(names.windows(2).all(|pair| !pair[0].overlaps(pair[1])));
+            assert_eq!(names.len(), columns.clients + columns.nodes);
+            for (index, name) in names.iter().enumerate() {
+                assert!(!names[..index].iter().any(|other| other.overlaps(*name)));
+            }
             for row in all_rows(&run) {
                 assert!(row.height() < VIEWPORT_HEIGHT / 3.0, "{row:?}");
                 let bounds = Rect {

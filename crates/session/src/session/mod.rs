@@ -335,7 +335,9 @@ impl Session {
             && active.comparison.second().is_none()
             && !self.is_diagram_open;
         let is_open_by_default = self.view == View::Explore && has_room;
-        self.side_panel.view(active.selection, is_open_by_default)
+        let panel = self.side_panel.view(active.selection, is_open_by_default);
+        // The space-time diagram shows the same messages, and needs the width.
+        panel.filter(|panel| !(self.is_diagram_open && panel.tab == Panel::Sequence))
     }
 
     pub fn menu(&self) -> Option<Menu> {

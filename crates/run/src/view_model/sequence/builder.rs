@@ -131,7 +131,7 @@ impl RowBuilder {
         self.add_notes(context);
         self.add_dropped_messages(context);
         self.add_sent_messages(context);
-        if self.folded != folded_before {
+        if self.folded != folded_before && self.folded != FoldedMessages::default() {
             self.show_folded(context);
         }
     }
@@ -141,10 +141,15 @@ impl RowBuilder {
     fn show_folded(&mut self, context: EventContext<'_>) {
         let messages_per_round =
             2 * u32::from(context.run.protocol.size().saturating_sub(1).max(1));
+        let FoldedMessages {
+            background,
+            lost_retries,
+        } = self.folded;
+        let deserves_row = background == 0 || background + lost_retries >= 2 * messages_per_round;
         let content = RowContent::Folded(self.folded);
         if matches!(self.last_content(), Some(RowContent::Folded(_))) {
             self.replace_last(context, content);
-        } else if self.folded.background >= 2 * messages_per_round || self.folded.lost_retries > 0 {
+        } else if deserves_row {
             let position = context.position_after();
             self.rows.push(Rc::new(SequenceRow { position, content }));
         }
