@@ -47,10 +47,11 @@ pub(super) fn Row(props: &RowProps) -> Html {
     let lost = lost.filter(|state| **state == ArrowState::Lost).count();
     let onclick: Callback<MouseEvent> = context.callback(Intent::GoToStep(row.row.position.step));
     html! {
-        <g id={row_id(row.index)} class="sequence-row" role="option" aria-label={description}
+        <g id={row_id(row.index)} class="sequence-row" role="option"
             aria-selected={props.is_focused.to_string()} aria-posinset={(row.index + 1).to_string()} aria-setsize="-1"
             data-testid="sequence-row" data-kind={kind_id(&row.row.content)} data-lost={lost.to_string()}
             transform={format!("translate(0 {})", row.top)} {onclick}>
+            <title>{ description }</title>
             { for row.shapes(*columns, context.lang).iter().map(draw_shape) }
             <rect class="sequence-highlight" x="1" rx="5" width={format_coord((columns.width - 2.0).max(0.0))}
                 height={format_coord(row.height())} />
