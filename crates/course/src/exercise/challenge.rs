@@ -97,7 +97,7 @@ impl Challenge {
             match scripted.iter().position(|scripted| *scripted == scheduled) {
                 Some(index) => drop(scripted.swap_remove(index)),
                 None if scheduled.at <= now => {
-                    used_categories.extend(category_of(scheduled.action))
+                    used_categories.extend(category_of(scheduled.action));
                 }
                 None => {}
             }
