@@ -3,7 +3,7 @@
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::LogCommand;
+use quorate_core::op::{Command, LogCommand};
 
 use crate::any::{AnyDurable, AnyProtocol, AnyVolatile};
 use crate::view_model::blocktree::{BlockId, BlockView, ChainTip};
@@ -20,6 +20,11 @@ pub trait DecisionLabels {
     /// Returns the status line's headline for a decision.
     fn decision_headline(&self) -> LocalizedMsg {
         msg!("status.committed")
+    }
+
+    /// Returns the caption of a node whose log ends with `command`, which is not yet committed.
+    fn uncommitted_caption(&self, command: Command) -> LocalizedMsg {
+        msg!("caption.uncommitted", command = command)
     }
 
     /// Returns the label of a client's request, given the label of its operation.

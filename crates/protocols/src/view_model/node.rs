@@ -2,7 +2,6 @@
 //! `summary` for the cluster as a whole.
 
 use quorate_core::ids::{Endpoint, NodeId};
-use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{AdminCommand, Command, Key, Response};
 
@@ -48,7 +47,10 @@ pub fn node_view<P: Inspect>(
     }
     let report = protocol.describe_node(node, state.durable, state.volatile);
     let log = protocol.log_view(state.durable, state.volatile);
-    let uncommitted = log.as_ref().and_then(uncommitted_caption);
+    let uncommitted = log
+        .as_ref()
+        .and_then(uncommitted_command)
+        .map(|command| protocol.labels().uncommitted_caption(command));
     let count = report.counts.first();
     NodeViewModel {
         role: report.role,
@@ -159,11 +161,11 @@ fn log_view_model(log: &LogView) -> LogViewModel {
     }
 }
 
-/// Returns a caption for the last log entry, unless it is committed or a no-op.
-fn uncommitted_caption(log: &LogView) -> Option<LocalizedMsg> {
+/// Returns the command of the last log entry, unless it is committed or a no-op.
+fn uncommitted_command(log: &LogView) -> Option<Command> {
     let end = log.first_slot + log.entries.len() as Slot;
     let (_, command) = log.entries.last().filter(|_| end > log.commit_index)?;
-    (*command != Command::Noop).then(|| msg!("caption.uncommitted", command = *command))
+    (*command != Command::Noop).then_some(*command)
 }
 
 /// Extends a vote count with the nodes that can still vote yes: those that are connected to `node`,

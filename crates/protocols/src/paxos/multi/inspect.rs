@@ -2,6 +2,7 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::Command;
 use quorate_core::{key, msg};
 
 use super::{Durable, Message, MultiPaxos, Timer, Volatile};
@@ -181,5 +182,9 @@ impl Inspect for MultiPaxos {
 impl DecisionLabels for MultiPaxos {
     fn decision_headline(&self) -> LocalizedMsg {
         msg!("paxos.status.chosen")
+    }
+
+    fn uncommitted_caption(&self, command: Command) -> LocalizedMsg {
+        msg!("paxos.caption.accepted", command = command)
     }
 }
