@@ -6,3 +6,4 @@ mod locales;
 mod panels;
 mod skeleton;
 mod styles;
+mod wording;
