@@ -4,6 +4,7 @@ use quorate_core::i18n::TextKey;
 use quorate_core::key;
 use quorate_render::export::options::ExportKind;
 
+use crate::active_run::sandbox;
 use crate::course::lecture_store::LectureIntent;
 use crate::course::task::TaskIntent;
 use crate::files::FilesIntent;
@@ -25,7 +26,7 @@ pub(super) fn features() -> Vec<Feature> {
             id: "sandbox",
             name: key!("library.feature.sandbox"),
             keywords: "playground explore 沙箱 探索",
-            intent: Intent::View(crate::View::Explore),
+            intent: Intent::OpenSandbox(sandbox::DEFAULT_PROTOCOL),
         },
         Feature {
             id: "mermaid",

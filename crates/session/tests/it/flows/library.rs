@@ -2,7 +2,7 @@
 
 use quorate_render::export::options::ExportKind;
 use quorate_session::library::{self, LibraryResults, RunEntry};
-use quorate_session::{Intent, Modal, Tool};
+use quorate_session::{Intent, Modal, Tool, View};
 
 use crate::flows::user::{TestUser, open_with_query};
 
@@ -105,6 +105,15 @@ fn empty_query_lists_every_lesson_and_no_features() {
     let results = library::search(user.session.presets(), "");
     assert_eq!(results.lessons.len(), quorate_course::lesson::all().len());
     assert!(results.features.is_empty());
+}
+
+#[test]
+fn sandbox_opens_an_idle_majority_vote() {
+    let user = open_feature("sandbox");
+    let scenario = &user.session.active_run().base;
+    assert_eq!(scenario.protocol, "vote");
+    assert!(scenario.schedule.is_empty());
+    assert_eq!(user.session.view(), View::Explore);
 }
 
 #[test]
