@@ -33,7 +33,7 @@ test("an invalid setting is rejected at its field, and a valid one can be undone
 
 test("an out-of-range value is not written, by mouse or by keyboard", SOAK, async ({ page }) => {
   await openPaused(page);
-  await page.getByTestId("client-A").click();
+  await page.getByTestId("client-A").click({ position: { x: 20, y: 20 } });
   const field = page.locator("#request-value");
   const writeButton = page.getByTestId("request-write");
   await field.fill("123456");

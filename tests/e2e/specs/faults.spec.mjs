@@ -30,7 +30,7 @@ test("the cluster blocks without a majority and commits once it is back", async 
   }
   await page.getByTestId("write-A").click();
   await expectVerdict(page, "blocked");
-  await expectText(page.getByTestId("status-body"), "2 so far, 3 needed");
+  await expectText(page.getByTestId("status-body"), "timed out on x = 8");
 
   // Kill is still armed, and restarts a node that is down.
   await expectPressed(page, "tool-kill");
@@ -96,6 +96,7 @@ test("a drawn line cuts every link it crosses, as one undo step", SOAK, async ({
 
   // Without a leader, the chart layout has links between all nodes.
   await openLibraryRun(page, "leaderless");
+  await page.getByTestId("write-A").click();
   await expectVerdict(page, "committed");
   await pause(page);
   await page.getByTestId("layout-chart").click();

@@ -46,7 +46,7 @@ test("a link can be degraded, cut in each direction and healed", async ({ page }
   await linkDirection(page, 1, 3).getByTestId("cut-one-way").click();
   await expectLinkFaults(page, 1);
   await expectStatus(linkDirection(page, 1, 3), "cut");
-  await expectStatus(linkDirection(page, 3, 1), "fine");
+  await expectStatus(linkDirection(page, 3, 1), "healthy");
   const marker = await page.locator(".cut-link path:nth-child(1):nth-last-child(2)").boundingBox();
   const distanceTo = ({ x, y }) => Math.hypot(marker.x - x, marker.y - y);
   expect(distanceTo(node3), "the marker is at the receiving end").toBeLessThan(distanceTo(node1));
@@ -55,7 +55,7 @@ test("a link can be degraded, cut in each direction and healed", async ({ page }
   await expectLinkFaults(page, 2);
   await page.getByTestId("cut").filter({ hasText: "Heal" }).click();
   await expectLinkFaults(page, 0);
-  await expectStatus(linkDirection(page, 1, 3), "fine");
+  await expectStatus(linkDirection(page, 1, 3), "healthy");
 });
 
 test("shortcuts pause, resume, isolate and reconnect a node", async ({ page }) => {

@@ -89,6 +89,7 @@ test("a lesson can be resumed after changing its run or opening another", SOAK, 
   await expectLessonStep(page, "split", 1);
 
   await openLibraryRun(page, "peer");
+  await page.getByTestId("write-A").click();
   await expect(page.getByTestId("about-title")).toBeVisible();
   await setMaxSpeed(page);
   await expectVerdict(page, "committed");

@@ -22,6 +22,7 @@ test("the app works offline and leaves other pages in its directory alone", asyn
   await page.reload();
   await expect(page.getByTestId("run")).toBeVisible();
   await openLibraryRun(page, "peer");
+  await page.getByTestId("write-A").click();
   await setMaxSpeed(page);
   await expectVerdict(page, "committed");
   // The query is irrelevant for the cache.

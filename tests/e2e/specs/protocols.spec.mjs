@@ -17,6 +17,7 @@ test("protocols from the library commit a write and show their documentation", a
       await page.getByTestId("library-search").fill(protocol);
       await page.getByTestId("default-runs").getByTestId(`preset-${protocol}`).click();
       await expectText(page.getByTestId("about"), /.{31}/);
+      await page.getByTestId("write-A").click();
       await openProperties(page);
       await expect(historyRows(page, "committed").first()).toBeVisible();
       await pause(page);
@@ -48,14 +49,15 @@ test("Raft handles a forced timeout, a leadership transfer and client requests",
   await press(page, "3");
   await expectText(selectedNodeRole, /leader/i);
 
-  await page.getByTestId("client-A").click();
+  await page.getByTestId("write-A").click();
+  await page.getByTestId("client-A").click({ position: { x: 20, y: 20 } });
   await page.getByTestId("request-append").click();
   await openProperties(page);
   await expect(historyRows(page, "committed").nth(1)).toBeVisible();
   await page.getByTestId("read-A").click();
   await openProperties(page);
-  // The initial 7 with one digit appended.
-  await expectText(historyRows(page, "answered"), /x = 7\d/);
+  // The written 1 with one digit appended.
+  await expectText(historyRows(page, "answered"), /x = 1\d/);
   await expect(page.locator("[data-property=linearizable]")).toHaveAttribute("data-status", "holds");
 });
 

@@ -15,9 +15,6 @@ export const expect = baseExpect.configure({ timeout: TIMEOUT_MS });
 
 /** The explore view with its idle five-node sandbox. */
 export const EXPLORE = "?view=explore";
-/** A link that plays a majority vote of five nodes, in which client A writes x = 7. */
-export const EXAMPLE_RUN = "#s=AQIEdm90ZQIEbW9kZQELY29vcmRpbmF0b3IFbm9kZXMABQAHAaCcAYDxBAAAAQHgxlsAAeDUAw8AAAEABw&play";
-
 /** A playing five-node majority vote in which client A writes x = 7 at 60 ms. */
 export const SINGLE_WRITE =
   `${EXPLORE}#s=AQEEdm90ZQIEbW9kZQELY29vcmRpbmF0b3IFbm9kZXMABQAHAaCcAYDxBAAAAQHgxlsAAeDUAw8AAAEABw&play`;
