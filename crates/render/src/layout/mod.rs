@@ -144,7 +144,8 @@ impl StageLayout {
                 blocktree::block_tree_layout(viewport, block_tree, clients, skip_transitions)
             }
             None => StageLayout::new(viewport, arrangement, cluster.nodes.len(), clients)
-                .with_clients_near(&cluster.default_nodes()),
+                .with_clients_near(&cluster.default_nodes())
+                .with_client_row_ordered_by(&cluster.default_nodes()),
         }
     }
 
@@ -224,6 +225,25 @@ impl StageLayout {
             let preferred_y = self.nodes[targets[index].index()].center.y - rect.h / 2.0;
             rect.y = preferred_y.max(next_free_y).min(max_y - rect.h);
             next_free_y = rect.bottom() + 12.0;
+        }
+        self
+    }
+
+    /// Orders a row of clients below the ring like their target nodes, so that their links do not
+    /// cross. `targets` has each client's target node.
+    fn with_client_row_ordered_by(mut self, targets: &[NodeId]) -> StageLayout {
+        let in_a_row = self.clients.windows(2).all(|pair| pair[0].y == pair[1].y);
+        if self.arrangement != Arrangement::Ring || !self.viewport.is_portrait() || !in_a_row {
+            return self;
+        }
+        let target_x = |client: &usize| {
+            let target = targets.get(*client).and_then(|node| self.node(*node));
+            target.map_or(self.center.x, |disc| disc.center.x)
+        };
+        let mut order: Vec<usize> = (0..self.clients.len()).collect();
+        order.sort_by(|a, b| target_x(a).total_cmp(&target_x(b)));
+        for (client, bounds) in order.into_iter().zip(self.clients.clone()) {
+            self.clients[client] = bounds;
         }
         self
     }
