@@ -150,7 +150,8 @@ impl DiagramPainter<'_> {
             if band.peer.is_some() {
                 self.picture
                     .dashed_line(point(from, y), point(to, y), ColorToken::Danger, 1.0);
-            } else {
+            } else if self.config.size != DiagramSize::SingleLine {
+                // On a single line, the markers would cover the label.
                 let text = render_capitalized(&band.description, self.options.lang);
                 let style = TextStyle::new(FONT_SIZE, Anchor::Start, ColorToken::Danger);
                 self.try_draw_text(point(from + 12.0, BAND_TOP - 3.5), &text, style);
