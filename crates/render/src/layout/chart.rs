@@ -137,7 +137,9 @@ fn place_clients(viewport: Viewport, bounds: Rect, count: usize) -> (Vec<Rect>, 
     }
     let gap = 8.0;
     let (buttons_width, buttons_height) = viewport.client_buttons_size();
-    let max_per_row = (((bounds.w + gap) / (76.0 + buttons_width + gap)) as usize).max(1);
+    // A label beside buttons may be narrower, so that a phone still fits two clients in a row.
+    let min_width = (64.0 + buttons_width).max(76.0);
+    let max_per_row = (((bounds.w + gap) / (min_width + gap)) as usize).max(1);
     let rows = count.div_ceil(max_per_row);
     let per_row = count.div_ceil(rows);
     let label_width = if count <= 4 { 98.0 } else { 86.0 };
