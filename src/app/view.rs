@@ -13,7 +13,9 @@ use super::compare::describe_differences;
 use crate::context::{AppContext, Button};
 use crate::course::{closing_slide, lettered_options, presentation_header};
 use crate::editor::ProgramPanel;
-use crate::shell::{ClusterControls, FaultSummary, Toolbar, TopBar, intro, layout_switcher};
+use crate::shell::{
+    ClusterControls, FaultSummary, Toolbar, TopBar, intro, layout_switcher, presenter_actions,
+};
 use crate::stage::compare::SideScope;
 use crate::stage::{ClientRequests, StageHandle, StageView};
 use crate::widgets::icons::{Icon, outline_icon};
@@ -115,6 +117,7 @@ impl App {
                             View::Present if session.lesson().is_run_unchanged() => lettered_options(&session.active_run().position, session.lang()),
                             View::Present => Html::default(),
                         } }
+                        if view == View::Present { { presenter_actions(session, &self.context()) } }
                         { self.side_panel() }
                     }
                 </main>

@@ -266,6 +266,14 @@ impl ActiveRun {
         self.pointer = PointerMode::Select;
     }
 
+    /// Disarms any tool and leaves partition mode.
+    pub(crate) fn cancel_tool(&mut self) {
+        if self.pointer.is_partitioning() {
+            self.set_partitioning(false);
+        }
+        self.pointer.disarm();
+    }
+
     /// Enters or leaves partition mode. A multi-node selection carries over into it.
     pub(crate) fn set_partitioning(&mut self, enabled: bool) {
         if enabled {

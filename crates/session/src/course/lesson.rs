@@ -92,7 +92,7 @@ impl<'a> LessonState<'a> {
     }
 
     /// Returns `true` if the run does not belong to a lesson step or a lecture slide.
-    pub(crate) fn is_free_run(self) -> bool {
+    pub fn is_free_run(self) -> bool {
         let is_replaced = self
             .step()
             .is_some_and(|step| *self.active.base != step.run);

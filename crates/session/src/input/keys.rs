@@ -130,7 +130,7 @@ pub(crate) fn escape_binding(
 fn digit_binding(key: &str, lesson: LessonState) -> Option<Intent> {
     let active = lesson.active();
     let digit: u8 = key.parse().ok().filter(|digit| (1..=9).contains(digit))?;
-    if active.pointer.armed().is_none() && usize::from(digit) <= lesson.option_count() {
+    if active.pointer == PointerMode::Select && usize::from(digit) <= lesson.option_count() {
         return Some(Intent::Learn(LearnIntent::Guess(usize::from(digit) - 1)));
     }
     let node = NodeId(digit - 1);

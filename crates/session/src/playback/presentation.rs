@@ -1,7 +1,7 @@
 //! State and key bindings of the projector view.
 
 use crate::course::lesson::LessonState;
-use crate::{Intent, LearnIntent, View};
+use crate::{Intent, LearnIntent, PointerMode, View};
 
 /// Slide numbers have at most two digits. A third digit clears the number.
 const MAX_TYPED_SLIDE: usize = 99;
@@ -57,6 +57,7 @@ impl Presentation {
         lesson: LessonState,
     ) -> Option<Intent> {
         let active = lesson.active();
+        let has_tool = active.pointer != PointerMode::Select;
         Some(match key {
             "pagedown" | "arrowright" | "pageup" | "arrowleft" if self.blacked_out => {
                 Intent::Blackout(false)
@@ -72,13 +73,14 @@ impl Presentation {
             "enter" => Intent::Learn(LearnIntent::GoToSlide(self.typed_slide?.checked_sub(1)?)),
             "b" | "." => Intent::Blackout(!self.blacked_out),
             "escape" if shift => Intent::View(View::Learn),
+            "escape" if has_tool => return None,
             "escape" if active.mode.detour().is_some() => {
                 Intent::Learn(LearnIntent::DiscardChanges)
             }
             "escape" => Intent::Learn(LearnIntent::ShowExitHint),
             "f5" => Intent::Blackout(false),
-            // A digit names a node while a tool is armed, and a slide otherwise.
-            _ if active.pointer.armed().is_some() || lesson.is_free_run() => return None,
+            // A digit names a node while a tool is in use, and a slide otherwise.
+            _ if has_tool || lesson.is_free_run() => return None,
             _ => Intent::Learn(LearnIntent::Digit(key.parse().ok()?)),
         })
     }

@@ -9,9 +9,7 @@ use quorate_sim::action::Action;
 use super::Session;
 use crate::input::{clients, commands};
 use crate::playback::pacing::Pacing;
-use crate::{
-    Announcement, BrowserEffect, PendingTool, PointerMode, RunMode, Selection, ToastKind, View,
-};
+use crate::{Announcement, BrowserEffect, PendingTool, PointerMode, RunMode, Selection, View};
 
 /// Real time for simulating ahead after an action, which delays the response to the click.
 const FORECAST_BUDGET_MS: f64 = 40.0;
@@ -59,10 +57,6 @@ impl Session {
             active.pointer = PointerMode::Armed(tool);
             if tool == PendingTool::Kill {
                 active.selection = Selection::Nothing;
-            }
-            if self.view == View::Present {
-                self.toasts
-                    .add(ToastKind::Info, msg!("presentation.select_node"), None);
             }
         }
     }
@@ -140,10 +134,11 @@ impl Session {
     }
 
     /// Applies actions to the cluster as one undoable step. In a presentation this starts a
-    /// detour: the actions go to a scratch copy of the run.
+    /// detour: the actions go to a scratch copy of the run. A sandbox has no script to protect.
     pub(super) fn apply_actions(&mut self, actions: &[Action]) {
         if self.view == View::Present
             && self.active_run.mode.detour().is_none()
+            && !self.is_sandbox()
             && let Some(first) = actions.first()
         {
             // The inspector would cover the presentation.

@@ -70,6 +70,9 @@ impl Session {
         let is_presenting = self.view == View::Present;
         if is_presenting && matches!(intent, LearnIntent::Forward | LearnIntent::Back) {
             self.toasts.dismiss_transient();
+            self.active_run.cancel_tool();
+            // A focused button would keep the presenter's controls on screen.
+            self.effects.push(BrowserEffect::BlurButton);
         }
         let position = &self.active_run.position;
         match intent {
@@ -118,7 +121,7 @@ impl Session {
             }
             LearnIntent::ShowExitHint => {
                 self.presentation.set_blacked_out(false);
-                self.active_run.pointer.disarm();
+                self.active_run.cancel_tool();
                 self.offer_to_end(msg!("presentation.exit_hint"));
             }
             LearnIntent::OpenSpeakerWindow => self.effects.push(BrowserEffect::OpenSpeakerWindow),

@@ -1,6 +1,6 @@
 //! URLs, the browser's Back and Forward buttons, and switching between views.
 
-use quorate_core::ids::NodeId;
+use quorate_core::ids::{ClientId, NodeId};
 use quorate_course::lesson::{self, StepIndex};
 use quorate_course::task;
 use quorate_protocols::view_model::NodeStatus;
@@ -9,7 +9,9 @@ use quorate_session::course::task::TaskIntent;
 use quorate_session::files::FilesIntent;
 use quorate_session::intersection::IntersectionIntent;
 use quorate_session::share::embed::EmbedConfig;
-use quorate_session::{BrowserEffect, Intent, LearnIntent, Modal, Tool, View};
+use quorate_session::{
+    BrowserEffect, Intent, LearnIntent, Modal, PendingTool, PointerMode, Tool, View,
+};
 use quorate_sim::action::Action;
 
 use super::user::{Launch, PAGE, TestUser, open_url, open_with_query};
@@ -314,12 +316,47 @@ fn embedded_page_leaves_the_history_alone() {
 
 #[test]
 fn present_keeps_the_current_moment() {
-    let mut user = open_with_query(&[("lesson", "split")]);
-    user.dispatch(Intent::Task(TaskIntent::Start(0)));
+    let mut user = open_with_query(&[("task", &task::all()[0].id)]);
     user.wait_for("a few events", |session| {
         session.active_run().panels.position.step > 3
     });
     let moment = (user.now(), user.hash());
     user.dispatch(Intent::View(View::Present));
     assert_eq!((user.now(), user.hash()), moment);
+}
+
+#[test]
+fn actions_on_a_presented_sandbox_stay_after_going_back() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.dispatch(Intent::View(View::Present));
+    user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(1))));
+    user.dispatch(Intent::Write(ClientId(0)));
+    assert!(user.session.active_run().playing);
+    let hash = user.hash();
+    user.go_back();
+    assert_shows_killed_node(&user, hash);
+}
+
+#[test]
+fn tools_on_a_slide_take_digits_until_the_clicker_is_pressed() {
+    let mut user = open_with_query(&[("lesson", "split"), ("view", "present")]);
+    user.dispatch(Intent::ArmTool(PendingTool::Kill));
+    user.press_keys(&["1", "2"]);
+    assert_eq!(
+        [user.node_status(0), user.node_status(1)],
+        [NodeStatus::Down; 2]
+    );
+
+    user.press_keys(&["Backspace"]);
+    user.dispatch(Intent::PartitionMode(true));
+    user.press_keys(&["1"]);
+    assert!(
+        user.session
+            .active_run()
+            .selection
+            .nodes()
+            .contains(NodeId(0))
+    );
+    user.press_keys(&["PageDown"]);
+    assert_eq!(user.session.active_run().pointer, PointerMode::Select);
 }
