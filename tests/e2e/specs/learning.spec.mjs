@@ -94,7 +94,6 @@ test("a lesson can be resumed after changing its run or opening another", SOAK, 
   await setMaxSpeed(page);
   await expectVerdict(page, "committed");
   await page.getByTestId("learn").click();
-  await page.getByTestId("learn-return").click();
   await expectVerdict(page, "quiz");
 });
 

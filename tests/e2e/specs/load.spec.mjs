@@ -15,7 +15,7 @@ const MAX_DOWNLOAD_KB = 2_500;
 test("the app starts under a sub-path and fetches each file once", async ({ page, server }) => {
   await openApp(page, `index.html${EXPLORE}`);
   await expect(page).toHaveURL(/index\.html/);
-  await expect(page).toHaveTitle("Quorate");
+  await expect(page).toHaveTitle(/Explore · Quorate$/);
   await page.evaluate(() => navigator.serviceWorker.ready);
   const assets = server.requestedPaths.filter((path) => HASHED_NAME.test(path));
   expect(assets.length).toBeGreaterThanOrEqual(5);

@@ -20,4 +20,8 @@ test("the single file plays a run, searches in a worker and shares links", async
   await expectSearchStatus(page, "found");
   await closeDialog(page);
   expect(await shareLink(page)).toMatch(/^file:.+#s=/);
+  await page.goBack();
+  await expect(page.locator("dialog[open]")).toHaveCount(0);
+  await page.getByTestId("learn").click();
+  await expect(page).toHaveURL(/^file:.+\?lesson=/);
 });

@@ -1,0 +1,69 @@
+// URLs and the browser's Back and Forward buttons. The session's tests cover the decisions in detail.
+
+import {
+  closeDialog, expectLessonStep, expectNodeState, expectPartitions, expectVerdict, expectView, openApp, press,
+} from "../support/app.mjs";
+import { expect, test } from "../support/fixtures.mjs";
+
+const historyLength = (page) => page.evaluate(() => history.length);
+const expectQuery = (page, query) => expect(page).toHaveURL((url) => url.search === query && url.hash === "");
+
+test("Back and Forward move between views and dialogs without losing the run", async ({ page }) => {
+  await openApp(page, "./");
+  await page.getByTestId("explore").click();
+  await expectQuery(page, "?view=explore");
+  await press(page, "2", "k");
+  await expectNodeState(page, 2, "down");
+
+  await page.getByTestId("library").click();
+  await expect(page.locator("dialog[open]")).toBeVisible();
+  await page.goBack();
+  await expect(page.locator("dialog[open]")).toHaveCount(0);
+  await expectView(page, "explore");
+
+  await page.getByTestId("learn").click();
+  await expectLessonStep(page, "copies", 1);
+  await expect(page.getByTestId("lesson-question")).toBeVisible();
+  await expectQuery(page, "?lesson=copies");
+  await expect(page).toHaveTitle(`${await page.getByTestId("lesson-title").innerText()} · Quorate`);
+
+  // Neither a reload nor a dialog that was closed stands between the lesson and the run.
+  await page.reload();
+  await page.getByTestId("library").click();
+  const dialogEntry = await page.evaluate(() => history.state);
+  await closeDialog(page);
+  await page.waitForFunction((entry) => history.state !== entry, dialogEntry);
+  await page.goBack();
+  await expectView(page, "explore");
+  await expectNodeState(page, 2, "down");
+  await page.goForward();
+  await expectLessonStep(page, "copies", 1);
+});
+
+test("a presenter can kill, partition and write, and none of it adds history entries", async ({ page }) => {
+  await openApp(page);
+  await page.getByTestId("present").click();
+  await expectQuery(page, "?view=present");
+  const length = await historyLength(page);
+  await page.getByTestId("tool-kill").click();
+  await page.getByTestId("node-3").click();
+  await expectNodeState(page, 3, "down");
+  await page.getByTestId("tool-partition").click();
+  await press(page, "4", "5");
+  await page.getByTestId("partition-confirm").click();
+  await expectPartitions(page, "1 2 3|4 5");
+  await page.getByTestId("write-B").click();
+  await expectVerdict(page, "blocked");
+  expect(await historyLength(page)).toBe(length);
+});
+
+test("an app in a frame leaves the history of the page around it alone", async ({ page, server }) => {
+  server.overrides.set("course.html", '<link rel="icon" href="course.ico"><iframe src="./?view=explore" width="1200" height="600"></iframe>');
+  server.overrides.set("course.ico", "");
+  await page.goto("course.html");
+  const frame = page.frameLocator("iframe");
+  const length = await historyLength(page);
+  await frame.getByTestId("learn").click();
+  await expect(frame.getByTestId("lesson-question")).toBeVisible();
+  expect(await historyLength(page)).toBe(length);
+});
