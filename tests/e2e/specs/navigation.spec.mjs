@@ -43,7 +43,7 @@ test("Back and Forward move between views and dialogs without losing the run", a
 test("a presenter can kill, partition and write, and none of it adds history entries", async ({ page }) => {
   await openApp(page);
   await page.getByTestId("present").click();
-  await expectQuery(page, "?view=present");
+  await expectQuery(page, "?view=present&sandbox=1");
   const length = await historyLength(page);
   await page.getByTestId("tool-kill").click();
   await page.getByTestId("node-3").click();

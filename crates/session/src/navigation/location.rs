@@ -17,7 +17,7 @@ use crate::course::position::CoursePosition;
 use crate::{ActiveRun, View, startup};
 
 /// The query parameters that select what is shown. `beat` is the old spelling of `step`.
-pub(crate) const LOCATION_PARAMS: [&str; 9] = [
+pub(crate) const LOCATION_PARAMS: [&str; 10] = [
     "view",
     "lesson",
     "lecture",
@@ -27,6 +27,7 @@ pub(crate) const LOCATION_PARAMS: [&str; 9] = [
     "step",
     "beat",
     "challenge",
+    "sandbox",
 ];
 
 /// Where the user is in the app. The default is the intro.
@@ -92,6 +93,8 @@ impl Location {
     pub(crate) fn query(&self) -> String {
         match (self.view, &self.content, self.step) {
             (None, ..) => String::new(),
+            // On its own, `view=present` presents the current lesson.
+            (Some(View::Present), None, None) => "view=present&sandbox=1".to_owned(),
             (Some(view), None, _) => format!("view={}", view.id()),
             (_, Some(content), None | Some(0)) => content.clone(),
             (_, Some(content), Some(step)) => format!("{content}&step={}", step + 1),

@@ -118,9 +118,9 @@ impl StartupParams {
             return intro::open(position);
         }
         let paused = view == View::Present || self.reduced_motion;
-        if view != View::Explore
-            && let Some(active) = open_step(&position, paused)
-        {
+        let wants_sandbox =
+            view == View::Explore || (view == View::Present && self.query.contains_key("sandbox"));
+        if !wants_sandbox && let Some(active) = open_step(&position, paused) {
             return active;
         }
         let mut active = if self.embedded.is_some() {

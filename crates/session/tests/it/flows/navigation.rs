@@ -50,7 +50,7 @@ fn every_location_has_a_url_that_opens_it_in_a_fresh_profile() {
     let mut user = open_url(PAGE);
     for (intent, expected) in [
         (Intent::View(View::Explore), "?view=explore"),
-        (Intent::View(View::Present), "?view=present"),
+        (Intent::View(View::Present), "?view=present&sandbox=1"),
         (Intent::View(View::Explore), "?view=explore"),
         (go_to_step("split/1"), "?lesson=split"),
         (Intent::Learn(LearnIntent::Next), "?lesson=split&step=2"),
