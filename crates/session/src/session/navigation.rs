@@ -254,7 +254,7 @@ impl Session {
     }
 
     /// Switches the view without requesting full screen, which browsers allow only after user input.
-    fn return_to_view(&mut self, view: View) {
+    pub(super) fn return_to_view(&mut self, view: View) {
         if self.view == View::Present && view != View::Present {
             self.effects.push(BrowserEffect::FullScreen(false));
         }

@@ -24,6 +24,10 @@ use crate::{
 impl Session {
     /// Replaces the run. Undo returns to the old one.
     pub(super) fn load(&mut self, next: ActiveRun) {
+        // Undo can bring back the intro, which exists only in the Learn view.
+        if next.mode.intro().is_some() && self.view != View::Learn {
+            self.return_to_view(View::Learn);
+        }
         self.history
             .park(std::mem::replace(&mut self.active_run, next));
         self.search.reset_verification(&mut self.effects);
