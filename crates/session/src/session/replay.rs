@@ -52,6 +52,9 @@ pub(super) fn interrupts_replay(intent: &Intent) -> bool {
             | Intent::OverrideLanguage(_)
             | Intent::Theme(_)
             | Intent::Layout(_)
+            | Intent::Panel(_)
+            | Intent::Menu(_)
+            | Intent::ExpandTimeline(_)
             | Intent::CloseToast(_)
             | Intent::UpdateAvailable
             | Intent::Search(SearchIntent::WorkerMessage(..))
