@@ -24,7 +24,7 @@ async function openLink(page, link) {
   await press(page, "Escape");
 }
 
-/** Plays at full speed, steps back, and seeks to the start and the end. */
+/** Plays at full speed, steps back, seeks to the start and the end, and opens the space-time diagram. */
 async function playAndSeek(page) {
   await pause(page);
   await setMaxSpeed(page);
@@ -32,7 +32,7 @@ async function playAndSeek(page) {
   await page.waitForTimeout(PLAYBACK_MS);
   await pause(page);
   await page.evaluate(() => document.activeElement.blur());
-  for (const key of ["ArrowLeft", "Home", "End"]) {
+  for (const key of ["ArrowLeft", "Home", "End", "d"]) {
     await press(page, key);
     await waitForFrames(page, 5);
   }

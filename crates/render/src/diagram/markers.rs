@@ -1,5 +1,7 @@
 //! Draws the symbols for notable events, such as crashes and elections.
 
+use std::collections::BTreeSet;
+
 use quorate_run::view_model::spacetime::CausalRelation;
 use quorate_run::view_model::{MarkerKind, TimelineMarker};
 
@@ -14,6 +16,18 @@ const UP: f64 = -0.25;
 const DOWN: f64 = 0.25;
 /// Rotates an octagon so that it rests on a side, like a stop sign.
 const OCTAGON_UPRIGHT: f64 = 1.0 / 16.0;
+
+/// Markers of one kind within a grid cell of this size, in diagram units, cover each other.
+const MARKER_CELL_SIZE: f64 = 3.0;
+
+/// Keeps one of each group of markers that cover each other. A busy run has tens of thousands.
+pub(super) fn remove_hidden(markers: &mut Vec<(Point, TimelineMarker)>) {
+    let cell = |coordinate: f64| (coordinate / MARKER_CELL_SIZE) as i32;
+    let mut occupied = BTreeSet::new();
+    markers.retain(|(position, marker)| {
+        occupied.insert((cell(position.x), cell(position.y), marker.kind as u8))
+    });
+}
 
 impl DiagramPainter<'_> {
     /// Draws a marker. Each kind has a distinct shape.

@@ -160,6 +160,7 @@ impl Diagram {
                 .map(|marker| (marker_position(&marker), marker))
                 .collect(),
         };
+        markers::remove_hidden(&mut diagram.markers);
         let mut painter = DiagramPainter {
             picture: &mut diagram.picture,
             placer: LabelPlacer::default(),
@@ -179,7 +180,7 @@ impl Diagram {
             painter.draw_grid();
             painter.draw_fault_bands(&faults);
             painter.draw_leader_terms(&leader_terms);
-            if options.collapse_background {
+            if options.collapse_background && !content.is_sampled {
                 painter.draw_background_counts(&content.edges);
             }
             painter.draw_arrows(&diagram.arrows);

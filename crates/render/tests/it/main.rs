@@ -1,6 +1,7 @@
 //! Integration tests of `quorate-render`.
 
 mod blocktree;
+mod busy_diagram;
 mod export;
 mod picture;
 mod sequence;

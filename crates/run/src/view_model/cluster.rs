@@ -184,7 +184,6 @@ impl Run {
         let since = at.saturating_sub(LOSS_FADE_DURATION);
         for (number, message) in self.branch().trace.messages_between(since, at) {
             let end = message.end();
-            let (color, background) = self.message_color(message);
             let lost = match message.status {
                 DeliveryStatus::Lost(lost_at, _) if lost_at <= at => {
                     Some(1.0 - at.saturating_sub(lost_at).0 as f32 / LOSS_FADE_DURATION.0 as f32)
@@ -196,6 +195,7 @@ impl Run {
             if message.status == DeliveryStatus::InFlight && message.due < at && !queued {
                 continue;
             }
+            let (color, background) = self.message_color(message);
             messages.push(InFlightMessage {
                 message: MessageId(number),
                 from: message.key.from,

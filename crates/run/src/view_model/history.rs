@@ -156,8 +156,14 @@ impl Run {
 
     /// Returns the messages in flight at any time in `from..=to`.
     pub fn arrows(&self, from: Micros, to: Micros) -> Vec<Arrow> {
+        self.every_nth_arrow(from, to, 1)
+    }
+
+    /// Like [`Run::arrows`], but only for messages whose number is a multiple of `stride`.
+    pub(crate) fn every_nth_arrow(&self, from: Micros, to: Micros, stride: u32) -> Vec<Arrow> {
         let messages = self.branch().trace.messages_between(from, to);
         messages
+            .filter(|(id, _)| id.is_multiple_of(stride))
             .map(|(id, message)| {
                 let (color, background) = self.message_color(message);
                 let lost = matches!(message.status, DeliveryStatus::Lost(..));

@@ -16,6 +16,10 @@ use super::{Arrow, MessageId, RunPosition, Timeline};
 use crate::record::{RecordedEvent, Trace};
 use crate::tree::Run;
 
+/// A range with more messages than this shows a sample. They could not be told apart anyway, and
+/// drawing them all would block the page.
+pub const MAX_EDGES: usize = 10_000;
+
 /// A message with its send and receive events.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct MessageEdge {
@@ -54,6 +58,8 @@ pub struct Spacetime {
     pub edges: Vec<MessageEdge>,
     pub events: Vec<DiagramEvent>,
     pub timeline: Timeline,
+    /// The range has more than [`MAX_EDGES`] messages, and only some of them are included.
+    pub is_sampled: bool,
 }
 
 /// The causal relation of an event to a selected event.
@@ -189,9 +195,13 @@ impl Run {
         source(node)?.last_source_line()
     }
 
+    /// Returns the contents of the diagram for `from..=to`.
     pub fn spacetime(&self, from: Micros, to: Micros) -> Spacetime {
         let branch = self.branch();
         let trace = &branch.trace;
+        let message_count = trace.messages_between(from, to).count();
+        // With powers of two, the sample changes rarely as the range moves.
+        let stride = message_count.div_ceil(MAX_EDGES).next_power_of_two() as u32;
         let mut events = Vec::new();
         let mut received: Vec<(u32, u64)> = Vec::new();
         // A message received after `to` has an edge but no receive event.
@@ -200,6 +210,7 @@ impl Run {
                 continue;
             };
             let kind = match event.kind {
+                SimEvent::Arrived(number) if !number.is_multiple_of(stride) => continue,
                 SimEvent::Arrived(number) => {
                     received.push((number, step));
                     DiagramEventKind::Received(MessageId(number))
@@ -217,7 +228,7 @@ impl Run {
             });
         }
         received.sort();
-        let edges = self.arrows(from, to).into_iter();
+        let edges = self.every_nth_arrow(from, to, stride).into_iter();
         let edges = edges.filter_map(|arrow| {
             let message = trace.message(arrow.message.0)?;
             let label = self.label_index(message);
@@ -234,6 +245,7 @@ impl Run {
             edges: edges.collect(),
             events,
             timeline: self.timeline(from, to),
+            is_sampled: stride > 1,
         }
     }
 
