@@ -49,7 +49,7 @@ test("a Chinese visit waits for its messages and can retry their download", asyn
 
   server.overrides.delete(messagesFile);
   await page.getByRole("button", { name: "重试" }).click();
-  await expectText(page.getByTestId("card"), CHINESE_TEXT);
+  await expectText(page.getByTestId("library"), CHINESE_TEXT);
 });
 
 test("a slow replay shows its progress and can be canceled", async ({ page }) => {
