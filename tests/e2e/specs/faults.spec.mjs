@@ -29,6 +29,7 @@ test("the cluster blocks without a majority and commits once it is back", async 
     await expectNodeState(page, node, "down");
   }
   await page.getByTestId("write-A").click();
+  await expectText(page.getByTestId("status-headline"), "Outcome unknown");
   await expectVerdict(page, "blocked");
   await expectText(page.getByTestId("status-body"), "timed out on x = 8");
 
@@ -76,6 +77,7 @@ test("nodes can be killed, partitioned and healed with the keyboard alone", asyn
   await press(page, "h");
   await expectPartitions(page, "1 2 3 4 5");
   await expectLinkFaults(page, 0);
+  await press(page, "r");
   await expectVerdict(page, "committed");
 });
 
