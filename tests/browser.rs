@@ -5,6 +5,9 @@
 
 #![cfg(target_arch = "wasm32")]
 
+#[path = "browser/demo.rs"]
+mod demo;
+
 use std::cell::RefCell;
 use std::rc::Rc;
 
