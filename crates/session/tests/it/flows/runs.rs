@@ -10,7 +10,6 @@ use quorate_session::{
     BranchIntent, Intent, LearnIntent, Panel, PendingTool, Selection, Side, Tool,
 };
 use quorate_sim::action::Action;
-use quorate_sim::scenario::catalog;
 use quorate_sim::scenario::file::LayoutName;
 
 use super::user::{Launch, open_with_query};
@@ -32,7 +31,9 @@ fn per_run_state_does_not_leak_into_next_run() {
     let previous_hash = user.hash();
 
     // A run opened from the library starts with none of that state.
-    let scenario = Rc::new(catalog::default_for_protocol("raft"));
+    let mut groups = user.session.presets().groups.iter();
+    let raft = groups.find(|group| group.protocol == "raft");
+    let scenario = Rc::clone(&raft.expect("the library lists Raft").defaults[0].scenario);
     user.dispatch(Intent::OpenTool(Tool::Library));
     user.dispatch(Intent::OpenScenario(scenario));
     let active = &user.session.active_run();
