@@ -12,10 +12,15 @@ use quorate_render::stage::{
 };
 use quorate_render::viewport::Viewport;
 
+use quorate_session::View;
+
 use crate::layout::screens::Screen;
 
 /// The font size, in pixels, that corresponds to a text scale of 1.
 const BASE_FONT_SIZE: f64 = 15.0;
+/// The height of a client's buttons, in pixels.
+const BUTTON_HEIGHT: f64 = 30.0;
+const TOUCH_BUTTON_HEIGHT: f64 = 44.0;
 /// Minimum distance between a partition line and a node.
 const MIN_PARTITION_CLEARANCE: f64 = 12.0;
 /// Padding included in text bounds, which is allowed to overlap.
@@ -40,8 +45,17 @@ impl RenderedScreen {
         let ((width, height), font_size) = size;
         let (session, active) = (screen.session, &screen.session.active_run());
         let (panels, cluster) = (&active.panels, &active.panels.cluster);
-        let viewport =
+        let mut viewport =
             Viewport::from_pixels(width, height).with_font_scale(font_size / BASE_FONT_SIZE);
+        if session.view() == View::Explore {
+            let is_phone = width < 600.0;
+            let button_height = if is_phone {
+                TOUCH_BUTTON_HEIGHT
+            } else {
+                BUTTON_HEIGHT
+            };
+            viewport = viewport.with_client_buttons(button_height, cluster.clients.len());
+        }
         let layout_kind = Arrangement::from_layout(active.layout, cluster.summary.coordinator);
         let layout = StageLayout::new(
             viewport,

@@ -1,10 +1,11 @@
-//! Layout tests for every lesson question and answer, every slide of the built-in lecture and every
-//! real-system example, at several window sizes and in both languages.
+//! Layout tests for every lesson question and answer, every slide of the built-in lecture, every
+//! real-system example and the partition demo, at several window sizes and in both languages.
 //!
 //! They check that no text overlaps other text or a node, that nothing is clipped, and that the
 //! status headline and the lesson card mention the same values.
 
 mod bounds;
+mod demo;
 mod screens;
 
 use std::collections::BTreeMap;
@@ -12,7 +13,7 @@ use std::collections::BTreeMap;
 use bounds::RenderedScreen;
 use quorate_core::i18n::Lang;
 use quorate_session::View;
-use screens::{Screen, visit_all};
+use screens::{Screen, ScreenCallback, visit_all};
 
 /// A browser window, with the width and height in pixels left for the cluster drawing in each view.
 struct Window {
@@ -69,10 +70,19 @@ impl Window {
 }
 
 #[test]
-fn text_neither_overlaps_nor_is_clipped() {
+fn course_text_neither_overlaps_nor_is_clipped() {
+    assert_no_layout_problems(visit_all);
+}
+
+#[test]
+fn demo_text_neither_overlaps_nor_is_clipped() {
+    assert_no_layout_problems(demo::visit_demos);
+}
+
+fn assert_no_layout_problems(visit: fn(ScreenCallback)) {
     let mut problems: BTreeMap<String, Vec<String>> = BTreeMap::new();
     let mut screen_count = 0;
-    visit_all(&mut |screen: &Screen| {
+    visit(&mut |screen: &Screen| {
         screen_count += 1;
         for lang in Lang::ALL {
             for window in &WINDOWS {
@@ -86,7 +96,9 @@ fn text_neither_overlaps_nor_is_clipped() {
                     let variants = problems
                         .entry(format!("{}: {problem}", screen.name))
                         .or_default();
-                    variants.push(variant);
+                    if !variants.contains(&variant) {
+                        variants.push(variant);
+                    }
                 }
             }
         }

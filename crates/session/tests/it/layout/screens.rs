@@ -41,9 +41,9 @@ pub struct Screen<'a> {
     pub session: &'a Session,
 }
 
-type ScreenCallback<'a> = &'a mut dyn FnMut(&Screen);
+pub type ScreenCallback<'a> = &'a mut dyn FnMut(&Screen);
 
-fn open_with_query(query: &[(&str, &str)]) -> Session {
+pub fn open_with_query(query: &[(&str, &str)]) -> Session {
     let query = query.iter();
     let query: Query = query
         .map(|(name, value)| ((*name).into(), (*value).into()))
@@ -65,7 +65,7 @@ fn open_with_query(query: &[(&str, &str)]) -> Session {
     Session::start(params).0
 }
 
-fn advance_frame(session: &mut Session) {
+pub fn advance_frame(session: &mut Session) {
     NOW_MS.set(NOW_MS.get() + FRAME_MS);
     session.tick(FRAME_MS);
 }
