@@ -106,7 +106,7 @@ fn describe_faults(cluster: &ClusterView) -> Vec<LocalizedMsg> {
     }
     match first_faulty_link(cluster) {
         _ if !partitioned.is_empty() => {
-            messages.push(msg!("faults.partitioned", nodes = partitioned))
+            messages.push(msg!("faults.partitioned", nodes = partitioned));
         }
         Some((from, to)) if cluster.faults.len() <= 2 => {
             messages.push(msg!("faults.link", from = from, to = to));

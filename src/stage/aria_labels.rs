@@ -87,7 +87,7 @@ pub(crate) fn client_aria_label(client: &ClientDetail, lang: Lang) -> String {
             ));
         }
         None if matches!(client.last_result, Some((_, Response::Indeterminate))) => {
-            parts.push(t(lang, key!("client.outcome_unknown")).to_owned())
+            parts.push(t(lang, key!("client.outcome_unknown")).to_owned());
         }
         None => parts.push(t(lang, key!("stage.idle")).to_owned()),
     }

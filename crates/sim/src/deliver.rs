@@ -197,10 +197,10 @@ impl<P: Protocol> World<P> {
         match &body {
             MessageBody::Protocol(_) => self.digest.add(&(tag::SENT_PROTOCOL_MESSAGE, from, to)),
             MessageBody::Request { id, command } => {
-                self.digest.add(&(tag::SENT_REQUEST, to, id, command))
+                self.digest.add(&(tag::SENT_REQUEST, to, id, command));
             }
             MessageBody::Response { id, response } => {
-                self.digest.add(&(tag::SENT_RESPONSE, from, id, response))
+                self.digest.add(&(tag::SENT_RESPONSE, from, id, response));
             }
         }
         // A lost message travels halfway, so that the animation shows where it was going.

@@ -354,7 +354,7 @@ impl<P: Protocol> World<P> {
             SimEvent::Arrived(id) => self.digest.add(&(tag::ARRIVED, self.now, id)),
             SimEvent::TimerFired(node, _) => self.digest.add(&(tag::TIMER_FIRED, self.now, node)),
             SimEvent::ClientRequest(client) => {
-                self.digest.add(&(tag::CLIENT_REQUEST, self.now, client))
+                self.digest.add(&(tag::CLIENT_REQUEST, self.now, client));
             }
             SimEvent::Action(action) => self.digest.add(&(tag::ACTION, self.now, action)),
         }

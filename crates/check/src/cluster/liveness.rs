@@ -78,7 +78,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
             };
             match group.iter().max_by_key(cuts_of) {
                 Some(most_isolated) if cuts_of(&most_isolated) > 0 => {
-                    group = group.without(most_isolated)
+                    group = group.without(most_isolated);
                 }
                 _ => return group,
             }

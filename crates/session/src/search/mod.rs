@@ -190,7 +190,7 @@ impl SearchController {
                 self.end_workers(effects);
             }
             SearchIntent::Stop => {
-                effects.push(BrowserEffect::PostToWorker(SEARCH_WORKER, ToWorker::Stop))
+                effects.push(BrowserEffect::PostToWorker(SEARCH_WORKER, ToWorker::Stop));
             }
             SearchIntent::Open
             | SearchIntent::Close

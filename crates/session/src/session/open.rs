@@ -186,7 +186,7 @@ impl Session {
             Some(QueryRequest::Lecture(lecture, slide)) => self.present_from_url(lecture, slide),
             Some(QueryRequest::Lesson(position)) => self.go_to_step(position),
             Some(QueryRequest::Challenge(position, index)) => {
-                self.start_challenge_of(&position, index)
+                self.start_challenge_of(&position, index);
             }
             Some(QueryRequest::Task(task)) => self.start_task(TaskAttempt::new(task)),
             Some(QueryRequest::File(url, step)) => self.effects.push(self.files.fetch(url, step)),

@@ -227,7 +227,7 @@ impl StepContext<'_, CoordinatorVote> {
             Message::CatchUp { from_slot } => self.on_catch_up(from, from_slot),
             Message::Decided { snapshot, entries } => self.learn(snapshot.as_deref(), &entries),
             Message::RequestSupport { term, from_slot } => {
-                self.on_request_support(from, term, from_slot)
+                self.on_request_support(from, term, from_slot);
             }
             Message::Support {
                 term,
