@@ -16,14 +16,14 @@ use quorate_linearizability::{Action, Conflict, Model, Value};
 /// The search budget for checking one response.
 const MAX_STEPS_PER_RESPONSE: u64 = 20_000;
 
-/// A longer history is pruned to the operations that the checker still needs and the
-/// [`RETAINED_OPERATIONS`] most recent ones.
+/// When the history exceeds this length, it is pruned to the operations that the checker still
+/// needs and the [`RETAINED_OPERATIONS`] most recent ones.
 const MAX_OPERATIONS: usize = 6_000;
 const RETAINED_OPERATIONS: usize = 1_000;
 
 /// The longest history that is checked for sequential consistency.
 const MAX_SEQUENTIAL_OPERATIONS: usize = 80;
-/// The maximum number of search states for that check.
+/// The maximum number of states that the sequential consistency check visits.
 const MAX_SEQUENTIAL_STATES: usize = 3_000;
 
 /// A linearizability violation.
@@ -114,8 +114,8 @@ impl ConsistencyMonitor {
         }
     }
 
-    /// Returns the result for sequential consistency, and the step and time at which it stopped
-    /// being `Consistent`.
+    /// Returns the result of the sequential consistency check. Unless the result is `Consistent`,
+    /// also returns the step and time at which it was reached.
     pub fn sequential(&self) -> (Consistency, Option<(u64, Micros)>) {
         match self.sequential {
             _ if self.violation.is_none() => (self.verdict(), None),

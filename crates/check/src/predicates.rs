@@ -13,7 +13,7 @@ use quorate_protocols::{Protocol, Slot, SlotContent};
 pub struct Membership {
     /// The configuration results from the entries below this slot.
     pub below: Slot,
-    /// Never empty.
+    /// The voting members. Never empty.
     pub voters: NodeSet,
     /// The second voter set during joint consensus; empty otherwise.
     pub new_voters: NodeSet,
@@ -39,7 +39,8 @@ impl Membership {
     }
 }
 
-/// Returns whether a slot's durable content preserves `decided`. A compacted slot does.
+/// Returns whether a slot's durable content still holds the value `decided`. A compacted slot
+/// counts as holding it.
 pub(crate) fn preserves(content: SlotContent, decided: LogCommand) -> bool {
     match content {
         SlotContent::Empty => false,

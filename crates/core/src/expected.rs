@@ -1,7 +1,9 @@
-//! Expected values for the errors of hand-written `Deserialize` implementations.
+//! Describes the values that hand-written `Deserialize` implementations expect, so that their
+//! errors can be localized.
 //!
-//! Serde passes what a visitor expected to the deserializer only as text. Each [`ExpectedValue`]
-//! has a fixed English description, from which the file parser recovers it to localize the error.
+//! Serde reports what a visitor expected only as English text. Each [`ExpectedValue`] therefore has
+//! a fixed description, which the file parser maps back to the variant to choose a localized
+//! message.
 
 use std::fmt;
 

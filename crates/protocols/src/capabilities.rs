@@ -14,9 +14,11 @@ pub struct Capabilities {
     /// Whether a rejected request is certain never to take effect, even if the client sent it
     /// earlier to the same or another node.
     pub rejection_is_final: bool,
-    /// Whether clients can write. A user's program need not support it.
+    /// Whether clients can write. False for a user-written Python protocol that has no `write`
+    /// method.
     pub accepts_writes: bool,
-    /// The time granularity for model checking, if safety depends on clocks.
+    /// The duration of one clock tick in the model checker, or `None` if safety does not depend on
+    /// clocks.
     pub time_unit: Option<Micros>,
     /// A generous bound on response time if progress is probabilistic, otherwise zero.
     pub max_response_time: Micros,

@@ -9,8 +9,8 @@ use crate::any::{AnyDurable, AnyProtocol, AnyVolatile};
 use crate::view_model::blocktree::{BlockId, BlockView, ChainTip};
 use crate::{Protocol, Slot};
 
-/// A protocol's words for slots, decided values and client messages.
-/// See [`Inspect::labels`](crate::inspect::Inspect::labels).
+/// The wording that the UI uses for a protocol's slots, decided values and client messages. See
+/// [`Inspect::labels`](crate::inspect::Inspect::labels).
 pub trait DecisionLabels {
     /// Names a slot, for use within a sentence.
     fn slot_label(&self, slot: Slot) -> LocalizedMsg {
@@ -63,15 +63,16 @@ pub trait ChainView {
     /// Returns the block that the node is extending.
     fn tip(&self) -> ChainTip;
 
-    /// Returns the tip and its ancestors, newest first, stopping before the first known block.
+    /// Returns the tip and its ancestors, newest first, up to but excluding the first block for
+    /// which `is_known` returns `true`.
     fn new_blocks(&self, is_known: impl Fn(BlockId) -> bool) -> Vec<BlockView>;
 
     /// Returns the node's share of the total mining power, in percent.
     fn mining_share(&self) -> u32;
 }
 
-/// One node's position in a user's program.
-/// See [`AnyProtocol::source_view`].
+/// Where one node is in the source code of a user-written Python protocol. See
+/// [`AnyProtocol::source_view`].
 pub trait SourceView {
     /// Returns the current line of each running coroutine, and whether it is awaiting replies.
     fn current_lines(&self) -> Vec<(u32, bool)>;
@@ -112,7 +113,7 @@ impl AnyProtocol {
         }
     }
 
-    /// Returns a node's position in the source code, if this protocol runs a user's program.
+    /// Returns a node's position in the source code, if this is a user-written Python protocol.
     pub fn source_view<'a>(
         &'a self,
         id: NodeId,

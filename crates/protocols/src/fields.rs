@@ -17,7 +17,7 @@ use crate::common::state_machine::KvStateMachine;
 use crate::inspect::LogView;
 use crate::{Protocol, Slot};
 
-/// The maximum number of items in a list. Earlier ones are only counted.
+/// The maximum number of items shown from a list. Earlier items are replaced by a count.
 const MAX_LISTED_ITEMS: usize = 6;
 
 /// A variable of a node or a field of a message, with its current value.
@@ -222,7 +222,8 @@ impl FieldValue for LogView {
 pub(crate) struct PerNode(BTreeMap<u32, NodeSet>);
 
 impl PerNode {
-    /// Takes one number for each node in the order of their ids, and keeps those of `nodes`.
+    /// Pairs `numbers`, which has one element per node in id order, with the nodes. Nodes outside
+    /// `nodes` are left out.
     pub(crate) fn new(nodes: NodeSet, numbers: impl Iterator<Item = u32>) -> PerNode {
         let mut groups = BTreeMap::new();
         for (node, number) in (0..=u8::MAX).map(NodeId).zip(numbers) {

@@ -28,7 +28,7 @@ pub trait Inspect: Protocol {
     /// `ParamReader` that built the protocol.
     fn info(&self) -> ProtocolInfo;
 
-    /// Returns the protocol's words for slots, decided values and client messages.
+    /// Returns the wording that the UI uses for slots, decided values and client messages.
     fn labels(&self) -> &dyn DecisionLabels {
         &LogLabels
     }
@@ -73,13 +73,14 @@ pub trait Inspect: Protocol {
         None
     }
 
-    /// Returns the explicit quorums for `subject`, one of which must vote yes unanimously. Empty
-    /// if any set with enough votes is a quorum.
+    /// Returns the quorums for `subject` as explicit sets of nodes. The vote succeeds once every
+    /// member of one set has voted yes. Empty if any set with enough votes is a quorum.
     fn explicit_quorums(&self, _subject: &Self::VoteSubject) -> Vec<NodeSet> {
         Vec::new()
     }
 
-    /// If rejections are final, returns the message to show once they make a quorum impossible.
+    /// Returns the message to show when rejections have made a quorum impossible, or `None` if a
+    /// node that rejected may still vote yes.
     fn rejection_reason(&self, _subject: &Self::VoteSubject) -> Option<LocalizedMsg> {
         None
     }
@@ -105,6 +106,7 @@ pub trait Inspect: Protocol {
 
 /// A protocol's description of one node.
 pub struct NodeReport<Subject> {
+    /// The name of the node's role, such as "leader" or "follower".
     pub role: LocalizedMsg,
     /// [`SemanticColor::Accent`] marks the leader or, in a leaderless protocol, a node coordinating a
     /// request.
@@ -151,13 +153,14 @@ pub struct VoteCount<Subject> {
     pub term: u64,
     /// The client request that is waiting for this vote.
     pub request: Option<RequestId>,
+    /// The nodes that have voted yes.
     pub yes: NodeSet,
     pub no: NodeSet,
     /// The nodes that are eligible to vote.
     pub members: NodeSet,
     /// The number of yes votes that form a quorum.
     pub quorum_size: u8,
-    /// A node with several votes, and its weight.
+    /// The node that has more than one vote, if any, and its number of votes.
     pub weighted_voter: Option<(NodeId, u8)>,
 }
 

@@ -196,11 +196,12 @@ pub struct State<'a, P: Protocol> {
     pub clock: Micros,
 }
 
-/// The context of one step. Each protocol implements its handlers as methods of its own
-/// instantiation of this type.
+/// Everything that a handler needs during one step: the configuration, the node's state and the
+/// outbox. Each protocol implements its handlers as methods on `StepContext<ThatProtocol>`.
 pub(crate) struct StepContext<'a, P: Protocol> {
     pub config: &'a P,
     pub me: NodeId,
+    /// The node's local clock.
     pub clock: Micros,
     pub durable: &'a mut P::Durable,
     pub volatile: &'a mut P::Volatile,
@@ -303,8 +304,8 @@ pub enum ProtocolEvent {
     /// Enough nodes store this write for its coordinator to acknowledge it. Used by protocols whose
     /// writes have no slot.
     WriteCommitted { command: Command },
-    /// The node no longer considers the slot decided. `lost` is set if it does not have the command
-    /// in another slot either.
+    /// The node no longer considers the slot decided. `lost` is set unless the node still has the
+    /// command in another slot.
     Reverted {
         slot: Slot,
         log_command: LogCommand,

@@ -84,14 +84,17 @@ pub(crate) const SESSIONS: ParamKey = crate::param!(settings, sessions);
 
 /// Reads the parameters of a scenario and records their specs.
 pub struct ParamReader<'a> {
+    /// The parameter values that the scenario sets.
     values: &'a Params,
+    /// The ids of the rules that the scenario disables.
     disabled_rules: &'a [String],
-    /// Seeds choices that should vary between runs.
+    /// The scenario's seed, for protocols that make pseudo-random choices.
     pub seed: u64,
     /// The parameters read so far, in display order.
     pub params: Vec<ParamSpec>,
     /// The rules that can be disabled with the current parameters.
     pub rules: Vec<SafetyRule>,
+    /// The ids of all rules registered so far, including those that the UI does not offer.
     known_rules: Vec<&'static str>,
 }
 
@@ -239,7 +242,8 @@ impl<'a> ParamReader<'a> {
         Ok(text)
     }
 
-    /// Hides the most recently read parameter, because other parameters leave it without effect.
+    /// Hides the most recently read parameter from the settings form. Call this when the values of
+    /// other parameters make it irrelevant.
     pub(crate) fn hide_last(&mut self) {
         self.params
             .last_mut()
@@ -258,8 +262,8 @@ impl<'a> ParamReader<'a> {
         self.conditional_rule_disabled(param_key, violates, applies)
     }
 
-    /// Like [`Self::rule_disabled`], for a rule that has an effect only with some parameters. Unless
-    /// it `applies`, the UI does not offer it, but a scenario may still name it.
+    /// Like [`Self::rule_disabled`], for a rule that matters only with some parameter values. If
+    /// `applies` is false, the UI does not offer the rule, but a scenario may still name it.
     pub(crate) fn conditional_rule_disabled(
         &mut self,
         param_key: ParamKey,

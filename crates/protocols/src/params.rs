@@ -44,7 +44,8 @@ pub struct ParamSpec {
     pub hint: TextKey,
     pub kind: ParamKind,
     pub value: ParamValue,
-    /// The parameter is not shown because other parameters leave it without effect.
+    /// The settings form omits the parameter, because the values of other parameters make it
+    /// irrelevant.
     pub hidden: bool,
 }
 

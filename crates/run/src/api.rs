@@ -67,7 +67,8 @@ impl Run {
         }
     }
 
-    /// Seeks to a property violation. Step 0 means that only its time is known.
+    /// Seeks to a property violation. If `position.step` is 0, only the time of the violation is
+    /// known, and the cursor moves to that time.
     pub fn seek_to_violation(&mut self, position: RunPosition) {
         match position.step {
             0 => self.seek_to_time(position.at),
@@ -107,7 +108,8 @@ impl Run {
     }
 
     pub fn step_back(&mut self) {
-        // From between two events, go back to the earlier one without undoing it.
+        // If the cursor lies between two events, move it back to the time of the earlier event,
+        // which stays executed.
         let between_events = self.cursor.at > self.cursor.world.now();
         let steps = self.cursor.world.steps();
         self.seek_to_step(if between_events {
@@ -117,7 +119,8 @@ impl Run {
         });
     }
 
-    /// Returns the label table that in-flight messages index into.
+    /// Returns the table of message labels. Each in-flight message refers to its label by an index
+    /// into this table.
     pub fn labels(&self) -> Ref<'_, [LocalizedMsg]> {
         Ref::map(self.labels.borrow(), |(_, table)| table.as_slice())
     }
@@ -157,7 +160,8 @@ impl Run {
         self.response_message_for(RequestId { client, number })
     }
 
-    /// Starts an availability probe from the state at the cursor.
+    /// Starts a probe, which diagnoses the cluster's availability by simulating copies of the state
+    /// at the cursor.
     pub fn probe(&self) -> Probe {
         let Cursor { world, monitor, .. } = &self.cursor;
         Probe::new(

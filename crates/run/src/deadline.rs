@@ -6,6 +6,7 @@
 pub struct Deadline {
     /// A monotonic clock, in milliseconds.
     clock: fn() -> f64,
+    /// The reading of `clock` at which the deadline passes.
     end_ms: f64,
 }
 

@@ -66,8 +66,8 @@ pub fn check_expectations(run: &mut Run, expect: &Expectations) -> Vec<Localized
     failures
 }
 
-/// Checks `assertions` at their own time, or at `end` if they have none, and returns the failures.
-/// Leaves the cursor at that time.
+/// Checks `assertions` at the time that they specify, or at `end` if they specify none, and returns
+/// the failures. Leaves the run at that time.
 pub fn check_assertions_at(
     run: &mut Run,
     assertions: &Assertions,

@@ -18,8 +18,9 @@ const MAX_EVENTS: u32 = 20_000;
 /// The next results that a run will produce if no further action is applied.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Forecast {
-    /// The times at which a request is answered or, if none is pending, a leader is elected or the
-    /// replicas converge. In ascending order.
+    /// The times of the upcoming results, in ascending order. A result is the response to a pending
+    /// request. If no request is pending, it is the election of a leader or the convergence of the
+    /// replicas.
     pub results: Vec<Micros>,
     /// The time of the last result or client timeout, if there is any.
     pub end: Option<Micros>,
@@ -43,9 +44,9 @@ impl Observer<AnyProtocol> for ResultObserver {
 }
 
 impl Run {
-    /// Looks ahead from the cursor until the pending requests have ended. If there are none, looks for
-    /// the convergence of diverged replicas, or else for the next election.
-    /// The forecast is incomplete if `deadline` passes first.
+    /// Simulates a copy of the current state until all pending requests have ended. If no request
+    /// is pending, simulates until diverged replicas converge, or else until the next election. The
+    /// forecast is incomplete if `deadline` passes first.
     pub fn forecast(&self, deadline: Deadline) -> Forecast {
         let (mut world, monitor) = (self.cursor.world.clone(), &self.cursor.monitor);
         let horizon = self.cursor.at.saturating_add(HORIZON);

@@ -19,8 +19,9 @@ const MAX_WARNINGS: usize = 8;
 /// Limit on the events simulated while checking the schedule.
 const MAX_EVENTS: u32 = 100_000;
 
-/// Returns a warning, with a JSON pointer, for each entry of a valid file that has no effect, up to
-/// a limit. Actions that the simulation does not reach by the deadline are not checked.
+/// Returns a warning for each entry of a valid file that has no effect. Each warning has a JSON
+/// pointer to the entry, and the number of warnings is limited. Actions that the simulation does
+/// not reach by the deadline are not checked.
 pub fn find_no_ops(file: &ScenarioFile, deadline: Deadline) -> Vec<LocalizedMsg> {
     let expect_end = file.expect.as_ref().map(|expect| expect.until);
     let quiz_end = file.question.as_ref().map(|question| question.until);
@@ -86,7 +87,7 @@ fn find_skipped_actions(file: &ScenarioFile, deadline: Deadline) -> Vec<Localize
         let result = world
             .validate_action(&entry.action)
             .and_then(|()| world.check_changes_links(&entry.action));
-        // An action that matches no link is still executed, as it is in a run.
+        // A run executes an action even if it affects no link, so execute it here too.
         let _ = world.apply_action(entry.action, &mut NoopObserver);
         if let Err(reason) = result {
             let path = format!("/plan/{index}");

@@ -15,7 +15,8 @@ pub const MAX_BLOCKING_EVENTS: u64 = 120_000;
 /// The most events that a [`Replay`] simulates. A link can describe a run that is a day long.
 const MAX_REPLAY_EVENTS: u64 = 10_000_000;
 
-/// Events between two readings of the clock, which cost about as much as one event.
+/// The number of events between two checks of the deadline. Reading the clock costs about as much
+/// as one event.
 const EVENTS_PER_CLOCK_READING: u64 = 16;
 
 /// Simulation that remains to be done before the cursor is at its target.
@@ -24,10 +25,12 @@ pub struct Replay {
     /// The position up to which each branch is simulated, by branch index. Empty unless the run is
     /// being restored.
     branch_ends: Vec<RunPosition>,
-    /// The indices of the branches that have not reached their end, the next one last.
+    /// The indices of the branches that have not reached their end, as a stack whose top is
+    /// simulated next.
     unfinished_branches: Vec<usize>,
     /// The final position on the current branch. `None` stands for the end of the branch.
     target: Option<RunPosition>,
+    /// How many more events may be simulated.
     events_left: u64,
     /// A branch was abandoned before its end because `events_left` ran out.
     is_truncated: bool,
@@ -118,7 +121,8 @@ impl Replay {
         target: RunPosition,
         deadline: Deadline,
     ) -> Option<bool> {
-        // Use the recorded history if the target is behind the cursor, or there is some ahead of it.
+        // Seek within the recorded history first, unless the cursor is already at its end and the
+        // target lies ahead.
         if target.at < run.position().at || !run.is_at_tip() {
             run.seek_to_time(target.at);
         }
@@ -176,7 +180,7 @@ impl Run {
         is_done
     }
 
-    /// Returns `true` if the protocol is a user's program, whose events can each take milliseconds.
+    /// Returns `true` for a user-written Python protocol, whose events can each take milliseconds.
     pub fn runs_program(&self) -> bool {
         crate::open::is_program(&self.protocol)
     }

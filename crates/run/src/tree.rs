@@ -25,11 +25,12 @@ use crate::cursor::Cursor;
 use crate::probe::{ProbeCacheKey, Prognosis};
 use crate::view_model::RunPosition;
 
-/// Whether branches on the redo stack are protected from eviction. They are not when a new action
-/// is about to clear the stack.
+/// Whether the branches on the redo stack may be removed to make room for a new branch.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RedoPolicy {
+    /// The branches on the redo stack must be kept.
     Keep,
+    /// They may be removed, because a new action is about to clear the redo stack.
     Discard,
 }
 
@@ -39,10 +40,12 @@ pub struct Run {
     pub(crate) protocol: Rc<AnyProtocol>,
     pub(crate) scenario: Scenario,
     pub(crate) branches: Vec<Branch>,
+    /// The index of the current branch.
     pub(crate) current: usize,
     pub(crate) cursor: Cursor,
+    /// Increases whenever the visible state changes.
     pub(crate) revision: u64,
-    /// How often branch indices have shifted because a branch was removed or restored.
+    /// How many times branch indices have shifted because a branch was removed or restored.
     pub(crate) renumberings: u32,
     /// The branch index and position from which each undo started.
     pub(crate) redo_stack: Vec<(usize, RunPosition)>,
@@ -54,8 +57,9 @@ pub struct Run {
     pub(crate) info: OnceCell<ProtocolInfo>,
     /// Cached prognosis for the oldest pending request.
     pub(crate) prognosis_cache: Cell<Option<(ProbeCacheKey, Prognosis)>>,
-    /// The generation and contents of the message label table. Each message caches its index and
-    /// the generation it is valid for.
+    /// The table of message labels, with a generation number that changes whenever the table is
+    /// cleared. Each message caches the index of its label and the generation for which that index
+    /// is valid.
     pub(crate) labels: RefCell<(u16, Vec<LocalizedMsg>)>,
 }
 
@@ -160,8 +164,9 @@ impl Run {
         self.update_branch_end();
     }
 
-    /// Restores the latest snapshot that satisfies `before`, unless the cursor also satisfies it
-    /// and is closer. The caller replays from there.
+    /// Moves the cursor to the latest snapshot that satisfies `before`, so that the caller can
+    /// replay from there. The cursor stays where it is if it also satisfies `before` and is not
+    /// behind that snapshot.
     fn restore_snapshot(&mut self, before: &dyn Fn(&Cursor) -> bool) {
         let snapshots = &self.branch().snapshots;
         let index = snapshots.partition_point(before).saturating_sub(1);
@@ -219,8 +224,8 @@ impl Run {
         self.cursor.at = at;
     }
 
-    /// Returns `true` if the branch has a user action, a child's fork point or its own fork point
-    /// after the cursor.
+    /// Returns `true` if anything after the cursor depends on this branch's history: a user action,
+    /// the fork point of a child branch, or this branch's own fork point.
     fn has_later_changes(&self) -> bool {
         let cursor = &self.cursor;
         let forked_at = self
@@ -247,8 +252,8 @@ impl Run {
     }
 
     fn perform_action(&mut self, action: Action) -> Result<(), LocalizedMsg> {
-        // Simulator events due at this instant run first; later user actions stay on the old
-        // branch. Validate on a clone so that a rejection leaves the run unchanged.
+        // The action runs after the simulator events that are due at this instant. Validate it on a
+        // clone that has executed those events, so that a rejected action leaves the run unchanged.
         let mut scratch = self.cursor.clone();
         scratch.run_due_events(&mut self.monitor_events);
         scratch.world.validate_action(&action)?;
@@ -339,7 +344,8 @@ impl Run {
         actions.rfind(|index| *index < branch.end.next_action_index)
     }
 
-    /// Switches to a branch without the last user action or action group, just before it happened.
+    /// Undoes the last user action or group of actions, by switching to a branch that lacks it. The
+    /// cursor moves to just before the time of the action.
     ///
     /// On error the cursor does not move.
     pub fn undo(&mut self) -> Result<(), LocalizedMsg> {
@@ -385,7 +391,7 @@ impl Run {
         let current = self.branch();
         let is_undo_fork = |fork_point: &ForkPoint| fork_point.cause == ForkCause::Omitted;
         if let Some(fork_point) = current.fork_point.filter(is_undo_fork) {
-            // A branch created by undo is disposable until the user acts on it.
+            // A branch created by undo may be evicted as long as the user has not acted on it.
             let untouched = current.user_actions.last() < Some(&fork_point.shared_len);
             self.branches[self.current].evictable = untouched;
         }

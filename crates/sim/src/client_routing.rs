@@ -49,7 +49,8 @@ impl<P: Protocol> World<P> {
         self.network.place_client(client, node);
     }
 
-    /// Drops the messages in flight between a placed client and the other sides of a partition.
+    /// Drops the in-flight messages that would cross a partition between a client and a node. This
+    /// applies only to clients that have been placed next to a node.
     pub(crate) fn drop_separated_client_messages(&mut self, observer: &mut impl Observer<P>) {
         for index in 0..self.in_flight.len() {
             let is_separated = self.in_flight[index].as_ref().is_some_and(|message| {

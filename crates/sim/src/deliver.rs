@@ -17,7 +17,7 @@ use crate::rng::{KeyedRng, RngPurpose, sample_duration};
 use crate::scenario::BACKOFF_PER_ROUND_SINCE;
 use crate::world::{ActiveTimer, InFlight, World};
 
-/// How often a client's timeout doubles at most.
+/// The maximum number of times that a client's timeout doubles.
 const MAX_BACKOFF_DOUBLINGS: u32 = 2;
 
 impl<P: Protocol> World<P> {
@@ -350,6 +350,7 @@ impl<P: Protocol> World<P> {
 struct WorldHost<'a, P: Protocol, S> {
     world: &'a mut World<P>,
     node: NodeId,
+    /// Which copy of a Byzantine node is taking the step; 0 for an honest node.
     twin_index: usize,
     observer: &'a mut S,
 }

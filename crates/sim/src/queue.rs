@@ -50,6 +50,7 @@ impl PartialOrd for QueuedEvent {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct EventQueue {
     heap: BinaryHeap<Reverse<QueuedEvent>>,
+    /// The sequence number of the most recently pushed event.
     last_seq: u64,
 }
 

@@ -20,7 +20,7 @@ pub enum RngPurpose {
     Timer = 4,
     ClientTimeout = 5,
     Command = 6,
-    /// Whether a node is up in one run of a sweep.
+    /// Whether a node is up, in statistics over many seeds that crash nodes at random.
     NodeAvailability = 7,
 }
 

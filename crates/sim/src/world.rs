@@ -36,7 +36,7 @@ pub struct SimNode<P: Protocol> {
     pub timers: SmallVec<[ActiveTimer<P::Timer>; 4]>,
     /// The events that came due while the node was paused, in order.
     pub(crate) deferred: Vec<QueuedEvent>,
-    /// The number of random timer durations sampled, which keys the next one.
+    /// The number of random timer durations sampled so far. The count seeds the next duration.
     pub(crate) rng_counter: u32,
     /// The additional copies of a Byzantine node.
     pub twins: Vec<Twin<P>>,
@@ -62,10 +62,11 @@ impl<P: Protocol> SimNode<P> {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ActiveTimer<T> {
     pub timer: T,
+    /// The time at which the timer fires.
     pub due: Micros,
     /// The time of the timer's queue entry, which is never later than `due`.
     pub(crate) queued_at: Micros,
-    /// The sequence number of that entry.
+    /// The sequence number of the timer's queue entry.
     pub(crate) seq: u64,
 }
 
@@ -76,6 +77,7 @@ pub struct InFlight<P: Protocol> {
     pub id: u32,
     pub key: MessageKey,
     pub body: MessageBody<P>,
+    /// The time at which the message arrives.
     pub due: Micros,
     /// The message has reached a paused node and waits for it to resume.
     pub deferred: bool,
@@ -89,7 +91,7 @@ pub struct SimClient {
     pub(crate) retry_nodes: NodeSet,
     /// The sequence number of the active timeout's queue entry, or 0 if there is none.
     pub(crate) timeout_seq: u64,
-    /// The number of timeouts sampled, which keys the next one.
+    /// The number of random timeouts sampled so far. The count seeds the next timeout.
     pub(crate) rng_counter: u32,
     /// The number of workload requests generated.
     pub(crate) requests: u32,
@@ -106,12 +108,13 @@ pub struct World<P: Protocol> {
     pub clients: Vec<SimClient>,
     /// A slab of in-flight messages.
     pub(crate) in_flight: Vec<Option<InFlight<P>>>,
-    /// The vacant indices of that slab.
+    /// The indices of the vacant elements of `in_flight`.
     pub(crate) free_indices: Vec<u32>,
     pub(crate) queue: EventQueue,
     pub(crate) now: Micros,
     /// The number of events processed.
     pub(crate) steps: u64,
+    /// The number of messages sent so far.
     pub(crate) message_count: u32,
     pub(crate) digest: Digest,
     pub(crate) seed: u64,

@@ -32,7 +32,8 @@ pub enum BudgetKind {
     Skew,
     /// A node crashes and loses its durable state.
     LoseDisk,
-    /// A node becomes Byzantine: half of the other nodes talk to a twin of it.
+    /// A node becomes Byzantine: half of the other nodes now talk to a second copy of the node,
+    /// called a twin.
     Byzantine,
 }
 
@@ -118,9 +119,10 @@ impl fmt::Display for Budgets {
     }
 }
 
-/// The faults injected on the way to a state, as far as they constrain later transitions.
+/// The faults injected on the way to a state. Only what affects later transitions is recorded.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub(super) struct FaultState {
+    /// How much of each budget has been used.
     pub spent: Budgets,
     /// The failed links as `(from, to)`, sorted.
     pub cuts: Vec<(NodeId, NodeId)>,

@@ -12,7 +12,8 @@ use super::clients::ClientModel;
 use super::local::{LocalState, NodeLocalState};
 use super::{Cluster, insert_message};
 
-/// In larger clusters, only the first this many other nodes are considered for a twin's peers.
+/// A twin's peers are chosen from at most this many nodes, which limits the number of possible
+/// splits in a large cluster.
 const MAX_SPLIT_NODES: usize = 9;
 
 /// Determines which peers one twin of a node talks to.
@@ -20,6 +21,7 @@ const MAX_SPLIT_NODES: usize = 9;
 pub(super) struct TwinRouting<'a> {
     /// The peers of each additional twin; empty for an honest node.
     pub twins: &'a [EndpointSet],
+    /// The twin whose messages are routed; 0 is the node itself.
     pub twin_index: usize,
 }
 
@@ -29,8 +31,8 @@ impl TwinRouting<'_> {
     }
 }
 
-/// Returns the peer sets that a new twin of `node` may talk to: each half of the other nodes,
-/// together with every second client.
+/// Returns the possible peer sets for a new twin of `node`. Each set consists of half of the other
+/// nodes and every second client.
 pub(super) fn twin_peer_sets(node: NodeId, nodes: u8, clients: u8) -> Vec<EndpointSet> {
     let others: Vec<NodeId> = NodeSet::all(nodes).without(node).iter().collect();
     let client_peers = byzantine::default_twin_peers(node, 0, clients);

@@ -1,5 +1,6 @@
-//! The client side of a cluster model. Scenarios use the simulator's clients, while the reference
-//! models define their own because their state counts depend on client behavior.
+//! The clients of a cluster model. A model built from a scenario uses the simulator's clients. The
+//! reference models define their own clients, because their state counts depend on how clients
+//! behave.
 
 use std::fmt::Debug;
 use std::hash::Hash;

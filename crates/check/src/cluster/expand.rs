@@ -20,7 +20,7 @@ use crate::model_checker::SuccessorSink;
 use crate::model_checker::fingerprint::Fingerprint;
 
 impl<P: Protocol, C: ClientModel> Cluster<P, C> {
-    /// Emits every successor of the loaded state.
+    /// Emits every successor of the state that was last passed to `Model::load`.
     pub(super) fn emit_successors(&mut self, sink: &mut impl SuccessorSink<Transition>) {
         let has_cuts = !self
             .fault_states

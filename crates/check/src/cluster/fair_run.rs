@@ -1,5 +1,8 @@
 //! A minimal discrete-event simulation of a fair, fault-free execution, on which `liveness`
 //! evaluates its properties.
+//!
+//! An execution is *fair* if every message is delivered promptly and every timer fires on time. A
+//! *livelock* is detected when the same state keeps recurring, apart from counters such as terms.
 
 use std::collections::BTreeMap;
 
@@ -33,7 +36,7 @@ const WARM_UP: Micros = Micros::from_millis(5_000);
 /// The number of earlier occurrences of an abstract state that indicates a livelock.
 const LIVELOCK_REPEATS: usize = 2;
 
-/// The most elections in the second half of the execution that count as stable leadership.
+/// Leadership counts as stable if the second half of the execution has at most this many elections.
 const MAX_LATE_ELECTIONS: usize = 2;
 
 /// The outcome of a fair execution.
@@ -50,7 +53,8 @@ pub(crate) struct FairOutcome {
 }
 
 impl FairOutcome {
-    /// Returns whether leadership was stable: elections had all but ceased in the second half.
+    /// Returns whether leadership was stable, meaning that the second half of the execution had few
+    /// or no elections.
     pub(crate) fn has_stable_leader(&self) -> bool {
         let is_in_second_half = |time: &&Micros| time.0 > HORIZON.0 / 2;
         self.elections.iter().filter(is_in_second_half).count() <= MAX_LATE_ELECTIONS
@@ -83,10 +87,12 @@ struct FairRun<'a, P: Protocol, C: ClientModel> {
     protocol: &'a P,
     clients: &'a C,
     cut_links: Vec<(NodeId, NodeId)>,
+    /// The state of each node, followed by the state of each client.
     actor_states: Vec<LocalState<P, C>>,
     now: Micros,
     /// Pending events, keyed by time and sequence number.
     queue: BTreeMap<(Micros, u32), FairEvent<P>>,
+    /// The sequence number of the most recently scheduled event.
     last_seq: u32,
     /// Each node's active timers with their sequence numbers. Other queued timers are stale.
     active_timers: Vec<Vec<(P::Timer, u32)>>,
@@ -94,12 +100,13 @@ struct FairRun<'a, P: Protocol, C: ClientModel> {
     client_timeout_seqs: Vec<u32>,
     /// Each node's clock reading at the start.
     initial_clocks: Vec<Micros>,
+    /// Counts the random durations sampled, and seeds the next one.
     rng_counter: u64,
     outcome: FairOutcome,
 }
 
 impl<P: Protocol, C: ClientModel> Cluster<P, C> {
-    /// Simulates a fair execution from the loaded state.
+    /// Simulates a fair execution from the state that was last passed to `Model::load`.
     pub(super) fn simulate_fair_run(&self, stop_condition: StopCondition) -> FairOutcome {
         let node_count = usize::from(self.cache.protocol.size());
         let mut actor_states: Vec<LocalState<P, C>> = (0..self.cache.actor_count())

@@ -13,7 +13,9 @@ pub(super) struct GlobalState {
     pub fingerprint: Fingerprint,
     /// The state of each actor: nodes first, then clients.
     pub actors: Vec<u32>,
+    /// The id of the history variables.
     pub history: u32,
+    /// The id of the fault state.
     pub faults: u32,
     /// In-flight messages as `(message id, count)`, sorted by id.
     pub in_flight: Vec<(u32, u32)>,
@@ -62,10 +64,13 @@ pub(super) struct Successor<'a> {
     pub parent: &'a GlobalState,
     /// The changed actors, as `(actor index, state id)`.
     pub actors: &'a [(u8, u32)],
+    /// The id of the new history variables.
     pub history: u32,
+    /// The id of the new fault state.
     pub faults: u32,
     /// The message that was delivered or dropped.
     pub consumed: Option<u32>,
+    /// The ids of the messages that the transition sends.
     pub sent: &'a [u32],
 }
 

@@ -100,8 +100,8 @@ pub(crate) struct HistoryVars {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct ClientOp {
     command: Command,
-    /// The number of completed operations of each client at invocation. Clients have one
-    /// outstanding request at a time, so this fully determines the real-time order.
+    /// For each client, how many of its operations had completed when this operation was invoked. A
+    /// client has one outstanding request at a time, so these counts determine the real-time order.
     completed_before: Vec<u8>,
     response: Option<Response>,
 }
@@ -182,7 +182,7 @@ impl HistoryVars {
         let all_ops = || self.client_ops.iter().flatten();
         let has_swaps = all_ops().any(|op| matches!(op.command, Command::CompareAndSwap { .. }));
         let has_appends = all_ops().any(|op| matches!(op.command, Command::Append { .. }));
-        // A workload that mixes both uses the string model, and its swaps are ignored.
+        // A workload with both appends and swaps uses the string model, which ignores the swaps.
         let mut history = History::new(match (has_appends, has_swaps) {
             (true, _) => Model::Kv,
             (false, true) => Model::Cas,

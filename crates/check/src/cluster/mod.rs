@@ -110,7 +110,7 @@ pub struct Cluster<P: Protocol, C: ClientModel> {
     /// Maps the ids of history variables and of an event list to the id of the updated variables.
     history_updates: PairMap,
     fault_states: Interner<FaultState>,
-    /// The loaded state.
+    /// The state that was last passed to `Model::load`, referred to as the loaded state.
     current: GlobalState,
     /// A bit for each budget that has suppressed a transition.
     exhausted_budgets: u32,
@@ -250,7 +250,8 @@ impl<P: Protocol, C: ClientModel> Model for Cluster<P, C> {
         self.liveness_in_all_states
     }
 
-    /// States with the same history variables have made the same progress.
+    /// Groups states by their history variables, because states with the same history have made the
+    /// same progress.
     fn stratum(&self, state: &[u8]) -> u32 {
         GlobalState::read_history_id(state, self.cache.actor_count())
     }

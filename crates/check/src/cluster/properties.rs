@@ -1,4 +1,5 @@
-//! Evaluates properties in the loaded state of a cluster model.
+//! Evaluates properties in a state of a cluster model: the state that was last passed to
+//! `Model::load`.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocols::{PropertyId, Protocol};
@@ -37,6 +38,7 @@ pub(super) fn is_supported(property: PropertyId) -> bool {
 /// The history variables that the checked properties need. Tracking fewer shrinks the state space.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) struct TrackedHistory {
+    /// The value decided for each slot.
     pub decisions: bool,
     /// The leader of each term.
     pub leaders: bool,
@@ -63,7 +65,7 @@ impl TrackedHistory {
     }
 }
 
-/// Results of the properties that depend only on the history variables.
+/// Whether each property holds, for the properties that depend only on the history variables.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct HistoryResults {
     agreement: bool,

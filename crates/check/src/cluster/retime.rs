@@ -1,9 +1,10 @@
 //! Rewrites a scheduled counterexample so that its messages visibly travel during playback.
 //!
-//! `schedule` stalls the network and forces each delivery, which is reliable but
-//! shows no movement. This pass keeps the step times but uses the scenario's own network, delaying
-//! each message when it is sent so that it arrives on time. A delivery is only forced if the
-//! message would be late. Messages that the trace never delivers arrive after the last step.
+//! The `schedule` module stalls the network and forces each delivery with an action, which is
+//! reliable but shows no movement. This pass keeps the step times but uses the scenario's own
+//! network, delaying each message when it is sent so that it arrives on time. A delivery is forced
+//! only if the message would be late. Messages that the trace never delivers arrive after the last
+//! step.
 //!
 //! The caller must replay the result to confirm that it still violates the property.
 
@@ -82,11 +83,13 @@ enum Delivery {
 
 struct Retimer<P: Protocol> {
     world: World<P>,
+    /// When the original schedule delivers or drops each message.
     deliveries: BTreeMap<MessageKey, Delivery>,
     /// The arrival time of messages that the trace never delivers.
     undelivered_arrival: Micros,
     /// The messages handled so far, and whether each arrives on time without being forced.
     on_time: BTreeMap<MessageKey, bool>,
+    /// The rewritten schedule so far.
     schedule: Vec<TimedAction>,
 }
 

@@ -14,7 +14,7 @@ use super::budgets::{BudgetKind, Budgets};
 use super::scripted_clients::ScriptedClients;
 use super::{Cluster, MAX_ADMIN_COMMANDS};
 
-/// Returns budgets that suffice for failures of a single node.
+/// Returns fault budgets that are large enough to explore the failure of one node.
 pub fn default_budgets() -> Budgets {
     Budgets::NONE
         .with(BudgetKind::Timeout, 2)
@@ -42,8 +42,8 @@ pub fn model<P: Inspect>(
     build_model(protocol, scenario, budgets, &properties, None)
 }
 
-/// Returns a model that checks only the given properties. Omitting the history variables of the
-/// others shrinks the state space.
+/// Returns a model that checks only the given properties. The model does not track the history that
+/// other properties need, so its state space is smaller.
 pub fn model_for_properties<P: Inspect>(
     protocol: P,
     scenario: &Scenario,
@@ -88,7 +88,8 @@ pub fn checkable_properties(protocol: &impl Inspect) -> Vec<PropertyId> {
 }
 
 fn guaranteed_properties(protocol: &impl Inspect) -> Vec<PropertyId> {
-    // Exclude convergence: where it is only probabilistic, every search would report it first.
+    // Convergence is not checked by default. Some protocols converge only with high probability,
+    // and every search would report that before any real bug.
     let properties = protocol.info().properties.into_iter();
     properties
         .filter(|property| property.guaranteed && property.id != PropertyId::Converges)

@@ -18,8 +18,8 @@ use super::initial_state::{actions_until, run_until, world_at};
 use super::scripted_clients::ScriptedClients;
 use super::{Envelope, Step};
 
-/// Candidate intervals between steps. The largest at which no timer fires early is used; the first
-/// covers a message on the default network.
+/// The intervals between steps to try, longest first. The first interval at which no timer fires
+/// early is used. The longest one is enough for a message to cross the default network.
 const STEP_INTERVALS: [Micros; 9] = [
     Micros(80_000),
     Micros(50_000),
@@ -38,7 +38,7 @@ const DRIFT_TIME: Micros = Micros::from_millis(5_000);
 /// The largest delay factor of a link, in percent.
 const MAX_SLOW_PERCENT: u32 = 10_000;
 
-/// Clock skews to try, in thousandths by which timers run longer: half and double clock speed.
+/// The clock skews to try, in thousandths. They make a clock run at half speed and at double speed.
 const SKEWS_PERMILLE: [i16; 2] = [1_000, -500];
 
 /// Returns a scenario that replays the trace, or `None` if a step has no equivalent action or a
@@ -141,6 +141,7 @@ pub fn schedule_trace_with<P: Protocol, T>(
 
 struct ScheduleBuilder<P: Protocol> {
     world: World<P>,
+    /// The time between two steps.
     interval: Micros,
     /// The duration of a tick, for protocols that rely on clocks.
     tick: Option<Micros>,
@@ -311,7 +312,8 @@ impl<P: Protocol> ScheduleBuilder<P> {
                 node: *node,
                 command: *command,
             },
-            // A client timeout cannot be forced, and the caller handles the other two.
+            // A client timeout cannot be forced by an action. The caller handles `Invoke` and
+            // `Tick`.
             Step::Invoke(_) | Step::Retry(_) | Step::Tick(_) => return None,
         })
     }

@@ -31,7 +31,9 @@ impl Fingerprint {
 /// A seeded, deterministic 128-bit hash function.
 #[derive(Clone, Debug)]
 pub(crate) struct Fingerprinter {
+    /// The hasher for the low 64 bits.
     low: FixedState,
+    /// The hasher for the high 64 bits.
     high: FixedState,
 }
 

@@ -17,6 +17,7 @@ pub(crate) struct Queue {
     chunks: VecDeque<Vec<u8>>,
     /// The read offset in the first chunk.
     read_offset: usize,
+    /// The number of states in the queue.
     pending: usize,
     peak_chunks: usize,
 }
@@ -76,6 +77,7 @@ impl Queue {
 /// A LIFO stack of states.
 #[derive(Debug, Default)]
 pub(crate) struct Stack {
+    /// The encodings of all states, concatenated.
     bytes: Vec<u8>,
     /// The index, depth and byte offset of each state.
     states: Vec<(StateIndex, u32, usize)>,

@@ -86,8 +86,8 @@ pub trait Model {
         false
     }
 
-    /// Classifies a state by its progress. Beam search samples evenly from all strata so that none
-    /// crowds out the others.
+    /// Assigns a state to a *stratum*: a group of states that have made similar progress. Beam
+    /// search samples evenly from all strata, so that one large group cannot fill the beam.
     fn stratum(&self, _state: &[u8]) -> u32 {
         0
     }

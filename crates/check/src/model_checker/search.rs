@@ -17,8 +17,8 @@ pub enum SearchStrategy {
     DepthFirst,
     /// Random walks of bounded length. Not exhaustive.
     RandomWalks { seed: u64, walks: u32, length: u32 },
-    /// Beam search: expands `width` random states per level, sampled evenly from all strata.
-    /// Reaches deep states in large spaces. Not exhaustive.
+    /// Beam search: expands `width` random states per level, sampled evenly from groups of states
+    /// that have made similar progress. Reaches deep states in large spaces. Not exhaustive.
     Beam { seed: u64, width: u32 },
 }
 
@@ -64,6 +64,7 @@ pub struct SearchStats {
     pub generated: u64,
     /// The greatest depth reached; an initial state has depth 1.
     pub depth: u32,
+    /// The search has finished, whether or not it was exhaustive.
     pub done: bool,
     /// The search has finished and was exhaustive.
     pub complete: bool,
@@ -334,6 +335,7 @@ fn record_violation(
 /// A sink that captures the first successor with a given fingerprint.
 struct SuccessorByFingerprint<T> {
     fingerprint: Fingerprint,
+    /// The transition to the matching successor, and that successor's encoding.
     found: Option<(T, Vec<u8>)>,
 }
 

@@ -16,19 +16,22 @@ use super::visited::{NO_PARENT, StateIndex, VisitedSet};
 pub(super) struct StateSpace {
     pub visited: VisitedSet,
     frontier: Frontier,
+    /// The number of states generated, including duplicates.
     pub generated: u64,
+    /// The greatest depth reached.
     pub depth: u32,
     /// The maximum number of distinct states.
     max_states: u32,
-    /// If set, the limit that keeps successors of the current state from being added.
+    /// The limit, if any, that prevents the successors of the current state from being added.
     pub active_limit: Option<SearchCoverage>,
     /// The first reason for which a state was left unexplored.
     pub truncated_by: Option<SearchCoverage>,
     /// The state being expanded.
     pub parent: StateIndex,
     pub parent_depth: u32,
-    /// The number of successors of that state so far.
+    /// The number of successors generated for `parent` so far.
     pub successors: u32,
+    /// Scratch space for encoding a successor.
     buffer: Vec<u8>,
 }
 
@@ -50,6 +53,7 @@ enum Frontier {
 #[derive(Debug)]
 struct Beam {
     rng: Xoshiro256PlusPlus,
+    /// The maximum number of states per level.
     width: usize,
     /// The remaining states of the current level, expanded from the back.
     level: Vec<(StateIndex, Vec<u8>)>,
@@ -58,7 +62,8 @@ struct Beam {
 }
 
 impl Beam {
-    /// Samples the next level, taking one state from each stratum in turn.
+    /// Samples the states of the next level. `stratum` groups the candidates by their progress, and
+    /// one state is taken from each group in turn.
     fn sample_level(&mut self, stratum: impl Fn(&[u8]) -> u32) {
         let mut strata: BTreeMap<u32, Vec<(StateIndex, Vec<u8>)>> = BTreeMap::new();
         for (index, state) in self.candidates.drain(..) {
@@ -79,7 +84,9 @@ impl Beam {
 #[derive(Debug)]
 struct RandomWalks {
     rng: Xoshiro256PlusPlus,
+    /// The number of walks that have not started yet.
     remaining: u32,
+    /// The maximum length of a walk.
     length: u32,
     initial_states: Vec<(Fingerprint, Vec<u8>)>,
     /// The successors of the current state.

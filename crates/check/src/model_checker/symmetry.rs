@@ -1,9 +1,10 @@
 //! Symmetry reduction.
 //!
-//! If a model's components are interchangeable, one representative can stand for each orbit of
-//! states under permutation. This preserves violations and their depth, and shrinks the state space
-//! by up to a factor of n!. A trace then leads from orbit to orbit, so its component indices are
-//! only valid for one step.
+//! If a model's components are interchangeable, states that differ only by a permutation of the
+//! components form an *orbit*, and one representative state can stand for the whole orbit. This
+//! preserves violations and their depth, and shrinks the state space by up to a factor of n!.
+//! Components may be renumbered after every step of a trace, so a component index is valid only
+//! within its step.
 //!
 //! **Cluster models are not symmetric.** Ballots are ordered by node id, the first primary is
 //! fixed, rings have neighbors, timers are staggered by id, and clients have different default

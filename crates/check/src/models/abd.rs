@@ -47,7 +47,8 @@ pub enum Phase {
     },
 }
 
-/// The first field is the request number, which alone identifies the operation.
+/// A message between servers. The first field of each variant is the request number, which
+/// identifies the operation.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Message {
     Query(u32),

@@ -25,6 +25,7 @@ type Ballot = (u32, NodeId);
 /// A value and the request that proposed it. The field order defines the derived ordering.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct Proposal {
+    /// The sequence number of the client's request.
     number: u32,
     client: ClientId,
     value: u32,
@@ -45,6 +46,7 @@ pub struct Acceptor {
 pub struct Proposer {
     proposal: Option<Proposal>,
     promises: BTreeMap<NodeId, Accepted>,
+    /// The servers that have accepted the proposal.
     accepts: NodeSet,
 }
 

@@ -22,7 +22,8 @@ pub struct PutThenGet {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct RegisterClient {
     me: ClientId,
-    /// [`PUT_STEP`], then [`GET_STEP`], and one more when both have completed.
+    /// The client's progress: [`PUT_STEP`], then [`GET_STEP`], then `GET_STEP + 1` once both
+    /// requests have completed.
     step: u32,
 }
 

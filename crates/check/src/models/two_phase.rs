@@ -14,8 +14,10 @@ pub const MAX_RMS: u8 = 30;
 
 #[derive(Clone, Debug)]
 pub struct TwoPhase {
+    /// The number of resource managers.
     rms: u8,
     fingerprinter: Fingerprinter,
+    /// The state that was last passed to `Model::load`.
     current: State,
 }
 
@@ -39,7 +41,8 @@ enum TmDecision {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 struct State {
     managers: [RmState; MAX_RMS as usize],
-    /// Also represents the Commit and Abort messages, which are sent exactly when the TM decides.
+    /// The TM's decision. It also stands for the Commit and Abort messages, which are sent exactly
+    /// when the TM decides.
     decision: TmDecision,
     /// A bit for each RM that has sent Prepared.
     sent_prepared: u32,

@@ -76,8 +76,9 @@ pub struct Monitor {
     pub commits: u64,
     /// The number of completed writes, for protocols without log slots.
     pub writes: u64,
-    /// The most recent such write.
+    /// The most recent of the writes counted in `writes`.
     last_write: Option<Command>,
+    /// The time and node of each disk loss.
     lost_disks: Vec<(Micros, NodeId)>,
     /// The time of the last action applied to the cluster.
     pub last_action_at: Micros,
@@ -273,8 +274,8 @@ impl Monitor {
             {
                 return;
             }
-            // The first value was not on a quorum, so the cluster continues with the new one and
-            // the later slots are lost as well.
+            // No quorum stored the first value, so the cluster continues with the new value. The
+            // decisions in later slots are lost as well.
             self.decided.remove_from(slot);
         }
         if self.decided.is_too_old(slot) {

@@ -13,7 +13,7 @@ use quorate_protocols::paxos::{Config, DisabledRules};
 use quorate_test_support::tier;
 
 const X: Key = Key(0);
-/// Agreement and survival.
+/// The number of safety properties checked: agreement, and that no decided value is lost.
 const SAFETY_PROPERTY_COUNT: usize = 2;
 
 const MAX_STATES: u32 = 2_600_000;
@@ -23,7 +23,8 @@ fn max_safe_states() -> u32 {
     tier::scaled(50_000, MAX_STATES)
 }
 
-/// Only the soak tier explores safe configurations to the end.
+/// Asserts that the search was exhaustive, but only in the long-running soak tests. Ordinary test
+/// runs stop at a state limit.
 fn assert_exhaustive_in_soak(stats: SearchStats) {
     assert!(stats.complete || !tier::is_soak(), "{stats:?}");
 }
@@ -131,7 +132,8 @@ fn agreement_holds_iff_quorums_intersect() {
     }
 }
 
-/// One acceptor may crash and restart. `known_bugs::paxos` in `quorate-run` has quick versions.
+/// One acceptor may crash and restart. The `known_bugs::paxos` tests in `quorate-run` are faster
+/// versions of this test.
 #[test]
 #[ignore = "soak"]
 fn only_disabled_rules_violate_safety() {

@@ -1,7 +1,7 @@
 //! The message catalog and its keys.
 //!
-//! With the `external-content` feature only English is embedded, and it stands in for Chinese until
-//! [`install_chinese`] is called.
+//! With the `external-content` feature, only English is embedded. English text is shown in place of
+//! Chinese until [`install_chinese`] is called.
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
@@ -12,7 +12,8 @@ use super::{Lang, locale_file};
 struct Entry {
     name: &'static str,
     english: &'static str,
-    /// `None` with the `external-content` feature.
+    /// The Chinese template. `None` with the `external-content` feature, which downloads it
+    /// instead.
     chinese: Option<&'static str>,
     /// The placeholder names, which are the same in every language.
     placeholders: &'static [&'static str],

@@ -178,7 +178,8 @@ fn push_arg(out: &mut String, arg: &MsgArg, lang: Lang) {
     }
 }
 
-/// Renders a message with its first letter capitalized, unless it starts with a store key, as in "x = 7".
+/// Renders a message with its first letter capitalized. A message that starts with a key of the
+/// replicated store, such as "x = 7", is left unchanged.
 pub fn render_capitalized(message: &LocalizedMsg, lang: Lang) -> String {
     let text = render(message, lang);
     if text.get(1..).is_some_and(|rest| rest.starts_with(" = ")) {

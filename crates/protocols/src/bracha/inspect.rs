@@ -176,8 +176,8 @@ impl DecisionLabels for Bracha {
 }
 
 impl Bracha {
-    /// Counts the votes that match this node's own or, if it has not voted, those of the
-    /// lowest-numbered voter.
+    /// Counts the votes for the value that this node voted for. If this node has not voted, counts
+    /// the votes for the value of the lowest-numbered voter.
     fn vote_count(
         &self,
         me: NodeId,

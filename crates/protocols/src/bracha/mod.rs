@@ -89,9 +89,11 @@ pub struct Instance {
     pub echo: Option<LogCommand>,
     /// The value for which this node sent Ready.
     pub ready: Option<LogCommand>,
+    /// The value that this node delivered.
     pub delivered: Option<LogCommand>,
-    /// Received echoes. Cleared once they are no longer needed, as are `readies`.
+    /// The Echo messages received. Cleared once they are no longer needed.
     pub echoes: Votes,
+    /// The Ready messages received. Cleared once they are no longer needed.
     pub readies: Votes,
 }
 
@@ -225,7 +227,8 @@ impl Protocol for Bracha {
         }
     }
 
-    /// A retry at another node would be broadcast again in that node's own slot.
+    /// Requests are never retried: a second node would broadcast the same request in a slot of its
+    /// own.
     fn is_retryable(&self, _: Command) -> bool {
         false
     }

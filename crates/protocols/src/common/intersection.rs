@@ -1,5 +1,5 @@
-//! Quorum intersection. If any two quorums share an honest node, each learns what the other
-//! decided.
+//! Quorum intersection. If any two quorums share an honest node, a later quorum always learns what
+//! an earlier quorum decided.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, NodeSet};

@@ -216,7 +216,8 @@ impl<Extra: Clone + PartialEq + Default> Log<Extra> {
         out.persist();
     }
 
-    /// Installs a newer snapshot. Later entries are kept only if the log matches its last entry.
+    /// Installs a newer snapshot. Entries after the snapshot are kept only if this log contains the
+    /// snapshot's last entry.
     pub(crate) fn install_snapshot(&mut self, snapshot: &Snapshot<Extra>) {
         assert!(
             snapshot.end > self.snapshot.end,
@@ -253,7 +254,8 @@ pub(crate) fn command_label<Extra>(entry: &Entry<Extra>) -> LocalizedMsg {
     msg!("plain.command", command = entry.log_command.command)
 }
 
-/// Returns the nodes known to store `slot`. `match_indices` yields the end of each node's matching prefix.
+/// Returns the nodes known to store `slot`. For each node, `match_indices` yields the end of the
+/// log prefix that matches the leader's log.
 pub(crate) fn replicas_of(
     leader: NodeId,
     slot: Slot,

@@ -16,7 +16,7 @@ use crate::{Slot, SlotContent};
 /// The default number of applied slots that stay uncompacted, so that lagging nodes can catch up.
 pub(crate) const RETAINED_SLOTS: Slot = 64;
 
-/// The size of the window of slots, starting at the first unapplied one, that may be accepted.
+/// Values are accepted only in this many slots, counted from the first unapplied slot.
 const MAX_SLOTS_AHEAD: Slot = 192;
 
 /// The value accepted in a slot.
@@ -25,6 +25,7 @@ pub struct Entry<Ballot> {
     /// The ballot or term in which the value was accepted.
     pub ballot: Ballot,
     pub log_command: LogCommand,
+    /// Whether this node knows that the value is decided.
     pub decided: bool,
 }
 
@@ -40,6 +41,7 @@ pub struct Snapshot {
 pub struct SlotLog<Ballot> {
     /// The compacted prefix. It ends at the slot of the first element of `entries`.
     snapshot: Snapshot,
+    /// One element per uncompacted slot. `None` marks a slot with no accepted value.
     entries: VecDeque<Option<Entry<Ballot>>>,
     /// The state after all decided slots up to the first gap.
     applied_state: Snapshot,
@@ -187,7 +189,8 @@ impl<Ballot: Copy + Ord> SlotLog<Ballot> {
         );
     }
 
-    /// Installs another node's snapshot. Returns `false` if its slots are already applied.
+    /// Installs another node's snapshot. Returns `false` if this node has already applied every
+    /// slot that the snapshot covers.
     pub(crate) fn install_snapshot(&mut self, snapshot: &Snapshot) -> bool {
         if snapshot.end <= self.applied_end() {
             return false;

@@ -44,7 +44,7 @@ impl StepContext<'_, KafkaIsr> {
     ) {
         let state = self.durable.leader_and_isr;
         if disk_lost && state.isr.contains(from) {
-            // The replica has lost the records that qualified it for the ISR.
+            // The replica has lost the records that made it in sync, so it leaves the ISR.
             self.durable.leader_and_isr.isr.remove(from);
             if state.leader == Some(from) {
                 self.on_session_expired(from);
@@ -159,8 +159,8 @@ impl StepContext<'_, KafkaIsr> {
         } = &mut self.volatile.role
         {
             *pending_isr = NodeSet::EMPTY;
-            // A replica that was removed without lagging has lost its disk, so its recorded offset
-            // is invalid.
+            // If a replica was not lagging, the controller removed it because it lost its disk. The
+            // offset recorded for that replica is then invalid.
             for node in previous.isr.difference(state.isr).iter() {
                 let follower = &mut followers[node.index()];
                 follower.log_end_offset = follower.log_end_offset.filter(|_| follower.lagging);

@@ -71,6 +71,7 @@ pub struct LeaderAndIsr {
     /// Incremented whenever the leader changes.
     pub leader_epoch: u32,
     pub leader: Option<NodeId>,
+    /// The in-sync replicas.
     pub isr: NodeSet,
 }
 

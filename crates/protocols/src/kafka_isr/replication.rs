@@ -43,7 +43,8 @@ impl StepContext<'_, KafkaIsr> {
             return;
         };
         if leader_epoch != self.durable.leader_and_isr.leader_epoch {
-            // One side has missed a controller update. Its next heartbeat will fetch it.
+            // This node or the sender has missed a controller update, and will receive it in reply
+            // to its next heartbeat.
             return;
         }
         if offset < log.snapshot().end {

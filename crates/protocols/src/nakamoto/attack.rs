@@ -23,6 +23,7 @@ pub enum Attack {
 /// A branch that the attacker mines in private.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct PrivateFork {
+    /// The newest block of the fork.
     pub tip: Rc<Block>,
     /// For a double spend, the request to revert and the conflicting payment that replaces it.
     pub double_spend: Option<(RequestId, Payment)>,

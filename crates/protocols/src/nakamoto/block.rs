@@ -30,7 +30,9 @@ impl Payment {
 
 /// The Casper FFG votes for a link from a justified checkpoint to a later one.
 struct VoteLink<'a> {
+    /// The height of the justified checkpoint at which the link starts.
     source: Slot,
+    /// The checkpoint that the validators voted for.
     target: &'a Block,
     voters: NodeSet,
 }

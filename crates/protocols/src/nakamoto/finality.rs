@@ -43,7 +43,9 @@ const INACTIVITY_QUOTIENT: u32 = 64;
 /// The inactivity score and remaining stake of a validator affected by the leak.
 #[derive(Clone, Copy, Debug)]
 pub struct Inactivity {
+    /// Grows with each epoch in which the validator does not vote, and determines its penalty.
     score: u32,
+    /// The remaining stake, in thousandths of a coin.
     stake: u32,
 }
 
@@ -55,9 +57,10 @@ pub struct FinalityState {
     pub votes: NodeSet,
     /// The height of the last justified checkpoint.
     pub justified: Slot,
-    /// The height up to which payments are confirmed: finalized or, without Casper FFG, buried deep
-    /// enough.
+    /// The height up to which payments are confirmed. With Casper FFG this is the finalized height.
+    /// Otherwise it is the highest block that has enough confirmations.
     pub confirmed_height: Slot,
+    /// The validators affected by the inactivity leak.
     pub inactive: BTreeMap<NodeId, Inactivity>,
 }
 
@@ -93,8 +96,8 @@ impl Nakamoto {
         }
     }
 
-    /// Returns the number of nodes needed to confirm a payment eventually. With the leak, one is
-    /// enough.
+    /// Returns the number of nodes needed to confirm a payment eventually. With the inactivity
+    /// leak, one node is enough, because offline validators lose their stake.
     pub(crate) fn eventual_quorum(&self) -> u8 {
         if self.inactivity_leak {
             1

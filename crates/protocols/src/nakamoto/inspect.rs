@@ -78,8 +78,8 @@ const CONFIRM_PHASE: usize = 2;
 const MAX_SHOWN_BLOCKS: u32 = 40;
 
 impl Inspect for Nakamoto {
-    /// The checkpoint whose votes are being counted. Without finality, the count shows
-    /// confirmations and no message answers it.
+    /// The checkpoint whose votes are being counted. Without Casper FFG, the UI counts confirming
+    /// blocks instead, and no message is a vote.
     type VoteSubject = Rc<Block>;
 
     fn info(&self) -> ProtocolInfo {

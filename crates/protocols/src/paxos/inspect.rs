@@ -85,7 +85,8 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     })
 }
 
-// Indices into the phase charts. In Multi-Paxos, phase 1 precedes the client's request.
+// The positions of the phases in the phase chart, the row of boxes that shows a request's progress.
+// In Multi-Paxos, phase 1 precedes the client's request.
 pub(super) const ELECT: usize = 0;
 pub(super) const PREPARE: usize = 1;
 pub(super) const ACCEPT: usize = 2;
@@ -193,14 +194,15 @@ impl Config {
         };
         let (title, quorum_size, weighted_voter) = match self.quorum(&subject) {
             Quorum::Votes { required, weight } => (title, required, Some((NodeId(0), weight))),
-            // The quorum size is taken from `explicit_quorums` instead.
+            // A grid has no single quorum size. The UI uses the sets from `explicit_quorums`
+            // instead.
             Quorum::Sets(_) => (msg!("paxos.counts.grid", title = title), 0, None),
         };
         VoteCount {
             subject,
             title,
             phase,
-            // Orders counts like ballots: by round, then by node.
+            // Pack the ballot into one number that sorts the same way: by round, then by node.
             term: u64::from(ballot.round) << u8::BITS | u64::from(ballot.node.0),
             request,
             yes,

@@ -126,8 +126,8 @@ impl StepContext<'_, Pbft> {
         self.try_start_view();
     }
 
-    /// Starts the new view on its primary, once that has a quorum of view-change messages and has
-    /// caught up to their checkpoints.
+    /// On the new primary, starts the view once a quorum of view-change messages has arrived and
+    /// the primary has caught up to the checkpoints in those messages.
     ///
     /// The primary enters the view with the same messages that it broadcasts, so it never sends two
     /// different NewView messages. Other replicas start a timer for the NewView.
@@ -161,7 +161,8 @@ impl StepContext<'_, Pbft> {
         }
     }
 
-    /// Returns whether this replica must catch up to another's checkpoint before entering the view.
+    /// Returns whether this replica must catch up to a checkpoint in `view_changes` before it can
+    /// enter the view.
     fn is_behind(&self, view_changes: &[(NodeId, ViewChange)]) -> bool {
         let latest_checkpoint = view_changes
             .iter()
@@ -236,7 +237,7 @@ impl StepContext<'_, Pbft> {
         }
     }
 
-    /// Sends a peer whatever its status shows it to be missing.
+    /// Handles a peer's status message by sending the peer everything that it is missing.
     pub(super) fn on_status(
         &mut self,
         to: NodeId,

@@ -178,8 +178,8 @@ impl StepContext<'_, PrimaryBackup> {
         }
     }
 
-    /// Answers all pending fetches, which carries the commit index, and sends a heartbeat to every
-    /// other node. Replicas reply with a new fetch.
+    /// Answers all pending fetches, so that the replicas learn the commit index, and sends a
+    /// heartbeat to every other node. Replicas reply with a new fetch.
     pub(super) fn send_heartbeats(&mut self) {
         let Role::Primary { replicas, .. } = &self.volatile.role else {
             return;

@@ -184,8 +184,8 @@ pub enum MessageBody {
         entries: Vec<Entry>,
         commit_index: Slot,
     },
-    /// The primary's entire log, for a replica whose log ends at the given position and has
-    /// diverged.
+    /// The primary's entire log, sent to a replica whose log has diverged. The position is the end
+    /// of the replica's log, as reported in its fetch.
     FullResync(LogPosition, Box<Log>),
     /// Requests a vote, or a pre-vote if `pre_vote` is set, for a candidate whose log ends at `last_position`.
     RequestVote {
@@ -216,7 +216,8 @@ const PEER_TIMEOUT: TimerDuration = TimerDuration::Exactly(Micros::from_millis(8
 /// the primary before a replica asks for their votes.
 const ELECTION_TIMEOUT: (Micros, Micros) = (Micros::from_millis(800), Micros::from_millis(1_600));
 
-/// The number of sentinels: the fewest whose majority survives a failure.
+/// The number of sentinels. Three is the smallest number that still has a majority after one
+/// failure.
 const SENTINEL_COUNT: u8 = 3;
 /// The primary rejects writes while this many entries are uncommitted.
 const MAX_UNCOMMITTED: Slot = 192;

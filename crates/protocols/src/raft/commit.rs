@@ -83,8 +83,8 @@ impl StepContext<'_, Raft> {
         }
     }
 
-    /// Handles a snapshot, which the leader sends when it has compacted entries that this node
-    /// lacks.
+    /// Handles a snapshot. The leader sends one when this node needs entries that the leader has
+    /// already compacted.
     pub(super) fn on_install_snapshot(&mut self, leader: NodeId, snapshot: &Snapshot, round: u32) {
         if snapshot.end > self.volatile.commit_index {
             let log = &mut self.durable.log;

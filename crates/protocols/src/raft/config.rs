@@ -65,11 +65,13 @@ pub struct Config {
     /// The number of initial learners, which have the highest node ids.
     pub learners: u8,
     pub timers: ElectionTimers,
+    /// Whether a node checks that it could win before it starts an election (dissertation §9.6).
     pub pre_vote: bool,
+    /// Whether a leader steps down when it stops hearing from a quorum (dissertation §6.2).
     pub check_quorum: bool,
     pub read_mode: ReadMode,
     pub reconfig_mode: ReconfigMode,
-    /// The number of committed entries at which the older half is compacted.
+    /// When the log holds this many committed entries, the older half of them is compacted.
     pub compaction_threshold: u32,
     /// Whether client sessions deduplicate retried requests (dissertation §6.3).
     pub sessions: bool,

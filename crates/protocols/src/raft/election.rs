@@ -245,8 +245,9 @@ impl StepContext<'_, Raft> {
         );
     }
 
-    /// Follows the sender of a leader's message and returns whether to process the message. A stale
-    /// leader is sent a rejection with the current term.
+    /// Handles a message from a leader by becoming that leader's follower, and returns whether to
+    /// process the message. A leader with a stale term is sent a rejection with the current term
+    /// instead.
     pub(super) fn try_follow(
         &mut self,
         leader: NodeId,

@@ -342,7 +342,8 @@ fn replication_count(
     Some(count)
 }
 
-/// Builds a vote count. In a joint configuration, it shows the voter set that lacks more votes.
+/// Builds a vote count. In a joint configuration, the count is for whichever of the two voter sets
+/// is further from its majority.
 fn vote_count(
     subject: RaftVote,
     title: LocalizedMsg,

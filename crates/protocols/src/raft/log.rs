@@ -20,7 +20,7 @@ pub struct Log {
     log: log::Log<ConfigChange>,
     /// The latest configuration in the log.
     members: Membership,
-    /// The slot after that configuration's entry.
+    /// The slot after the entry that contains `members`.
     members_end: Slot,
 }
 
@@ -103,7 +103,8 @@ impl Log {
         );
     }
 
-    /// Installs a newer snapshot. Later entries are kept only if the log matches its last entry.
+    /// Installs a newer snapshot. Entries after the snapshot are kept only if this log contains the
+    /// snapshot's last entry.
     pub(crate) fn install_snapshot(&mut self, snapshot: &Snapshot) {
         self.log.install_snapshot(snapshot);
         self.recompute_members();

@@ -8,7 +8,7 @@ use crate::common::quorum::majority;
 
 const FNV_OFFSET_BASIS: u32 = 0x811c_9dc5;
 const FNV_PRIME: u32 = 0x0100_0193;
-/// Ends each node set in the input of a fingerprint. No node has this id.
+/// Separates the node sets when a configuration is hashed. No node has this id.
 const SET_SEPARATOR: u8 = u8::MAX;
 
 /// A cluster configuration.
@@ -55,8 +55,8 @@ impl Membership {
         has_majority(self.voters) && (self.new_voters.is_empty() || has_majority(self.new_voters))
     }
 
-    /// Returns an identifier for this configuration: a bitmap if it consists of voters only and
-    /// they fit, and otherwise an FNV-1a hash.
+    /// Returns an identifier for this configuration. A configuration with only a set of voters is
+    /// encoded as a bit mask if their ids fit. Any other configuration is hashed with FNV-1a.
     fn fingerprint(&self) -> u32 {
         if let Some(fingerprint) = Command::encode_voters(self.voters)
             && self.all_members() == self.voters

@@ -174,8 +174,8 @@ impl Protocol for Raft {
         if is_restart && self.0.disabled.forget_vote {
             durable.voted_for = None;
         }
-        // The node may have acknowledged the leader just before crashing, and the leader's lease
-        // depends on that.
+        // The node may have acknowledged a heartbeat just before crashing. The leader's lease then
+        // relies on this node refusing to vote for a while, even after the restart.
         let has_recent_leader = is_restart && self.0.has_leader_stickiness();
         if has_recent_leader {
             out.set_timer(

@@ -35,7 +35,8 @@ pub struct Volatile {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Role {
-    /// Also covers learners and non-members, which differ only in the configuration.
+    /// Learners and non-members also have this role. Only the cluster configuration distinguishes
+    /// them from voting followers.
     Follower,
     /// Collecting PreVotes, without having started a new term.
     PreCandidate(VoteTally),
@@ -47,7 +48,7 @@ pub enum Role {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct VoteTally {
     pub granted: NodeSet,
-    /// For display only: it shows why an election is failing.
+    /// The nodes that refused their vote. Used only to show why an election is failing.
     pub rejected: NodeSet,
 }
 

@@ -123,7 +123,8 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     }
     let timeout = reader.duration(param!(register, timeout_ms), 20..=10_000, 250)?;
 
-    // A disabled rule violates nothing if the reduced quorums still intersect.
+    // Disabling a rule shrinks a quorum. That puts no property at risk if the smaller quorums still
+    // intersect.
     let affected_if = |is_unsafe: bool| -> &[PropertyId] {
         if is_unsafe {
             &[PropertyId::Linearizable, PropertyId::Sequential]

@@ -45,8 +45,8 @@ impl StepContext<'_, Register> {
         }
     }
 
-    /// Durably records that a write has started. Returns `false` if it, or a later one, already
-    /// has.
+    /// Durably records that a write has started. Returns `false` if this write, or a later write
+    /// from the same client, has already started.
     fn mark_write_started(&mut self, id: RequestId) -> bool {
         if self.durable.started_writes.get(&id.client) >= Some(&id.number) {
             return false;
@@ -139,7 +139,7 @@ impl StepContext<'_, Register> {
     }
 
     /// Removes and returns the operation that a reply belongs to, or `None` if the reply is stale.
-    /// The first remote reply of a phase also updates the proximity order.
+    /// The first other node to reply in a phase is also recorded as the nearest replica.
     fn take_operation(
         &mut self,
         from: NodeId,
@@ -170,8 +170,8 @@ impl StepContext<'_, Register> {
         }
     }
 
-    /// Assigns a unique version, higher than any that the coordinator must supersede, and starts
-    /// the store phase.
+    /// Chooses a unique version for the write, higher than the versions that it must overwrite, and
+    /// starts the store phase.
     fn start_write(&mut self, op: Operation, value: u32) {
         let index = key_index(op.key);
         let timestamp_of = |versioned: Option<VersionedValue>| {

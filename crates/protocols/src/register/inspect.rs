@@ -217,7 +217,8 @@ impl Inspect for Register {
 }
 
 impl Register {
-    /// Describes the node's first stored value and its sibling, if any, or else its first hint.
+    /// Returns the text shown below a node: its first stored value and any concurrent sibling
+    /// value. A node that stores no value shows the first hint that it holds for another replica.
     fn caption(&self, durable: &Durable) -> Option<LocalizedMsg> {
         let stored = (0..Key::COUNT).map(Key).find_map(|key| {
             let siblings = &durable.values[key_index(key)];

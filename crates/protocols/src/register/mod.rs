@@ -79,8 +79,8 @@ pub struct Volatile {
     /// The highest timestamp that this node has read for each key. Maintained only with
     /// `read_ahead`.
     highest_read: [u64; Key::COUNT as usize],
-    /// The other nodes, with the most recent first responder first. Maintained only for
-    /// `ReplicaSelection::Nearest`.
+    /// The other nodes, nearest first. A node moves to the front when it is the first to reply.
+    /// Maintained only for `ReplicaSelection::Nearest`.
     proximity_order: Vec<NodeId>,
     /// The peer of the last anti-entropy exchange.
     last_sync_peer: u8,

@@ -37,7 +37,8 @@ impl SiblingSet {
         self.newest().map(|versioned| versioned.version)
     }
 
-    /// Returns the concurrent values that lost to the newest only by coordinator id.
+    /// Returns the concurrent values: those with the same timestamp as the newest value but a lower
+    /// coordinator id.
     pub fn siblings(&self) -> &[VersionedValue] {
         self.0.get(1..).unwrap_or_default()
     }

@@ -1,5 +1,5 @@
-//! The variables of a user's program: `self.disk`, the other attributes of `self`, and the local
-//! variables of suspended methods.
+//! Lists the variables of a user-written Python protocol: `self.disk`, the other attributes of
+//! `self`, and the local variables of suspended methods.
 
 use quorate_core::ids::NodeId;
 use quorate_core::{key, msg};

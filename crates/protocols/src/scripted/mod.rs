@@ -31,7 +31,7 @@ use crate::{
 pub use inspect::build;
 pub use source::SharedProgram;
 
-/// A user's program and the cluster that runs it.
+/// A protocol written in Python by the user, and the configuration of the cluster that runs it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct ScriptedProtocol {
     pub nodes: u8,
@@ -45,6 +45,7 @@ pub struct ScriptedProtocol {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Volatile {
+    /// The part of the Python VM's state that is lost on restart.
     pub memory: VolatileState,
     /// The client requests in progress at this node.
     pub requests: Vec<(RequestId, Command)>,
@@ -274,8 +275,8 @@ impl StepContext<'_, ScriptedProtocol> {
         let (memory, effects) = vm.finish(self.durable);
         self.volatile.memory = memory;
         if was_error_free && self.durable.error.is_some() {
-            // Any storage event makes the property monitor check the durable state, where it finds
-            // the error.
+            // The property monitor inspects durable state only after a storage event. Emit one that
+            // changes nothing, so that the monitor finds the recorded error.
             self.out.emit(ProtocolEvent::Compacted { below: 0 });
         }
         for effect in effects {

@@ -10,8 +10,8 @@ use super::{ClusterSummary, Phase, ProtocolInfo, StatusKind, StatusLine};
 use crate::Slot;
 use crate::inspect::Inspect;
 
-/// Summarizes a cluster in which no relevant vote is in progress: it lacks a leader, shows its last
-/// decision, or is waiting for its first request.
+/// Summarizes a cluster in which no relevant vote is in progress. The summary reports a missing
+/// leader, the last decision, or that the cluster is waiting for its first request.
 pub(super) fn idle_summary<P: Inspect>(
     protocol: &P,
     info: &ProtocolInfo,
@@ -43,8 +43,8 @@ pub(super) fn idle_summary<P: Inspect>(
                     msg!("status.acknowledged", command = command)
                 }
                 NodeSet::EMPTY => msg!("status.lost.body", command = command),
-                // The configuration allows committed values to be lost, so warn while this one is
-                // at risk.
+                // With this configuration a committed value can be lost. Warn while there is a
+                // quorum in which no node stores the value.
                 holders if may_lose_commits && protocol.quorum_disjoint_from(holders).is_some() => {
                     msg!("status.at_risk", command = command, holders = holders)
                 }
@@ -59,7 +59,7 @@ pub(super) fn idle_summary<P: Inspect>(
             };
             // In a leader-based protocol, a decision that no node stores is lost.
             let is_lost = info.has_leader && decision.holders.is_empty();
-            // A leader without the write overwrites the other nodes' copies.
+            // If the leader lacks the write, replication will erase the other nodes' copies of it.
             let leader_without_write =
                 leader.filter(|leader| may_lose_commits && !decision.holders.contains(*leader));
             let status = if is_lost {
@@ -126,8 +126,8 @@ fn provisional_status<P: Inspect>(
     })
 }
 
-/// Returns the nodes whose vote for the last decision is still in flight to the node that responded
-/// to the client. The status line lists them only once they arrive, so that it matches the count.
+/// Returns the nodes whose vote for the last decision has not yet reached the node that answered
+/// the client. The status line omits these nodes, so that it agrees with the displayed vote count.
 fn late_voters<P: Inspect>(
     protocol: &P,
     decision: &LastDecision,
@@ -147,8 +147,8 @@ fn late_voters<P: Inspect>(
         _ => false,
     });
     let late: NodeSet = late.filter_map(|envelope| envelope.from.node()).collect();
-    // Retransmission duplicates votes. If too few would remain, some of these must have been
-    // counted already, so treat none as late.
+    // A vote in flight may be a retransmission of one that was already counted. That must be the
+    // case if the remaining voters are not a quorum, so then treat no vote as late.
     if decision.holders.difference(late).len() >= quorum_size {
         late.intersection(decision.holders)
     } else {

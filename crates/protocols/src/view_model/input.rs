@@ -27,6 +27,7 @@ pub struct LastDecision {
     /// `None` if the protocol does not order its decisions.
     pub slot: Option<Slot>,
     pub log_command: LogCommand,
+    /// The nodes that store the decision durably.
     pub holders: NodeSet,
 }
 

@@ -123,7 +123,9 @@ pub enum StatusKind {
 #[derive(Clone, PartialEq, Debug)]
 pub struct StatusLine {
     pub kind: StatusKind,
+    /// A few words that name the state of the cluster.
     pub headline: LocalizedMsg,
+    /// The sentence that explains the headline.
     pub body: LocalizedMsg,
     /// An optional additional sentence.
     pub detail: Option<LocalizedMsg>,
@@ -137,7 +139,8 @@ pub struct ClusterSummary {
     pub status: StatusLine,
     /// The vote in progress that the status line describes.
     pub tally: Option<Tally>,
-    /// The node that collects those votes. The chart layout draws it as the coordinator.
+    /// The node that collects the votes in `tally`. The flowchart layout draws it as the
+    /// coordinator.
     pub coordinator: Option<NodeId>,
 }
 
@@ -168,7 +171,7 @@ pub struct SafetyRule {
     /// The name used in scenario files.
     pub id: &'static str,
     pub name: TextKey,
-    /// Text key of a sentence on what disabling the rule violates and where the rule comes from.
+    /// Text key of a sentence that says where the rule comes from and what goes wrong without it.
     pub hint: TextKey,
     /// The properties that disabling the rule can violate.
     pub violates: &'static [PropertyId],
@@ -239,7 +242,8 @@ pub struct ProtocolInfo {
     pub decided_name: TextKey,
     /// The number of nodes that must store a decision for it to be durable.
     pub commit_quorum_size: u8,
-    /// A decision may be stored in a form that cannot be inspected, as in a user's program.
+    /// Whether nodes may store a decision in a form that the monitor cannot inspect, as a
+    /// user-written Python protocol does.
     pub has_opaque_storage: bool,
 }
 
@@ -249,7 +253,7 @@ impl ProtocolInfo {
         self.has_leader && self.may_lose_commits()
     }
 
-    /// Returns whether the current parameters give up the survival of committed values.
+    /// Returns whether a committed value can be lost with the current parameters.
     pub(crate) fn may_lose_commits(&self) -> bool {
         let mut properties = self.properties.iter();
         properties.any(|property| property.id == PropertyId::Survival && !property.guaranteed)

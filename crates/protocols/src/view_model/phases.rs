@@ -11,7 +11,9 @@ use crate::inspect::Inspect;
 /// while a decision is broadcast and the client is answered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct PhaseChartState {
+    /// Bit `i` is set if phase `i` is in progress.
     active: u16,
+    /// Bit `i` is set if phase `i` has finished.
     completed: u16,
 }
 

@@ -129,8 +129,8 @@ fn most_relevant_count<'a, P: Inspect>(
         leader.and_then(|leader| protocol.term(cluster.nodes[leader.index()].durable));
     let quorum_connected = cluster.quorum_connected_nodes(|group| protocol.can_serve(group));
     let relevant = counts.filter(|(is_coordinator, node, count, tally)| {
-        // Ignore a hopeless candidate while the other nodes have a leader or could elect one, and
-        // ignore elections for a term that already has a leader.
+        // Ignore a candidate that cannot win, as long as the other nodes have a leader or could
+        // elect one. Also ignore an election for a term that already has a leader.
         let is_stale_election = !is_coordinator
             && count.request.is_none()
             && leader_term.is_some_and(|term| count.term <= term);
@@ -156,7 +156,8 @@ fn most_relevant_count<'a, P: Inspect>(
     best.map(|(_, node, count, tally)| (node, count, tally))
 }
 
-/// Returns the status of a vote in progress, whose collector is connected to `connected`.
+/// Returns the status line for a vote in progress. `connected` is the set of nodes connected to the
+/// node that counts the votes.
 fn vote_status(headline: LocalizedMsg, tally: &Tally, connected: NodeSet) -> StatusLine {
     // A node that rejected this attempt may accept the next one.
     let next_attempt = Tally {

@@ -9,23 +9,25 @@ pub struct Tally {
     pub title: LocalizedMsg,
     /// The nodes that are eligible to vote.
     pub members: NodeSet,
+    /// The nodes that have voted yes.
     pub yes: NodeSet,
     pub no: NodeSet,
     /// The nodes that have not voted yet but still can.
     pub possible: NodeSet,
     /// The number of yes votes that form a quorum.
     pub quorum_size: u8,
-    /// A node with several votes, and its weight.
+    /// The node that has more than one vote, if any, and its number of votes.
     pub weighted_voter: Option<(NodeId, u8)>,
-    /// The members represent confirming blocks instead of nodes, so their number can grow.
+    /// Whether the sets in this tally stand for the blocks that confirm a payment instead of nodes.
+    /// If so, `members` grows as blocks are mined.
     pub counts_blocks: bool,
 }
 
 /// The maximum number of confirming blocks that are drawn.
 const MAX_SHOWN_CONFIRMATIONS: u8 = 30;
 
-/// Represents a number of confirmations as the `yes` and `members` sets of a [`Tally`]. The members
-/// include one more for the next block.
+/// Converts a number of confirming blocks to the `yes` and `members` sets of a [`Tally`], with one
+/// element per block. `members` has room for at least one block that has not been mined yet.
 pub(crate) fn confirmation_sets(confirmations: u32, required: u8) -> (NodeSet, NodeSet) {
     let confirmations = confirmations.min(MAX_SHOWN_CONFIRMATIONS.into()) as u8;
     (

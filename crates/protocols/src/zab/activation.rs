@@ -169,7 +169,8 @@ impl StepContext<'_, Zab> {
         self.acknowledge(from, MessageBody::AckLeader);
     }
 
-    /// Follows the sender of a ping, and requests its history if the local one is behind.
+    /// Follows the leader that sent a ping. If the local history is behind, requests the leader's
+    /// history.
     pub(super) fn on_ping(&mut self, from: NodeId, epoch: u32, end: Slot, commit_index: Slot) {
         let is_leader = matches!(self.volatile.role, Role::Leader { .. });
         if epoch < self.durable.accepted_epoch || is_leader {

@@ -123,8 +123,8 @@ pub enum Role {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Message {
-    /// The sender's accepted epoch. In acknowledgments of a history or proposal, the epoch of its
-    /// last zxid.
+    /// The sender's accepted epoch. When the message acknowledges a history or a proposal, this is
+    /// instead the epoch of the sender's last zxid.
     pub epoch: u32,
     pub body: MessageBody,
 }

@@ -1,4 +1,5 @@
-//! Evicts branches abandoned by undo or redo when the branch limit is reached.
+//! Frees space when a run reaches the branch limit, by removing (evicting) a branch that undo or
+//! redo left behind.
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
@@ -12,7 +13,8 @@ impl Run {
     /// Makes room for one more branch by evicting the oldest evictable one if necessary. Fails if
     /// there is none.
     ///
-    /// Named and revisited branches are never evicted. `redo` decides whether redo targets are.
+    /// A branch is never evicted if the user has named it or switched back to it. If `redo` is
+    /// `RedoPolicy::Keep`, the branches on the redo stack are not evicted either.
     pub(crate) fn ensure_branch_capacity(&mut self, redo: RedoPolicy) -> Result<(), LocalizedMsg> {
         if self.branches.len() < MAX_BRANCHES {
             return Ok(());
@@ -23,8 +25,8 @@ impl Run {
                     self.branches[child].fork_point = Some(fork_point);
                 }
                 self.remove_branch_at(index);
-                // The deleted branch may be a child of the evicted one, and there is no room to
-                // restore it.
+                // The most recently deleted branch can no longer be restored: its parent may be the
+                // evicted branch, and the run is about to be full again.
                 self.last_deleted = None;
                 return Ok(());
             }
@@ -32,8 +34,9 @@ impl Run {
         Err(msg!("rejected.branches", max = MAX_BRANCHES as u32))
     }
 
-    /// Returns the fork points that reattach a branch's children to its parent, or `None` if the
-    /// branch cannot be evicted.
+    /// Computes the fork points that the children of branch `index` would have as children of its
+    /// parent. Returns each child's index with its new fork point, or `None` if the branch cannot
+    /// be evicted.
     fn reattach_children(&self, index: usize, redo: RedoPolicy) -> Option<Vec<(usize, ForkPoint)>> {
         let branch = &self.branches[index];
         if branch.name.is_some() {
@@ -78,11 +81,13 @@ impl Run {
     }
 }
 
-/// Returns the child's fork point relative to its grandparent, given the evicted parent's fork
-/// point, or `None` if it cannot be expressed.
+/// Returns the child's fork point relative to its grandparent, given the fork point of the evicted
+/// parent. Returns `None` if no single fork point describes how the child differs from the
+/// grandparent.
 fn reparent(evicted: ForkPoint, child: ForkPoint) -> Option<ForkPoint> {
     if child.shared_len > evicted.shared_len {
-        // The child includes the change that distinguished the evicted branch.
+        // The child forked after the evicted branch did, so it first differs from the grandparent
+        // where the evicted branch did.
         return Some(evicted);
     }
     if child.shared_len < evicted.shared_len {

@@ -44,7 +44,8 @@ impl Run {
         self.redo_stack.clear();
         self.advance_to(until);
         self.seek_to_time(from);
-        // Rewind past grafted actions scheduled exactly at `from`.
+        // The new schedule may have actions at exactly `from`. Move the cursor to before those
+        // actions.
         self.seek_to_step(step);
         self.cursor.at = self.cursor.at.max(from);
         Ok(())

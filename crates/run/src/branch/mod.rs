@@ -30,14 +30,16 @@ use crate::view_model::RunPosition;
 /// Initial number of events between snapshots. Whenever there are too many snapshots, every other
 /// one is dropped and the interval doubles.
 const INITIAL_SNAPSHOT_INTERVAL: u64 = 512;
-/// The initial interval for a user's program, whose events can each take milliseconds to replay.
+/// The initial number of events between snapshots for a user-written Python protocol, whose events
+/// can each take milliseconds to replay.
 const PROGRAM_SNAPSHOT_INTERVAL: u64 = 32;
 const MAX_SNAPSHOTS: usize = 256;
 
 /// One linear execution within a run.
 #[derive(Debug)]
 pub(crate) struct Branch {
-    /// Lets a cache recognize this branch by pointer equality. Branch indices are reused.
+    /// A unique allocation that lets a cache recognize this branch by pointer equality. A branch
+    /// index would not do, because indices are reused.
     pub identity: Rc<()>,
     /// `None` for the root branch.
     pub fork_point: Option<ForkPoint>,
@@ -49,12 +51,14 @@ pub(crate) struct Branch {
     pub user_actions: Vec<usize>,
     /// Ranges of `schedule` that are undone as a unit.
     pub undo_groups: Vec<Range<usize>>,
-    /// Undo or redo left this branch, nothing would be lost with it, and the user has not revisited
-    /// it.
+    /// Whether the branch may be removed to make room for a new one. Set when undo or redo leaves a
+    /// branch that holds no work of the user's worth keeping, and cleared when the user switches
+    /// back to it.
     pub evictable: bool,
     pub trace: Trace,
-    /// Ordered by step and never empty.
+    /// Saved states from which seeking replays, ordered by step. Never empty.
     pub snapshots: Vec<Cursor>,
+    /// The current number of events between snapshots.
     snapshot_interval: u64,
     /// The furthest state simulated.
     pub end: Cursor,

@@ -23,7 +23,8 @@ impl Run {
     pub(crate) fn trim_history(&mut self, limit: usize) {
         loop {
             let excess = self.retained_events().saturating_sub(limit);
-            // Drop the deleted branch before trimming live ones.
+            // Discard the deleted branch that is kept for restoring before trimming the other
+            // branches.
             if excess > 0 && self.last_deleted.take().is_some() {
                 continue;
             }

@@ -31,8 +31,8 @@ pub fn restore_run(tree: &BranchTree, max_events: u64) -> Result<RestoredRun, Lo
     Ok(RestoredRun { run, truncated })
 }
 
-/// Validates `tree` and returns its run at time zero, with the replay that simulates its branches
-/// and then moves the cursor to `target`.
+/// Validates `tree` and returns its run at time zero, together with a `Replay` that simulates the
+/// branches and then moves the cursor to `target`.
 pub fn start_restore(
     tree: &BranchTree,
     target: Option<RunPosition>,
@@ -130,7 +130,8 @@ impl Branch {
 
 /// Returns the last position that two branches have in common.
 pub fn last_common_position(branches: &[BranchSummary], a: BranchId, b: BranchId) -> RunPosition {
-    // The path to the root, with the position at which the path forks off each ancestor.
+    // Lists a branch and its ancestors up to the root, each with the position at which the path to
+    // the branch leaves that ancestor.
     let ancestry = |mut branch: BranchId| {
         let mut ancestry = vec![(branch, None::<RunPosition>)];
         while let Some((parent, forked_at)) = branches
@@ -175,7 +176,8 @@ mod tests {
             name: None,
             end: position(99),
         };
-        // 1 forks from 0 at step 20, 2 from 0 at 30, and 3 from 1 at 40.
+        // Branch 1 forks from branch 0 at step 20, branch 2 from branch 0 at step 30, and branch 3
+        // from branch 1 at step 40.
         let branches = [
             branch(0, None),
             branch(1, Some((0, 20))),

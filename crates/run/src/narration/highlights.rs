@@ -38,7 +38,7 @@ pub(super) enum Highlight {
     BlockMined(NodeId),
     /// A property was violated; holds the key of its name.
     Violation(TextKey),
-    /// An intervention that has no sentence of its own.
+    /// A fault or other action that has no dedicated sentence, with its generic description.
     Action(LocalizedMsg),
     Other(LocalizedMsg),
 }
@@ -121,8 +121,8 @@ impl Run {
         highlights.collect()
     }
 
-    /// Returns the highlight for a marker, if any. Every node reports each decision, so repeats are
-    /// suppressed.
+    /// Returns the highlight for a trace marker, if any. Every node reports each decision, and only
+    /// the first report becomes a highlight.
     fn highlight_for(&self, marker: &TraceMarker, state: &mut NarrationState) -> Option<Highlight> {
         let mut report_once = |caption: LocalizedMsg| {
             let is_new = !state.decided.contains(&caption);
@@ -140,7 +140,7 @@ impl Run {
                 action_highlight(&action)
             }
             MarkerEvent::Protocol(node, ProtocolEvent::BecameLeader { term }) => {
-                // A returning node may still claim leadership of an old term.
+                // A node that rejoins the cluster may still claim to lead an old term.
                 let is_newest = state.term.is_none_or(|newest| term > newest);
                 state.term = state.term.max(Some(term));
                 let is_new_leader = is_newest && state.leader != Some(node);
@@ -233,8 +233,8 @@ impl Run {
         }
     }
 
-    /// Returns the write that a stale read missed: one acknowledged before the read began, and
-    /// issued after the write of `found` was acknowledged.
+    /// Returns the write that a stale read should have seen. That write began after the write of
+    /// `found` was acknowledged, and was itself acknowledged before the read began.
     fn missed_write(&self, read: &Operation, found: u32) -> Option<Command> {
         let found = as_write(read.command, found);
         let operations = self.branch().trace.operations.iter();
@@ -265,7 +265,7 @@ impl Run {
     }
 }
 
-/// Returns the write that would produce a read's result, for display.
+/// Converts a read and its result to the equivalent write, so that it can be displayed as "x = 7".
 fn as_write(read: Command, value: u32) -> Command {
     let key = read.key().expect("a read has a key");
     Command::Write { key, value }
@@ -297,9 +297,10 @@ fn action_highlight(action: &Action) -> Option<Highlight> {
     })
 }
 
-/// Earlier highlights, used to suppress repeats.
+/// What has been narrated so far, used to avoid repeating it.
 #[derive(Default)]
 struct NarrationState {
+    /// The labels of the decisions narrated so far.
     decided: Vec<LocalizedMsg>,
     /// The last leader seen; reset by any action.
     leader: Option<NodeId>,
@@ -307,8 +308,8 @@ struct NarrationState {
 }
 
 impl TimedHighlight {
-    /// Returns `true` if `next` belongs in the same sentence. Successive isolations are not merged,
-    /// because each creates a separate component.
+    /// Returns `true` if `next` belongs in the same sentence. Isolating two nodes takes two
+    /// sentences, because the nodes are also cut off from each other.
     pub(super) fn can_merge(&self, next: &TimedHighlight) -> bool {
         let same = match (&self.highlight, &next.highlight) {
             (Highlight::Nodes(_, event), Highlight::Nodes(_, next_event)) => {

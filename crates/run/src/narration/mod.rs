@@ -1,5 +1,8 @@
 //! Automatic narration: chooses where a presentation of a run pauses and which captions it shows
 //! there.
+//!
+//! A *highlight* is a notable event, such as a crash or an election. A *stop* is a pause that shows
+//! the captions of one or more highlights.
 
 mod highlights;
 
@@ -16,16 +19,18 @@ use crate::tree::Run;
 use crate::view_model::blocktree::ANIMATION_DURATION;
 use highlights::{Highlight, TimedHighlight};
 
-/// Event budget, divided by the cluster size, so that narrating a busy run does not block the UI.
+/// A narration simulates at most this many events divided by the number of nodes, so that a busy
+/// run does not block the UI.
 const MAX_EVENTS: u64 = 30_000;
 /// Highlights at most this far apart share a stop.
 const GROUPING_WINDOW: Micros = Micros::from_millis(5);
-/// With more routine highlights than this, only the first of each consecutive series is kept.
+/// If a run has more routine highlights (decisions, writes and reads) than this, only the first of
+/// each consecutive series is kept.
 const MAX_ROUTINE_HIGHLIGHTS: usize = 8;
 const MAX_STOPS: usize = 40;
 /// Time allowed for a mined block to reach the other nodes.
 const BLOCK_PROPAGATION_TIME: Micros = Micros::from_millis(150);
-/// How long to wait for pending requests after the nominal end.
+/// How long to wait for pending requests after the requested end time.
 const MAX_RESPONSE_WAIT: Micros = Micros::from_millis(10_000);
 /// How long the narration continues after the last awaited event.
 const RESPONSE_LINGER: Micros = Micros::from_millis(200);

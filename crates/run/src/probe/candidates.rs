@@ -14,7 +14,7 @@ use super::{CombinedRepair, Probe, Repair};
 /// Clusters up to this size are probed more thoroughly.
 pub(super) const SMALL_CLUSTER_SIZE: u8 = 9;
 
-/// The number of elimination orders tried by `minimal_subsets`.
+/// The number of different orders in which `minimal_subsets` tries removing nodes.
 const MAX_ELIMINATION_ORDERS: usize = 8;
 
 impl Probe {
@@ -68,7 +68,8 @@ impl Probe {
         repairs
     }
 
-    /// Returns the nodes that cannot reach a quorum and without which the others could serve.
+    /// Returns the nodes that cannot reach a quorum themselves and may be blocking the others,
+    /// which could serve requests without them.
     pub(super) fn stuck_nodes(&self, connectivity: &Connectivity) -> NodeSet {
         let without_quorum = self.client_facing(connectivity.running);
         let without_quorum =
@@ -78,8 +79,8 @@ impl Probe {
         without_quorum.iter().filter(others_can_serve).collect()
     }
 
-    /// Returns candidate combinations: the fewest nodes to revive with the current links, the same
-    /// with all links healed, and finally everything at once.
+    /// Returns the combinations of repairs to try, in this order: reviving as few nodes as
+    /// possible, doing so after healing all links, and repairing everything.
     pub(super) fn combined_repairs(&self) -> Vec<(CombinedRepair, Vec<Action>)> {
         let mut healed = self.world.clone();
         healed.network.heal();
@@ -118,8 +119,8 @@ impl Probe {
         candidates
     }
 
-    /// Builds the repair that revives `nodes`, reported as any `nodes.len()` members of
-    /// `candidates`.
+    /// Builds the repair that restarts or resumes `nodes`. The diagnosis describes it as reviving
+    /// any `nodes.len()` members of `candidates`.
     fn combined_repair(
         &self,
         heal_links: bool,
@@ -138,8 +139,8 @@ impl Probe {
         (repair, heal_action.chain(revived).collect())
     }
 
-    /// Returns the client-facing nodes whose individual loss leaves no connected quorum. Empty for
-    /// small clusters.
+    /// Returns each node that accepts client requests and whose failure alone would leave no
+    /// connected quorum. Empty for small clusters, in which every node is tested by simulation.
     pub(super) fn quorum_critical_nodes(&self) -> NodeSet {
         let connectivity = Connectivity::of(&self.world);
         let is_large = self.world.protocol.size() > SMALL_CLUSTER_SIZE;
@@ -266,7 +267,7 @@ fn minimal_subsets(nodes: NodeSet, is_sufficient: impl Fn(NodeSet) -> bool) -> V
     sets
 }
 
-/// Returns every cyclic window of `count` consecutive nodes.
+/// Returns every set of `count` consecutive members of `nodes`, wrapping around at the end.
 pub(super) fn cyclic_windows(nodes: NodeSet, count: u8) -> Vec<NodeSet> {
     let repeated: Vec<NodeId> = nodes.iter().chain(nodes.iter()).collect();
     let from = |start| repeated.iter().copied().skip(start).take(count.into());

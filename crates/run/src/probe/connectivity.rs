@@ -42,7 +42,7 @@ impl Connectivity {
         self.outgoing[node.index()].intersection(self.running)
     }
 
-    /// Groups the running nodes into classes with identical neighborhoods.
+    /// Groups together the running nodes that have two-way links to exactly the same nodes.
     pub(crate) fn equivalence_classes(&self) -> Vec<NodeSet> {
         let mut classes: Vec<(NodeSet, NodeSet)> = Vec::new();
         for node in self.running.iter() {
@@ -76,8 +76,8 @@ impl Connectivity {
         healed
     }
 
-    /// Returns the nodes whose neighborhood would satisfy `is_quorum` with exactly the nodes in
-    /// `running` up.
+    /// Returns the nodes that would be connected to a quorum if exactly the nodes in `running` were
+    /// up.
     pub(crate) fn nodes_with_quorum(
         &self,
         running: NodeSet,

@@ -16,9 +16,10 @@ pub struct Diagnosis {
     pub not_applicable: bool,
     /// The cluster answers no requests.
     pub blocked: bool,
-    /// Only the oldest request is stuck: its client cannot reach a node that could answer.
+    /// The cluster is available, but the oldest request is stuck because its client cannot reach a
+    /// node that could answer it.
     pub stranded: bool,
-    /// The oldest pending request, or `None` if the probe used a synthetic one.
+    /// The oldest pending request, or `None` if none was pending and the probe sent its own.
     pub request: Option<Command>,
     /// Repairs that each suffice to get the request answered.
     pub repairs: Vec<Repair>,
@@ -36,10 +37,11 @@ pub struct Diagnosis {
     pub critical: NodeSet,
     /// The nodes that can serve despite faulty links. Empty if all running nodes can.
     pub serving: NodeSet,
-    /// The client-facing subset of the serving nodes. Empty if clients may contact any running
-    /// node.
+    /// The nodes in `serving` that accept client requests. Empty if every node that accepts
+    /// requests can also serve them.
     pub accepting: NodeSet,
-    /// The role the serving nodes must first elect, if the old leader may keep acting alone.
+    /// The protocol's word for its leader, if the nodes in `accepting` must elect a new one while
+    /// the old leader may keep acknowledging writes alone.
     #[serde(skip)]
     pub leader_role: Option<LocalizedMsg>,
 }
@@ -70,8 +72,9 @@ pub struct Blocker {
 pub struct CombinedRepair {
     /// All links must be healed as well.
     pub heal: bool,
-    /// How many arbitrary members of `candidates` must be revived.
+    /// The number of nodes that must be restarted or resumed. Any members of `candidates` will do.
     pub count: u8,
+    /// The crashed or paused nodes to choose from.
     pub candidates: NodeSet,
     /// Some of the candidates are paused rather than down.
     pub paused: bool,

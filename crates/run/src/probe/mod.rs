@@ -6,6 +6,10 @@
 //!
 //! A probe samples a few continuations, so its result is evidence, not proof. See `search`
 //! for model checking.
+//!
+//! A *trial* asks whether a request is answered after a list of actions, and a *rollout* is the
+//! simulation that answers it. A node is *critical* if its failure alone makes the cluster
+//! unavailable.
 
 mod candidates;
 mod connectivity;
@@ -42,7 +46,8 @@ pub fn diagnose(run: &Run) -> Diagnosis {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ProbeCacheKey {
     pub branch: BranchId,
-    /// How often branch ids have shifted. Equal ids name the same branch only while this is unchanged.
+    /// How many times branches have been renumbered. A branch id identifies the same branch only
+    /// while this count is unchanged.
     pub renumberings: u32,
     /// The number of scheduled actions executed.
     pub next_action_index: usize,
@@ -52,7 +57,7 @@ pub struct ProbeCacheKey {
     pub oldest_pending: Option<RequestId>,
     /// The number of leaders so far.
     pub leader_count: u64,
-    /// The number of scheduled refreshes that have come due since `stable_since`.
+    /// How many of the `REFRESH_DELAYS` have elapsed since `stable_since`.
     pub refreshes_due: usize,
 }
 
@@ -65,7 +70,8 @@ const REFRESH_DELAYS: [Micros; 3] = [
 ];
 
 impl ProbeCacheKey {
-    /// Returns the number of refreshes due after `stable_for` without a fault or repair.
+    /// Returns how many of the `REFRESH_DELAYS` have elapsed after `stable_for` without a fault or
+    /// repair.
     pub(crate) fn refreshes_due(stable_for: Micros) -> usize {
         REFRESH_DELAYS
             .iter()
@@ -73,7 +79,7 @@ impl ProbeCacheKey {
             .count()
     }
 
-    /// Returns `true` if no action or branch switch separates the two keys.
+    /// Returns `true` if both keys are for the same branch and the same executed actions.
     pub fn has_same_actions(self, other: ProbeCacheKey) -> bool {
         let actions = |key: ProbeCacheKey| {
             (
@@ -90,7 +96,7 @@ impl ProbeCacheKey {
 /// The predicted outcome of a pending request if no further action is taken.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum Prognosis {
-    /// The request will be answered, or nothing explains why it would not.
+    /// The request will be answered, or the probe found no reason why it would not be.
     Answered,
     /// No node can reach a quorum.
     NoQuorum,
@@ -104,7 +110,8 @@ pub(crate) enum Prognosis {
 /// assumed critical without a trial.
 const CRITICAL_SAMPLE_SIZE: u8 = 3;
 
-/// The event budget of a prognosis times the number of nodes, since events in a large cluster cost more.
+/// Limits the simulation that predicts a request's outcome. The limit on events is this number
+/// divided by the number of nodes, because events cost more in a large cluster.
 const MAX_PROGNOSIS_WORK: u64 = 400_000;
 
 /// The current slice's event budget ran out.
@@ -232,8 +239,8 @@ impl Probe {
         Ok(())
     }
 
-    /// Finds a node that cannot reach a quorum and whose removal lets the others proceed. Among
-    /// several candidates, only one whose messages reach every running node can be blamed.
+    /// Finds a node that cannot reach a quorum and whose removal lets the others proceed. If
+    /// several nodes qualify, a node is reported only if its messages reach every running node.
     fn find_blocker(&mut self) -> Result<Option<Blocker>, OutOfBudget> {
         let connectivity = Connectivity::of(&self.world);
         let stuck = self.stuck_nodes(&connectivity).iter();
@@ -305,7 +312,8 @@ impl Probe {
         let failure_sets = self.failure_sets();
         let mut harmless = NodeSet::EMPTY;
         if self.world.network.is_healthy() {
-            // If a group can fail, so can each of its members, which saves many trials.
+            // If the cluster tolerates the failure of a whole group, it tolerates the failure of
+            // each member. Testing groups first saves many trials.
             let group_size = failure_sets.first().map_or(0, |failed| failed.len() - 1);
             for nodes in chunks(running, group_size) {
                 if self.survives(nodes)? {
@@ -332,8 +340,8 @@ impl Probe {
             }
             failed = nodes;
         }
-        // All candidates were tolerated, so try larger sets. Adjacent nodes may replicate the same
-        // keys.
+        // The cluster tolerated every candidate set of failures, so try larger sets. Use
+        // consecutive nodes, because they may replicate the same keys.
         let rotations = if running.len() <= SMALL_CLUSTER_SIZE {
             running.len()
         } else {
@@ -363,8 +371,8 @@ impl Probe {
         self.run_trial(Trial { client, ..trial })
     }
 
-    /// Like `answers_after`, but also requires a new request to be answered. A new leader may
-    /// assume that all nodes are up and serve only one request.
+    /// Like `answers_after`, but also requires a further request to be answered. A new leader may
+    /// accept one request before it notices that too few nodes are up.
     fn recovers_after(&mut self, actions: &[Action]) -> Result<bool, OutOfBudget> {
         let all_nodes = NodeSet::all(self.world.protocol.size());
         Ok(self.answers_after(actions)?

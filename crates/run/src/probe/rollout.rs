@@ -30,8 +30,8 @@ const MAX_EVENTS: u64 = 300_000;
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct Trial {
     pub actions: Vec<Action>,
-    /// The client whose pending request is observed, or `None` to add a synthetic client with new
-    /// requests.
+    /// The client whose pending request is observed. If `None`, the probe adds its own client,
+    /// called the synthetic client, which sends new requests.
     pub client: Option<ClientId>,
     /// The nodes that a synthetic client contacts. It is placed on their side of any partition.
     pub targets: NodeSet,
@@ -54,8 +54,8 @@ pub(crate) struct Rollout {
     world: World<AnyProtocol>,
     /// The client being observed.
     client: ClientId,
-    /// Keys that the synthetic client has yet to write, the current one last. Empty while observing
-    /// an existing client.
+    /// The keys that the synthetic client has yet to write, as a stack whose top is the current
+    /// key. Empty while observing an existing client.
     keys: Vec<Key>,
     /// When the synthetic client starts and which nodes it contacts. The delay lets the cluster
     /// detect failures first.
@@ -68,6 +68,7 @@ pub(crate) struct Rollout {
     deadline: Micros,
     /// The time allowed for each request.
     timeout: Micros,
+    /// The number of events simulated so far.
     events: u64,
 }
 
@@ -192,7 +193,8 @@ impl Rollout {
                 self.outcome_unknown = true;
                 self.request(write(key), None);
             }
-            // A write-once value rejects writes but can be read. Read to tell that from a refusal.
+            // The write may have failed only because the key is write-once and already has a value.
+            // Read the key to find out.
             Response::Failed if !self.is_reading_back => {
                 self.is_reading_back = true;
                 self.request(Command::Read { key }, None);

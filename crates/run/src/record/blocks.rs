@@ -17,7 +17,7 @@ pub(crate) struct MinedBlock {
     /// The number of events executed when the block appeared.
     pub steps: u64,
     pub at: Micros,
-    /// Identifies the miner's network component by its lowest node id.
+    /// The lowest node id on the miner's side of any partition, which identifies that side.
     pub component: NodeId,
     pub block: BlockView,
 }
@@ -25,6 +25,7 @@ pub(crate) struct MinedBlock {
 /// A node switched to a different chain tip.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct TipChange {
+    /// The number of events executed when the node switched.
     pub steps: u64,
     pub at: Micros,
     pub node: NodeId,

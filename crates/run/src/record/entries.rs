@@ -27,6 +27,7 @@ pub(crate) struct RecordedMessage {
     pub key: MessageKey,
     pub body: MessageBody<AnyProtocol>,
     pub sent_at: Micros,
+    /// The scheduled arrival time.
     pub due: Micros,
     /// Manual changes to the arrival time, as (time of change, previous arrival time).
     pub reschedules: Vec<(Micros, Micros)>,
@@ -37,7 +38,8 @@ pub(crate) struct RecordedMessage {
     pub queued_at: Option<Micros>,
     /// The step number of the event that sent the message.
     pub send_step: u64,
-    /// Cached reference into the run's label table, valid for one generation of that table.
+    /// The cached position of this message's label in the run's label table. It is valid only until
+    /// the table is next cleared, which starts a new generation.
     pub label: Cell<(u16, u16)>,
     /// Cached color and whether this is background traffic.
     pub color: Cell<Option<(SemanticColor, bool)>>,
@@ -83,6 +85,7 @@ pub struct Operation {
     pub id: RequestId,
     pub command: Command,
     pub invoked_at: Micros,
+    /// The time and content of the response, once it has arrived.
     pub answered: Option<(Micros, Response)>,
     /// The step number of the invocation.
     pub(crate) invoke_step: u64,
@@ -103,7 +106,8 @@ impl Operation {
     }
 }
 
-/// A notable event, indexed separately for the timeline and narration.
+/// An entry in the trace's index of notable events, such as faults, elections and decisions. The
+/// timeline and the narration read this index instead of all events.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct TraceMarker {
     pub step: u64,

@@ -28,26 +28,34 @@ pub(crate) const MAX_EVENTS: usize = 120_000;
 /// Limit on the length of each auxiliary list: operations, markers, votes and blocks.
 const MAX_AUXILIARY_ENTRIES: usize = 40_000;
 
-/// Messages per entry of the end-time index.
+/// The number of consecutive messages that share one element of `Trace::chunk_end_times`.
 const MESSAGES_PER_CHUNK: u32 = 256;
 
 /// The trace of one branch.
 #[derive(Clone, Debug)]
 pub(crate) struct Trace {
     events: VecDeque<RecordedEvent>,
+    /// The step number of the first element of `events`.
     first_step: u64,
     messages: VecDeque<RecordedMessage>,
+    /// The id of the first element of `messages`.
     first_message: u32,
-    /// The latest end time in each chunk of messages, which lets time queries skip whole chunks.
+    /// For each chunk of consecutive messages, the latest time at which one of them is delivered or
+    /// lost. A query for a time range uses this to skip whole chunks.
     chunk_end_times: VecDeque<Micros>,
+    /// The clients' requests with their responses, in order of invocation.
     pub operations: VecDeque<Operation>,
     /// Some of the oldest operations have been discarded.
     operations_truncated: bool,
     /// Checks the client history. Present only if the protocol claims linearizability.
     pub consistency: Option<ConsistencyMonitor>,
+    /// An index of notable events, such as faults, elections and decisions.
     pub markers: VecDeque<TraceMarker>,
+    /// The yes votes that nodes have counted, in order.
     pub votes: VecDeque<Vote>,
+    /// The mined blocks and each node's chain tip. Empty unless the protocol is a blockchain.
     pub blocks: BlockHistory,
+    /// The time of the event being recorded.
     now: Micros,
 }
 
@@ -163,7 +171,9 @@ impl Trace {
             .div_ceil(MESSAGES_PER_CHUNK)
             .saturating_sub(self.first_message / MESSAGES_PER_CHUNK);
         trace.chunk_end_times.truncate(chunks as usize);
-        // Reopen the messages that were in flight, even those resolved later in the same instant.
+        // Restore the earlier arrival time and status of each message that is in flight in `world`.
+        // This includes messages that were delivered or lost by a later event with the same
+        // timestamp.
         for in_flight in world.in_flight() {
             let Some(message) = trace.message_mut(in_flight.id) else {
                 continue;
@@ -243,8 +253,8 @@ impl Trace {
             .get_mut(number.checked_sub(self.first_message)? as usize)
     }
 
-    /// Records a vote. If the quorum is any one of `groups`, progress is measured against the group
-    /// closest to completion.
+    /// Records a vote. `groups` lists the quorums if the protocol defines them as explicit sets of
+    /// nodes. Progress is then measured against the set that is closest to complete.
     fn push_vote<Q>(
         &mut self,
         collector: NodeId,

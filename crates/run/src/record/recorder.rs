@@ -58,7 +58,7 @@ impl Observer<AnyProtocol> for Recorder<'_> {
             .map_or(DeliveryStatus::InFlight, |(at, reason)| {
                 DeliveryStatus::Lost(at, reason)
             });
-        // A duplicate has the same causal past as the original message.
+        // A duplicate counts as sent by the same event as the original message.
         let original = match trace.events.back().map(|event| &event.kind) {
             Some(SimEvent::Action(Action::Duplicate(key))) => {
                 trace.messages.iter().rfind(|sent| sent.key == *key)

@@ -54,7 +54,7 @@ pub struct Schedule {
 pub struct Symptom {
     pub at: Micros,
     pub reason: LocalizedMsg,
-    /// The responsible source line, if the nodes run a user's program.
+    /// The source line that caused the violation, for a user-written Python protocol.
     pub line: Option<u32>,
 }
 
@@ -88,8 +88,8 @@ impl Counterexample {
     }
 }
 
-/// Describes the two sides of the first key on which the nodes disagree, if they hold exactly two
-/// different values.
+/// Finds the first key on which the nodes disagree. If they hold exactly two different values for
+/// it, describes each value and the nodes that hold it.
 fn describe_divergence(run: &Run) -> Option<(LocalizedMsg, LocalizedMsg)> {
     let nodes = NodeSet::all(run.cluster_view().nodes.len() as u8);
     let differing = (0..Key::COUNT).map(Key).find_map(|key| {
@@ -263,9 +263,12 @@ struct ReplayContext<'a> {
 struct ConfirmedSchedule {
     /// Setup actions that precede the first step.
     setup: Vec<TimedAction>,
+    /// The time of each step of the counterexample.
     times: Vec<Micros>,
     schedule: Vec<TimedAction>,
+    /// A time by which the property is violated.
     until: Micros,
+    /// The run's hash at `until`.
     hash: u64,
 }
 
@@ -338,7 +341,8 @@ impl ReplayContext<'_> {
         let executed_count = executed.count();
         let last =
             |scheduled: &Scenario| scheduled.schedule.last().map_or(self.from, |last| last.at);
-        // Forced delivery freezes the network, so missing responses would not show a liveness
+        // A schedule with forced deliveries stalls all other messages, so requests would go
+        // unanswered even in a correct protocol. Such a schedule cannot confirm a liveness
         // violation.
         let confirm = |scheduled: &Scenario| {
             if self.is_liveness {

@@ -1,4 +1,7 @@
 //! Reports what a search did and did not explore.
+//!
+//! A search consists of *passes*, each of which is one run of the model checker. A *budget* limits
+//! how often one kind of fault may occur.
 
 use quorate_check::cluster::budgets::{BudgetKind, Budgets};
 use quorate_protocols::PropertyId;
@@ -26,12 +29,14 @@ pub enum StopReason {
 pub struct PassReport {
     pub group: PropertyGroup,
     pub strategy: PassStrategy,
+    /// The number of distinct states visited.
     pub states: u32,
+    /// The greatest depth reached.
     pub depth: u32,
     pub stop_reason: StopReason,
 }
 
-/// The extent of a whole search.
+/// What a whole search covered.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Coverage {
     pub passes: Vec<PassReport>,
@@ -40,8 +45,8 @@ pub struct Coverage {
     pub exhausted_budgets: Vec<BudgetKind>,
     /// Properties of the protocol that the search does not check.
     pub unchecked: Vec<PropertyId>,
-    /// The number of later scheduled actions ignored, because the search injects faults from its
-    /// budgets instead.
+    /// The number of scheduled actions after the starting point that the search ignored. The search
+    /// chooses its own faults instead.
     pub ignored_actions: u32,
     /// Whether a value was decided in any visited state, or `None` if no pass checked that.
     pub decided: Option<bool>,

@@ -32,7 +32,7 @@ pub struct SearchProgress {
     /// Distinct states visited in this pass.
     pub states: u32,
     pub max_states: u32,
-    /// The size of the frontier.
+    /// The number of states that have been discovered but not yet expanded.
     pub frontier: u32,
     /// The number of steps from the initial state to the states being expanded.
     pub depth: u32,
@@ -64,8 +64,11 @@ pub struct CounterexampleSearch {
     active: Option<ActivePass>,
     reports: Vec<PassReport>,
     exhausted_budgets: Vec<BudgetKind>,
+    /// The properties for which a counterexample has been found.
     violated: Vec<PropertyId>,
+    /// Whether a value was decided in any visited state, or `None` if no pass has checked that.
     decided: Option<bool>,
+    /// The guaranteed properties that no pass checks.
     unchecked: Vec<PropertyId>,
 }
 
@@ -254,7 +257,8 @@ impl CounterexampleSearch {
             let decided = !unreached.contains(&PropertyId::Commits);
             self.decided = Some(decided || self.decided == Some(true));
         }
-        // A conclusive pass makes the remaining passes for the same properties redundant.
+        // If this pass visited every state or found every counterexample, the remaining passes for
+        // the same properties are redundant.
         if matches!(reason, StopReason::Exhausted | StopReason::AllFound) {
             let before = self.pending_passes.len();
             self.pending_passes

@@ -25,7 +25,8 @@ const DEFAULT_MAX_STATES: u32 = 1_000_000;
 /// Default memory limit.
 const DEFAULT_MAX_BYTES: u64 = 600 * MEGABYTE;
 
-/// Most bugs need at least two interacting requests.
+/// The default search has at least this many requests, because most bugs need two requests that
+/// interact.
 const MIN_REQUESTS: usize = 2;
 
 /// A request for a counterexample search.
@@ -112,8 +113,8 @@ impl SearchJob {
         }
     }
 
-    /// Returns each disabled rule that these budgets cannot expose, paired with an insufficient
-    /// budget.
+    /// Returns each disabled rule whose bug cannot be found within this job's budgets, together
+    /// with the kind of budget that is too small.
     pub fn insufficient_budgets(&self, scenario: &Scenario) -> Vec<(String, BudgetKind)> {
         let mut insufficient = Vec::new();
         for rule in &scenario.disabled_rules {
@@ -143,7 +144,8 @@ impl SearchJob {
         let split_index = scenario
             .schedule
             .partition_point(|entry| entry.at <= self.from);
-        // Append in round order. The model checker uses only the order, not the times.
+        // Append the first extra request of every client, then the second, and so on. The model
+        // checker uses only the order of the requests, not their times.
         let at = scenario.schedule.last().map_or(self.from, |last| last.at);
         let mut future_actions = scenario.schedule.split_off(split_index);
         for round in 0..self.extra_requests {
@@ -171,7 +173,7 @@ impl SearchJob {
     }
 }
 
-/// Returns the scheduled actions scheduled after `from`.
+/// Returns the actions that are scheduled after `from`.
 pub(super) fn actions_after(
     scenario: &Scenario,
     from: Micros,

@@ -1,7 +1,8 @@
 //! Splits a search into passes.
 //!
-//! History variables tracked for one property enlarge the state space for all others, so each pass
-//! checks only properties that need the same ones.
+//! A pass is one run of the model checker. Each property needs some history to be tracked in every
+//! state, such as past decisions, and more history means more states. A pass therefore checks only
+//! properties that need the same history.
 
 use quorate_check::model_checker::search::SearchStrategy;
 use quorate_protocols::view_model::ProtocolInfo;
@@ -122,8 +123,8 @@ pub(super) fn passes(info: &ProtocolInfo, check_liveness: bool, max_states: u32)
                 continue;
             }
             if group == PropertyGroup::Safety {
-                // A reachability check that reveals a vacuous search, in which nothing is ever
-                // decided.
+                // Also check that some value can be committed. If none can, the safety properties
+                // hold trivially.
                 properties.extend(guaranteed(&[PropertyId::Commits]));
             }
             passes.push(Pass::new(group, strategy, properties, max_states));
@@ -148,7 +149,7 @@ pub(super) fn single_pass(info: &ProtocolInfo, requested: &SinglePass, max_state
     Pass::new(group, requested.strategy, properties, max_states)
 }
 
-/// Returns the guaranteed, falsifiable properties that no pass checks.
+/// Returns the guaranteed safety and liveness properties that no pass checks.
 pub(super) fn unchecked_properties(info: &ProtocolInfo, passes: &[Pass]) -> Vec<PropertyId> {
     let properties = info.properties.iter();
     let unchecked = properties.filter(|property| {

@@ -1,4 +1,4 @@
-//! Workloads for model checking a user's program.
+//! The client requests with which a user-written Python protocol is model checked.
 //!
 //! Each job has its own requests, because a bug is often visible only to a client that contacts a
 //! particular node.
@@ -128,7 +128,8 @@ pub fn verification_jobs(scenario: &Scenario) -> Result<Vec<SearchJob>, Localize
         scenario,
         &filter_reads(&[(CLIENT_A, first, write(4)), (CLIENT_B, second, read)]),
     ));
-    // Catches programs that wait, however often, and then assume that all messages have arrived.
+    // Catches programs that wait for a fixed number of timeouts and then assume that all messages
+    // have arrived.
     jobs.push(beam_job(
         scenario,
         &filter_reads(&competing_writes),

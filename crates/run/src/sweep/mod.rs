@@ -25,7 +25,8 @@ pub use self::totals::{SweepSummary, Totals};
 pub struct Sweep {
     pub scenario: Scenario,
     pub until: Micros,
-    /// The probability, in thousandths, that a node is up. Other nodes are down from the start.
+    /// The probability, in thousandths, that each node is up. A node that is not up crashes at the
+    /// start of the run.
     pub up_permille: u16,
     /// Messages sent before this time, such as those at start-up, are not counted.
     pub from: Micros,
@@ -43,6 +44,7 @@ pub struct SeedResult {
     /// Requests that failed or got no response.
     unsuccessful_requests: u32,
     reads: u32,
+    /// The number of reads that missed a write which completed before they began.
     stale_reads: u32,
     safety_violated: bool,
     commit_reverted: bool,
@@ -51,9 +53,10 @@ pub struct SeedResult {
     /// The number of terms that had a leader.
     leaders: u64,
     messages: u32,
-    /// Settled blocks, for a blockchain.
+    /// The number of blocks in the chain, excluding the last `UNSETTLED_BLOCKS`. Zero unless the
+    /// protocol is a blockchain.
     blocks: u32,
-    /// Settled blocks mined by the last node, which is the attacker if there is one.
+    /// How many of `blocks` were mined by the last node, which is the attacker if there is one.
     attacker_blocks: u32,
 }
 
@@ -143,7 +146,8 @@ fn is_stale_read(read: &ClientOp, history: &[ClientOp]) -> Option<bool> {
     else {
         return None;
     };
-    // When the write of the returned value completed. `None` if the read returned no value.
+    // The time at which the write of the returned value completed, or `None` if the read returned
+    // no value.
     let mut returned = None;
     let writes = || {
         history.iter().filter_map(|op| match op.command {
@@ -169,6 +173,7 @@ fn is_stale_read(read: &ClientOp, history: &[ClientOp]) -> Option<bool> {
 pub struct SweepBatch {
     sweeps: Vec<Sweep>,
     totals: Vec<Totals>,
+    /// The number of seeds to run for each sweep.
     seeds: u32,
 }
 
@@ -209,8 +214,10 @@ impl SweepBatch {
 /// The serialized form of a [`Sweep`], for worker messages and shard files.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct EncodedSweep {
+    /// The scenario, encoded as a permalink.
     link: String,
     until: Micros,
+    /// The probability, in thousandths, that each node is up.
     up_permille: u16,
     from: Micros,
 }

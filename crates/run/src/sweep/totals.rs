@@ -31,10 +31,12 @@ pub struct Totals {
     highest_latency: Option<Maximum>,
     most_leaders: Option<Maximum>,
     first_violating_seed: Option<u64>,
+    /// The lowest seed with a violation, a reverted commit, a split vote, a stale read or an
+    /// unsuccessful request.
     first_anomalous_seed: Option<u64>,
 }
 
-/// The largest value of a metric and its seed. Of equal values, the lowest seed compares greatest.
+/// The largest value of a metric and the seed that produced it. Ties go to the lowest seed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 struct Maximum {
     value: u64,
@@ -203,9 +205,9 @@ pub struct SweepSummary {
     pub reverting_runs: u64,
     /// Runs in which the first election had no winner.
     pub split_vote_runs: u64,
-    /// Settled blocks, summed over all runs.
+    /// The number of blocks that are too deep in the chain to be reverted, summed over all runs.
     pub blocks: u64,
-    /// Settled blocks mined by the last node, which is the attacker if there is one.
+    /// How many of `blocks` were mined by the last node, which is the attacker if there is one.
     pub attacker_blocks: u64,
     /// Mean number of messages per run.
     pub messages: f64,

@@ -10,8 +10,8 @@ use quorate_core::op::{Command, Key, RequestId, Response};
 /// After this many consecutive redirects, a client waits for its timeout.
 const MAX_REDIRECTS: u8 = 3;
 
-/// A request without retries times out after this many refusals, which leaves time for an election
-/// with a split vote.
+/// A request that is never retried is still sent again after a node refuses it, at most this many
+/// times. The limit leaves enough time for an election with a split vote.
 const MAX_REFUSALS: u8 = 12;
 
 /// A client's behavior when a request gets no response in time.
@@ -46,9 +46,10 @@ pub struct Client {
     replies: Vec<(NodeId, Response)>,
     /// The default target: the last node that served a request or was named in a redirect.
     preferred_node: NodeId,
+    /// The sequence number of the next request.
     next_number: u32,
-    /// The last value read from or written to each key, used as the expected value of generated
-    /// swaps.
+    /// The last value that this client read from or wrote to each key. A generated compare-and-swap
+    /// uses it as the expected value.
     last_values: [Option<u32>; Key::COUNT as usize],
 }
 
@@ -228,7 +229,8 @@ impl Client {
     }
 
     /// Turns a rejection into an unknown outcome if another copy of the request may have succeeded.
-    /// For protocols in which a rejection only speaks for one node.
+    /// This is needed for protocols in which one node may reject a request that another node
+    /// executes.
     pub fn qualify_rejection(&self, response: Response) -> Response {
         match self.pending {
             Some(pending) if pending.maybe_duplicated && response == Response::Failed => {

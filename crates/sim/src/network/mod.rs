@@ -10,8 +10,8 @@ use crate::delay::MAX_DELAY;
 use crate::rng::{KeyedRng, RngPurpose};
 use crate::scenario::NetworkSettings;
 
-/// The maximum number of nodes and clients together, limited by the width of a row of the cut
-/// matrix.
+/// The maximum number of nodes and clients together. Each needs one bit in a `u128` row of
+/// `Network::cut`.
 const MAX_PEERS: u8 = 127;
 /// The loss rate at which every message is lost.
 const TOTAL_LOSS_PERMILLE: u16 = 1_000;
@@ -22,12 +22,14 @@ pub struct Network {
     settings: NetworkSettings,
     seed: u64,
     node_count: u8,
+    /// The number of nodes plus the number of clients.
     peer_count: u8,
     /// A bit matrix: bit `to` of row `from` is set if that link is cut.
     cut: Vec<u128>,
     /// Per-link overrides as `(from, to, override)`, sorted by link.
     overrides: Vec<(u8, u8, LinkOverride)>,
-    /// The number of messages sent on each link, which keys their random samples.
+    /// The number of messages sent on each link. The count seeds the random delay and loss of the
+    /// next message.
     sent: Vec<u32>,
     /// The latest arrival time on each link if links are FIFO; otherwise empty.
     last_arrival: Vec<Micros>,
@@ -41,6 +43,7 @@ pub struct LinkFault {
     pub from: Endpoint,
     pub to: Endpoint,
     pub cut: bool,
+    /// The link's own delay and loss settings.
     pub degradation: LinkOverride,
 }
 
@@ -49,6 +52,7 @@ pub struct LinkFault {
 pub(crate) struct Transmission {
     /// The message's sequence number on its link.
     pub number: u32,
+    /// The arrival time.
     pub due: Micros,
     pub lost: bool,
     /// The arrival time of the duplicate, if the network creates one.
@@ -169,12 +173,14 @@ impl Network {
         self.client_positions[client.index()] = Some(node);
     }
 
-    /// Returns the node next to which a client has been placed. Other clients reach all sides.
+    /// Returns the node next to which a client has been placed. A client that has not been placed
+    /// can reach every side of a partition.
     pub fn client_position(&self, client: ClientId) -> Option<NodeId> {
         self.client_positions[client.index()]
     }
 
-    /// Returns whether the link joins a placed client and a node on another side of a partition.
+    /// Returns whether the link joins a node and a client that has been placed on the other side of
+    /// a partition.
     pub(crate) fn is_separated_by_placement(&self, from: Endpoint, to: Endpoint) -> bool {
         let ((Endpoint::Client(client), Endpoint::Node(node))
         | (Endpoint::Node(node), Endpoint::Client(client))) = (from, to)
@@ -341,8 +347,8 @@ fn grow_matrix<T: Copy + Default>(links: &[T], peers: usize) -> Vec<T> {
     grown
 }
 
-/// Returns an RNG key that is independent of the cluster size, so that adding a node changes no
-/// other delay.
+/// Returns the number that identifies a link when seeding random values. It does not depend on the
+/// cluster size, so adding a node does not change the delays on existing links.
 fn link_key(from: Endpoint, to: Endpoint) -> u64 {
     const FIRST_CLIENT_KEY: u64 = 1_000;
     let peer_key = |peer| match peer {

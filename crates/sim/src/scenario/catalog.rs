@@ -55,8 +55,8 @@ pub fn default_for_protocol(protocol: &str) -> Scenario {
     }
 }
 
-/// Returns the default scenario for a user's program, in which a second client reads the first
-/// one's write.
+/// Returns the default scenario for a user-written Python protocol: one client writes a value and a
+/// second client reads it.
 fn default_scripted_scenario() -> Scenario {
     let read = Action::Request {
         client: ClientId(1),
@@ -79,8 +79,9 @@ fn default_scripted_scenario() -> Scenario {
     }
 }
 
-/// Returns the fault-free presets of a protocol: an id, the message keys of a name and a
-/// description, and the scenario. The vote protocol has one for each of its three modes.
+/// Returns the fault-free preset scenarios of a protocol, each as
+/// `(id, [name key, description key], scenario)`. The vote protocol has one preset for each of its
+/// three modes.
 pub fn default_presets(protocol: &'static str) -> Vec<(&'static str, [TextKey; 2], Scenario)> {
     if protocol != "vote" {
         let text_keys = [key!("suggestion.plain.name"), key!("suggestion.plain")];
@@ -132,6 +133,7 @@ pub fn write_at(millis: u64, value: u32) -> TimedAction {
 pub struct EmbeddedScenario {
     /// The file name without its extension.
     pub id: &'static str,
+    /// The JSON contents of the file.
     text: &'static str,
 }
 

@@ -100,7 +100,8 @@ impl Serialize for ScenarioFile {
     }
 }
 
-// `remote = "Self"` turns the derived code into inherent functions, which these impls wrap.
+// With `#[serde(remote = "Self")]`, the derive macros generate inherent methods instead of trait
+// implementations. The trait implementations below call those methods.
 impl<'de> Deserialize<'de> for ScenarioFile {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let mut file = ScenarioFile::deserialize(deserializer)?;

@@ -24,11 +24,11 @@ use crate::delay::Delay;
 /// behavior.
 pub const VERSION: u16 = 2;
 
-/// Since this version, a client's timeout doubles after each round over all nodes instead of after
-/// each attempt.
+/// The first format version in which a client's timeout doubles after each round over all nodes,
+/// instead of after each attempt.
 pub(crate) const BACKOFF_PER_ROUND_SINCE: u16 = 2;
 
-/// Since this version, a protocol's random choice of nodes depends on the seed.
+/// The first format version in which a protocol's random choice of nodes depends on the seed.
 pub const SEEDED_SELECTION_SINCE: u16 = 2;
 
 /// The input of a run. Equal scenarios produce identical runs.
@@ -65,7 +65,8 @@ impl Serialize for Scenario {
     }
 }
 
-// `remote = "Self"` turns the derived code into inherent functions, which these impls wrap.
+// With `#[serde(remote = "Self")]`, the derive macros generate inherent methods instead of trait
+// implementations. The trait implementations below call those methods.
 impl<'de> Deserialize<'de> for Scenario {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let mut scenario = Scenario::deserialize(deserializer)?;

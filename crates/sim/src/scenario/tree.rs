@@ -9,8 +9,7 @@ use super::Scenario;
 use super::validate::{MAX_ACTIONS, MAX_TIME, ensure_field, ensure_time_in_range};
 use crate::action::TimedAction;
 
-/// The maximum number of branches. At the limit the user is notified; nothing is discarded
-/// silently.
+/// The maximum number of branches in a run.
 pub const MAX_BRANCHES: usize = 24;
 
 /// The maximum length of a branch name, in characters.
@@ -29,7 +28,7 @@ pub struct RunPosition {
 /// A run as a tree of branches.
 #[derive(Clone, PartialEq, Debug)]
 pub struct BranchTree {
-    /// The settings shared by all branches. Its action list is empty.
+    /// The settings shared by all branches. Its schedule is empty, because each branch has its own.
     pub setup: Scenario,
     /// The trunk comes first, and parents precede their children.
     pub branches: Vec<SavedBranch>,
@@ -54,8 +53,8 @@ pub struct SavedBranch {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct BranchAction {
     pub timed_action: TimedAction,
-    /// The user performed the action. Unlike a scheduled action, it is not inherited by branches
-    /// that fork before it.
+    /// Whether the user performed the action, as opposed to the scenario scheduling it. A branch
+    /// that forks before a manual action does not inherit that action.
     pub manual: bool,
     /// This and the previous action are both manual and are undone together.
     pub grouped_with_previous: bool,
@@ -64,6 +63,7 @@ pub struct BranchAction {
 /// The point at which a branch diverges from its parent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct ForkPoint {
+    /// The index of the parent branch.
     pub parent: usize,
     pub position: RunPosition,
     /// The length of the action prefix shared with the parent.

@@ -84,7 +84,8 @@ impl Scenario {
         self.schedule.iter().try_for_each(validate_timed_action)
     }
 
-    /// Bounds the protocol, parameter and rule ids, since error messages quote unknown ones.
+    /// Checks the ids of the protocol, parameters and rules. Error messages quote unknown ids, so
+    /// their size must be limited.
     fn validate_ids(&self) -> Result<(), LocalizedMsg> {
         const MAX_ID_LEN: usize = 60;
         let check_id = |path: &'static str, text: &str| {

@@ -17,7 +17,8 @@ use crate::model_checker::interner::{Interner, PairMap};
 /// The most nodes and clients in one model.
 const MAX_ACTORS: usize = 128;
 
-// An event id below `KILL` is the id of a message to deliver. The other events follow.
+// Event ids. An id below `KILL` means the delivery of the message with that id. The ids of all
+// other events start at `KILL`.
 pub(super) const KILL: u32 = 1 << 31;
 pub(super) const RESTART: u32 = KILL + 1;
 pub(super) const PAUSE: u32 = KILL + 2;
@@ -43,6 +44,7 @@ pub(super) struct CachedTransition {
     pub next_state: u32,
     /// The start of the range of sent messages in `TransitionCache::sends`.
     sends_start: u32,
+    /// The exclusive end of that range.
     sends_end: u32,
     /// The id of the list of history events, if there are any.
     pub events: Option<u32>,
@@ -66,6 +68,7 @@ pub(super) struct TransitionCache<P: Protocol, C: ClientModel> {
     /// Whether each message is a response that carries a value, by message id.
     pub carries_value: Vec<bool>,
     pub timers: Interner<P::Timer>,
+    /// The interned lists of history events that transitions produce.
     pub event_lists: Interner<Vec<HistoryEvent>>,
     /// The admin commands that may be issued, with their target nodes.
     pub admin_commands: Vec<(NodeId, AdminCommand)>,
@@ -77,6 +80,7 @@ pub(super) struct TransitionCache<P: Protocol, C: ClientModel> {
     pub tick: Option<Micros>,
     pub tracked: TrackedHistory,
     transitions: Vec<CachedTransition>,
+    /// The ids of the messages sent by all cached transitions, concatenated.
     sends: Vec<u32>,
     /// Maps a state id and an event id to an index into `transitions`.
     lookup: PairMap,
@@ -85,6 +89,7 @@ pub(super) struct TransitionCache<P: Protocol, C: ClientModel> {
 /// The message ids and history events produced by a step.
 #[derive(Default)]
 struct StepOutput {
+    /// The ids of the messages sent.
     sends: Vec<u32>,
     events: Vec<HistoryEvent>,
 }

@@ -184,8 +184,8 @@ impl StepContext<'_, MultiPaxos> {
         }
     }
 
-    /// Follows the sender of a leader's message. If a higher ballot has been promised, sends a
-    /// rejection instead and returns `false`.
+    /// Handles a message from a leader by becoming that leader's follower. If this node has
+    /// promised a higher ballot, sends a rejection instead and returns `false`.
     pub(super) fn try_follow(&mut self, leader: NodeId, ballot: Ballot) -> bool {
         if !self.try_promise(ballot) {
             self.reject(leader, ballot);

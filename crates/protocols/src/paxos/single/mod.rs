@@ -84,8 +84,9 @@ pub enum ProposerPhase {
 pub struct PendingRequest {
     pub id: RequestId,
     pub command: Command,
-    /// The request arrived before the current ballot began. Only then can the ballot's promises
-    /// prove that no value was chosen when the request was made.
+    /// Whether the request arrived before the current ballot began. The ballot's promises show that
+    /// no value was chosen when the ballot began, which says nothing about a request that arrived
+    /// later.
     pub predates_ballot: bool,
 }
 

@@ -48,7 +48,7 @@ pub struct Volatile {
     pub proposals: Vec<Proposal>,
     /// The votes received for undecided slots. Used in peer mode only.
     pub tallies: Vec<SlotTally>,
-    /// The successor has all decisions that this node has.
+    /// Whether the next node in the ring is known to have all decisions that this node has.
     pub successor_in_sync: bool,
     /// The last node in the anti-entropy rotation. It is reset when a new synchronization starts.
     pub last_sync_target: NodeId,

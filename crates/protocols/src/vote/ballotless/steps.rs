@@ -22,7 +22,8 @@ const MIN_SYNC_PERCENT: u64 = 300;
 const MAX_SYNC_PERCENT: u64 = 400;
 
 impl Proposal {
-    /// Returns whether the proposal has opposing votes and has waited long enough for the rest.
+    /// Returns whether some nodes voted for another value, and the proposal has been retransmitted
+    /// often enough to stop waiting for the remaining votes.
     fn is_contested(&self) -> bool {
         self.retries >= MAX_CONTESTED_RETRIES && !self.votes_against.is_empty()
     }

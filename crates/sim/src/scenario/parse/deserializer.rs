@@ -181,6 +181,7 @@ impl Value {
 
 struct SeqAccessor<'de> {
     items: &'de [Value],
+    /// The index of the next item to deserialize.
     next: usize,
 }
 
@@ -209,6 +210,7 @@ impl<'de> SeqAccess<'de> for SeqAccessor<'de> {
 
 struct MapAccessor<'de> {
     fields: &'de [(String, Value)],
+    /// The index of the next field to deserialize.
     next: usize,
 }
 

@@ -27,21 +27,28 @@ use crate::scenario::validate::MAX_ACTIONS;
 struct PackedTree {
     /// The delta-encoded indices of the trunk's manual actions.
     manual_indices: Vec<u16>,
+    /// The name of the trunk.
     name: Option<String>,
+    /// How far the trunk has been simulated.
     end: PackedOffset,
+    /// All branches except the trunk.
     branches: Vec<PackedBranch>,
+    /// The index of the active branch.
     active: u8,
 }
 
 /// The difference between two run positions.
 #[derive(Serialize, Deserialize)]
 struct PackedOffset {
+    /// The difference in the number of events.
     step: u64,
+    /// The difference in time, in microseconds.
     at: u64,
 }
 
 #[derive(Serialize, Deserialize)]
 struct PackedBranch {
+    /// The index of the parent branch.
     parent: u8,
     shared_len: u16,
     step: u64,
@@ -72,8 +79,9 @@ enum ScheduleEdit {
     InsertScheduled(u64, Action),
 }
 
-/// The data added in format 4. For each branch, starting at its fork: the run lengths of actions
-/// that are not, and that are, grouped with their predecessor.
+/// The undo groups, added in format 4, as one run-length encoding per branch. It covers the actions
+/// after the fork. Each pair is a number of actions that are not grouped with their predecessor,
+/// followed by a number of actions that are.
 type PackedGroups = Vec<Vec<(u16, u16)>>;
 
 /// Encodes a run in the oldest, and thus shortest, format that can represent it.
