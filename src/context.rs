@@ -40,6 +40,7 @@ pub(crate) struct ButtonProps {
     pub id: AttrValue,
     /// Dispatched on click.
     pub intent: Intent,
+    /// The SVG path data of the icon.
     #[prop_or_default]
     pub icon: Option<&'static str>,
     /// Accessible name and default tooltip, for icon-only buttons.
@@ -50,6 +51,7 @@ pub(crate) struct ButtonProps {
     pub hint: Option<AttrValue>,
     #[prop_or_default]
     pub class: Classes,
+    /// For a toggle button: whether it is pressed.
     #[prop_or_default]
     pub pressed: Option<bool>,
     /// For a button that opens a menu: whether the menu is open.

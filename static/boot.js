@@ -69,7 +69,8 @@ if (self.document) {
     if (data === "slide:start") window.focus();
     if (data === "slide:stop") parent.focus();
   });
-  // The skeleton depicts the introduction, which links, embeds and returning users do not see.
+  // The loading placeholder looks like the first-visit intro, so it does not suit links, embedded
+  // pages or returning users.
   const hasSavedState = () => {
     try {
       return localStorage.getItem("quorate-place") !== null;

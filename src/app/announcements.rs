@@ -1,5 +1,5 @@
-//! Screen reader announcements for selections, actions and single steps, which may not change the
-//! status line.
+//! Screen reader announcements for changes that the status line may not report: selecting an
+//! object, applying an action and stepping by one event.
 
 use quorate_core::i18n::{render, render_capitalized, t};
 use quorate_session::{Announcement, Selection};

@@ -11,7 +11,7 @@ use super::App;
 use crate::dialogs::branches::branch_name;
 
 impl App {
-    /// Returns the name of the side's example program or branch, if it has one.
+    /// Returns the name of the example program or branch shown on `side`, if it has one.
     pub(super) fn side_name(&self, side: Side) -> Option<String> {
         let first = self.session.active_run();
         let second = &first.comparison.second()?.active;
@@ -79,8 +79,8 @@ impl App {
     }
 }
 
-/// Summarizes the parameters and disabled rules that distinguish `side` from `other`. Each is a
-/// protocol description and the ids of its disabled rules.
+/// Summarizes the parameters and disabled rules that distinguish `side` from `other`. Each of the
+/// two arguments is a protocol description and the ids of its disabled rules.
 pub(crate) fn describe_differences(
     side: (&ProtocolInfo, &[String]),
     other: (&ProtocolInfo, &[String]),

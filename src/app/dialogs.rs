@@ -38,7 +38,8 @@ impl App {
         }
     }
 
-    /// Renders the quorum intersection view, which replaces the stage while open.
+    /// Renders the quorum intersection view, which replaces the stage (the drawing of the cluster)
+    /// while open.
     pub(super) fn intersection(&self) -> Html {
         let session = &self.session;
         let open = session.active_run().intersection.as_ref();
@@ -49,7 +50,7 @@ impl App {
         })
     }
 
-    /// Renders the settings of the focused run.
+    /// Renders the settings of the run or, if two runs are compared, of the selected run.
     pub(super) fn settings(&self) -> Html {
         let session = &self.session;
         let side = session
@@ -151,7 +152,8 @@ impl App {
                 msg!("search.running", states = &*states)
             }
             SearchStatus::Paused => msg!("search.running.paused", states = &*states),
-            // Hidden for other runs, which the counterexample would appear to refer to.
+            // Show the notice only for the run that was searched. Otherwise the counterexample
+            // would appear to belong to the wrong run.
             SearchStatus::Found if session.search().targets(session.active_run().run()) => {
                 msg!("search.running.found")
             }

@@ -4,6 +4,8 @@
 //! string. Event and field names are part of the public API, which `docs/embedding.md` describes:
 //! `moment` is a position in the run, `lane` a branch, `verdict` the status line and `promises`
 //! the properties.
+//!
+//! The *stage* is the drawing of the cluster.
 
 use gloo::events::EventListener;
 use gloo::utils::window;
@@ -27,7 +29,7 @@ use crate::widgets::status_kind_id;
 /// Minimum interval between `moment` events during playback.
 const POSITION_INTERVAL_MS: f64 = 100.0;
 
-/// Further commands in the same animation frame are dropped.
+/// The maximum number of commands per animation frame. Further commands are dropped.
 const MAX_COMMANDS_PER_FRAME: u32 = 200;
 
 /// The connection to the embedding page.
@@ -148,7 +150,7 @@ impl App {
         match result {
             Ok(effects) => {
                 self.finish_update(effects);
-                // The footer links to the current state.
+                // Update the link in the footer, which opens the current state in the full app.
                 self.save_recovery_link();
             }
             Err(reason) => {

@@ -56,7 +56,7 @@ impl App {
     }
 
     /// Renders the file's current caption. Its space is reserved from the start, so that the stage
-    /// does not shift when the first caption appears.
+    /// (the drawing of the cluster) does not shift when the first caption appears.
     pub(super) fn file_caption(&self) -> Html {
         let session = &self.session;
         let Some(caption) = session.narration().caption() else {

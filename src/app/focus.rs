@@ -29,7 +29,7 @@ impl FocusTracker {
                 element,
             });
         });
-        // A press elsewhere abandons the element, even if nothing else takes the focus.
+        // Forget the element when the user presses elsewhere, even if nothing else takes the focus.
         let capture = EventListenerOptions::run_in_capture_phase();
         let last = self.0.clone();
         let press =
@@ -50,7 +50,8 @@ impl FocusTracker {
                 return;
             }
             let target = element(event);
-            // A clicked node would capture the arrow keys, which should step through the run.
+            // Also blur a clicked node. Otherwise it would capture the arrow keys, which should
+            // step through the run.
             let stage = target
                 .as_ref()
                 .and_then(|element| element.closest(".stage").ok().flatten());
@@ -88,8 +89,8 @@ impl FocusTracker {
     }
 }
 
-/// Blurs the focused element unless it is inside the stage, so that Enter reaches the global
-/// handler, which confirms the node selection.
+/// Blurs the focused element unless it is inside the stage (the drawing of the cluster), so that
+/// Enter reaches the global handler, which confirms the node selection.
 pub(super) fn blur_outside_stage() {
     let active = document().active_element();
     let active = active.and_then(|active| active.dyn_into::<HtmlElement>().ok());
@@ -121,7 +122,7 @@ fn test_ids(element: &Element) -> Vec<String> {
         closest_with_id(&inner.parent_element()?)
     });
     let names = ancestors.filter_map(|element| element.get_attribute(TEST_ID_ATTRIBUTE));
-    // The root is too broad to be a useful fallback.
+    // Exclude the app's root element, which is too broad to be a useful place for the focus.
     names.take_while(|test_id| test_id != "run").collect()
 }
 

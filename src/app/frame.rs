@@ -37,12 +37,12 @@ impl App {
             parent.commands_this_frame = 0;
         }
         let frame_ms = self.last_frame_ms.map_or(0.0, |last| now_ms - last);
-        // Only embedded mode displays the link.
+        // A new link requires a render only in embedded mode, which displays the link.
         let mut changed = self.refresh_recovery_link(now_ms) && self.parent.is_some();
         changed |= self.session.tick(frame_ms);
         changed |= self.update_live_status(now_ms);
         if !changed {
-            // Otherwise `rendered` paints.
+            // If anything changed, `App::rendered` paints after the render instead.
             self.paint();
         }
         // Stop the loop when idle. After a change, run one more frame to announce the new status.
@@ -83,7 +83,8 @@ impl App {
 
     /// Paints the canvases and the clock, and updates the parent and speaker windows.
     pub(super) fn paint(&mut self) {
-        // The positions that a replay passes through are of no interest, and slow to draw.
+        // Do not paint while simulating towards a distant position: the intermediate states are
+        // irrelevant and slow to draw.
         if self.session.active_run().is_replaying() {
             return;
         }

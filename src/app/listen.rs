@@ -47,7 +47,7 @@ pub(super) fn global_listeners(scope: &Scope<App>, focus: &FocusTracker) -> Vec<
     };
     let pointer_move = forward(&window(), "pointermove", || Msg::PointerActivity(true));
     let url_change = forward(&window(), "popstate", || {
-        // Back closes an open dialog, which must not lose the text being typed.
+        // The Back button closes an open dialog, so first commit the text being typed in it.
         dialog::commit_focused_field();
         Msg::HistoryChanged(url::current_entry())
     });

@@ -1,5 +1,7 @@
 //! The root component. It owns the session, renders it, performs its effects and drives the
 //! animation loop.
+//!
+//! The *stage* is the drawing of the cluster.
 
 mod announcements;
 mod compare;
@@ -90,6 +92,7 @@ pub struct App {
     diagram: DiagramHandle,
     sequence: SequenceHandle,
     on_copy_sequence: Callback<Callback<bool>>,
+    /// The element that shows the simulated time.
     clock: NodeRef,
     clock_updated_ms: f64,
 
@@ -99,7 +102,8 @@ pub struct App {
     live_status: LiveStatus,
     /// Screen reader text for the latest selection or action.
     announcement: String,
-    /// The recovery link for the crash dialog is out of date.
+    /// The link that the crash dialog offers for restoring the run (the recovery link) is out of
+    /// date.
     link_is_stale: bool,
     /// When an animation frame last refreshed the recovery link. Negative infinity bypasses the
     /// rate limit.
@@ -132,7 +136,7 @@ impl Component for App {
 
     fn create(ctx: &Context<Self>) -> Self {
         let scope = ctx.link();
-        // Must come before the fragment is read: this restores the link in the address bar.
+        // Do this before reading the URL fragment, because it restores the link in the address bar.
         let saved = reload::take_saved_state();
         let parent = ParentWindow::connect(scope);
         let start_ms = saved.as_ref().map(|saved| saved.presentation_start_ms);
@@ -296,7 +300,8 @@ impl App {
         self.dispatch(Intent::Download(DownloadIntent::Finished))
     }
 
-    /// Registers the repaint callbacks and links stage hovering to the diagram's highlight.
+    /// Registers the repaint callbacks, and makes the diagram highlight the object that is hovered
+    /// on the stage.
     fn connect_handles(&self) {
         let repaint = self.scope.callback(|()| Msg::Repaint);
         for stage in [&self.stage, &self.second_stage] {
@@ -313,7 +318,8 @@ impl App {
 
     /// Applies `intent` to the session. Always returns `true`, to request a render.
     fn dispatch(&mut self, intent: Intent) -> bool {
-        // Scrubbing produces an intent per frame, so it is rate-limited like playback.
+        // Dragging the timeline produces an intent per frame, so it does not bypass the rate limit
+        // on link updates.
         if !matches!(intent, Intent::GoToTime(_)) {
             self.expedite_recovery_link();
         }
@@ -321,8 +327,8 @@ impl App {
         self.finish_update(effects)
     }
 
-    /// Ensures that the next action reaches the recovery link on the next frame, or before the
-    /// action after it if that comes first.
+    /// Makes the next frame update the recovery link regardless of the rate limit. If such an
+    /// update is already pending, performs it now, so that the link is at most one action behind.
     fn expedite_recovery_link(&mut self) {
         if self.link_is_stale && self.link_saved_ms == f64::NEG_INFINITY {
             self.save_recovery_link();

@@ -9,7 +9,8 @@ use web_sys::{NavigationType, PerformanceNavigationTiming, Storage};
 use super::App;
 use crate::browser::url;
 
-/// The `sessionStorage` key. It cannot change, because a reload may install a newer version.
+/// The `sessionStorage` key. It must stay the same across versions, because a reload may install a
+/// newer version of the app.
 const SAVED_STATE_KEY: &str = "quorate-left";
 
 /// Returns `None` if storage is forbidden.

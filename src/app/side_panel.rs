@@ -1,4 +1,6 @@
 //! The tabbed side panel and the contents of its tabs.
+//!
+//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::t;
 use quorate_core::key;
@@ -40,7 +42,8 @@ impl App {
             Panel::About => self.about(),
             Panel::Experiments(index) => experiments_panel(index, self.is_dark(), self.context()),
         };
-        // Experiments take over the whole panel, and other views show only what was asked for.
+        // The tabs are hidden for experiments, which take the whole panel, and outside the Explore
+        // view.
         let has_tabs =
             self.session.view() == View::Explore && !matches!(tab, Panel::Experiments(_));
         let id = tab_id(tab);

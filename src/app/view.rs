@@ -1,4 +1,4 @@
-//! The page layout: top bar, toolbar, stage and the panels beside it.
+//! The page layout: top bar, toolbar, stage (the drawing of the cluster) and the panels beside it.
 
 use quorate_core::i18n::t;
 use quorate_core::key;
@@ -220,7 +220,8 @@ impl App {
     fn left_panel(&self) -> Html {
         let session = &self.session;
         let is_visible = session.view() == View::Learn;
-        // Keep the card mounted while a trial is watched, so that the exercise keeps its inputs.
+        // Keep the lesson card mounted while the user watches an exercise's test run, so that the
+        // exercise keeps its inputs.
         let is_mounted = is_visible || session.active_run().position.step().is_none();
         html! {
             <>
@@ -232,7 +233,7 @@ impl App {
         }
     }
 
-    /// Renders the editor if the run uses a scripted protocol and the view allows editing.
+    /// Renders the editor if the run uses a protocol written in Python and the view allows editing.
     fn editor(&self) -> Option<Html> {
         let session = &self.session;
         let active = session.active_run();

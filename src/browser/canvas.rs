@@ -80,7 +80,8 @@ pub(crate) struct Surface {
     pixel_ratio: f64,
 }
 
-/// Higher ratios cost time with no visible benefit.
+/// The maximum number of device pixels per CSS pixel. Higher ratios cost time with no visible
+/// benefit.
 const MAX_PIXEL_RATIO: f64 = 2.5;
 
 impl Surface {

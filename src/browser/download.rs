@@ -20,8 +20,8 @@ pub(crate) fn is_complete() -> bool {
 
 /// Downloads the content that the first screen needs.
 ///
-/// Saved lectures and progress refer to lessons, so a returning visitor waits for everything. It
-/// normally comes from the service worker's cache.
+/// Saved lectures and progress refer to lessons, so a returning visitor waits for everything. For
+/// such a visitor the content normally comes from the service worker's cache.
 pub async fn for_first_screen() -> Result<(), JsValue> {
     let storages = [window().local_storage(), window().session_storage()];
     let is_returning = storages.iter().flatten().flatten().any(has_saved_data);
@@ -89,7 +89,8 @@ fn has_saved_data(storage: &Storage) -> bool {
     keys.any(|key| key.starts_with(STORAGE_KEY_PREFIX))
 }
 
-/// Makes `boot.js` show an error with a retry button. It has its own text in both languages.
+/// Makes `boot.js` show an error with a retry button. The script has its own text in both
+/// languages.
 pub fn report_startup_failure(cause: &JsValue) {
     web_sys::console::error_1(cause);
     if let Ok(event) = web_sys::CustomEvent::new("quorate-download-failed") {

@@ -1,5 +1,5 @@
-//! The lesson card. Each step shows a situation and a question, then the outcome and its
-//! explanation.
+//! The lesson card, the panel beside the cluster. For each step it shows a situation and a
+//! question, then the outcome and its explanation.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::LocalizedString;
@@ -28,7 +28,7 @@ const FIRST_REVIEWED_LESSON: u8 = 3;
 #[derive(Properties, PartialEq)]
 pub(crate) struct LessonCardProps {
     pub position: CoursePosition,
-    /// The current run is the lesson's own, unmodified.
+    /// Whether the run on screen is the step's run, without changes by the user.
     pub is_run_unchanged: bool,
     /// The run has stopped at the question.
     pub awaiting_answer: bool,
@@ -47,7 +47,7 @@ pub(crate) fn LessonCard(props: &LessonCardProps) -> Html {
     };
     html! {
         <article data-testid="card" data-lesson={lesson.id.clone()} data-step={(position.step_index + 1).to_string()}>
-            // A quiz from a link is not part of the course.
+            // A standalone quiz from a link has the number 0 and shows no progress.
             if lesson.number > 0 {
                 <div class="lesson-progress">
                     // User-defined lessons have no course number.

@@ -1,7 +1,8 @@
-//! The banner above the stage that shows a challenge's goal and progress.
+//! The banner that shows a challenge's goal and progress above the stage (the drawing of the
+//! cluster).
 //!
-//! In a challenge, the learner injects faults to reach a goal, such as blocking a write. Its par is
-//! the number of actions in the best known solution.
+//! In a challenge, the learner injects faults to reach a goal, such as blocking a write. The
+//! challenge's *par* is the number of actions in the best known solution.
 
 use quorate_core::i18n::render;
 use quorate_core::localized::LocalizedMsg;

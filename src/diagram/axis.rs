@@ -21,7 +21,7 @@ use crate::stage::measure::{font_scale, use_size};
 /// The longest window chosen automatically, in microseconds. Longer ones are unreadable.
 const MAX_AUTO_SPAN_US: u64 = 4_000_000;
 
-/// Sizes the full-size diagram's window if no message has been sent yet.
+/// The message delay used to size the full-size diagram's window if no message has been sent yet.
 const ASSUMED_MESSAGE_DELAY: Micros = Micros::from_millis(40);
 
 /// Factors for [`TimeAxis::zoom`].
@@ -50,8 +50,10 @@ pub(crate) struct TimeAxis {
     pinned: bool,
     /// The diagram was just opened or the run was replaced, so the window must be chosen again.
     needs_fit: bool,
+    /// The furthest time simulated so far.
     end: Micros,
     start: Micros,
+    /// The time of the run's cursor.
     pub now: Micros,
 }
 
@@ -116,9 +118,10 @@ impl TimeAxis {
         cursor_moved
     }
 
-    /// Keeps the full-size diagram on a window in which individual messages are legible.
+    /// Follows the cursor with a window short enough for individual messages to be legible.
     fn follow_closely(&mut self, run: &Run) {
-        // While the run idles, stay with its last event instead of showing empty lifelines.
+        // While nothing happens in the run, keep its last event in view instead of showing empty
+        // lifelines.
         let is_at_end = self.now == self.end;
         let focus = if is_at_end {
             run.cursor().world.now()

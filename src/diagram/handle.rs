@@ -81,7 +81,7 @@ impl DiagramHandle {
         });
     }
 
-    /// Highlights the element that is hovered on the stage.
+    /// Highlights the element that is hovered on the stage (the drawing of the cluster).
     pub(crate) fn highlight(&self, target: Option<HitTarget>) {
         if self.with_painter(|painter| painter.stage_hover) != target {
             self.0.painter.borrow_mut().stage_hover = target;

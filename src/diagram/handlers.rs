@@ -1,6 +1,8 @@
 //! Mouse, touch and keyboard input for the full-size diagram.
 //!
 //! Each node and client has a horizontal lifeline. A step is the index of an event in the run.
+//!
+//! The *stage* is the drawing of the cluster.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -30,6 +32,7 @@ pub(crate) struct PointerState {
     pointers: Vec<(i32, Point)>,
     /// Where the first pointer was pressed.
     origin: Point,
+    /// Whether the pointer has moved too far for a click.
     moved: bool,
 }
 
@@ -228,7 +231,7 @@ impl DiagramHandlers {
             }
             _ => return,
         }
-        // Otherwise the global handler would also step, play or scroll.
+        // Keep the global key handler from also stepping, playing or scrolling.
         event.prevent_default();
         event.stop_propagation();
     }

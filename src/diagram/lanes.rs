@@ -89,7 +89,7 @@ fn branch_lane(
     let parent_row = branch
         .parent
         .and_then(|(parent, fork)| row_of(data, owner(data, parent, fork)));
-    // Down from the parent's lane, then to the right.
+    // The line runs down from the parent's lane, then to the right.
     let path = match parent_row {
         Some(parent) => format!(
             "M{} {}V{}H{}",

@@ -1,5 +1,6 @@
-//! The space-time diagram. It appears twice: small, as the timeline under the stage, and full size,
-//! where selecting an event highlights its causal past and future (the happens-before relation).
+//! The space-time diagram. It appears twice: small, as the timeline under the stage (the drawing of
+//! the cluster), and full size, where selecting an event highlights its causal past and future (the
+//! happens-before relation).
 
 mod axis;
 pub mod handle;
@@ -31,6 +32,7 @@ pub(crate) struct DiagramProps {
     pub handle: DiagramHandle,
     pub stage: StageHandle,
     pub nodes: usize,
+    /// The number of clients.
     pub clients: usize,
 }
 

@@ -22,7 +22,7 @@ use crate::browser::canvas::{Palette, Surface};
 
 /// Minimum interval between redraws during playback. Only the cursor moves on every frame.
 const REDRAW_INTERVAL_MS: f64 = 90.0;
-/// The interval is also at least this multiple of the last redraw's duration.
+/// The interval between redraws is also at least this many times the duration of the last redraw.
 const REDRAW_COST_FACTOR: f64 = 20.0;
 /// Until the cursor has moved this far, little is new and the redraw waits [`SMALL_MOVE_DELAY_MS`] longer.
 const SMALL_MOVE_PX: f64 = 8.0;
@@ -36,7 +36,9 @@ pub(crate) const MOUSE_TOLERANCE: f64 = 8.0;
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct SelectedEvent {
     pub event: EventSummary,
+    /// The number of events that happened before the selected one.
     pub past_count: usize,
+    /// The number of events that happened after the selected one.
     pub future_count: usize,
 }
 
@@ -69,8 +71,10 @@ pub(crate) struct DiagramElements {
 /// The inputs of the last redraw.
 #[derive(Clone, Copy, PartialEq)]
 struct PaintKey {
+    /// The run's change counter.
     revision: u64,
     window: TimeWindow,
+    /// The change counter for everything other than the run.
     generation: u64,
 }
 
@@ -88,10 +92,11 @@ pub(crate) struct DiagramPainter {
     /// The element hovered in the diagram.
     pub hover: Option<DiagramHit>,
     pub pointer: Option<Point>,
-    /// The element hovered on the stage.
+    /// The element hovered on the stage (the drawing of the cluster).
     pub stage_hover: Option<HitTarget>,
     /// Incremented whenever something other than the run changes.
     generation: u64,
+    /// The inputs of the last redraw.
     painted: Option<PaintKey>,
     highlight_is_stale: bool,
     /// The earliest time of the next redraw during playback.
@@ -182,7 +187,8 @@ impl DiagramPainter {
             causality: self.causal_cone.as_ref(),
         };
         self.diagram = Diagram::new(content, &config, options, &run.labels());
-        // Markers are identified by index, which the redraw has invalidated.
+        // Markers (the symbols for notable events) are identified by an index, which the redraw has
+        // invalidated.
         if let Some(DiagramHit::Marker(_)) = self.hover {
             let marker = self
                 .pointer

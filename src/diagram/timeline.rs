@@ -16,7 +16,7 @@ use super::painter::MOUSE_TOLERANCE;
 use crate::context::{Button, use_app_context};
 use crate::widgets::filled_icons;
 
-/// The number of key presses that cross the visible time window.
+/// The number of arrow key presses that it takes to cross the visible time window.
 const ARROW_STEPS_PER_WINDOW: u64 = 100;
 const PAGE_STEPS_PER_WINDOW: u64 = 8;
 
@@ -24,9 +24,12 @@ const PAGE_STEPS_PER_WINDOW: u64 = 8;
 pub(crate) struct TimelineProps {
     pub handle: DiagramHandle,
     pub nodes: usize,
+    /// The number of clients.
     pub clients: usize,
-    /// Used for the slider's ARIA value. The handle moves the visible cursor.
+    /// The current time, used only for the slider's ARIA value. `DiagramHandle` moves the visible
+    /// cursor.
     pub now: Micros,
+    /// The furthest time simulated so far.
     pub end: Micros,
     /// Collapse to a single line that shows only requests, decisions and violations.
     #[prop_or_default]
@@ -85,7 +88,8 @@ pub(crate) fn TimelineView(props: &TimelineProps) -> Html {
                 { zoom("zoom-out", "−", key!("stage.zoom_out"), |axis| axis.zoom(None, ZOOM_OUT)) }
                 { zoom("zoom-in", "+", key!("stage.zoom_in"), |axis| axis.zoom(None, ZOOM_IN)) }
                 { zoom("zoom-fit", "↔", key!("stage.zoom_fit"), TimeAxis::fit) }
-                // For narrow windows, where these do not fit in the playback controls.
+                // These buttons are for narrow windows, where they do not fit in the playback
+                // controls.
                 <Button key="diagram" id="timeline-diagram" intent={Intent::OpenTool(Tool::Diagram)}
                     icon={filled_icons::DIAGRAM} label={t(lang, key!("playback.diagram"))} class="narrow-only" />
                 <Button key="branches" id="timeline-branches" intent={Intent::OpenTool(Tool::Branches)}
@@ -104,7 +108,8 @@ fn millis(at: Micros) -> String {
 #[derive(Clone)]
 struct TimelineHandlers {
     handle: DiagramHandle,
-    /// `Some(moved)` while the pointer is down.
+    /// `None` unless the pointer is down. Otherwise, whether the pointer has moved since it was
+    /// pressed.
     scrub: std::rc::Rc<std::cell::RefCell<Option<bool>>>,
     on_intent: Callback<Intent>,
 }
@@ -117,7 +122,7 @@ impl TimelineHandlers {
         self.on_intent.emit(Intent::GoToTime(time));
     }
 
-    /// Returns the marker at `p` and the step number of its event.
+    /// Returns the marker (the symbol for a notable event) at `p`, and the index of its event.
     fn marker_at(&self, p: Point) -> Option<(DiagramHit, u64)> {
         self.handle.with_painter(|painter| {
             let marker = painter.diagram.marker_at(p, MOUSE_TOLERANCE)?;
@@ -186,7 +191,7 @@ impl TimelineHandlers {
             "End" => Intent::GoToEnd,
             _ => return,
         };
-        // Otherwise the global handler would also step or scroll.
+        // Keep the global key handler from also stepping or scrolling.
         event.prevent_default();
         event.stop_propagation();
         self.on_intent.emit(intent);

@@ -1,6 +1,7 @@
 //! The branches dialog: switch to, compare, rename or delete a branch of the run.
 //!
-//! A branch is an alternative history. Acting on the past starts one, and keeps the old future.
+//! A branch is an alternative history. Applying an action after rewinding starts a new branch, and
+//! the events that were rewound stay in the old one.
 
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::{key, msg};

@@ -29,7 +29,7 @@ pub(crate) struct ProgramPanelProps {
     pub text: AttrValue,
     /// The program's error and its line.
     pub error: Option<(u32, LocalizedMsg)>,
-    /// Each node's current line, and whether the node is blocked there.
+    /// For each node, the line that it is executing and whether it is blocked there.
     pub active_lines: Vec<(NodeId, u32, bool)>,
     pub examples: Vec<Preset>,
     pub attempt: Option<TaskAttempt>,
@@ -40,7 +40,7 @@ pub(crate) struct ProgramPanelProps {
     /// The status of the counterexample searches on this program.
     pub verification_status: Option<LocalizedMsg>,
     pub verifying: bool,
-    /// A counterexample is being replayed on the stage.
+    /// A counterexample is being replayed on the stage (the drawing of the cluster).
     pub replaying: bool,
     /// The line that the counterexample is attributed to.
     pub faulty_line: Option<u32>,

@@ -16,7 +16,7 @@ pub(crate) struct EditorProps {
     pub label: AttrValue,
     /// The 1-based line that has an error.
     pub error_line: Option<u32>,
-    /// Each node's current line, and whether the node is blocked there.
+    /// For each node, the line that it is executing and whether it is blocked there.
     pub active_lines: Vec<(NodeId, u32, bool)>,
     pub on_input: Callback<String>,
     /// Receives the word at the cursor.
@@ -103,7 +103,7 @@ fn gutter_row(props: &EditorProps, number: u32) -> Html {
         .iter()
         .filter(|(_, line, _)| *line == number);
     let mut nodes: Vec<_> = nodes.collect();
-    // A recursive method has several frames on the same line.
+    // List each node once, although a recursive method has several stack frames on the same line.
     nodes.dedup_by_key(|(node, ..)| *node);
     let badge = |(node, _, is_blocked): &(NodeId, u32, bool)| {
         let class = if *is_blocked { "pending" } else { "finished" };

@@ -1,4 +1,6 @@
-//! The sliders, sweep controls, table and download buttons of the experiments panel.
+//! The sliders, simulation controls, table and download buttons of the experiments panel.
+//!
+//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::{TextKey, render, t};
 use quorate_core::{key, msg};
@@ -138,7 +140,8 @@ impl ExperimentPanel {
 struct SliderView<'a> {
     id: &'static str,
     name: &'a str,
-    /// Only the first two values, which give the step, and the last are used.
+    /// The slider's evenly spaced values. Only the first two, which give the step, and the last are
+    /// read.
     range: &'a [u32],
     value: u32,
 }

@@ -1,5 +1,5 @@
 //! The experiments panel. It plots closed-form results for adjustable parameters and checks them
-//! against Monte Carlo runs, any of which can be opened on the stage.
+//! against Monte Carlo runs, any of which can be opened on the stage (the drawing of the cluster).
 //!
 //! A sweep simulates many seeds for each value on the x axis.
 
@@ -46,6 +46,7 @@ pub(crate) fn experiments_panel(
 struct ExperimentPanelProps {
     context: AppContext,
     initial_experiment: usize,
+    /// Whether the dark theme is active.
     dark: bool,
 }
 
@@ -65,10 +66,12 @@ enum Msg {
 }
 
 struct ExperimentPanel {
+    /// The index of the current experiment.
     experiment: usize,
     /// The value of each of the experiment's parameters.
     parameters: Vec<u32>,
     selected_x: u32,
+    /// The simulation results for each x value.
     summaries: Vec<SweepSummary>,
     runs: u32,
     /// Present while a sweep is running. The job is sent once the worker reports that it is ready.

@@ -59,7 +59,7 @@ impl Export {
 #[derive(Default)]
 pub(crate) struct Exporter {
     options: ExportOptions,
-    /// Serial number of the last format request applied to `options`.
+    /// The counter value of the last request for an export format that was applied to `options`.
     request: u32,
     /// The export, and the view of the cluster that was current when it was rendered.
     cache: Option<(Rc<Export>, Rc<ClusterView>)>,

@@ -22,6 +22,7 @@ pub(crate) struct ClientPanelProps {
     pub detail: ClientDetail,
     pub protocol: Rc<ProtocolInfo>,
     pub nodes: u8,
+    /// The default value for the next write.
     pub next_value: u32,
 }
 
@@ -35,7 +36,8 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
         detail, protocol, ..
     } = props;
     let key = use_state_eq(|| Key(0));
-    // `None` until the user types a value. The default is the next unused one.
+    // `None` until the user types a value. Until then, the form offers the next value that has not
+    // been written.
     let entered = use_state_eq(|| None::<u32>);
     let is_invalid = use_state_eq(|| false);
     let target = use_state_eq(|| None::<NodeId>);
@@ -45,7 +47,7 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
     let read = Command::Read { key: *key };
     let append = Command::Append {
         key: *key,
-        // Append takes one digit, so wrap the value into 1..=9.
+        // The append command takes one digit, so wrap the value into 1..=9.
         digit: value.saturating_sub(1) % 9 + 1,
     };
     let swap = Command::CompareAndSwap {

@@ -37,7 +37,7 @@ fn property_row(state: &PropertyState, lang: Lang) -> Html {
             key!("properties.not_guaranteed"),
         ),
     };
-    // A missed deadline has a time but no event.
+    // A violation caused by a missed deadline has a time but no event, so seek to it by time.
     let seek_to_violation = |position: RunPosition| match position.step {
         0 => Intent::GoToTime(position.at),
         step => Intent::GoToStep(step),

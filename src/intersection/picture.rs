@@ -20,6 +20,7 @@ use crate::widgets::peer_name;
 pub(crate) struct IntersectionPictureProps {
     pub pair: GroupPair,
     pub viewport: CanvasSize,
+    /// The name of each node.
     pub names: Vec<String>,
     /// Each node's stored state, as short lines under its name, in the steps that show it.
     pub stored: Vec<Option<Vec<String>>>,
@@ -48,6 +49,7 @@ pub(crate) struct IntersectionPicture {
     animation: IntersectionAnimation,
     root: NodeRef,
     frame: Option<AnimationFrame>,
+    /// The timestamp of the previous animation frame.
     last_ms: Option<f64>,
     /// The x position where the pointer went down.
     press_x: Option<f64>,

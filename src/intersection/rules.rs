@@ -69,8 +69,8 @@ fn run_rule_buttons(
     }
 }
 
-/// Lays the two quorums over one row of nodes, from opposite ends. If they overlap even then, they
-/// always intersect.
+/// Renders the two quorum sizes as bars that cover one row of nodes from opposite ends. If the bars
+/// overlap, any two such quorums intersect.
 fn size_sliders(picker: &QuorumPicker, context: &AppContext) -> Html {
     let [first, second] = picker.requirement_labels();
     let by_size = picker.kind() == QuorumSystemKind::Sizes;

@@ -1,5 +1,5 @@
-//! The searchable library of lessons, real systems, protocols, known failures and the source
-//! articles' claims.
+//! The searchable library of lessons, real systems, protocols, known failures and fact checks of
+//! published articles on quorums.
 
 mod systems;
 
@@ -25,6 +25,7 @@ use crate::widgets::icons::{Icon, outline_icon};
 #[derive(Properties, PartialEq)]
 pub(crate) struct LibraryProps {
     pub open: bool,
+    /// The completed lessons.
     pub progress: CompletedSet,
     /// Index of the current lesson.
     pub current_lesson: Option<usize>,

@@ -1,4 +1,5 @@
-//! Cards for real systems, and the source articles' claims with their corrections.
+//! Cards for real systems, and for claims from published articles on quorums with their fact
+//! checks.
 
 use quorate_core::i18n::render;
 use quorate_core::{key, msg};
@@ -9,7 +10,7 @@ use yew::prelude::*;
 use crate::context::{AppContext, Button};
 use crate::shell::mini_gauge;
 
-/// Further systems are collapsed, except in search results.
+/// The number of systems shown before the rest are collapsed. Search results are never collapsed.
 const MAX_EXPANDED_SYSTEMS: usize = 12;
 
 pub(crate) fn system_cards(

@@ -17,10 +17,11 @@ use crate::widgets::dialog::Dialog;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct SearchDialogProps {
-    /// The session copies this on write, so a change never alters the previous props.
+    /// The session replaces this value instead of mutating it, so Yew can compare it with the
+    /// previous props.
     pub state: Rc<SearchState>,
     pub open: bool,
-    /// The search is about the current run.
+    /// Whether the run on screen is the one being searched.
     pub is_current_run: bool,
 }
 

@@ -1,7 +1,6 @@
-//! The user interface of the counterexample search, which runs the model
-//! checker in a web worker.
+//! The user interface of the counterexample search, which runs the model checker in a web worker.
 //!
-//! `worker_handle` is the page's end of the connection, and [`crate::worker`] the worker's.
+//! `worker_handle` is the page's end of the connection, and [`crate::worker`] is the worker's end.
 
 mod bounds;
 mod cards;

@@ -26,6 +26,7 @@ use row::{Header, Row, row_id};
 pub(crate) struct SequenceProps {
     pub handle: SequenceHandle,
     pub nodes: usize,
+    /// The number of clients.
     pub clients: usize,
     /// Copies the diagram as Mermaid text, and calls its argument with whether that succeeded.
     pub on_copy: Callback<Callback<bool>>,
@@ -65,7 +66,7 @@ pub(crate) fn SequenceView(props: &SequenceProps) -> Html {
         (handle.clone(), list.clone()),
         |_: MouseEvent, (handle, list)| {
             handle.update_viewport(SequenceViewport::follow);
-            // The button is about to disappear.
+            // Move the focus to the list, because the button is about to disappear.
             if let Some(list) = list.cast::<web_sys::HtmlElement>() {
                 list.focus().ok();
             }

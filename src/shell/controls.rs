@@ -30,7 +30,8 @@ pub(crate) fn PlaybackControls(props: &PlaybackControlsProps) -> Html {
     } else {
         (key!("playback.play"), Icon::Play)
     };
-    // In the other views, another button is the primary action.
+    // Play is the primary button only in the Explore view. The other views have a different primary
+    // action.
     let play_class = match props.view {
         View::Explore => "primary",
         _ => "outline",

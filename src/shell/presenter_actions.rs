@@ -11,11 +11,13 @@ use super::FaultSummary;
 use super::toolbar::FaultTools;
 use crate::context::{AppContext, Button};
 
-/// Enough for a client on each side of a partition. More buttons would not fit in one row.
+/// The maximum number of Write buttons: enough for a client on each side of a partition, and few
+/// enough to fit in one row.
 const MAX_WRITE_BUTTONS: usize = 3;
 
-/// Renders the row of buttons. It has a place of its own below a free run. On a slide, which needs the
-/// room, it floats above the stage while the pointer moves.
+/// Renders the row of buttons. Outside a lesson or lecture, the row is below the stage (the drawing
+/// of the cluster). A slide needs that room, so there the row floats over the stage while the
+/// pointer moves.
 pub(crate) fn presenter_actions(session: &Session, context: &AppContext) -> Html {
     let active = session.active_run();
     let cluster = &active.panels.cluster;

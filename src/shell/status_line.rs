@@ -1,4 +1,5 @@
-//! The status line under the stage: the cluster's progress, its availability and any violation.
+//! The status line under the stage (the drawing of the cluster): the cluster's progress, its
+//! availability and any violation.
 
 use std::rc::Rc;
 

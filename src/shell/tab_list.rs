@@ -66,7 +66,7 @@ fn move_selection(event: &KeyboardEvent, index: usize) {
         "End" => last,
         _ => return,
     };
-    // Otherwise the global handler would also step through the run.
+    // Keep the global key handler from also stepping through the run.
     event.prevent_default();
     let (panel, _) = TABS[next];
     let tab = gloo::utils::document().get_element_by_id(&format!("tab-{}", tab_id(panel)));

@@ -21,6 +21,7 @@ pub(crate) struct TopBarProps {
     /// Hide violations, which could give away the answer to a quiz question.
     pub hide_spoilers: bool,
     pub is_menu_open: bool,
+    /// Whether the properties panel is open.
     pub shows_properties: bool,
     /// Show the reduced bar of the first-visit intro.
     #[prop_or_default]

@@ -1,4 +1,5 @@
-//! The Write and Read buttons that lie over a client's box on the stage.
+//! The Write and Read buttons that lie over a client's box on the stage (the drawing of the
+//! cluster).
 
 use quorate_core::i18n::{format_assignment, render};
 use quorate_core::ids::ClientId;

@@ -7,7 +7,7 @@ use crate::context::{AppContext, use_app_context};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct SideScopeProps {
-    /// `None` when there is no comparison.
+    /// Which of the two runs the children belong to, or `None` if only one run is shown.
     pub side: Option<Side>,
     pub children: Html,
 }

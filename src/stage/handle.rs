@@ -1,4 +1,6 @@
 //! Lets the animation loop paint the stage's canvases directly, without a Yew render.
+//!
+//! The *stage* is the drawing of the cluster.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -58,7 +60,7 @@ impl StageHandle {
         }
     }
 
-    /// Marks the nodes that differ from the compared run.
+    /// Marks the nodes whose state differs in the other run of a side-by-side comparison.
     pub(crate) fn mark_differing(&self, nodes: NodeSet) {
         if self.0.painter.borrow().differing != nodes {
             self.update_painter(|painter| painter.differing = nodes);

@@ -1,4 +1,4 @@
-//! Pointer and keyboard input for the stage.
+//! Pointer and keyboard input for the stage (the drawing of the cluster).
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -22,14 +22,20 @@ use super::peer_button::peer_key;
 
 #[derive(Clone)]
 pub(crate) struct StageHandlers {
+    /// The element that contains the stage.
     pub wrapper: NodeRef,
+    /// The SVG path that previews the line being drawn.
     pub line: NodeRef,
+    /// The SVG path that highlights the links or nodes that the gesture would affect.
     pub affected: NodeRef,
     pub layout: Rc<StageLayout>,
+    /// The links that are drawn.
     pub links: Rc<Vec<(Endpoint, Endpoint)>>,
+    /// The links that respond to clicks.
     pub clickable: Rc<Vec<(Endpoint, Endpoint)>>,
     pub handle: StageHandle,
     pub selection: Selection,
+    /// Whether the user is selecting nodes for a partition.
     pub partitioning: bool,
     pub drag: Rc<RefCell<Drag>>,
     pub on_intent: Callback<Intent>,
@@ -194,7 +200,7 @@ impl StageHandlers {
         else {
             return;
         };
-        // Otherwise the global handler would also play, step or scroll.
+        // Keep the global key handler from also playing, stepping or scrolling.
         event.prevent_default();
         event.stop_propagation();
         match direction {

@@ -1,9 +1,9 @@
-//! The stage: an interactive, accessible view of the cluster, drawn from the shapes that
+//! The stage: an interactive, accessible drawing of the cluster, made from the shapes that
 //! [`quorate_render`] computes.
 //!
 //! Parts that change with simulation events are SVG rendered by Yew. Parts that change continuously
-//! are on canvases, which the animation loop repaints through [`StageHandle`]. A peer is a node
-//! or a client.
+//! are on canvases, which the animation loop repaints through [`StageHandle`]. A peer is a node or
+//! a client.
 
 mod action_bar;
 mod aria_labels;

@@ -1,4 +1,6 @@
 //! Paints the stage's animated parts: messages in flight, quorum highlights and selection rings.
+//!
+//! The *stage* is the drawing of the cluster.
 
 use std::rc::Rc;
 
@@ -28,13 +30,14 @@ pub(crate) struct StagePainter {
     pub selected: Option<MessageId>,
     /// The element hovered in the diagram.
     pub diagram_hover: Option<HitTarget>,
-    /// Nodes that differ from the compared run.
+    /// The nodes whose state differs in the other run of a side-by-side comparison.
     pub differing: NodeSet,
     /// The bounds of the SVG's text labels, which canvas labels avoid.
     pub label_bounds: Vec<Rect>,
     pub reduced_motion: bool,
     pub lang: Lang,
     messages: MessageLayer,
+    /// Whether the last frame painted nothing.
     is_blank: bool,
     /// The background canvas is up to date with `quorum_highlights`.
     background_is_current: bool,

@@ -1,4 +1,4 @@
-//! A node or client on the stage, as a focusable SVG button.
+//! A node or client on the stage (the drawing of the cluster), as a focusable SVG button.
 
 use quorate_core::ids::Endpoint;
 use quorate_protocols::view_model::NodeStatus;
@@ -20,6 +20,7 @@ pub(crate) struct PeerButtonProps {
     pub selected: bool,
     /// Part of the set of nodes being selected for a partition.
     pub in_selection: bool,
+    /// Whether the Tab key stops at this button.
     pub tab_stop: bool,
     /// The accessible name.
     pub name: String,
@@ -55,7 +56,7 @@ pub(crate) fn PeerButton(props: &PeerButtonProps) -> Html {
     }
 }
 
-/// Returns the selection ring's outline, which leaves space for the vote markers around a node.
+/// Returns the selection ring's outline, which leaves space for the vote arcs around a node.
 pub(crate) fn selection_ring(layout: &StageLayout, peer: Endpoint) -> Option<Outline> {
     Some(match peer {
         Endpoint::Node(node) => {

@@ -1,5 +1,7 @@
 //! The stage component: an SVG of the cluster between a background canvas and a canvas for
 //! messages.
+//!
+//! The *stage* is the drawing of the cluster.
 
 use std::rc::Rc;
 
@@ -47,7 +49,8 @@ pub(crate) struct StageViewProps {
     pub is_intro: bool,
     /// The user is selecting nodes for a partition.
     pub partitioning: bool,
-    /// The nodes that can still make progress, if known and not a quiz spoiler.
+    /// The nodes that can still make progress. `None` if that is unknown or would give away a quiz
+    /// answer.
     #[prop_or_default]
     pub live_nodes: Option<NodeSet>,
     pub reduced_motion: bool,
@@ -226,7 +229,7 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
     let backdrop = backdrop.iter().map(|group| {
         html! { <ShapeGroups groups={Rc::new(vec![group.clone()])} /> }
     });
-    // A peer's groups are contiguous and start with its body.
+    // The shape groups of a node or client are contiguous, and the first is its body.
     let body = |groups: &[ShapeGroup]| {
         let GroupOwner::Peer(peer) = groups.first()?.owner else {
             return None;

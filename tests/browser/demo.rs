@@ -1,4 +1,5 @@
-//! The central demo, performed by clicking on the mounted app.
+//! The partition demo (write, partition the network, write on both sides and heal), performed by
+//! clicking on the mounted app.
 
 use std::time::Duration;
 
@@ -12,7 +13,7 @@ use yew::platform::time::sleep;
 
 use super::create_root;
 
-/// The styles that size the stage, on which clicks are hit-tested.
+/// The styles that size the stage (the drawing of the cluster), on which clicks are hit-tested.
 const STYLES: &str = concat!(
     include_str!("../../static/styles/base.css"),
     include_str!("../../static/styles/controls.css"),

@@ -87,7 +87,7 @@ const VIEW_SCENES = {
 function allScenes() {
   const slides = readRepositoryJson("static/lectures/quorums.json").slides;
   const systems = ["systems", "uses"].flatMap((name) => readRepositoryJson(`static/library/${name}.json`));
-  // The others link to a lesson step, which is captured anyway.
+  // The other systems link to a lesson step, which is captured with the lessons.
   const systemsWithRun = systems.filter(({ demo, presentation }) => presentation || (demo && !demo.includes("/")));
   return [
     ...readLessons().flatMap(({ id, steps }) =>

@@ -17,7 +17,8 @@ fn main() -> Result<(), Box<dyn Error>> {
     let bundle = pack::pack(static_dir)?;
     let file_count = bundle.lines().count();
     let embedded = match env::var_os("CARGO_FEATURE_EXTERNAL_CONTENT") {
-        // A session always has a current lesson, so the first one must not wait for a download.
+        // Always embed the first lesson, because the app needs a current lesson before the download
+        // has finished.
         Some(_) => bundle.split_inclusive('\n').next().unwrap_or_default(),
         None => &bundle,
     };

@@ -64,7 +64,9 @@ pub(crate) fn parse_list<T: DeserializeOwned>(path: &str) -> Vec<T> {
 /// it was first used before the bundle was complete.
 pub struct Bundled<T> {
     parse: fn() -> T,
+    /// The value parsed from the embedded part of the bundle.
     incomplete: OnceLock<T>,
+    /// The value parsed from the complete bundle.
     complete: OnceLock<T>,
 }
 

@@ -3,6 +3,8 @@
 //! A *step* ([`LessonStep`]) is a scenario with a question about its outcome. The built-in lecture
 //! and user-defined lectures share one file format, whose serde aliases accept the field names of
 //! older files.
+//!
+//! The *stage* is the drawing of the cluster.
 
 use std::fmt;
 use std::sync::LazyLock;
@@ -30,6 +32,7 @@ pub const MAX_TAKEAWAYS: usize = 3;
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Lecture {
+    /// The version of the file format.
     pub version: u16,
     pub title: LocalizedString,
     /// The takeaways shown at the end.
@@ -143,8 +146,8 @@ impl Slide {
 
     /// Returns the title, captions and question to embed in a link to a custom slide.
     ///
-    /// Returns `None` for a built-in step, which is linked by name, and for narration that would
-    /// fail validation.
+    /// Returns `None` for a built-in step, which is linked by name, and for texts that would fail
+    /// validation.
     pub fn narration(&self) -> Option<Narration> {
         let SlideContent::Custom(step) = &self.content else {
             return None;
@@ -155,7 +158,8 @@ impl Slide {
             question: step.has_question().then(|| step.quiz()),
             ..Narration::default()
         };
-        // The card text becomes the title, which has a lower length limit.
+        // Validate, because the step's introductory text becomes the title, which has a lower
+        // length limit.
         let is_valid = narration.clone().into_file(step.run.clone()).is_ok();
         is_valid.then_some(narration)
     }

@@ -1,4 +1,6 @@
 //! Maps the stage's size in pixels to logical units.
+//!
+//! The *stage* is the drawing of the cluster.
 
 use crate::geometry::Rect;
 
@@ -10,6 +12,7 @@ use crate::geometry::Rect;
 pub struct Viewport {
     pub width: f64,
     pub height: f64,
+    /// Pixels per unit.
     pub scale: f64,
     /// The height, in units, that each client's box reserves for buttons, or 0 for no buttons.
     pub client_button_height: f64,

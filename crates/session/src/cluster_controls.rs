@@ -7,7 +7,8 @@ use quorate_protocols::view_model::ProtocolInfo;
 /// The id of the parameter for the number of nodes.
 pub const NODES_PARAM: &str = "nodes";
 
-/// The ids of the parameters that have a stepper, and their symbols in the literature.
+/// The parameters that get − and + buttons in the top bar, as pairs of parameter id and
+/// conventional symbol.
 const SYMBOLS: [(&str, &str); 7] = [
     (NODES_PARAM, "N"),
     ("f", "f"),
@@ -21,7 +22,9 @@ const SYMBOLS: [(&str, &str); 7] = [
 /// A numeric parameter that can be changed in the top bar.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SizeStepper {
+    /// The id of the parameter.
     pub param: &'static str,
+    /// The parameter's conventional symbol, such as `N` or `W`.
     pub symbol: &'static str,
     pub name: TextKey,
     pub min: u32,

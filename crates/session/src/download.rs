@@ -1,5 +1,6 @@
-//! Tracks the download of the course and the Chinese messages, which a release build fetches after
-//! its first screen. An intent that needs them waits until they have arrived.
+//! Tracks the download of the course and the Chinese translations, which a release build fetches
+//! after showing its first screen. An intent that needs this content is postponed until the
+//! download has finished.
 
 use crate::files::FilesIntent;
 use crate::{Intent, Tool, View};
@@ -49,8 +50,8 @@ impl ContentDownload {
     }
 }
 
-/// Returns `true` if a URL with this query and fragment may refer to the course. Only the intro and
-/// the sandbox are known not to.
+/// Returns `true` if a URL with this query and fragment may refer to course content, which is
+/// assumed for every URL except those of the intro and the sandbox.
 pub fn url_needs_course(query: &str, fragment: &str) -> bool {
     !fragment.is_empty() || !matches!(query, "" | "?view=explore")
 }

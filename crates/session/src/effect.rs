@@ -8,8 +8,8 @@ use crate::navigation::HistoryEffect;
 /// A side effect, returned by the session and executed by the UI.
 #[derive(Clone, PartialEq, Debug)]
 pub enum BrowserEffect {
-    /// Copies `text`, which is `link` or HTML that embeds it, to the clipboard. The result is
-    /// reported with [`ShareIntent::Copied`].
+    /// Copies `text` to the clipboard. `text` is either `link` itself or HTML that embeds `link`.
+    /// The result is reported with [`ShareIntent::Copied`].
     ///
     /// [`ShareIntent::Copied`]: crate::share::ShareIntent::Copied
     CopyToClipboard {

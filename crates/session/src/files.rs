@@ -18,7 +18,8 @@ use quorate_sim::scenario::{parse, permalink};
 use crate::course::position::CoursePosition;
 use crate::{ActiveRun, BrowserEffect, Clock};
 
-/// The time allowed for checking a file's assertions and actions. What remains is not checked.
+/// The time allowed for checking a file's assertions and actions. Checks that do not finish in time
+/// are skipped.
 const CHECK_TIME_MS: f64 = 100.0;
 
 #[derive(Clone, PartialEq, Debug)]
@@ -32,7 +33,7 @@ pub enum FilesIntent {
     Read(Rc<[u8]>),
     /// A file could not be read or written.
     Failed(LocalizedMsg),
-    /// A file is being dragged over the page, or no longer is.
+    /// Reports that a file drag has entered (`true`) or left the page.
     Dragging(bool),
     /// Saves the scenario without opening the dialog.
     Save,
@@ -50,12 +51,13 @@ pub struct OpenedScenario {
     pub failed_assertions: Option<Vec<LocalizedMsg>>,
     /// Warnings about entries that have no effect.
     pub warnings: Vec<LocalizedMsg>,
-    /// The file's narration, encoded for links.
+    /// The file's title, captions and question, encoded for use in links.
     pub narration: Option<String>,
 }
 
 impl OpenedScenario {
-    /// Checks the file's assertions, unless its run takes too long, and lints it.
+    /// Checks the file's assertions and looks for entries that have no effect. The assertions are
+    /// skipped if simulating the run takes until `deadline`.
     fn check(file: ScenarioFile, source: &[u8], deadline: Deadline) -> OpenedScenario {
         let failed_assertions = file.expect.as_ref().and_then(|expect| {
             let mut run = quorate_run::open(&file.scenario()).ok()?;
@@ -89,8 +91,10 @@ impl OpenedScenario {
     }
 }
 
-/// A file that was parsed and validated. Warnings are meant for its author, so fetched lessons and
-/// lectures have none. Scenarios are checked for warnings regardless of their origin.
+/// A file that was parsed and validated.
+///
+/// Warnings are meant for the file's author, so lessons and lectures fetched from a URL have none.
+/// Scenarios always get warnings.
 pub(crate) enum Document {
     Scenario {
         opened: OpenedScenario,
@@ -114,9 +118,9 @@ pub(crate) enum Document {
     Task(Content<Task>),
 }
 
-/// A file that the URL asks for.
+/// A file named in the page's URL that is being fetched.
 struct PendingFetch {
-    /// The step or slide to start at, from 0.
+    /// The zero-based index of the step or slide to start at.
     start: usize,
     /// The URL's directory, with a trailing slash. Links in the file are relative to it.
     folder: String,
@@ -124,7 +128,7 @@ struct PendingFetch {
 
 #[derive(Default)]
 pub struct FileState {
-    /// The export format last asked for, and the serial number of that request.
+    /// The export format that was requested last, and a counter that increases with each request.
     export_request: (ExportKind, u32),
     error: Option<LocalizedMsg>,
     is_dragging: bool,
@@ -168,7 +172,7 @@ impl FileState {
         self.fetch.is_some()
     }
 
-    /// Forgets the file that the URL asked for. Returns `true` if there was one.
+    /// Stops waiting for the file named in the page's URL. Returns `true` if a fetch was pending.
     pub(crate) fn cancel_fetch(&mut self) -> bool {
         self.fetch.take().is_some()
     }
@@ -220,7 +224,7 @@ impl FileState {
     }
 }
 
-/// Checks a lesson's assertions against its runs and returns its start.
+/// Checks a lesson's assertions by simulation, and returns the position of its first step.
 fn check_lesson(lesson: Content<Lesson>, deadline: Deadline) -> CoursePosition {
     let mut position = CoursePosition::start(lesson);
     position.failed_assertions = verify_steps(&position.lesson, deadline).into();

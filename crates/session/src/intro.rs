@@ -19,17 +19,17 @@ use crate::intersection::IntersectionIntent;
 use crate::{ActiveRun, Intent, LearnIntent, RunMode, Selection, Tool, View};
 
 const NODE_COUNT: u8 = 5;
-/// The nodes that the partition key separates from the rest.
+/// The nodes that the keyboard shortcut for a partition separates from the rest.
 const MINORITY: [NodeId; 2] = [NodeId(3), NodeId(4)];
 /// Longer frames are clamped, so that a tab returning from the background does not skip the
-/// demonstration.
+/// automatic demonstration.
 const MAX_FRAME_MS: f64 = 100.0;
 /// Simulated time at which the intro starts, so that the counter is already well above zero.
 const START_TIME: Micros = Micros::from_millis(2_500);
 /// Real time before the first call to action, which lets the user read the description first.
 const HINT_DELAY_MS: f64 = 1_900.0;
-/// Schedule of the idle demonstration, in real time: a node crashes, it restarts, and the cycle
-/// repeats.
+/// Real times in the demonstration that plays while the user is idle: a node crashes, it restarts,
+/// and the cycle repeats.
 const DEMO_CRASH_MS: f64 = 8_200.0;
 const DEMO_RESTART_MS: f64 = 13_400.0;
 const DEMO_PERIOD_MS: f64 = 19_000.0;
@@ -45,8 +45,9 @@ pub struct Intro {
     demo_crashed_node: Option<NodeId>,
     /// A majority of nodes has been down at some point.
     has_lost_quorum: bool,
-    /// A majority has been up again since then.
+    /// A majority of nodes has come back up after having been down.
     has_regained_quorum: bool,
+    /// The network has been partitioned at some point.
     was_partitioned: bool,
 }
 
@@ -200,7 +201,7 @@ impl Intro {
         }
     }
 
-    /// Reinterprets an intent: the intro has no tools, and a click switches a node off or on.
+    /// Adapts an intent to the intro, which has no tools: a click on a node crashes or restarts it.
     pub(crate) fn respond(
         &mut self,
         intent: Intent,
@@ -222,11 +223,12 @@ impl Intro {
                 Some(Action::HealAll)
             }
             Intent::PartitionMode(true) => Some(Action::Partition(MINORITY.into_iter().collect())),
-            // A line that separates no nodes, or a click on the background.
+            // Ignore a drawn line that separates no nodes, and a click on the background.
             Intent::ApplyActions(_) | Intent::Select(_) => return IntroResponse::Ignore,
             intent => return IntroResponse::Forward(intent),
         };
-        // The first interaction ends the demonstration and reverts its failure.
+        // The first interaction ends the demonstration and restarts the node that the demonstration
+        // crashed.
         self.has_interacted = true;
         let restart = self.demo_crashed_node.take().map(Action::Restart);
         let replaces_partition = is_partitioned && matches!(action, Some(Action::Partition(_)));

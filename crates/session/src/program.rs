@@ -1,4 +1,5 @@
-//! The editor for user-defined protocols. An edit runs as soon as it compiles and typing pauses.
+//! The editor for protocols that the user writes in Python. The edited program starts running once
+//! it compiles and the user stops typing.
 
 use std::rc::Rc;
 
@@ -20,7 +21,7 @@ pub(crate) const PROGRAM_PARAM: &str = "program";
 /// Storage key of the last program written outside a task.
 const STORAGE_KEY: &str = "quorate-program";
 
-/// How long typing must pause before an edit runs.
+/// How long typing must pause before the edited program runs.
 const DEBOUNCE_MS: f64 = 400.0;
 
 /// Editor contents that differ from the running program.
@@ -28,6 +29,7 @@ pub struct Draft {
     pub text: Rc<str>,
     /// The line number and the reason why the draft cannot run.
     pub error: Option<(u32, LocalizedMsg)>,
+    /// The time left until the draft runs, unless the user types again.
     remaining_ms: f64,
 }
 
@@ -71,8 +73,8 @@ impl ProgramEditor {
         draft.remaining_ms <= 0.0
     }
 
-    /// Saves the draft and opens `scenario` with it as the program. If that fails, the draft stays in the
-    /// editor with the error.
+    /// Saves the draft and opens `scenario` with the draft as its program. If the run cannot be
+    /// opened, the draft stays in the editor and the error is shown.
     pub(crate) fn commit(
         &mut self,
         mut scenario: Scenario,
@@ -111,7 +113,7 @@ pub(crate) fn saved_scenario(storage: &dyn Storage) -> Scenario {
     }
 }
 
-/// Returns a warning if the program lacks something that clients need.
+/// Returns a warning if the program lacks a method that client requests need.
 pub fn missing_handler_warning(text: &str) -> Option<TextKey> {
     let program = compile(text).ok()?;
     let has_method = |name| program.method_named(name).is_some();

@@ -2,6 +2,8 @@
 //!
 //! The panel is *docked* when it has a column of its own, which makes the stage smaller. Selecting
 //! something must never move the stage, so a panel that opens only for a selection floats above it.
+//!
+//! The *stage* is the drawing of the cluster.
 
 use crate::{Panel, Selection};
 
@@ -9,6 +11,7 @@ use crate::{Panel, Selection};
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct PanelView {
     pub tab: Panel,
+    /// Whether the panel has a column of its own instead of floating.
     pub is_docked: bool,
 }
 
@@ -24,7 +27,7 @@ enum Choice {
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct SidePanel {
     choice: Choice,
-    /// The State tab covers the chosen one for as long as something is selected.
+    /// Whether the State tab is shown instead of the chosen tab while something is selected.
     follows_selection: bool,
 }
 
@@ -44,19 +47,20 @@ impl SidePanel {
         *self = SidePanel::default();
     }
 
-    /// Sets whether a new selection brings up the State tab. Experiments are never covered, because
-    /// their runs are opened in order to be inspected.
+    /// Sets whether selecting something switches to the State tab. The Experiments tab is never
+    /// replaced, so that it stays visible while the user inspects an experiment's runs.
     pub(crate) fn follow_selection(&mut self, follows: bool) {
         let has_experiments = matches!(self.choice, Choice::Open(Panel::Experiments(_)));
         self.follows_selection = follows && !has_experiments;
     }
 
-    /// Returns `true` if the State tab is up because of `selection`.
+    /// Returns `true` if `selection` causes the State tab to be shown.
     pub(crate) fn shows(self, selection: Selection) -> bool {
         self.follows_selection && !matches!(selection, Selection::Nothing | Selection::Nodes(_))
     }
 
-    /// Returns the tab that was opened explicitly, unless the selection covers it.
+    /// Returns the tab that the user opened, unless `selection` causes the State tab to be shown
+    /// instead.
     pub(crate) fn chosen_tab(self, selection: Selection) -> Option<Panel> {
         match self.choice {
             Choice::Open(tab) if !self.shows(selection) => Some(tab),

@@ -3,7 +3,7 @@
 /** Points a link at the last event of the first simulated hour. */
 const afterOneHour = (scenario) => `#s=${scenario}&at=999999999.3600000000`;
 
-/** Links to late moments. Each client sends a request every millisecond. */
+/** Links to positions late in a run. Each client sends a request every millisecond. */
 export const LINKS = {
   // 101 nodes, 16 clients and no message delay.
   voting: afterOneHour("AQIEdm90ZQEFbm9kZXMAZQAAAAAAAAEQ4MZbAegHAA"),

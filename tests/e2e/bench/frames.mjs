@@ -1,6 +1,6 @@
 // Main-thread time per frame and frame rate while a busy cluster plays at the default speed.
 //
-// Runs are opened by links, which work in a baseline build whatever its test ids are.
+// Runs are opened by links, because an older baseline build may have different test ids.
 
 import { expect } from "../support/app.mjs";
 import { median, report, withNewPage } from "./common.mjs";
@@ -51,7 +51,8 @@ export async function measureFrames(browser, baseURL, baselineURL) {
   const playing = "[data-playing=true]";
   const sampleBuild = (link) => sampleLink(browser, baseURL, link, [playing, "[data-testid=sequence]"]);
   const [small, baseline, large] = [[], [], []];
-  // Alternating exposes both builds to the same changes in machine load.
+  // Alternate between the builds under comparison, so that changes in machine load affect them
+  // equally.
   while (small.length < SAMPLE_COUNT) {
     small.push((await sampleBuild(FIVE_NODES)).frameMs);
     if (baselineURL) baseline.push((await sampleLink(browser, baselineURL, FIVE_NODES, [playing])).frameMs);

@@ -34,7 +34,8 @@ test("a branch can be renamed, deleted and restored", async ({ page }) => {
   await branchButton(page, 1, "delete").click();
   await expect(row).toHaveCount(0);
   await waitForRun(page, ({ hash }) => hash !== original.hash);
-  // The focused button is gone, but shortcuts must still not reach the stage behind the dialog.
+  // The focused button is gone, but shortcuts must still not reach the stage (the drawing of the
+  // cluster) behind the dialog.
   await press(page, "k");
   await expect(page.getByTestId("stage").locator('[data-status="down"]')).toHaveCount(0);
 
@@ -56,7 +57,7 @@ test("two branches can be compared side by side", SOAK, async ({ page }) => {
   await expectNodeState(first, 2, "down");
   await expectNodeState(second, 2, "up");
 
-  // Both sides share one clock, and before the fork they are equal.
+  // The two compared runs share one clock, and are equal before the branches diverge.
   await press(page, "Home");
   await expectText(page.getByTestId("fork-summary"), "No difference");
   await expectAccessible(page);

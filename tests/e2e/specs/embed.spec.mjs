@@ -234,7 +234,7 @@ test("clicker keys are forwarded to the host, which steps from caption to captio
   await host.send({ do: "next" });
   await host.receive("moment", ({ moment, more, playing }) => moment.ms === 300 && more && !playing);
   await expect(frame.getByText("Node 5 goes down.")).toBeVisible();
-  // There is one more stop after the last caption.
+  // After the last caption, one more `next` command plays to the end of the run.
   await host.send({ do: "next" });
   await host.receive("moment", ({ more, playing }) => !more && !playing);
   await host.send({ do: "previous" });

@@ -60,7 +60,7 @@ test("conflicting settings are reported at both fields", SOAK, async ({ page }) 
   await expectText(page.locator("#param-t-error"), /\b0\b.*\b2\b/);
   await expect(page.getByTestId("node-5")).toBeVisible();
 
-  // A hidden setting causes no conflict.
+  // A setting that is hidden does not cause a validation error.
   await page.getByTestId("param-threshold").selectOption("majority");
   await expect(page.getByTestId("param-t")).toHaveCount(0);
   await submitField(page, "param-nodes", "3");

@@ -1,4 +1,5 @@
-// Injecting and repairing faults on the stage, and their effect on the status line.
+// Injecting and repairing faults on the stage (the drawing of the cluster), and their effect on the
+// status line.
 
 import {
   expectLinkFaults, expectNodeState, expectPartitions, expectPressed, expectText, expectVerdict, midpoint, nodeCenter,
@@ -33,7 +34,7 @@ test("the cluster blocks without a majority and commits once it is back", async 
   await expectVerdict(page, "blocked");
   await expectText(page.getByTestId("status-body"), "timed out on x = 8");
 
-  // Kill is still armed, and restarts a node that is down.
+  // The kill tool is still active, and restarts a node that is down.
   await expectPressed(page, "tool-kill");
   await clickNode(page, 5);
   await expectNodeState(page, 5, "up");

@@ -93,7 +93,8 @@ test("a saved file reopens and is checked against its expectations", async ({ pa
 });
 
 test("Ctrl+O opens, Ctrl+S saves, and a file can be dropped anywhere", async ({ page }) => {
-  // Starts intercepting early: the key press could otherwise overtake it.
+  // Intercept the file chooser in advance. Otherwise the key press could open it before the
+  // interception starts.
   page.on("filechooser", () => {});
   await openApp(page);
   await pause(page);
@@ -115,7 +116,7 @@ test("Ctrl+O opens, Ctrl+S saves, and a file can be dropped anywhere", async ({ 
 });
 
 test("an invalid file is rejected with a reason and leaves the run unchanged", SOAK, async ({ page }) => {
-  // The native tests cover all of them.
+  // Test only a sample of the invalid files. The native tests cover all of them.
   const sample = readInvalidFiles().filter((_, index) => index % 12 === 0);
   expect(sample.length).toBeGreaterThan(7);
   const oversized = { text: " ".repeat(4 * 1024 * 1024 + 1), error: "4 MB" };

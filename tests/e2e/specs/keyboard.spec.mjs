@@ -10,7 +10,7 @@ test("nodes, links and messages can be selected and acted on with keys", async (
   await openPaused(page);
   const inspector = page.getByTestId("inspector");
   const activeTool = page.getByTestId("tool-prompt");
-  // Without a selection, a tool stays armed until it is canceled.
+  // Without a selection, a tool stays active until it is canceled.
   await press(page, "k");
   await expect(activeTool).toBeVisible();
   await press(page, "2");

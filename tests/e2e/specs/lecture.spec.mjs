@@ -1,4 +1,5 @@
-// Presenting and editing lectures. A clicker sends only PageDown, PageUp, "b" or ".", F5 and Escape.
+// Presenting and editing lectures. A clicker (a presenter's remote control) sends only PageDown,
+// PageUp, "b" or ".", F5 and Escape.
 
 import {
   FAST_POLL, chooseFile, clickMoreTool, closeDialog, download, expectLanguage, expectNodeState, expectPaused,
@@ -64,7 +65,7 @@ test("a lecture can be presented with a clicker", async ({ page }) => {
   await page.getByTestId("go-to-slide-7").click();
   await expectSlideQuestion(page, PARTITION_QUESTION);
 
-  // Backspace returns from an improvised fault to the slide.
+  // After the presenter has injected a fault, Backspace returns to the prepared slide.
   await press(page, "k", "1");
   await expectNodeState(page, 1, "down");
   await press(page, "Backspace");

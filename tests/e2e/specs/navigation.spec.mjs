@@ -27,7 +27,8 @@ test("Back and Forward move between views and dialogs without losing the run", a
   await expectQuery(page, "?lesson=copies");
   await expect(page).toHaveTitle(`${await page.getByTestId("lesson-title").innerText()} · Quorate`);
 
-  // Neither a reload nor a dialog that was closed stands between the lesson and the run.
+  // Back returns directly to the previous page: neither a reload nor a closed dialog leaves an
+  // extra history entry.
   await page.reload();
   await page.getByTestId("library").click();
   const dialogEntry = await page.evaluate(() => history.state);

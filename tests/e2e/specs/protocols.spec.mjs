@@ -56,7 +56,7 @@ test("Raft handles a forced timeout, a leadership transfer and client requests",
   await expect(historyRows(page, "committed").nth(1)).toBeVisible();
   await page.getByTestId("read-A").click();
   await openProperties(page);
-  // The written 1 with one digit appended.
+  // The value is the 1 that was written, with one digit appended.
   await expectText(historyRows(page, "answered"), /x = 1\d/);
   await expect(page.locator("[data-property=linearizable]")).toHaveAttribute("data-status", "holds");
 });

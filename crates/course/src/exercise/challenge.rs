@@ -90,7 +90,8 @@ impl Challenge {
     /// every frame.
     pub fn evaluate(&self, run: &Run) -> ChallengeStatus {
         let now = run.position().at;
-        // The learner's actions are those in the run's schedule that the challenge did not script.
+        // The learner's actions are those in the run's schedule that are not in the challenge's own
+        // scenario.
         let mut scripted = self.run.schedule.clone();
         let mut used_categories = Vec::new();
         for scheduled in run.scenario().schedule {

@@ -49,6 +49,7 @@ pub struct Trial {
     pub run: Scenario,
     /// The time at which the goal is checked.
     pub until: Micros,
+    /// The assertions that must hold at `until`.
     pub goal: Assertions,
     /// If set, nodes fail at random, and the goal must hold with the given probability.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -101,7 +101,8 @@ pub const EXPERIMENTS: [Experiment; 7] = [
                 accuracy: Accuracy::Claimed,
                 name: key!("experiment.wait.claimed"),
                 evaluate: |sliders, _| {
-                    // The article's formula, with the constants of its example.
+                    // The formula and the example constants from the published article that this
+                    // curve examines.
                     let nodes = f64::from(sliders[0]);
                     let p = 0.5 + 0.5 * 0.1 / (nodes - 1.0).max(1.0);
                     nodes * 0.5 * p * (1.0 - p)

@@ -51,7 +51,8 @@ pub enum Accuracy {
     Exact,
     /// An approximation, or exact for a simpler model.
     Approximate,
-    /// Claimed by one of the source articles (see [`crate::real_systems`]), and not necessarily true.
+    /// Claimed by one of the published articles that [`crate::real_systems`] fact-checks, and not
+    /// necessarily true.
     Claimed,
 }
 
@@ -63,11 +64,11 @@ pub struct Curve {
     pub evaluate: fn(&[u32], u32) -> f64,
 }
 
-/// The Monte Carlo side of an experiment.
+/// How an experiment measures its quantity by simulation.
 pub struct MonteCarlo {
-    /// Builds the seed sweep for the slider values and x.
+    /// Builds the batch of runs, one per seed, for the given slider values and x.
     pub sweep: fn(&[u32], u32) -> Sweep,
-    /// Extracts y from the results of the sweep.
+    /// Computes y from the results of those runs.
     pub estimate: fn(&SweepSummary) -> Estimate,
 }
 

@@ -17,6 +17,7 @@ pub struct Formula {
     pub description: TextKey,
     /// Describes the assumptions and where they stop holding.
     pub assumptions: TextKey,
+    /// The publication that the formula comes from.
     pub source: &'static str,
     pub params: &'static [FormulaParam],
     /// Computes the result from values in the order of `params`.

@@ -1,9 +1,11 @@
 //! Lessons: sequences of steps that pause a run, ask the learner for a prediction and explain the
 //! outcome.
 //!
-//! Each step carries assertions that back its text. `verify` checks them by simulation, so a
-//! lesson cannot silently diverge from the protocol it teaches. The file format is described in
+//! Each step carries assertions for the claims in its text. `verify` checks them by simulation, so
+//! a lesson cannot silently diverge from the protocol it teaches. The file format is described in
 //! `docs/lesson-format.md`; the serde aliases accept the field names of older files.
+//!
+//! The *stage* is the drawing of the cluster.
 
 mod lint_no_ops;
 pub mod validate;
@@ -33,6 +35,7 @@ pub use crate::file_kind::{FileKind, detect_kind};
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Lesson {
+    /// The version of the file format.
     pub version: u16,
     /// The identifier used in URLs.
     pub id: String,
@@ -78,7 +81,8 @@ pub struct Lesson {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct StepIndex {
     pub lesson: usize,
-    // Saved progress stores this field under its former name.
+    // The index of the step within the lesson. The serialized name differs, for compatibility with
+    // saved progress.
     #[serde(rename = "beat")]
     pub step: usize,
 }
@@ -195,7 +199,7 @@ pub struct LessonStep {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(alias = "numbers")]
     pub experiment: Option<String>,
-    /// Assertions on the run that back the texts.
+    /// Assertions that check the claims in the texts against the run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[serde(alias = "truth")]
     pub assertions: Vec<Assertions>,

@@ -38,7 +38,7 @@ pub struct RealSystem {
     demo: Option<String>,
     /// Additional search keywords.
     keywords: String,
-    /// Every system has a presentation; use cases have none.
+    /// The captioned run that demonstrates the system. `None` for use cases.
     #[serde(default)]
     presentation: Option<Presentation>,
 }

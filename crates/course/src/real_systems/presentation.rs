@@ -27,7 +27,7 @@ pub(super) struct Presentation {
     captions: Vec<CheckedCaption>,
 }
 
-/// A caption with assertions that back its text.
+/// A caption with assertions that check the claims in its text.
 #[derive(Deserialize, PartialEq, Debug)]
 #[serde(deny_unknown_fields)]
 struct CheckedCaption {

@@ -35,6 +35,7 @@ const PROGRAM_PARAM: &str = "program";
 #[derive(Clone, PartialEq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Task {
+    /// The version of the file format.
     pub version: u16,
     /// The identifier used in URLs.
     pub id: String,
@@ -68,7 +69,8 @@ pub struct Task {
     /// Typical incorrect programs. The grader must reject each one.
     #[serde(default)]
     pub wrong: Vec<FailingProgram>,
-    /// For a task loaded from a file, its link encoding, which excludes the answers.
+    /// For a task loaded from a file, the task encoded for a link, without the solution and the
+    /// incorrect programs.
     #[serde(skip)]
     link_payload: Option<String>,
 }
@@ -98,7 +100,7 @@ pub struct TaskSearch {
     /// The ids of the properties to check.
     #[serde(alias = "about")]
     pub properties: Vec<String>,
-    /// The maximum number of faults of each kind, keyed by the budget names of `quorate explore`.
+    /// The maximum number of faults of each kind, keyed by the names that `quorate explore` uses.
     #[serde(default)]
     pub budgets: BTreeMap<String, u8>,
     #[serde(default)]
@@ -232,8 +234,8 @@ impl Task {
             .collect();
         for (index, search) in self.searches.iter().enumerate() {
             let path = format!("/searches/{index}");
-            // A program's properties depend on the built-ins it uses, so only the solution gives
-            // the full list.
+            // Which properties apply to a program depends on the built-in functions that it calls,
+            // so only the solution gives the full list.
             let known = (!self.solution.is_empty()).then_some(&known[..]);
             search
                 .validate(known)

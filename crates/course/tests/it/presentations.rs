@@ -1,4 +1,5 @@
-//! Tests that the real systems' presentations and the lecture make their points.
+//! Tests that the captioned runs of real systems and the built-in lecture show what their texts
+//! claim.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::Micros;

@@ -36,7 +36,8 @@ fn solutions_pass_the_sample_runs() {
     }
 }
 
-/// Grading a correct program is an exhaustive search, so only soak runs grade every task.
+/// Grading a correct program is an exhaustive search, so only soak (long-running) test runs grade
+/// every task.
 #[test]
 fn grader_gives_each_program_its_documented_verdict() {
     let tasks = load_tasks().into_iter().take(tier::scaled(3, usize::MAX));

@@ -16,7 +16,8 @@ use crate::viewport::Viewport;
 
 /// Block size as a fraction of the row height. The rest is left for payment labels.
 const BLOCK_ROW_RATIO: f64 = 0.6;
-/// Limit on the block size as a fraction of the main axis, which applies only above `MIN_BLOCK_SIZE`.
+/// The maximum block size as a fraction of the main axis. It never reduces a block below
+/// `MIN_BLOCK_SIZE`.
 const BLOCK_LENGTH_RATIO: f64 = 0.077;
 const MIN_BLOCK_SIZE: f64 = 50.0;
 /// The minimum number of consecutive blocks that must fit.
@@ -39,6 +40,7 @@ pub(super) struct Dimensions {
     cross_extent: f64,
     pub block_size: f64,
     pub row_height: f64,
+    /// The radius of a node before it is scaled by its mining share.
     radius: f64,
     /// Radius of the largest node relative to `radius`. Nodes are sized by mining share.
     max_node_scale: f64,
@@ -133,8 +135,8 @@ impl Dimensions {
         }
     }
 
-    /// Returns the area of the private chain. It ends before the nodes, since honest nodes may
-    /// share its rows.
+    /// Returns the area of the chain that an attacker has not published. The area ends before the
+    /// nodes, since honest nodes may share its rows.
     pub(super) fn private_area(&self, nodes: &[Disc]) -> Rect {
         let from = self.cross_extent / 2.0 + self.row_height * 0.35;
         let starts = nodes.iter().map(|disc| {
@@ -162,7 +164,7 @@ impl Dimensions {
         }
     }
 
-    /// Computes the target positions for the tree as it was `age` before the cursor.
+    /// Computes the target positions for the tree as it was `age` before the current time.
     pub(super) fn keyframe(&self, tree: &Blocktree, age: Micros) -> Keyframe {
         let existing = tree.blocks.iter().filter(|block| block.age >= age);
         let blocks: Vec<_> = existing.collect();
@@ -235,7 +237,8 @@ impl Dimensions {
                 .sum::<f64>()
         };
         let is_dense = total(false) > available;
-        // Below 1 only when there are too many forks for the groups to fit at full size.
+        // This factor is below 1 only if there are too many forks for the groups to fit at full
+        // size.
         let compression = (available / total(is_dense)).min(1.0);
         let mut tops: Vec<f64> = Vec::with_capacity(groups.len());
         for (index, group) in groups.iter().enumerate() {

@@ -32,6 +32,7 @@ pub enum ChainBranch {
 
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Lane {
+    /// The signed offset from the center line, in rows.
     pub row: f64,
     pub branch: ChainBranch,
 }
@@ -43,6 +44,7 @@ pub struct MinerGroup {
     /// The block in front of which the group is drawn.
     pub tip: BlockId,
     pub lane: Lane,
+    /// Whether the group builds on a private chain.
     pub is_private: bool,
 }
 

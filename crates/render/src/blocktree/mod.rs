@@ -1,10 +1,12 @@
-//! Stage layout for blockchain protocols.
+//! The layout of the cluster drawing for blockchain protocols.
 //!
 //! The chain grows along the *main axis* (rightwards, or downwards on a tall viewport) and forks
 //! spread along the *cross axis*. Nodes are grouped in front of the tip that they build on.
 //!
 //! Animation is stateless: the layout is computed as it was before each recent change, and the
 //! results are blended by the age of those changes.
+//!
+//! The *stage* is the drawing of the cluster.
 
 mod keyframe;
 pub mod lanes;
@@ -158,8 +160,8 @@ fn transition_progress(age: Micros) -> f64 {
     fraction * fraction * (3.0 - 2.0 * fraction)
 }
 
-/// Returns the keyframe times as ages, newest first: zero, then just before each change that is
-/// still animating.
+/// Returns how long ago each keyframe was, newest first: zero for the present, and then the moment
+/// just before each change that is still being animated.
 fn keyframe_ages(tree: &Blocktree, skip_transitions: bool) -> Vec<Micros> {
     let mut keyframes = vec![Micros::ZERO];
     if !skip_transitions {

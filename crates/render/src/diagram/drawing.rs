@@ -1,4 +1,5 @@
-//! Draws the layers of a space-time diagram: lifelines, fault bands, arrows, markers and labels.
+//! Draws the layers of a space-time diagram: lifelines, shaded bands for faults, message arrows,
+//! symbols for notable events (*markers*) and labels.
 //!
 //! *Background* messages are periodic ones, such as heartbeats. When the user selects an event,
 //! everything else is colored by its happens-before relation to that event.
@@ -26,7 +27,8 @@ const MAX_LABELS: usize = 120;
 /// The lifeline spacing needed to fit labels between the lines.
 pub(crate) const MIN_PITCH_FOR_LABELS: f64 = 24.0;
 const FONT_SIZE: f64 = 12.0;
-/// A sender's background messages share one count while they are at most this many units apart.
+/// Background messages from one sender are counted together while the gaps between them are at most
+/// this many units.
 const MAX_COLLAPSE_GAP: f64 = 30.0;
 
 /// How prominently an arrow is drawn, in back-to-front order.
@@ -151,7 +153,7 @@ impl DiagramPainter<'_> {
                 self.picture
                     .dashed_line(point(from, y), point(to, y), ColorToken::Danger, 1.0);
             } else if self.config.size != DiagramSize::SingleLine {
-                // On a single line, the markers would cover the label.
+                // When all participants share one lifeline, the markers would cover the label.
                 let text = render_capitalized(&band.description, self.options.lang);
                 let style = TextStyle::new(FONT_SIZE, Anchor::Start, ColorToken::Danger);
                 self.try_draw_text(point(from + 12.0, BAND_TOP - 3.5), &text, style);

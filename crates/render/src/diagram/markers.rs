@@ -1,4 +1,4 @@
-//! Draws the symbols for notable events, such as crashes and elections.
+//! Draws *markers*: the symbols for notable events, such as crashes and elections.
 
 use std::collections::BTreeSet;
 
@@ -17,10 +17,12 @@ const DOWN: f64 = 0.25;
 /// Rotates an octagon so that it rests on a side, like a stop sign.
 const OCTAGON_UPRIGHT: f64 = 1.0 / 16.0;
 
-/// Markers of one kind within a grid cell of this size, in diagram units, cover each other.
+/// The size of a grid cell, in diagram units. Markers of the same kind within one cell would cover
+/// each other.
 const MARKER_CELL_SIZE: f64 = 3.0;
 
-/// Keeps one of each group of markers that cover each other. A busy run has tens of thousands.
+/// Removes markers that are covered by another of the same kind. A busy run has tens of thousands
+/// of markers.
 pub(super) fn remove_hidden(markers: &mut Vec<(Point, TimelineMarker)>) {
     let cell = |coordinate: f64| (coordinate / MARKER_CELL_SIZE) as i32;
     let mut occupied = BTreeSet::new();

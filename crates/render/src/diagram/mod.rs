@@ -33,6 +33,7 @@ pub struct DiagramConfig {
     /// Width and height, in units.
     pub dimensions: (f64, f64),
     pub nodes: usize,
+    /// The number of clients.
     pub clients: usize,
     pub window: TimeWindow,
 }
@@ -131,7 +132,8 @@ impl Diagram {
                 lifelines.on_single_line(x(marker.position.at))
             }
             Some(peer) => point(x(marker.position.at), lifelines.y(peer)),
-            // Cluster-wide markers go above the lifelines, in front of their band's label.
+            // Markers that concern the whole cluster go above the lifelines, before the label of
+            // their fault.
             None => point(x(marker.position.at), 7.0),
         };
         let Timeline {
@@ -226,8 +228,8 @@ impl Diagram {
             })
     }
 
-    /// Draws the highlight layer behind the diagram for the object hovered in it (`hit`) or on
-    /// the stage (`stage_hover`).
+    /// Draws the highlight behind the object under the pointer, which is either in the diagram
+    /// (`hit`) or on the stage (`stage_hover`).
     pub fn highlight(
         &self,
         config: &DiagramConfig,

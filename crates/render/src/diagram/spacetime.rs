@@ -22,12 +22,15 @@ pub enum DiagramSize {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Lifelines {
     pub nodes: usize,
+    /// The number of clients.
     pub clients: usize,
     /// The y coordinate of the first lifeline.
     top: f64,
     /// Vertical distance between lifelines.
     pitch: f64,
+    /// The x coordinate at which the lifelines start.
     pub left: f64,
+    /// The x coordinate at which the lifelines end.
     pub right: f64,
 }
 

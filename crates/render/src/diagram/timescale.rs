@@ -14,13 +14,15 @@ const MIN_SPAN: u64 = 5_000;
 /// The longest window: one year, since a blockchain takes ten minutes per block.
 const MAX_SPAN: u64 = 365 * 24 * 3_600_000_000;
 
-/// The span of a fitted window at the start of a run, in microseconds.
+/// The length of the window at the start of a run when it is fitted to the run, in microseconds.
 const INITIAL_SPAN: u64 = 100_000;
 
-/// The span of a readable window, in message delays: enough for a write and what led to it.
+/// The length of a window in which individual messages are legible, in message delays. It fits a
+/// write and the events that led to it.
 const DELAYS_PER_READABLE_WINDOW: u64 = 12;
 
-/// Returns the part of a span used for the past. The rest is left for upcoming events.
+/// Returns how much of a window of length `span` shows the past. The rest is left for upcoming
+/// events.
 fn past_span(span: u64) -> u64 {
     span * 9 / 10
 }
@@ -49,8 +51,8 @@ impl TimeWindow {
         )
     }
 
-    /// Returns a window in which individual messages can be told apart, given the time that they
-    /// typically take. It has `focus` right of its center, to show what led there.
+    /// Returns a window in which individual messages can be told apart, given their typical delay.
+    /// `focus` is placed to the right of the center, so that the events before it are visible.
     pub fn readable(run_start: Micros, focus: Micros, message_delay: Micros) -> TimeWindow {
         let span = message_delay
             .0
@@ -86,8 +88,8 @@ impl TimeWindow {
         if (0.0..=0.9).contains(&fraction) && self.from >= run_start {
             return self;
         }
-        // Moving forward keeps half a window of history, so that it is never almost empty. Moving
-        // back keeps more, to show what led to the cursor.
+        // When moving forward, keep half a window of history, so that the diagram is never almost
+        // empty. When moving back, keep more, to show the events that led to the cursor.
         let history_fraction = if fraction > 0.9 { 0.5 } else { 0.7 };
         let history = (self.span() as f64 * history_fraction) as u64;
         let from = cursor.saturating_sub(Micros(history)).max(run_start);

@@ -24,12 +24,13 @@ const TRANSPARENT_INDEX: u8 = 255;
 const BLEND_STEPS: u16 = 5;
 /// The number of levels per channel in the color cube.
 const CUBE_LEVELS: u16 = 5;
-/// Bits per channel in the key of the nearest-color cache.
+/// Bits per color channel in the key of the nearest-color cache.
 const CACHE_KEY_BITS: u32 = 5;
 
 /// The simulated time that a frame shows, and its duration in centiseconds.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct FrameTiming {
+    /// The simulated time that the frame shows.
     pub at: Micros,
     pub duration_cs: u16,
 }

@@ -14,8 +14,10 @@ const FORMAT_VERSION: u32 = 1;
 
 #[derive(Serialize)]
 struct RunRecord {
+    /// The version of the file format.
     version: u32,
     scenario_link: String,
+    /// A hash of the run, which is equal for equal runs.
     hash: String,
     from_us: u64,
     to_us: u64,
@@ -46,6 +48,7 @@ struct MessageRecord {
     status: &'static str,
     #[serde(skip_serializing_if = "Option::is_none")]
     ended_us: Option<u64>,
+    /// The index of the event that sent the message.
     sent_in_event: u64,
 }
 

@@ -1,4 +1,6 @@
 //! The settings of the export dialog, and saving a run as a scenario file.
+//!
+//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::{Lang, TextKey};
 use quorate_core::ids::Micros;
@@ -144,7 +146,9 @@ pub struct ExportOptions {
     pub event_count: u32,
     /// The start of the range for [`RangeMode::Between`].
     pub from_ms: u32,
+    /// The end of the range for `RangeMode::Between`.
     pub to_ms: u32,
+    /// Whether periodic messages, such as heartbeats, are shown as counts instead of arrows.
     pub collapse_background: bool,
     /// The length of a GIF, excluding pauses.
     pub seconds: u32,
@@ -337,8 +341,8 @@ fn retain_valid_assertions(run: &Run, until: Micros, assertions: &[Assertions]) 
 
 /// Returns the outcome at the cursor's time.
 ///
-/// The run is copied because the cursor may lie between simultaneous events, and the
-/// schedule also includes later manual actions.
+/// This works on a copy of the run, because the cursor may lie between simultaneous events and the
+/// schedule may include later actions of the user.
 fn observed_outcome(run: &Run) -> Option<Expectations> {
     let until = run.position().at;
     if run.position().step > quorate_run::MAX_BLOCKING_EVENTS {

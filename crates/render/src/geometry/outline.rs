@@ -17,7 +17,7 @@ pub enum Outline {
     Rect(Rect, f64),
     /// A closed polygon.
     Polygon(Vec<Point>),
-    /// A marker shape and size, repeated at several positions.
+    /// A small symbol with this shape and size, repeated at several positions.
     Markers(MarkerShape, f64, Vec<Point>),
     /// Path data on a 16×16 grid, scaled to the rectangle.
     Icon(&'static str, Rect),
@@ -34,7 +34,8 @@ pub struct CircularArc {
     pub to: f64,
 }
 
-/// The shape of a marker, which distinguishes markers without relying on color.
+/// The shape of a small symbol, such as a message in flight. Shapes distinguish symbols without
+/// relying on color.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MarkerShape {
     Circle,

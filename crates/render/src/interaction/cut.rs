@@ -1,4 +1,5 @@
-//! Gestures on the stage: a line that cuts links, and a lasso that selects nodes.
+//! Gestures on the stage (the drawing of the cluster): a line that cuts links, and a lasso that
+//! selects nodes.
 
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 
@@ -33,8 +34,9 @@ pub fn crossed_links(
         .collect()
 }
 
-/// The lenient variant for the intro stage: the line is extended infinitely, and each node
-/// belongs to the side that its center is on. Lines shorter than a node's diameter are ignored.
+/// Returns the links to cut in the first-visit intro, where less precision is required: `line` is
+/// extended infinitely, and each node belongs to the side that its center is on. Lines shorter than
+/// a node's diameter are ignored.
 fn links_across_line(
     layout: &StageLayout,
     links: &[(Endpoint, Endpoint)],
@@ -64,7 +66,7 @@ pub fn classify_cut(layout: &StageLayout, crossed: Vec<(Endpoint, Endpoint)>) ->
         cut_from[a.index()].insert(b);
         cut_from[b.index()].insert(a);
     }
-    // In a partition, node 0's side consists of the nodes that it is not cut from.
+    // If the cut is a partition, the side of node 0 consists of the nodes still linked to it.
     let side = NodeSet::all(nodes).difference(cut_from[0]);
     let other_side = cut_from[0];
     let is_partition = (0..nodes).map(NodeId).all(|node| {

@@ -1,4 +1,5 @@
-//! Hit testing on the stage. Small objects take priority over larger ones beneath them.
+//! Hit testing on the stage (the drawing of the cluster). Small objects take priority over larger
+//! ones beneath them.
 
 use quorate_core::ids::{ClientId, Endpoint, NodeId};
 use quorate_run::view_model::MessageId;
@@ -28,7 +29,7 @@ impl From<Endpoint> for HitTarget {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct HitTolerance {
     pub message: f64,
-    /// For nodes and clients.
+    /// The tolerance for nodes and clients.
     pub body: f64,
     pub link: f64,
 }

@@ -38,7 +38,9 @@ pub struct GroupPair {
     pub grid_columns: Option<u8>,
     /// The number of votes of the first node.
     pub first_node_votes: u8,
+    /// The nodes of the first group.
     pub first: NodeSet,
+    /// The nodes of the second group.
     pub second: NodeSet,
     /// Whether each group is a quorum.
     pub is_quorum: [bool; 2],
@@ -104,6 +106,7 @@ struct SpringBody {
 pub struct IntersectionAnimation {
     pair: GroupPair,
     size: CanvasSize,
+    /// The physical state of each node.
     bodies: Vec<SpringBody>,
     /// Time since each group became a quorum.
     quorum_age_ms: [f64; 2],

@@ -12,7 +12,8 @@ use crate::partition::hull::RegionOutline;
 const READ_START_MS: f64 = 900.0;
 /// The interval between requests.
 const REQUEST_INTERVAL_MS: f64 = 130.0;
-/// How long a shared node's reply, which decides the read, pauses at that node.
+/// How long the reply of a node in both groups pauses at that node, to emphasize that it decides
+/// the read.
 const REPLY_PAUSE_MS: f64 = 1_500.0;
 /// The time that a request or a reply takes to travel.
 const REQUEST_TRAVEL_MS: f64 = 650.0;
@@ -38,6 +39,7 @@ pub struct MessageSprite {
 /// Everything drawn apart from nodes and messages. Strings are SVG path data.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct IntersectionShapes {
+    /// The outline around each group.
     pub regions: [Option<String>; 2],
     /// Each group's ripple and its opacity.
     pub ripples: [Option<(String, f64)>; 2],

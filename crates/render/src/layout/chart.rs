@@ -1,6 +1,8 @@
 //! The flowchart layout: clients on top, then the coordinator, the voting nodes and a commit box.
 //!
-//! The coordinator also votes, so the voter rows contain a placeholder that is linked to it.
+//! The coordinator also votes, so the rows of voters contain a placeholder for its own vote.
+//!
+//! The *stage* is the drawing of the cluster.
 
 use quorate_core::ids::NodeId;
 
@@ -11,7 +13,7 @@ use crate::viewport::Viewport;
 const MAX_RADIUS: f64 = 28.0;
 const MIN_RADIUS: f64 = 3.0;
 const MARGIN: f64 = 10.0;
-/// Space around the coordinator for its vote arcs.
+/// Space around the coordinator for the arcs that show the votes it has collected.
 const ARC_CLEARANCE: f64 = 12.0;
 /// Space for a caption below a node.
 const CAPTION_HEIGHT: f64 = 34.0;
@@ -91,7 +93,7 @@ pub(crate) fn chart_layout(
         .map(|i| {
             let disc = discs[i];
             let caption = if is_coordinator(i) {
-                // Beside the coordinator, above its link to the outermost voter.
+                // Put the coordinator's caption beside it, above its link to the outermost voter.
                 CaptionSlot {
                     anchor: point(
                         disc.center.x + disc.r + ARC_CLEARANCE + 4.0,

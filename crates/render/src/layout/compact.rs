@@ -1,4 +1,5 @@
-//! The ring layout for small stages, with the only client in a corner.
+//! The ring layout for a small stage (the drawing of the cluster), with the only client in a
+//! corner.
 //!
 //! A separate column for the client would push the ring off center, and a separate row would
 //! flatten it.
@@ -34,7 +35,7 @@ pub(crate) fn compact_layout(viewport: Viewport, nodes: usize) -> Option<StageLa
         log_grid: None,
         block_tree: None,
     };
-    // Leave space for a coordinator's vote arcs.
+    // Leave space for the arcs that show a node's collected votes.
     if !is_free(&layout, client.inflate(MARGIN - 1.0)) {
         return None;
     }

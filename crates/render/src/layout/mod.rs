@@ -1,5 +1,7 @@
-//! Stage layout: the positions of nodes, clients and captions, and the paths of messages between
-//! them.
+//! The layout of the cluster drawing: the positions of nodes, clients and captions, and the paths
+//! of messages between them.
+//!
+//! The *stage* is the drawing of the cluster.
 
 pub mod caption;
 mod chart;
@@ -36,7 +38,8 @@ pub enum Arrangement {
     Logs {
         leader: Option<NodeId>,
     },
-    /// The stage of a first visit: a ring of large nodes that show only their stored value.
+    /// The layout of the first-visit intro: a ring of large nodes that show only their stored
+    /// value.
     Intro,
 }
 
@@ -105,6 +108,7 @@ pub struct ChartLayout {
     pub coordinator: Disc,
     /// A placeholder among the voters for the coordinator's own vote.
     pub own_vote: Option<Disc>,
+    /// The box that shows the vote count and the decision.
     pub commit_box: Rect,
 }
 
@@ -116,6 +120,7 @@ pub struct StageLayout {
     pub nodes: Vec<Disc>,
     /// One entry per node, `None` where there is no space for a caption.
     pub captions: Vec<Option<CaptionSlot>>,
+    /// The box of each client.
     pub clients: Vec<Rect>,
     pub center: Point,
     pub chart: Option<ChartLayout>,

@@ -1,4 +1,4 @@
-//! The lines from the voters to the commit box in the chart layout.
+//! The lines from the voters to the commit box (which shows the vote count) in the chart layout.
 
 use quorate_core::ids::{NodeId, NodeSet};
 

@@ -43,7 +43,9 @@ pub struct ExperimentPlot<'a> {
 /// The formula values and the measurement at one x value.
 pub struct PlotRow {
     pub x: u32,
+    /// The y value of each formula.
     pub curves: Vec<f64>,
+    /// The simulated y value, once it is available.
     pub measured: Option<Estimate>,
 }
 

@@ -51,8 +51,8 @@ fn nines(availability: f64) -> f64 {
     -libm::log10((1.0 - availability).clamp(1e-9, 1.0))
 }
 
-/// Returns the largest value that the y axis must cover. Curves that show a source article's
-/// claimed formula instead of a correct one are ignored and may be clipped.
+/// Returns the largest value that the y axis must cover. Curves that only show a formula claimed by
+/// a published article are ignored and may be clipped.
 fn max_value(rows: &[PlotRow], experiment: &Experiment) -> f64 {
     let row_max = |row: &PlotRow| {
         let formula_max = experiment.curves.iter().zip(row.curves.clone());

@@ -35,6 +35,7 @@ fn label_width(label: &str) -> f64 {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Columns {
     pub width: f64,
+    /// The number of clients.
     pub clients: usize,
     pub nodes: usize,
 }

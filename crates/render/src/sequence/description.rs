@@ -16,7 +16,7 @@ impl PlacedRow {
     pub fn description(&self, lang: Lang) -> String {
         let message = match &self.row.content {
             RowContent::Messages(group) => describe_messages(group, &self.arrow_states),
-            // The text of these notes does not say whom they concern.
+            // The text of these notes does not name the participants, so add their names.
             RowContent::Note(
                 note @ Note {
                     kind: NoteKind::Timeout | NoteKind::Quorum | NoteKind::Decision,
@@ -69,7 +69,8 @@ fn describe_messages(group: &MessageGroup, states: &[ArrowState]) -> LocalizedMs
     )
 }
 
-/// Names the senders or recipients of a group, which are either nodes or one client.
+/// Returns the names of the senders or recipients of a group of messages, which are either nodes or
+/// one client.
 fn name_all(participants: impl Iterator<Item = Endpoint>) -> LocalizedMsg {
     let mut nodes = NodeSet::EMPTY;
     for participant in participants {

@@ -1,4 +1,6 @@
 //! Draws one row of a sequence diagram. The y coordinate is measured from the top of the row.
+//!
+//! A *group* is a set of messages that share a row, such as a broadcast or the replies to it.
 
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::ids::Endpoint;
@@ -92,7 +94,8 @@ impl RowPainter {
 
     fn draw_messages(&mut self, group: &MessageGroup, states: &[ArrowState]) {
         let color = match (group.color, group.arrows[0].to) {
-            // As on the stage, votes are amber, since green is reserved for decisions.
+            // As on the stage (the drawing of the cluster), votes are amber, since green is
+            // reserved for decisions.
             (SemanticColor::Success, Endpoint::Node(_)) if group.is_reply => ColorToken::Pending,
             (SemanticColor::Inactive, _) => ColorToken::Muted,
             (color, _) => ColorToken::from_semantic(color),

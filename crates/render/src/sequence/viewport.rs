@@ -1,4 +1,5 @@
-//! The scroll position and keyboard focus of a sequence diagram, and the rows that they expose.
+//! The scroll position and keyboard focus of a sequence diagram, and which rows are visible as a
+//! result.
 
 use quorate_run::Run;
 
@@ -6,7 +7,7 @@ use super::{PlacedRow, SequenceDiagram};
 
 /// Rows this far outside the viewport are rendered too, so that scrolling shows no gap.
 const OVERSCAN: f64 = 120.0;
-/// Scrolling to within this distance of the end resumes following.
+/// Scrolling to within this distance of the end makes the view follow new rows again.
 const END_TOLERANCE: f64 = 4.0;
 /// The number of rows that Page Up and Page Down move the focus by.
 const ROWS_PER_PAGE: usize = 10;
@@ -17,7 +18,7 @@ const ROWS_PER_PAGE: usize = 10;
 pub struct SequenceViewport {
     diagram: SequenceDiagram,
     height: f64,
-    /// The scroll offset chosen by the user, or `None` while following.
+    /// The scroll offset chosen by the user, or `None` while the view follows the newest row.
     scroll_top: Option<f64>,
     /// The index of the row with the keyboard focus.
     focused_row: Option<usize>,
@@ -25,15 +26,16 @@ pub struct SequenceViewport {
     must_scroll: bool,
 }
 
-/// Everything that the page renders. It needs rendering only if this has changed.
+/// The visible part of the diagram. The page needs to render again only if this value has changed.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct SequenceFrame {
     /// The rows in or near the viewport.
     pub rows: Vec<PlacedRow>,
     /// The height of all rows.
     pub content_height: f64,
-    /// The offset that the page must scroll to, if it is not up to the user.
+    /// The offset that the page must scroll to, or `None` to leave the scroll position to the user.
     pub scroll_to: Option<f64>,
+    /// Whether the user has scrolled away from the newest row.
     pub is_scrolled_away: bool,
     pub focused_row: Option<usize>,
 }
@@ -90,7 +92,7 @@ impl SequenceViewport {
         self.must_scroll = true;
     }
 
-    /// Returns the step that the focused row seeks to.
+    /// Returns the position in the run, as a number of events, that the focused row jumps to.
     pub fn focused_step(&self) -> Option<u64> {
         let row = self.diagram.rows().get(self.focused_row?)?;
         Some(row.position.step)

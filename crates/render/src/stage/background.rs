@@ -76,7 +76,8 @@ pub(crate) fn draw_chart(
     vec![background, draw_commit_box(chart.commit_box, quorum, lang)]
 }
 
-/// Draws the box that the votes lead to, with the same count and colors as the ring's highlight.
+/// Draws the box that the vote lines lead to. It shows the same count and colors as the quorum
+/// highlight in the ring layout.
 fn draw_commit_box(rect: Rect, quorum: Option<&QuorumFormation>, lang: Lang) -> ShapeGroup {
     let solid = |color, soft_color| (Paint::fill(soft_color).with_stroke(color, 3.0), color);
     let dashed = Paint::fill(ColorToken::Panel)

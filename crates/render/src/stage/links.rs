@@ -28,11 +28,12 @@ type LinkEnds = (Endpoint, Endpoint);
 pub struct NetworkView {
     /// The faulty links, sorted and without duplicates.
     faulty_links: Vec<(LinkEnds, LinkCondition)>,
+    /// The sets of nodes that can reach each other.
     pub(super) components: Vec<NodeSet>,
     pub(super) running: NodeSet,
     /// The links between clients and the nodes that they are waiting for.
     pending_requests: Vec<LinkEnds>,
-    /// For each twin index, the links from Byzantine nodes to the nodes that this twin talks to.
+    /// The links of Byzantine nodes, grouped by the index of the twin that uses them.
     twin_links: Vec<Vec<LinkEnds>>,
     /// The nodes that can still make progress, if that is known and should be shown.
     pub(super) available: Option<NodeSet>,

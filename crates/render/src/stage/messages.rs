@@ -3,7 +3,7 @@
 //! Positions depend only on the run's cursor. State is kept between frames only as a cache.
 //!
 //! *Background* messages are periodic ones, such as heartbeats. *Queued* messages have reached a
-//! paused node and wait for it to resume.
+//! paused node and wait for it to resume. A *marker* is the small symbol that represents a message.
 
 use std::f64::consts::TAU;
 
@@ -82,6 +82,7 @@ pub struct MessageLayer {
 
 #[derive(Default)]
 struct CachedLabel {
+    /// The message that the text was rendered from.
     source: Option<LocalizedMsg>,
     text: String,
     width: f64,

@@ -1,4 +1,5 @@
-//! Draws a node: its numbered disc, vote arcs, badge and caption.
+//! Draws a node: its numbered disc, the arcs that show its collected votes, its badge and its
+//! caption.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::NodeSet;
@@ -33,8 +34,8 @@ pub(crate) fn draw_all(cluster: &ClusterView, layout: &StageLayout, lang: Lang) 
             .open_tally(node.id)
             .filter(|_| branch_color.is_none());
         groups.extend(tally.map(|tally| draw_votes(node, disc, tally)));
-        // After a decision, the check marks of late voters would contradict its count. A node drawn
-        // at a block needs none either.
+        // Hide the check marks of late voters after a decision, because they would contradict the
+        // decision's vote count. Nodes in the block tree layout have no check marks either.
         let is_decided = cluster
             .quorum_near(node.id)
             .is_some_and(|quorum| quorum.state == QuorumState::Decided);

@@ -96,6 +96,7 @@ pub(super) fn outcome_label(formation: &QuorumFormation) -> Option<LocalizedMsg>
 struct HighlightPainter<'a> {
     formation: &'a QuorumFormation,
     layout: &'a StageLayout,
+    /// Areas that the label must avoid.
     occupied: &'a [Rect],
     now: Micros,
     reduced_motion: bool,

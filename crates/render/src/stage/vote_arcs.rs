@@ -23,6 +23,7 @@ pub(crate) enum VoteState {
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct VoteArcs {
     pub arcs: Vec<(VoteState, CircularArc)>,
+    /// The ends of the tick that marks the quorum size.
     pub notch: (Point, Point),
     pub width: f64,
 }

@@ -1,4 +1,5 @@
-//! The size of a space-time diagram does not grow with the number of events that it covers.
+//! Checks that the number of shapes in a space-time diagram does not grow with the number of events
+//! that it covers.
 
 use quorate_core::ids::Micros;
 use quorate_render::diagram::spacetime::DiagramSize;

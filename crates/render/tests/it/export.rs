@@ -22,8 +22,9 @@ fn default_options(run: &Run) -> RenderOptions {
     RenderOptions::up_to_cursor(run, Lang::En)
 }
 
-/// Exports every catalog scenario in each of `formats`. The soak tier uses every combination of
-/// language and appearance; the quick tier uses one for each scenario, in rotation.
+/// Exports every catalog scenario in each of `formats`. Soak (long-running) test runs use every
+/// combination of language and appearance. Other runs use one combination per scenario, in
+/// rotation.
 fn for_each_export(formats: &[ExportFormat], check: impl Fn(&Run, ExportFormat, Lang, &str)) {
     let appearances = [
         (Theme::Light, LayoutName::Ring),

@@ -1,5 +1,7 @@
 //! Checks that the stage's display list shows everything in the view model, for all protocols and
 //! layouts, and that the exported picture contains the same shapes.
+//!
+//! The *stage* is the drawing of the cluster.
 
 use std::collections::BTreeSet;
 
@@ -213,8 +215,8 @@ fn check_all_layouts(run: &Run, context: &str) -> BTreeSet<String> {
             .expect("the stage format has a picture");
         let mut shapes = exported.shapes.iter();
         for group in &groups {
-            // Skip the commit box, which depends on the status line and thus on the availability
-            // diagnosis.
+            // Skip the commit box, whose content depends on the status line and thus on whether the
+            // cluster's availability has been diagnosed.
             let mut owned = group
                 .shapes
                 .iter()

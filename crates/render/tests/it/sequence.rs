@@ -1,4 +1,6 @@
 //! Checks the live sequence diagram: its rows, how it follows the cursor, and the work it does.
+//!
+//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, Micros, NodeId};
@@ -158,7 +160,8 @@ fn vote_counts_match_the_stage() {
             };
             run.seek_to_step(row.row.position.step);
             let on_stage = &run.cluster_view().quorum_formations[0];
-            // For a moment after a quorum, the stage keeps showing it instead of the next phase.
+            // Right after a quorum is reached, the stage still shows that quorum instead of the
+            // next phase.
             if on_stage.since == run.position().at {
                 assert_eq!((tally.votes, tally.total), (on_stage.votes, on_stage.total));
                 compared += 1;
@@ -229,7 +232,8 @@ fn rows_do_not_depend_on_how_the_cursor_got_there() {
             run.seek_to_step(step);
             assert_matches_fresh(&mut diagram, &run);
         }
-        // Acting in the past starts a branch with other events at the same steps.
+        // Acting in the past starts a branch, in which the same event numbers refer to different
+        // events.
         run.seek_to_step(end);
         diagram.update(&run);
         run.seek_to_step(end / 3);

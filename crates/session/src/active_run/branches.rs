@@ -11,7 +11,9 @@ use crate::BranchIntent;
 /// State of the branches dialog.
 #[derive(Clone, Copy, PartialEq, Default)]
 pub struct BranchDialogState {
+    /// The branch whose name is being edited.
     renaming: Option<BranchId>,
+    /// Whether a branch has been deleted and can be restored.
     deleted: bool,
 }
 
@@ -26,8 +28,8 @@ impl BranchDialogState {
         self.deleted
     }
 
-    /// Applies an edit to the branches of `run`. Deleting and restoring renumber the branches, which ends
-    /// a comparison between two of them.
+    /// Applies an edit to the branches of `run`. Deleting and restoring renumber the branches, so
+    /// they also close any side-by-side comparison of two branches.
     pub(crate) fn edit(
         &mut self,
         intent: BranchIntent,

@@ -1,8 +1,8 @@
-//! A second run shown next to the first.
+//! Side-by-side comparison: a second run, shown next to the user's own (the first run).
 //!
-//! It is either another branch of the first run, or the same seed, network, clients and faults under
-//! another setup (protocol, parameters and disabled rules). It has no history of its own: actions go to
-//! the first run and the second follows.
+//! The second run is either another branch of the first run, or a run with the same seed, network,
+//! clients and faults but a different *setup* (protocol, parameters and disabled rules). The user's
+//! actions are applied to the first run and then copied to the second.
 
 use std::rc::Rc;
 
@@ -16,23 +16,24 @@ use quorate_sim::scenario::{Scenario, permalink};
 use crate::course::position::CoursePosition;
 use crate::{ActiveRun, Clock, Side};
 
-/// How long the second run may simulate at a time to catch up with the first.
+/// The real time that the second run may spend simulating in each call, to catch up with the first
+/// run.
 const SYNC_SLICE_MS: f64 = 25.0;
 
 #[derive(Default)]
 pub struct Comparison {
     second: Option<Box<SecondRun>>,
-    /// The run that the panels describe.
+    /// Which of the two runs the side panel describes.
     side: Side,
 }
 
 pub struct SecondRun {
     pub active: ActiveRun,
-    /// Set if this is another branch of the first run.
+    /// Set if the second run is another branch of the first run.
     pub fork: Option<ComparedBranch>,
     /// The revision of the first run that was last copied.
     synced_revision: u64,
-    /// The run has not reached the time of the first run yet.
+    /// Whether the second run has yet to reach the simulated time of the first run.
     is_behind: bool,
 }
 
@@ -43,7 +44,8 @@ pub struct ComparedBranch {
     pub fork_point: RunPosition,
 }
 
-/// Combines the protocol setup of `setup` with everything else from `environment`.
+/// Returns a scenario with the protocol, parameters and disabled rules of `setup`, and all other
+/// fields of `environment`.
 pub(crate) fn with_setup(setup: &Scenario, environment: &Scenario) -> Scenario {
     Scenario {
         protocol: setup.protocol.clone(),
@@ -53,8 +55,8 @@ pub(crate) fn with_setup(setup: &Scenario, environment: &Scenario) -> Scenario {
     }
 }
 
-/// Returns `setup` with one more node if the protocol allows it, so that a new comparison shows a
-/// difference at once.
+/// Returns `setup` with one more node if the protocol allows it, so that the two runs differ from
+/// the start.
 pub(crate) fn default_setup(setup: Scenario, nodes: usize) -> Scenario {
     let mut larger = setup.clone();
     let nodes = ParamValue::Number(nodes as u32 + 1);
@@ -103,7 +105,8 @@ impl Comparison {
         }
     }
 
-    /// Compares `first` with the same events under `setup`.
+    /// Opens a second run that has the schedule of `first` and the protocol, parameters and
+    /// disabled rules of `setup`.
     pub(crate) fn open_setup(
         &mut self,
         setup: &Scenario,
@@ -158,7 +161,7 @@ impl Comparison {
         second.is_some_and(|second| second.active.refresh(clock).is_some())
     }
 
-    /// Gives the second run the actions and the time of `first`.
+    /// Copies the actions of `first` to the second run, and moves the second run to the same time.
     pub(crate) fn sync(&mut self, first: &Run, clock: Clock) {
         let Some(second) = &mut self.second else {
             return;

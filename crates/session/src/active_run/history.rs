@@ -1,5 +1,7 @@
-//! The runs that the user can return to. Replacing the run can be undone like any action within it, and
-//! the browser's Back button returns to the run of an earlier location.
+//! The earlier runs that the user can return to.
+//!
+//! When another run is loaded, the old one is kept in memory (*parked*). Undo and the browser's
+//! Back button can then restore it.
 
 use super::{ActiveRun, RunId};
 
@@ -12,14 +14,14 @@ pub(crate) struct RunHistory {
     parked: Vec<ActiveRun>,
     /// The run that the current one replaced.
     previous: Option<RunId>,
-    /// The run that was left by undo. Forgotten at the next action.
+    /// The run that redo returns to. Cleared by the user's next action.
     next: Option<RunId>,
     /// Number of actions undone in the current run since it was loaded.
     undone_actions: u32,
 }
 
 impl RunHistory {
-    /// Keeps a run that was replaced, and makes it the target of undo.
+    /// Keeps the run `replaced` in memory, so that the next undo returns to it.
     pub(crate) fn park(&mut self, mut replaced: ActiveRun) {
         replaced.suspend();
         self.clear_undo();
@@ -35,8 +37,10 @@ impl RunHistory {
         &self.parked
     }
 
-    /// Drops the runs that neither undo, redo nor `visited` refers to. Removes and returns the oldest
-    /// of the others if there are too many.
+    /// Frees parked runs. `visited` lists the runs that the browser's history refers to.
+    ///
+    /// Runs that are not in `visited` and not needed for undo or redo are dropped. If more than
+    /// `MAX_PARKED_RUNS` remain, the oldest are removed and returned.
     pub(crate) fn evict(&mut self, visited: &[RunId]) -> Vec<ActiveRun> {
         let undo_targets = [self.previous, self.next];
         self.parked
@@ -45,7 +49,7 @@ impl RunHistory {
         self.parked.drain(..excess).collect()
     }
 
-    /// Makes the run that was just replaced the target of redo instead of undo.
+    /// Makes redo, instead of undo, return to the run that was just replaced.
     pub(crate) fn reverse(&mut self) {
         self.next = self.previous.take();
     }

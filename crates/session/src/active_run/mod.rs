@@ -69,9 +69,10 @@ pub struct ActiveRun {
     pub mode: RunMode,
 
     pub playing: bool,
-    /// The part of the run that a clicker press is playing.
+    /// The part of the run that is being played after a press on the presenter's remote control.
     pub(crate) segment: Option<Segment>,
-    /// The minimum playback speed until the result of the user's last action.
+    /// Lower bounds on the playback speed, so that the result of the user's last action appears
+    /// soon.
     pub(crate) pacing: Pacing,
     pub(crate) caption_cache: CaptionCache,
     pub panels: PanelData,
@@ -147,7 +148,7 @@ impl ActiveRun {
         }
     }
 
-    /// Takes over the layout, selection and file of a run that differs only in its settings.
+    /// Copies the layout, selection and source file from `old`, the same run with earlier settings.
     pub(crate) fn inherit_view(&mut self, old: &ActiveRun) {
         if old.layout != LayoutName::Logs || self.panels.cluster.has_logs() {
             self.layout = old.layout;
@@ -158,7 +159,8 @@ impl ActiveRun {
         }
     }
 
-    /// Keeps a selection made in another run if it names a node or client that exists in this one.
+    /// Adopts a selection from another run, provided that the selected node or client exists in
+    /// this run.
     pub(crate) fn inherit_selection(&mut self, selection: Selection) {
         if matches!(selection, Selection::Node(_) | Selection::Client(_))
             && self.contains(selection)
@@ -192,7 +194,8 @@ impl ActiveRun {
         self.run.position().at
     }
 
-    /// Returns the run that the panels describe: this one, or the one it is compared with.
+    /// Returns the run that the panels describe: this run, or the second run of a side-by-side
+    /// comparison.
     pub fn focused(&self) -> &ActiveRun {
         match (self.comparison.second(), self.comparison.side()) {
             (Some(second), Side::Second) => &second.active,
@@ -259,14 +262,15 @@ impl ActiveRun {
         self.probe_driver.is_busy(&self.run)
     }
 
-    /// Pauses the run and cancels any pending tool before another run replaces it.
+    /// Pauses the run and deactivates the current tool. Called before another run replaces this
+    /// one.
     pub(crate) fn suspend(&mut self) {
         self.playing = false;
         self.segment = None;
         self.pointer = PointerMode::Select;
     }
 
-    /// Disarms any tool and leaves partition mode.
+    /// Deactivates the kill or cut tool, and leaves partition mode.
     pub(crate) fn cancel_tool(&mut self) {
         if self.pointer.is_partitioning() {
             self.set_partitioning(false);
@@ -274,7 +278,7 @@ impl ActiveRun {
         self.pointer.disarm();
     }
 
-    /// Enters or leaves partition mode. A multi-node selection carries over into it.
+    /// Enters or leaves partition mode. Nodes that are already selected stay selected on entering.
     pub(crate) fn set_partitioning(&mut self, enabled: bool) {
         if enabled {
             self.pointer = PointerMode::Partition;
@@ -292,7 +296,8 @@ impl ActiveRun {
         self.run.undo()?;
         self.pacing = Pacing::default();
         self.grader = Grader::default();
-        // Undo can create a branch. Recording it now suppresses the "new branch" toast.
+        // Undo can create a branch. Update the branch list now, so that the next refresh does not
+        // announce the branch with a toast.
         self.panels.branches = Rc::new(self.run.branch_summaries());
         Ok(())
     }
@@ -302,7 +307,8 @@ impl ActiveRun {
         let now = self.run.position();
         self.run.advance_bounded(until);
         self.run.seek_to_time(now.at);
-        // Several events can share a timestamp.
+        // Several events can share a timestamp, so seeking by time may not restore the exact
+        // position.
         if self.run.position() != now {
             self.run.seek_to_step(now.step);
         }

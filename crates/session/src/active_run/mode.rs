@@ -7,7 +7,7 @@ use crate::PendingTool;
 use crate::course::task::TaskAttempt;
 use crate::intro::Intro;
 
-/// The effect of a click on the stage.
+/// The effect of a click on the stage (the drawing of the cluster).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum PointerMode {
     #[default]
@@ -45,7 +45,8 @@ impl PointerMode {
 
 /// The purpose for which a run was opened.
 ///
-/// A comparison and the quorum intersection overlay are not modes: either can be shown on top of one.
+/// The side-by-side comparison and the quorum intersection overlay are not listed here, because
+/// they can be shown in any mode.
 #[derive(Default)]
 pub enum RunMode {
     #[default]
@@ -62,6 +63,7 @@ pub enum RunMode {
 #[derive(Clone, PartialEq, Debug)]
 pub struct Detour {
     pub description: LocalizedMsg,
+    /// The simulated time at which the action was applied.
     pub started_at: Micros,
 }
 
@@ -87,7 +89,8 @@ impl RunMode {
         }
     }
 
-    /// Returns the mode for a run that replaces this one within the same task, if there is one.
+    /// Returns the mode for the run that replaces this one: the same programming task if one is in
+    /// progress, and otherwise the default mode.
     pub(crate) fn continue_task(&self) -> RunMode {
         let attempt = self.task_attempt().cloned();
         attempt.map_or(RunMode::Normal, RunMode::Task)

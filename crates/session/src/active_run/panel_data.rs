@@ -10,21 +10,25 @@ use quorate_run::view_model::{
     BranchId, BranchSummary, ClientOp, ClusterView, EventSummary, PropertyState, RunPosition,
 };
 
-/// Length of the client history in the properties panel.
+/// The maximum number of client operations listed in the properties panel.
 const MAX_HISTORY: usize = 40;
 
-/// An immutable snapshot of a run, taken once per revision. Cheap to clone into props.
+/// An immutable snapshot of a run, taken each time the run changes. Cheap to clone into Yew props.
 #[derive(Clone, PartialEq)]
 pub struct PanelData {
+    /// The run's change counter at the time of the snapshot.
     pub revision: u64,
     pub position: RunPosition,
+    /// The furthest position simulated so far.
     pub end: RunPosition,
     pub last_event: Option<EventSummary>,
     pub protocol: Rc<ProtocolInfo>,
     pub cluster: Rc<ClusterView>,
     pub properties: Rc<Vec<PropertyState>>,
-    /// The result of the availability probe, once it has finished.
+    /// Whether the cluster can serve requests, and why. `None` until the background simulation that
+    /// determines this has finished.
     pub diagnosis: Option<Rc<Diagnosis>>,
+    /// The most recent client operations.
     pub history: Rc<Vec<ClientOp>>,
     pub branches: Rc<Vec<BranchSummary>>,
     pub branch: BranchId,
@@ -51,8 +55,8 @@ impl PanelData {
         }
     }
 
-    /// Hides how many failures the cluster tolerates, which would give away the answer to many challenges.
-    /// Advice for a blocked cluster stays.
+    /// Hides how many failures the cluster tolerates, which would give away the answer to many
+    /// challenges. Advice on how to repair a blocked cluster is still shown.
     pub(super) fn hide_fault_tolerance(&mut self) {
         let status = &mut Rc::make_mut(&mut self.cluster).summary.status;
         if !matches!(status.kind, StatusKind::Blocked | StatusKind::Violated) {

@@ -22,7 +22,7 @@ pub struct Preset {
     pub description: LocalizedString,
     /// The scenario demonstrates a known failure.
     pub is_known_failure: bool,
-    /// The time up to which the scenario is captioned, if it has assertions.
+    /// The time at which the scenario's captions end, or `None` if the scenario has no assertions.
     pub narration_end: Option<Micros>,
     pub scenario: Rc<Scenario>,
     /// The scenario file, if it asks for a side-by-side comparison with another run.
@@ -32,9 +32,10 @@ pub struct Preset {
 /// The presets of one protocol.
 #[derive(Clone, PartialEq)]
 pub struct PresetGroup {
+    /// The id of the protocol.
     pub protocol: &'static str,
     pub name: TextKey,
-    /// Sandboxes, one for each configuration of the protocol.
+    /// One idle cluster (sandbox) for each configuration of the protocol.
     pub defaults: Vec<Preset>,
     /// Scripted scenarios from the catalog.
     pub scenarios: Vec<Preset>,
@@ -69,7 +70,8 @@ impl Presets {
                 defaults: defaults
                     .map(|(id, [name, description], scenario)| Preset {
                         id,
-                        // A protocol's only configuration is listed under the protocol's name.
+                        // If a protocol has only one configuration, list it under the protocol's
+                        // name.
                         name: localize(if id == protocol { protocol_name } else { name }),
                         description: localize(description),
                         is_known_failure: false,

@@ -11,8 +11,8 @@ const SLICE_MS: f64 = 40.0;
 
 pub(crate) struct PendingReplay {
     replay: Replay,
-    /// The link being opened, if any. It stays the run's link until the replay has ended, so that a
-    /// reload does not lose the part that is not simulated yet.
+    /// The link being opened, if any. A reload during the replay reopens this link, so that the
+    /// part of the run that is not simulated yet is not lost.
     link: Option<RunLink>,
 }
 

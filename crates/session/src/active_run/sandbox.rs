@@ -14,13 +14,13 @@ use quorate_sim::scenario::{Scenario, catalog};
 use crate::ActiveRun;
 use crate::course::position::CoursePosition;
 
-/// The protocol of the sandbox that Explore starts with.
+/// The protocol of the sandbox that the Explore view starts with.
 pub(crate) const DEFAULT_PROTOCOL: &str = "vote";
 const NODES_PARAM: &str = "nodes";
 /// The interval at which a starting cluster is checked for readiness.
 const READY_POLL_INTERVAL: Micros = Micros::from_millis(20);
-/// Some settings never elect a leader. Such a sandbox opens at its start once either limit is
-/// reached.
+/// Limits on the wait for a leader, since some settings never elect one. If either limit is
+/// reached, the sandbox opens at time zero.
 const MAX_STARTUP_TIME: Micros = Micros::from_millis(10_000);
 const MAX_STARTUP_EVENTS: u64 = 20_000;
 
@@ -29,8 +29,8 @@ pub(crate) fn scenario(protocol: &str) -> Scenario {
     from_preset(catalog::default_for_protocol(protocol))
 }
 
-/// Turns a protocol's default scenario into a sandbox. The parameter defaults stay as they are,
-/// since links depend on them.
+/// Turns a protocol's default scenario into a sandbox. Parameters are overridden here instead of
+/// changing their defaults, because existing links depend on the defaults.
 pub(crate) fn from_preset(mut scenario: Scenario) -> Scenario {
     scenario.schedule.clear();
     let mut set = |id: &str, value| scenario.params.insert(id.to_owned(), value);
@@ -42,10 +42,12 @@ pub(crate) fn from_preset(mut scenario: Scenario) -> Scenario {
         "register" => {
             // Without anti-entropy, a replica that missed a write would stay stale.
             set("anti_entropy", ParamValue::switch(true));
-            // The client times out before its coordinator gives up, as with the other protocols.
+            // Make the client time out before the coordinating node gives up, as in the other
+            // protocols.
             scenario.clients.timeout = Micros::from_millis(750);
         }
-        // These protocols recover from a failure without the client's help, but take longer.
+        // These protocols recover from a failure without a client retry, but need a longer client
+        // timeout.
         "pbft" | "lock" | "queue" => scenario.clients.timeout = Micros::from_millis(6_000),
         "blockchain" => scenario.clients.timeout = Micros::from_millis(15_000),
         _ => {}
@@ -71,8 +73,8 @@ pub(crate) fn scenario_like(protocol: &str, current: &ActiveRun) -> Scenario {
     }
 }
 
-/// Returns `scenario` with a numeric parameter changed. Other numbers that this puts out of range,
-/// such as a quorum size above a new node count, return to their defaults.
+/// Returns `scenario` with the numeric parameter `id` set to `value`. Parameters that become
+/// invalid, such as a quorum size above the new node count, are reset to their defaults.
 pub(crate) fn with_param(mut scenario: Scenario, id: &str, value: u32) -> Scenario {
     scenario
         .params
@@ -89,7 +91,7 @@ pub(crate) fn is_idle(scenario: &Scenario) -> bool {
     scenario.schedule.is_empty() && scenario.clients.request_interval.is_none()
 }
 
-/// Opens the sandbox that Explore starts with.
+/// Opens the sandbox that the Explore view starts with.
 pub(crate) fn open_default(position: CoursePosition) -> ActiveRun {
     let scenario = scenario(DEFAULT_PROTOCOL);
     let mut run = quorate_run::open(&scenario).expect("the default sandbox is valid");

@@ -9,7 +9,8 @@ use quorate_run::{Replay, Run};
 use super::position::CoursePosition;
 use crate::ActiveRun;
 
-/// Grading simulates ahead, which is too slow to do in every frame.
+/// The minimum real time between two gradings. Grading simulates ahead, which is too slow to do in
+/// every frame.
 const GRADE_INTERVAL_MS: f64 = 300.0;
 
 /// Opens the run of the current lesson's challenge with this index.
@@ -26,12 +27,13 @@ pub(crate) fn open(position: &CoursePosition, index: usize) -> Option<ActiveRun>
     Some(active)
 }
 
-/// Grades the user's attempt at a challenge until it is decided.
+/// Grades the user's attempt at a challenge repeatedly, until the attempt has succeeded or failed.
 #[derive(Default)]
 pub struct Grader {
     status: ChallengeStatus,
-    /// The revision of the run that was last graded, and when.
+    /// The run's change counter at the last grading.
     revision: u64,
+    /// The clock time of the last grading.
     graded_at_ms: f64,
 }
 
@@ -48,7 +50,8 @@ impl Grader {
         self.is_undecided() && self.revision != revision
     }
 
-    /// Grades `run` if that is due. Returns `true` if this decides the challenge.
+    /// Grades `run` if a grading is due. Returns `true` if the attempt has just succeeded or
+    /// failed.
     pub(crate) fn grade(
         &mut self,
         challenge: &Challenge,

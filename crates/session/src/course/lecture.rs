@@ -26,7 +26,8 @@ pub(crate) fn built_in(minutes: Option<u32>) -> Lecture {
     }
 }
 
-/// Makes a slide of what is on screen: the lesson step if it is unchanged, and otherwise the run.
+/// Creates a slide from what is on screen: the current lesson step if the user has not changed its
+/// run, and otherwise the run itself.
 pub(crate) fn capture_slide(lesson: LessonState, presets: &Presets) -> Slide {
     let active = lesson.active();
     let position = &active.position;

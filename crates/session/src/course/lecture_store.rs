@@ -53,7 +53,7 @@ type LectureList = Vec<Rc<Lecture>>;
 /// The user's lectures. Every change is written to storage immediately.
 pub struct LectureStore {
     storage: Rc<dyn Storage>,
-    /// The current lecture is first.
+    /// All of the user's lectures. The one being edited comes first.
     lectures: LectureList,
     /// Snapshots taken before each change.
     undo_stack: Vec<LectureList>,
@@ -133,7 +133,8 @@ impl LectureStore {
                 Err(_) => self.unparsed.push(value),
             }
         }
-        // The other tab may have had a different current lecture. Keep this tab's first.
+        // The other tab may have been editing a different lecture. Move the lecture that this tab
+        // is editing back to the front.
         if let Some(index) = self
             .lectures
             .iter()

@@ -1,5 +1,5 @@
-//! Lesson steps. A step's run plays up to its question, waits for an answer, and then plays on to where
-//! the answer is visible.
+//! Playback of lesson steps. A step's run plays up to its question, waits for an answer, and then
+//! continues until the outcome is visible.
 
 use std::rc::Rc;
 
@@ -18,7 +18,7 @@ use crate::intersection::IntersectionOverlay;
 use crate::playback::PlaybackLimits;
 use crate::{ActiveRun, View};
 
-/// How long before its question a step starts playing.
+/// A step starts playing this much simulated time before its question.
 const LEAD_IN: Micros = Micros::from_millis(350);
 
 /// Opens the run of the current lesson step: paused at its question, or playing shortly before it.
@@ -38,7 +38,7 @@ pub(crate) fn open_step(position: &CoursePosition, paused: bool) -> Option<Activ
     active.start_replay(Replay::to_position(start), None);
     active.playing = !paused;
     let layout = match slide {
-        // A custom slide belongs to no lesson.
+        // A slide defined in a lecture file is not part of any lesson.
         Some(slide) if matches!(slide.content, SlideContent::Custom(_)) => slide.layout,
         _ => slide
             .and_then(|slide| slide.layout)
@@ -100,7 +100,8 @@ impl<'a> LessonState<'a> {
             || (is_replaced && self.active.position.lecture_position.is_none())
     }
 
-    /// Returns where playback must stop: at the question, and after that where the answer is visible.
+    /// Returns the time at which playback must pause: the time of the question or, once that is
+    /// answered, the time at which the outcome is visible.
     pub(crate) fn stop_at(self) -> Option<Micros> {
         let step = self
             .active_step()
@@ -159,13 +160,15 @@ impl<'a> LessonState<'a> {
         is_early && !self.is_answered() && self.is_run_unchanged()
     }
 
-    /// Returns `true` on the last slide of a presentation, which never runs on into another lesson.
+    /// Returns `true` on the last slide of a presentation. A presentation does not continue into
+    /// the next lesson.
     pub(crate) fn is_last_slide(self) -> bool {
         let position = &self.active.position;
         self.view == View::Present && position.slide_index() + 1 >= position.slides().len()
     }
 
-    /// Returns the step's scenario if `scenario` differs from it only in its actions, else `scenario`.
+    /// Returns the scenario that a reset should restore. This is the current step's scenario if
+    /// `scenario` differs from it only in its schedule, and otherwise `scenario` itself.
     pub(crate) fn base_of(self, scenario: &Scenario) -> Rc<Scenario> {
         let original = self.step().map(|step| &step.run).filter(|original| {
             let schedule = original.schedule.clone();

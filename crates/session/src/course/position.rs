@@ -22,11 +22,12 @@ pub struct CoursePosition {
     pub answer: Option<Answer>,
     /// The run has reached the time at which the answer is visible.
     pub answer_shown: bool,
-    /// The lecture being presented. Its order of slides replaces the lesson's order of steps.
+    /// The lecture being presented, if any. Navigation then follows the lecture's slides instead of
+    /// the lesson's steps.
     pub lecture_position: Option<LecturePosition>,
     /// The index of the lesson's challenge that is being attempted.
     pub challenge: Option<usize>,
-    /// The assertions of a lesson file that its runs contradict.
+    /// A message for each assertion in the lesson file that failed when it was simulated.
     pub(crate) failed_assertions: Rc<[LocalizedMsg]>,
 }
 
@@ -34,6 +35,7 @@ pub struct CoursePosition {
 #[derive(Clone, PartialEq, Debug)]
 pub struct LecturePosition {
     pub lecture: Rc<Lecture>,
+    /// The index of the current slide.
     pub slide: usize,
 }
 
@@ -150,8 +152,8 @@ impl CoursePosition {
         let slide = slide.min(lecture.slides.len().saturating_sub(1));
         let start = match lecture.slides.get(slide).map(|slide| &slide.content) {
             Some(SlideContent::BuiltIn(step)) => CoursePosition::at(*step),
-            // A custom slide belongs to no lesson. Keep the current lesson for when the lecture
-            // ends.
+            // A slide defined in the lecture file is not part of any lesson. Keep the current
+            // lesson, to return to it when the lecture ends.
             _ => self.at_step(self.step_index),
         };
         CoursePosition {
@@ -160,7 +162,7 @@ impl CoursePosition {
         }
     }
 
-    /// Returns the assertions of a lesson file that its runs contradict.
+    /// Returns a message for each assertion in the lesson file that failed when it was simulated.
     pub fn failed_assertions(&self) -> &[LocalizedMsg] {
         &self.failed_assertions
     }
@@ -173,8 +175,8 @@ impl CoursePosition {
         }
     }
 
-    /// Returns from a lecture to the lesson. Returns `true` if a custom slide was shown, whose answer is
-    /// discarded.
+    /// Leaves the lecture and returns to the lesson. Returns `true` if the current slide was
+    /// defined in the lecture file, in which case the user's answer to it is discarded.
     pub(crate) fn end_lecture(&mut self) -> bool {
         let slide = self.lecture_slide();
         let is_custom = slide.is_some_and(|slide| matches!(slide.content, SlideContent::Custom(_)));
@@ -202,7 +204,8 @@ impl CoursePosition {
         if self.step_index < self.lesson.steps.len() {
             return self.at_step(self.step_index + 1);
         }
-        // Going by number also places a loaded lesson in the course.
+        // Search by lesson number rather than by index, because a lesson loaded from a file has no
+        // index.
         let mut lessons = lesson::all().iter();
         let next = lessons.position(|lesson| lesson.number > self.lesson.number);
         CoursePosition::at(StepIndex {
@@ -211,7 +214,7 @@ impl CoursePosition {
         })
     }
 
-    /// Returns the position without the content.
+    /// Returns the position in serializable form, without the lesson and lecture that it refers to.
     pub fn save(&self) -> SavedPosition {
         SavedPosition {
             step: StepIndex {
@@ -232,7 +235,8 @@ impl CoursePosition {
 /// The serialized form of [`CoursePosition`], for reloads and the speaker window.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct SavedPosition {
-    /// A lesson index that is out of range marks a loaded lesson.
+    /// The lesson and step. An out-of-range lesson index stands for a lesson loaded from a file or
+    /// link.
     #[serde(rename = "place")]
     step: StepIndex,
     answer: Option<Answer>,
@@ -241,6 +245,7 @@ pub struct SavedPosition {
     #[serde(default)]
     #[serde(rename = "lecturing")]
     slide_index: Option<usize>,
+    /// The index of the challenge being attempted.
     #[serde(default)]
     #[serde(rename = "task")]
     challenge: Option<usize>,
@@ -259,7 +264,8 @@ impl SavedPosition {
         self
     }
 
-    /// Joins the position with its content. Returns `None` if content that it needs is missing.
+    /// Rebuilds the position from the saved indices and the given content. Returns `None` if a
+    /// required lesson or lecture is missing.
     pub fn restore(
         self,
         loaded_lesson: Option<Content<Lesson>>,

@@ -18,7 +18,8 @@ const REQUEST_TIME: Micros = Micros::from_millis(300);
 /// Generates a two-question quiz to follow the lesson with this number. `seed` determines the
 /// cluster sizes and faults.
 pub fn generate(number: u8, seed: u32) -> Lesson {
-    // Four to nine nodes, of which at least one stays up. The divisors make the choices independent.
+    // Four to nine nodes, of which at least one stays up. Each choice divides the seed by a
+    // different number, so that the choices vary independently.
     let nodes = 4 + (seed % 6) as u8;
     let crashed_count = 1 + (seed / 6) as u8 % (nodes - 1);
     // The second question has its own cluster size, and both sides of its partition are non-empty.

@@ -72,15 +72,18 @@ impl TaskAttempt {
 /// The serialized form of [`TaskAttempt`], for reloads.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub(crate) struct SavedTaskAttempt {
-    /// The index of a built-in task. An index that is out of range marks a loaded task.
+    /// The index of a built-in task. An out-of-range index stands for a task loaded from a file or
+    /// link.
     #[serde(rename = "number")]
     index: usize,
+    /// The number of hints requested.
     hints: usize,
     solved: bool,
 }
 
 impl SavedTaskAttempt {
-    /// Joins the state with its task. Returns `None` if it needs a loaded task and there is none.
+    /// Rebuilds the attempt. Returns `None` if it was for a task from a file or link and
+    /// `loaded_task` is `None`.
     pub(crate) fn restore(self, loaded_task: Option<Content<Task>>) -> Option<TaskAttempt> {
         Some(TaskAttempt {
             task: task::built_in(self.index).or(loaded_task)?,

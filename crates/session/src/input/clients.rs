@@ -8,8 +8,8 @@ use quorate_sim::action::Action;
 
 use crate::Selection;
 
-/// Returns the selected client, or else one that can reach the selected node, preferably an idle
-/// one.
+/// Returns the selected client. If a node is selected instead, returns a client that can reach that
+/// node, preferring an idle client.
 pub(crate) fn client_for(cluster: &ClusterView, selection: Selection) -> ClientId {
     let reaches_selection = |client: &ClientDetail| match selection {
         Selection::Client(id) => client.id == id,
@@ -21,8 +21,9 @@ pub(crate) fn client_for(cluster: &ClusterView, selection: Selection) -> ClientI
     best.map_or(ClientId(0), |client| client.id)
 }
 
-/// Returns a request to the selected node if the client can reach it, and otherwise to a leader
-/// that it can reach. If there is neither, the client chooses.
+/// Returns the action that sends a client request. The request goes to the selected node if the
+/// client can reach it, or else to a reachable leader. If neither exists, the client picks the
+/// node.
 pub(crate) fn request(
     cluster: &ClusterView,
     selection: Selection,
@@ -38,7 +39,8 @@ pub(crate) fn request(
     let is_leader = |node: &NodeId| {
         cluster.has_leader && cluster.nodes[node.index()].view.color == SemanticColor::Accent
     };
-    // A deposed leader may not know it yet, so the one that the status line reports comes first.
+    // A deposed leader may still believe that it leads, so prefer the leader that the status line
+    // reports.
     let leaders = cluster
         .summary
         .coordinator
@@ -52,11 +54,11 @@ pub(crate) fn request(
     }
 }
 
-/// Returns the actions that put a client on each side once `group` is partitioned from the other
+/// Returns the actions that give each side a client once `group` is partitioned from the other
 /// nodes.
 ///
-/// A client stays with the node that it is drawn next to, unless it is idle and another side needs
-/// it. Clients are added if there are too few.
+/// A client stays on the side of the node that it is drawn next to. A side without a client takes
+/// an idle client from a side that has several, or else gets a new client.
 pub(crate) fn place_clients(cluster: &ClusterView, group: NodeSet) -> Vec<Action> {
     let is_member = |node: &NodeId| !cluster.nodes[node.index()].is_service;
     let sides = cluster
@@ -104,7 +106,8 @@ pub(crate) fn place_clients(cluster: &ClusterView, group: NodeSet) -> Vec<Action
     placements.collect()
 }
 
-/// Returns the node in the middle of a side's arc of the ring, which may wrap around node 1.
+/// Returns the middle node of `side` in the ring layout. The side may wrap around from the last
+/// node to the first.
 fn middle_node(side: NodeSet) -> NodeId {
     let mut nodes: Vec<NodeId> = side.iter().collect();
     if side.contains(NodeId(0)) {

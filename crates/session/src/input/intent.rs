@@ -140,7 +140,7 @@ pub enum Panel {
     Experiments(usize),
 }
 
-/// A drop-down menu. The next intent closes it.
+/// A drop-down menu. Any following intent closes the menu.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Menu {
     /// The menu in the top bar.
@@ -152,13 +152,13 @@ pub enum Menu {
 /// A tool that is applied to the nodes or the link that the user selects next.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum PendingTool {
-    /// Kills or restarts each node that is clicked, and stays armed.
+    /// Kills or restarts each node that is clicked. The tool stays active after a click.
     Kill,
     /// Cuts or heals one link.
     Cut,
 }
 
-/// One of the two runs in a comparison.
+/// One of the two runs in a side-by-side comparison.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Side {
     #[default]
@@ -171,7 +171,7 @@ pub enum Side {
 pub enum Tool {
     /// The library of lessons, protocols and known failures.
     Library,
-    /// Toggles the comparison with a second run.
+    /// Shows or hides a second run beside the current one.
     Compare,
     /// Copies a link to the current position in the run.
     Share,
@@ -217,7 +217,8 @@ pub enum Intent {
     Layout(LayoutName),
     /// Enters or leaves the mode in which nodes are selected for a partition.
     PartitionMode(bool),
-    /// Arms a tool, or disarms it if it is armed. The cut tool applies at once to a selected link.
+    /// Activates a tool for the next click, or deactivates it if it is active. If a link is
+    /// selected, the cut tool applies to that link immediately.
     ArmTool(PendingTool),
     DisarmTool,
     /// Partitions the selected nodes from the others.
@@ -244,8 +245,7 @@ pub enum Intent {
     OverrideLanguage(Lang),
     Theme(Theme),
     View(View),
-    /// Opens a panel, or closes the open one with `None`.
-    /// Opens the side panel on a tab, or closes it.
+    /// Opens the side panel on the given tab, or closes the panel with `None`.
     Panel(Option<Panel>),
     Menu(Option<Menu>),
     ExpandTimeline(bool),
@@ -275,7 +275,7 @@ pub enum Intent {
     ResetRun,
     /// Returns to the run that the current one replaced.
     RestorePreviousRun,
-    /// Selects an object in one of two compared runs and points the panels at that run.
+    /// Selects an object in one of two compared runs, and makes the panels describe that run.
     SelectOn(Side, Selection),
     /// Applies a settings change to one of two compared runs.
     Configure(Side, Box<Intent>),
@@ -316,15 +316,17 @@ pub enum LearnIntent {
     Guess(usize),
     /// Reveals the answer without guessing.
     Reveal,
-    /// Skips ahead to the question or, once it is answered, to where the answer is visible.
+    /// Skips ahead to the question or, once it is answered, to the time at which the outcome is
+    /// visible.
     Skip,
     /// Plays to the next caption.
     NextCaption,
     /// Advances to the next step or lesson.
     Next,
-    /// The clicker's forward button: to the question, then the answer, then the next step.
+    /// The clicker's forward button: advances to the question, then to the answer, then to the next
+    /// step.
     Forward,
-    /// The clicker's back button: to the start of the step, then to the previous step.
+    /// The clicker's back button: returns to the start of the step, then to the previous step.
     Back,
     /// Plays a built-in lesson step from its start.
     GoTo(StepIndex),

@@ -55,7 +55,7 @@ pub const SHORTCUTS: &[(&[&str], TextKey)] = &[
     (&["Esc"], key!("keys.escape")),
 ];
 
-/// Maps a lower-case key to an intent when no overlay or presentation claims it.
+/// Maps a lower-case key to an intent. Used for keys that no overlay or presentation handles.
 pub(crate) fn default_binding(
     key: &str,
     shift: bool,
@@ -110,7 +110,7 @@ pub(crate) fn default_binding(
     })
 }
 
-/// Escape leaves the innermost mode.
+/// Returns the intent for Escape, which leaves the innermost active mode.
 pub(crate) fn escape_binding(
     active: &ActiveRun,
     has_diagram: bool,
@@ -126,7 +126,7 @@ pub(crate) fn escape_binding(
     })
 }
 
-/// A digit answers an open question, or else selects a node.
+/// Returns the intent for a digit key, which answers the open question or else selects a node.
 fn digit_binding(key: &str, lesson: LessonState) -> Option<Intent> {
     let active = lesson.active();
     let digit: u8 = key.parse().ok().filter(|digit| (1..=9).contains(digit))?;

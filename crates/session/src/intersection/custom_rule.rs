@@ -9,7 +9,7 @@ use super::{QuorumPicker, QuorumSystemKind};
 
 impl QuorumPicker {
     fn set_rule(&mut self, rule: QuorumIntersection) {
-        // A rule taken from the run keeps that run's node labels when its sizes change.
+        // Keep `run_rule`, so that a rule taken from the active run keeps that run's node labels.
         *self = QuorumPicker {
             run_rule: self.run_rule,
             separation_ms: self.separation_ms.or(Some(0.0)),
@@ -70,7 +70,8 @@ impl QuorumPicker {
         let [first, second] = self.quorum_sizes();
         match self.kind() {
             QuorumSystemKind::Sizes => {
-                // Quorums that intersected in exactly one node still do after resizing.
+                // If the quorums intersect in exactly one node, preserve that property when the
+                // cluster is resized.
                 let intersects_minimally = first + second == self.rule.nodes + 1;
                 if intersects_minimally || first.max(second) > nodes {
                     self.set_sizes(nodes, majority(nodes), nodes + 1 - majority(nodes));

@@ -251,7 +251,8 @@ impl QuorumPicker {
         })
     }
 
-    /// Returns labels for the value and version that a node stores, in steps that have a trial run.
+    /// Returns labels for the value and version that a node stores, in the tutorial steps that
+    /// simulate a request.
     pub fn stored_labels(&self, node: NodeId) -> Option<Vec<LocalizedMsg>> {
         let trial = self.trial.as_ref()?;
         let caption = trial.node_states.get(node.index())?.as_ref();

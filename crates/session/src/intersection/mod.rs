@@ -59,6 +59,7 @@ pub enum IntersectionIntent {
 #[derive(Clone, PartialEq, Debug)]
 pub struct IntersectionOverlay {
     picker: QuorumPicker,
+    /// Earlier states, for undo.
     history: Vec<QuorumPicker>,
 }
 
@@ -92,7 +93,7 @@ impl IntersectionOverlay {
         Some(self.picker.trial.as_ref()?.scenario.clone())
     }
 
-    /// Handles the intents that stay within the overlay.
+    /// Handles the intents that affect only the overlay.
     pub(crate) fn update(&mut self, intent: IntersectionIntent) {
         match intent {
             IntersectionIntent::Forward => {

@@ -60,14 +60,16 @@ pub struct QuorumPicker {
     pub rule: QuorumIntersection,
     /// The index of the active run's quorum rule that `rule` came from, if any.
     pub run_rule: Option<usize>,
+    /// The nodes picked so far for the first quorum.
     pub first: NodeSet,
+    /// The nodes picked so far for the second quorum.
     pub second: NodeSet,
     /// The second quorums tried so far.
     pub tried: BTreeSet<NodeSet>,
     /// The simulated result of sending a request to the second quorum.
     pub trial: Option<Rc<Trial>>,
-    /// Time since the quorums began to separate on screen; negative during the pause before that.
-    /// `None` while the user is picking or has put them back.
+    /// Time since the two quorums began to move apart on screen, negative during the pause before
+    /// they move. `None` while the user is picking nodes or has moved the quorums back together.
     pub(super) separation_ms: Option<f64>,
     /// Time until the next quorum is tried automatically, if that is in progress.
     pub(super) next_try_ms: Option<f64>,
@@ -360,7 +362,7 @@ impl QuorumPicker {
                 .is_some_and(|elapsed_ms| elapsed_ms < self.settle_time_ms())
     }
 
-    /// Returns the data for rendering.
+    /// Returns the two quorums and the animation state, in the form that the renderer takes.
     pub fn render_data(&self) -> GroupPair {
         let is_grid = self.kind() == QuorumSystemKind::Grid;
         GroupPair {

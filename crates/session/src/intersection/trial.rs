@@ -1,4 +1,5 @@
-//! Simulated runs that show why the shared node matters, using the register and voting protocols.
+//! Simulated runs that show why two quorums must share a node, using the register and voting
+//! protocols.
 //!
 //! Nodes A, B and C accept x = 7. A second client then sends a request that can reach only the
 //! quorum the user picked.

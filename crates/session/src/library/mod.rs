@@ -1,5 +1,6 @@
-//! Searches the library: features, lessons, real systems, preset runs and the source articles'
-//! claims. Every entry is matched in both languages, whichever the interface uses.
+//! Searches the library: features, lessons, real systems, built-in scenarios and fact checks of
+//! published articles on quorums. Every entry is matched in both languages, whichever the interface
+//! uses.
 
 mod keywords;
 mod query;
@@ -18,7 +19,7 @@ pub type RunEntry<'a> = (&'a PresetGroup, &'a Preset);
 
 /// The entries that match a query, by section and with the best match first.
 pub struct LibraryResults<'a> {
-    /// Listed only for a non-empty query.
+    /// The matching features of the app. Empty if the query is empty.
     pub features: Vec<Feature>,
     /// Each lesson with its index among the built-in ones.
     pub lessons: Vec<(usize, &'static Lesson)>,
@@ -72,7 +73,7 @@ pub fn search<'a>(presets: &'a Presets, query: &str) -> LibraryResults<'a> {
     }
 }
 
-/// Returns a run's title, and its description and protocol name.
+/// Returns a run's title and the rest of its searchable text: its description and protocol name.
 fn describe_run((group, preset): &RunEntry<'_>) -> (String, String) {
     let description = both_languages(&preset.description);
     let text = format!("{description} {}", translations(group.name));

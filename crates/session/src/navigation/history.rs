@@ -1,7 +1,7 @@
 //! A model of the browser's history, which decides when to add, replace and leave entries.
 //!
-//! A *visit* is an entry for a location. While a dialog is open, one more entry lies on top of the visit,
-//! so that Back closes the dialog.
+//! A *visit* is a history entry for a place in the app, such as a lesson step. Opening a dialog
+//! adds a second entry after the visit, so that the Back button closes the dialog.
 
 use std::collections::BTreeMap;
 
@@ -29,7 +29,8 @@ pub(crate) struct Visit {
     /// The start of the lesson step or slide that was on screen.
     #[serde(skip)]
     pub step_start: Option<CoursePosition>,
-    /// A link to the run, if that is no longer in memory and the location does not name it.
+    /// A link that recreates the run. Set if the run is no longer in memory and `location` does not
+    /// identify it.
     pub link: Option<String>,
 }
 
@@ -88,9 +89,9 @@ enum Entry {
 
 /// The reason for which the browser has moved to another entry.
 pub(crate) enum Arrival {
-    /// The session asked to leave the entry of a closed dialog.
+    /// The session went back in order to remove the entry of a dialog that was closed.
     Requested,
-    /// The user moved between a visit and its dialog.
+    /// The user moved between a visit and the entry of a dialog opened during that visit.
     SameVisit,
     /// The user moved to another entry that the app has created.
     OtherVisit,
@@ -104,9 +105,11 @@ pub(crate) struct History {
     entries: BTreeMap<u32, Entry>,
     /// The index of the browser's current entry.
     index: u32,
-    /// The URL in the address bar, or `None` if the current entry does not have its index yet.
+    /// The URL in the address bar, or `None` if the app has not stored an index in the current
+    /// entry yet.
     address: Option<String>,
-    /// Going back is asynchronous. Until it is done, a change would affect the wrong entry.
+    /// Whether the browser is still going back, which is asynchronous. Until it has finished, a
+    /// change would affect the wrong entry.
     #[serde(skip)]
     is_going_back: bool,
 }
@@ -138,7 +141,8 @@ impl History {
         self.index.saturating_sub(self.dialog().is_some().into())
     }
 
-    /// Returns the current visit, or the one under the current dialog.
+    /// Returns the current visit. If the current entry is a dialog, returns the visit that precedes
+    /// it.
     pub(crate) fn visit(&self) -> Option<&Visit> {
         match self.entries.get(&self.visit_index())? {
             Entry::Visit(visit) => Some(visit),
@@ -178,8 +182,8 @@ impl History {
         }
     }
 
-    /// Returns the effects that make the browser's history show `visit`, with `dialog` on top of it.
-    /// `dialog_url` replaces the URL while that dialog is open.
+    /// Returns the effects that make `visit` the browser's current entry, followed by an entry for
+    /// `dialog` if one is open. `dialog_url`, if given, is the URL of the dialog's entry.
     pub(crate) fn sync(
         &mut self,
         visit: Visit,
@@ -215,11 +219,13 @@ impl History {
     fn sync_visit(&mut self, mut visit: Visit, effects: &mut Vec<HistoryEffect>) -> String {
         if let Some(current) = self.visit() {
             if (&current.location, current.run) == (&visit.location, visit.run) {
-                // The URL may be a link that the user followed, which names the run more precisely.
+                // Keep the current URL. It may be a link that the user followed, which identifies
+                // the run more precisely.
                 visit.url.clone_from(&current.url);
             } else if !current.location.shares_entry_with(&visit.location) {
                 if self.dialog().is_some() {
-                    // The new visit takes over the entry of the dialog that led to it.
+                    // The user navigated from a dialog, so the new visit replaces the dialog's
+                    // entry.
                     self.entries.remove(&self.index);
                 } else {
                     effects.push(self.push(visit.url.clone()));

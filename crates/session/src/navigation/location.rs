@@ -93,7 +93,7 @@ impl Location {
     pub(crate) fn query(&self) -> String {
         match (self.view, &self.content, self.step) {
             (None, ..) => String::new(),
-            // On its own, `view=present` presents the current lesson.
+            // Without `sandbox=1`, `view=present` would present the current lesson.
             (Some(View::Present), None, None) => "view=present&sandbox=1".to_owned(),
             (Some(view), None, _) => format!("view={}", view.id()),
             (_, Some(content), None | Some(0)) => content.clone(),
@@ -102,7 +102,8 @@ impl Location {
     }
 }
 
-/// Remembers the query parameters with which content was opened, unless its id already names it.
+/// The query parameters that opened each lesson, lecture and task, for content that a built-in id
+/// does not identify.
 #[derive(Default)]
 pub(crate) struct ContentNames {
     lessons: Vec<(Content<Lesson>, String)>,
@@ -111,7 +112,8 @@ pub(crate) struct ContentNames {
 }
 
 impl ContentNames {
-    /// Records that `url` has opened the content of `active`.
+    /// Records the query parameters of `url` for the lesson, lecture or task that is open in
+    /// `active`.
     pub(crate) fn record_url(&mut self, url: &str, active: &ActiveRun) {
         let params = |names: &[&str]| {
             let parts = query_parts(url).filter(|part| names.contains(&param_name(part)));

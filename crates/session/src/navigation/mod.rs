@@ -1,7 +1,8 @@
 //! URLs and the browser's history.
 //!
-//! Features do not navigate. After each update the session derives its location from its state, and the
-//! model of the history answers with the [`HistoryEffect`]s that bring the browser in line.
+//! No feature changes the URL directly. After each update the session derives its location from its
+//! state, compares it with a model of the browser's history, and emits the [`HistoryEffect`]s that
+//! update the browser.
 
 pub(crate) mod history;
 pub(crate) mod location;
@@ -24,8 +25,8 @@ pub struct HistoryEntry {
 pub enum HistoryEffect {
     Push(HistoryEntry),
     Replace(HistoryEntry),
-    /// Goes back by one entry, to this one. The arrival is reported with
-    /// [`Session::on_history_change`](crate::Session::on_history_change).
+    /// Goes back by one entry. Holds the entry that the browser should arrive at. The arrival is
+    /// reported with [`Session::on_history_change`](crate::Session::on_history_change).
     Back(HistoryEntry),
 }
 
@@ -46,7 +47,7 @@ pub(crate) fn query_parts(url: &str) -> impl Iterator<Item = &str> {
     query.split('&').filter(|part| !part.is_empty())
 }
 
-/// Returns the name in a part of a query.
+/// Returns the name in a `name=value` pair.
 pub(crate) fn param_name(part: &str) -> &str {
     part.split_once('=').map_or(part, |(name, _)| name)
 }

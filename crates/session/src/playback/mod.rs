@@ -19,13 +19,14 @@ const INSPECTOR_INTERVAL_MS: f64 = 150.0;
 /// Minimum interval between panel updates, normally and at maximum speed.
 const PANEL_INTERVAL_MS: f64 = 33.0;
 const MAX_SPEED_PANEL_INTERVAL_MS: f64 = 100.0;
-/// Time the simulation may take per frame. Beyond it, simulated time slows down instead.
+/// Time the simulation may take per frame. If it needs more, playback slows down so that the frame
+/// rate does not.
 const FRAME_BUDGET_MS: f64 = 6.0;
 /// Number of steps per frame at maximum speed.
 const MAX_SPEED_STEPS: usize = 8;
 /// Real time within which playback reaches the next caption or the answer to a question.
 const MAX_WAIT_MS: f64 = 7_000.0;
-/// Frames slower than this do not make up for lost time when hurrying to a caption or an answer.
+/// When playback speeds up to reach a caption or an answer, longer frames count as this long.
 const SLOW_FRAME_MS: f64 = 50.0;
 
 /// The part of a run between two captions.
@@ -40,7 +41,8 @@ pub(crate) struct Segment {
 pub(crate) struct PlaybackLimits {
     /// Playback must not pass this time.
     pub stop_at: Option<Micros>,
-    /// Simulated time from the question to its answer, while the user waits for it.
+    /// The simulated time from the question to its outcome. Set while playback is heading for that
+    /// outcome.
     pub time_to_answer: Option<Micros>,
 }
 
@@ -149,7 +151,8 @@ impl Playback {
         let decided = quorums.any(|quorum| {
             quorum.state == QuorumState::Decided && quorum.since > before.position.at
         });
-        // Under continuous load a single decision is not worth a closer look.
+        // Skip the slow motion if clients send requests continuously, because decisions are then
+        // frequent.
         let is_under_load = active.base.clients.request_interval.is_some();
         if (decided || status_changed) && !is_under_load && self.speed_control.speed <= Speed::One {
             self.speed_control.start_slow_motion();

@@ -27,7 +27,7 @@ const NARRATION_TAIL: Micros = Micros::from_millis(2_000);
 pub(crate) struct CaptionCache(Cell<Option<CachedCaptions>>);
 
 struct CachedCaptions {
-    /// The branch and the number of actions in its schedule.
+    /// The cache key: the branch, and the number of actions in its schedule.
     key: (BranchId, usize),
     captions: Rc<[Caption]>,
 }
@@ -132,15 +132,17 @@ impl<'a> Narration<'a> {
             if would_spoil || self.lesson.view() != View::Present {
                 return None;
             }
-            // Generated stops lie slightly after their event, when animations have settled.
+            // A generated caption is timed slightly after its event, so that the event's animation
+            // has ended.
             now = now.saturating_add(ANIMATION_DURATION);
         }
         let captions = self.captions();
         captions.iter().rfind(|caption| caption.at <= now).cloned()
     }
 
-    /// Counts the slides of a lecture or lesson, or else the stops of the run. Returns `None` during
-    /// a detour from a run, which has stops of its own.
+    /// Returns the position among the slides of a lecture or lesson, or else among the stops of the
+    /// run. Returns `None` while a scratch copy of the run is shown, because the copy has different
+    /// stops.
     pub fn step_counter(self) -> Option<StepCounter> {
         let active = self.lesson.active();
         if !self.lesson.is_free_run() {
@@ -201,7 +203,7 @@ impl<'a> Narration<'a> {
 
     pub(crate) fn next_stop(self) -> ClickerStop {
         let active = self.lesson.active();
-        // The action that started a detour needs no stop of its own.
+        // In a scratch copy of the run, skip the stop for the action that created the copy.
         let after = match active.mode.detour() {
             Some(_) => active.now().saturating_add(ANIMATION_DURATION),
             None => active.now(),
@@ -263,7 +265,8 @@ impl<'a> Narration<'a> {
         captions.into()
     }
 
-    /// The scenario's description, which serves as the last caption unless the user changed the run.
+    /// Returns the scenario's description, which serves as the last caption unless the user has
+    /// changed the run.
     fn summary(self) -> Option<&'a LocalizedString> {
         let active = self.lesson.active();
         let description = match active.file() {

@@ -1,18 +1,19 @@
 //! Paces playback after an action, so that its result appears within a few seconds.
 //!
-//! The messages right after the action and right before each result are worth watching. The time in
-//! between is spent waiting for timeouts, and is played fast.
+//! The messages right after the action and right before each result are played slowly enough to
+//! follow. The time in between is spent waiting for timeouts, and is played fast.
 
 use quorate_core::ids::Micros;
 use quorate_run::Forecast;
 
-/// Simulated time after an action that is worth watching: a request and a round of votes.
+/// The simulated time after an action that is played slowly. It covers a request and a round of
+/// votes.
 const OPENING: Micros = Micros::from_millis(200);
-/// Simulated time before a result that is worth watching.
+/// The simulated time before a result that is played slowly.
 const LEAD_UP: Micros = Micros::from_millis(300);
-/// Real time for each interval that is worth watching, at normal speed.
+/// The real time that each slowly played interval takes at normal speed.
 const WATCH_MS: f64 = 2_900.0;
-/// Real time for all waiting together, at normal speed.
+/// The total real time that the intervals in between take at normal speed.
 const WAIT_MS: f64 = 1_600.0;
 
 /// Lower bounds on the playback speed, for consecutive intervals of simulated time.

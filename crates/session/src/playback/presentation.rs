@@ -79,7 +79,8 @@ impl Presentation {
             }
             "escape" => Intent::Learn(LearnIntent::ShowExitHint),
             "f5" => Intent::Blackout(false),
-            // A digit names a node while a tool is in use, and a slide otherwise.
+            // A digit selects a node while a tool is active or there are no slides. Otherwise it is
+            // part of a slide number.
             _ if has_tool || lesson.is_free_run() => return None,
             _ => Intent::Learn(LearnIntent::Digit(key.parse().ok()?)),
         })

@@ -1,5 +1,6 @@
-//! Runs the availability probe (a what-if simulation from the cursor) in time slices, one per
-//! frame, and restarts it when the cluster's state changes.
+//! Drives the availability probe, which simulates a copy of the run to find out whether requests
+//! can succeed. The probe runs in time slices, one per frame, and restarts when the cluster's state
+//! changes.
 
 use std::rc::Rc;
 
@@ -12,7 +13,8 @@ use crate::Clock;
 const FRAME_BUDGET_MS: f64 = 3.0;
 /// Number of events simulated between checks of the clock.
 const EVENTS_PER_SLICE: u64 = 1_000;
-/// The same for a user's program, whose events can each take milliseconds.
+/// Number of events simulated between checks of the clock for a protocol written in Python, where
+/// each event can take milliseconds.
 const PROGRAM_EVENTS_PER_SLICE: u64 = 16;
 
 #[derive(Default)]

@@ -122,8 +122,8 @@ impl SpeedControl {
         self.slow_motion_ms = DECISION_MS;
     }
 
-    /// Returns the length of a frame for pacing: scaled by the speed, and zero unless the speed is
-    /// automatic.
+    /// Returns `frame_ms` multiplied by the selected speed, or zero if automatic speed is off. The
+    /// result determines how far playback must advance towards the result of an action.
     pub(crate) fn paced_frame_ms(&self, frame_ms: f64) -> f64 {
         if self.automatic {
             frame_ms.clamp(0.0, MAX_FRAME_MS) * self.speed.factor()

@@ -8,7 +8,7 @@ use quorate_protocols::PropertyId;
 use quorate_protocols::view_model::ProtocolInfo;
 use quorate_run::search::{PassReport, PassStrategy, PropertyGroup, StopReason};
 
-/// Returns the label of a fault budget.
+/// Returns the label of a fault budget, the limit on how many faults of one kind a search injects.
 pub fn budget_label(kind: BudgetKind) -> TextKey {
     match kind {
         BudgetKind::Drop => key!("search.budget.drops"),
@@ -27,7 +27,8 @@ pub fn budget_label(kind: BudgetKind) -> TextKey {
     }
 }
 
-/// The main fault budgets, in display order.
+/// The fault budgets (limits on the number of injected faults) shown most prominently, in display
+/// order.
 pub const PRIMARY_BUDGETS: [BudgetKind; 9] = [
     BudgetKind::Kill,
     BudgetKind::Restart,

@@ -41,7 +41,8 @@ pub enum SearchIntent {
     SetMaxMegabytes(u32),
     /// Starts searching within the current bounds.
     Start,
-    /// Runs several searches on the user's program and replays the first counterexample.
+    /// Runs several searches on the Python protocol in the editor, and replays the first
+    /// counterexample.
     VerifyProgram,
     Pause,
     Resume,
@@ -62,21 +63,22 @@ pub enum SearchIntent {
 
 /// A result of the search that affects other features.
 pub(crate) enum SearchEvent {
-    /// Should be shown as a toast unless the dialog is open.
+    /// A notification, to be shown as a toast unless the search dialog is open.
     Notice(ToastKind, LocalizedMsg),
-    /// Every search of the user's program finished without a counterexample.
+    /// Every search of the Python protocol in the editor finished without a counterexample.
     Verified,
-    /// The user's program has a counterexample, now first in the list. Carries its symptom if it
-    /// can be replayed. The caller replays it and then calls [`SearchController::finish_verification`].
+    /// The Python protocol in the editor has a counterexample, which is now first in the list of
+    /// results. Holds its symptom if it can be replayed. The caller replays the counterexample and
+    /// then calls [`SearchController::finish_verification`].
     Refuted(Option<Symptom>),
 }
 
 pub struct SearchController {
     state: Rc<SearchState>,
     verification: Verification,
-    /// Sent to the worker as soon as it is ready.
+    /// The message to send as soon as the worker is ready.
     pending: Option<ToWorker>,
-    /// Whether results of an earlier visit have been loaded.
+    /// Whether the results saved in browser storage have been loaded.
     restored: bool,
     max_workers: usize,
 }
@@ -120,7 +122,8 @@ impl SearchController {
         Rc::make_mut(&mut self.state)
     }
 
-    /// Prepares the dialog. Results are kept only if they are about `run`.
+    /// Prepares the search dialog. Earlier results are kept only if they came from a search of
+    /// `run`.
     pub(crate) fn open(
         &mut self,
         run: &Run,
@@ -263,7 +266,7 @@ impl SearchController {
         }
     }
 
-    /// Starts checking the user's program with `jobs`, discarding any other search.
+    /// Starts checking the Python protocol in the editor with `jobs`, discarding any other search.
     pub(crate) fn verify(
         &mut self,
         jobs: Vec<SearchJob>,
@@ -291,7 +294,8 @@ impl SearchController {
         self.verification = Verification::refuted(symptom);
     }
 
-    /// Records that the program fails the task's own run, so that no search is needed.
+    /// Records that the program already fails in the programming task's scenario, so that no search
+    /// is needed.
     pub(crate) fn fail_verification(&mut self, grade: Grade) {
         self.verification = Verification::failed_run(grade);
     }

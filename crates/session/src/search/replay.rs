@@ -14,8 +14,8 @@ use quorate_sim::action::Action;
 use super::labels;
 use super::state::SearchTarget;
 
-/// Playback is scaled so that the shortest step lasts as long as this much simulated time does at
-/// normal speed.
+/// Playback is scaled so that the shortest step of the counterexample takes as long to watch as
+/// this much simulated time would take at normal speed.
 const TARGET_STEP_DURATION: Micros = Micros::from_millis(50);
 const MIN_SPEED_FACTOR: f64 = 0.004;
 const MAX_SPEED_FACTOR: f64 = 2.0;
@@ -69,7 +69,8 @@ impl CounterexampleReplay {
         let timed_steps = schedule.times.iter().zip(&counterexample.steps);
         let captions = timed_steps.map(|(at, trace_step)| {
             let mut simultaneous = events.iter().filter(|event| event.at == *at);
-            // For these steps the recorded event has more detail: which message, which request.
+            // Prefer the recorded event for these steps, because it says which message or request
+            // was involved.
             let recorded = simultaneous.find(|event| {
                 matches!(
                     (trace_step, event.kind),

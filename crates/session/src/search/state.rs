@@ -1,4 +1,4 @@
-//! The page's view of a counterexample search: its bounds, progress and results.
+//! The state of a counterexample search as the UI shows it: its bounds, progress and results.
 
 use std::rc::Rc;
 
@@ -140,7 +140,8 @@ impl SearchState {
         Ok(())
     }
 
-    /// Restores a search from its job and results. Without `coverage`, it counts as interrupted.
+    /// Restores a search from its job and results. If `coverage` is `None`, the search is marked as
+    /// interrupted.
     pub(crate) fn restore(
         &mut self,
         job: SearchJob,
@@ -198,7 +199,8 @@ impl SearchState {
     pub(crate) fn on_worker_message(&mut self, message: FromWorker, now_ms: f64) -> bool {
         match message {
             FromWorker::Ready => self.status = SearchStatus::Searching,
-            // Sweep results belong to experiments. A search never requests them.
+            // Only the experiments panel requests seed sweeps, so a search never receives this
+            // message.
             FromWorker::SweepProgress(..) => {}
             FromWorker::Progress(progress, memory_bytes) => {
                 self.update_speed(progress.total_states, now_ms);

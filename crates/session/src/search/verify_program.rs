@@ -1,4 +1,5 @@
-//! Verification of the user's program: several searches in parallel, until one finds a counterexample.
+//! Verification of a protocol that the user wrote in Python. Several searches run in parallel until
+//! one finds a counterexample.
 //!
 //! A counterexample's *symptom* is the violation that appears when it is replayed.
 
@@ -17,15 +18,19 @@ pub struct Verification {
     phase: Phase,
     /// One entry per search. A worker's number is its index here.
     searches: Vec<JobProgress>,
+    /// The number of searches that have started.
     started_count: usize,
+    /// The number of searches that have ended.
     ended_count: usize,
-    /// A worker failed or the user stopped the search, so finding nothing proves nothing.
+    /// A worker failed or the user stopped the search, so the absence of a counterexample is
+    /// inconclusive.
     incomplete: bool,
 }
 
 #[derive(Debug)]
 struct JobProgress {
     job: SearchJob,
+    /// The number of states explored so far.
     states: u64,
 }
 
@@ -33,7 +38,7 @@ struct JobProgress {
 enum Phase {
     #[default]
     Idle,
-    /// The program fails the task's own run.
+    /// The program fails in the programming task's scenario, before any search.
     FailedRun(Grade),
     Searching,
     /// A counterexample was found. Holds its symptom if it can be replayed.

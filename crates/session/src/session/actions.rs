@@ -1,4 +1,5 @@
-//! Selects objects on the stage and applies the user's actions to the cluster.
+//! Selects objects on the stage (the drawing of the cluster) and applies the user's actions to the
+//! cluster.
 
 use quorate_core::ids::{ClientId, NodeSet};
 use quorate_core::msg;
@@ -11,7 +12,8 @@ use crate::input::{clients, commands};
 use crate::playback::pacing::Pacing;
 use crate::{Announcement, BrowserEffect, PendingTool, PointerMode, RunMode, Selection, View};
 
-/// Real time for simulating ahead after an action, which delays the response to the click.
+/// The real time allowed for simulating ahead after an action. It is short because it delays the
+/// response to the click.
 const FORECAST_BUDGET_MS: f64 = 40.0;
 
 impl Session {
@@ -32,7 +34,8 @@ impl Session {
         }
     }
 
-    /// Arms or disarms a tool. The cut tool applies to a selected link instead.
+    /// Activates or deactivates a tool. If a link is selected, the cut tool applies to that link
+    /// immediately.
     pub(super) fn use_tool(&mut self, tool: PendingTool) {
         let active = &mut self.active_run;
         let is_armed = active.pointer.armed() == Some(tool);
@@ -47,7 +50,7 @@ impl Session {
         {
             active.pointer.disarm();
         } else if self.view == View::Learn {
-            // This view has no toolbar to show that a tool is armed.
+            // The Learn view has no toolbar to show that a tool is active.
             active.pointer.disarm();
             self.toasts.error(msg!("toast.choose_node"));
         } else {
@@ -73,8 +76,9 @@ impl Session {
         self.apply_actions(&[action]);
     }
 
-    /// Returns `true` if the user is experimenting freely. The intro, lessons, challenges and tasks
-    /// rely on the clients of their scenarios.
+    /// Returns `true` if the user is experimenting freely, so that the session may add and move
+    /// clients. That is not allowed in the intro, lessons, challenges and tasks, which rely on
+    /// their scenarios' clients.
     fn is_experimenting(&self) -> bool {
         let active = &self.active_run;
         self.view != View::Learn
@@ -105,8 +109,9 @@ impl Session {
         adapted.collect()
     }
 
-    /// Plays towards the result of `actions`. Outside a sandbox, only a request resumes a paused run,
-    /// so that faults can be placed step by step.
+    /// Starts playback towards the result of `actions`. In a run other than a sandbox (an initially
+    /// idle cluster), only a client request resumes playback, so that the user can inject faults
+    /// while stepping.
     fn play_to_result(&mut self, actions: &[Action]) {
         let is_request = |action: &Action| action.as_request().is_some();
         let is_on_cluster = |action: &Action| {
@@ -133,8 +138,10 @@ impl Session {
         }
     }
 
-    /// Applies actions to the cluster as one undoable step. In a presentation this starts a
-    /// detour: the actions go to a scratch copy of the run. A sandbox has no script to protect.
+    /// Applies actions to the cluster as one undoable step.
+    ///
+    /// In a presentation, the actions go to a scratch copy of the run, so that the prepared run
+    /// stays intact. A sandbox has no prepared schedule and is changed directly.
     pub(super) fn apply_actions(&mut self, actions: &[Action]) {
         if self.view == View::Present
             && self.active_run.mode.detour().is_none()

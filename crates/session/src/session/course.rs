@@ -29,7 +29,8 @@ impl Session {
             view = View::Explore;
         }
         if view != View::Present {
-            // A custom slide belongs to no lesson, so there is none to continue with.
+            // A slide defined in a lecture file is not part of any lesson, so there is no lesson to
+            // return to.
             let was_custom_slide = self.active_run.position.end_lecture();
             if was_custom_slide {
                 view = View::Explore;
@@ -44,7 +45,7 @@ impl Session {
         self.side_panel.reset();
         self.active_run.pointer.stop_partitioning();
         if view == View::Present {
-            // A run that is playing its script holds its moment until the presenter continues.
+            // Pause an unmodified run, so that it does not advance before the presenter is ready.
             if self.lesson().is_free_run() && !self.active_run.is_modified() {
                 self.active_run.playing = false;
             }
@@ -56,7 +57,8 @@ impl Session {
             .push(BrowserEffect::FullScreen(view == View::Present));
     }
 
-    /// Continues the current lesson step, or restarts it if the run on screen no longer fits its card.
+    /// Continues the current lesson step. Restarts it if the user has changed its run or played
+    /// past its unanswered question.
     pub(super) fn show_lesson(&mut self) {
         let (lesson, now) = (self.lesson(), self.active_run.now());
         if !lesson.is_run_unchanged() || lesson.question_time().is_some_and(|time| now > time) {
@@ -140,7 +142,7 @@ impl Session {
         } else if self.lesson().is_free_run()
             || (self.embedded.is_some() && self.active_run.position.answer_shown)
         {
-            // An embedded page asks one question and never moves on to another.
+            // An embedded page stays with its one question, so only move between captions.
             self.go_to_next_stop();
         } else {
             let intent = self.narration().forward_intent();
@@ -169,8 +171,9 @@ impl Session {
         }
     }
 
-    /// Steps through the intersection overlay, closing it after its last step. Returns `false` if the
-    /// overlay is a slide of its own and the click should go to the adjacent slide.
+    /// Steps through the intersection overlay, closing it after its last step. Returns `false` if
+    /// the overlay is itself a slide of the lecture and the caller should move to the adjacent
+    /// slide.
     fn click_in_intersection(&mut self, click: fn(&mut IntersectionOverlay) -> bool) -> bool {
         let active = &mut self.active_run;
         if active.intersection.as_mut().is_some_and(click) {
@@ -216,7 +219,8 @@ impl Session {
         }
     }
 
-    /// Explains why a press did nothing in a presentation, with a button that ends it.
+    /// Shows a toast that explains why a key press had no effect, with a button that ends the
+    /// presentation.
     fn offer_to_end(&mut self, text: LocalizedMsg) {
         if self.view == View::Present {
             let end = Some((key!("presentation.end"), Intent::View(View::Learn)));

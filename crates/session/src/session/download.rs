@@ -46,7 +46,8 @@ impl Session {
             }
             DownloadIntent::Finished => {
                 self.download.status = DownloadStatus::Complete;
-                // Presets store their names in both languages.
+                // Rebuild the list of built-in scenarios, which stores their names in both
+                // languages.
                 self.presets = Rc::new(Presets::all());
                 if let Some(intent) = self.download.waiting.take() {
                     self.apply(intent);

@@ -1,7 +1,9 @@
 //! [`Session`], which routes intents to features and coordinates them.
 //!
-//! This file has the state, read access and the per-frame update. Its fields are private to this
-//! module tree, so neither features nor the UI can reach into them.
+//! This file has the session's fields, their accessors and the per-frame update. The fields are
+//! private to this module and its children, so neither features nor the UI can change them.
+//!
+//! The *stage* is the drawing of the cluster.
 
 mod actions;
 mod course;
@@ -196,7 +198,8 @@ impl Session {
         let has_branched = self.active_run.panels.branches.len() > before.branches.len();
         if self.active_run.panels.position.step > before.position.step {
             self.playback.highlight_decision(&self.active_run, &before);
-            // A lesson plays on to its answer regardless, and a clicker to the next caption.
+            // Do not pause at a violation while playing towards a lesson's answer or a
+            // presentation's next caption.
             let has_stop = self.lesson().stop_at().is_some() || self.active_run.segment.is_some();
             if self.active_run.playing && !has_stop {
                 playback::pause_at_violation(&mut self.active_run, &before);
@@ -326,8 +329,9 @@ impl Session {
         self.side_panel.chosen_tab(self.active_run.selection)
     }
 
-    /// Returns the side panel as it is shown. On a wide screen it is open by default in the Explore
-    /// view, unless an editor, a second stage or the space-time diagram needs the room.
+    /// Returns the tab and placement of the side panel, or `None` if it is closed. On a wide screen
+    /// the panel is open by default in the Explore view, unless an editor, a second stage or the
+    /// space-time diagram needs the room.
     pub fn panel_view(&self, is_wide_screen: bool) -> Option<PanelView> {
         let active = &self.active_run;
         let has_room = is_wide_screen
@@ -336,7 +340,8 @@ impl Session {
             && !self.is_diagram_open;
         let is_open_by_default = self.view == View::Explore && has_room;
         let panel = self.side_panel.view(active.selection, is_open_by_default);
-        // The space-time diagram shows the same messages, and needs the width.
+        // Hide the sequence diagram while the space-time diagram is open, which shows the same
+        // messages and needs the width.
         panel.filter(|panel| !(self.is_diagram_open && panel.tab == Panel::Sequence))
     }
 

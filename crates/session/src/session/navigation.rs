@@ -1,4 +1,5 @@
-//! Keeps the URL and the browser's history in line with the session, and follows Back and Forward.
+//! Keeps the URL and the browser's history in sync with the session, and handles the Back and
+//! Forward buttons.
 
 use quorate_core::i18n::t;
 use quorate_core::key;
@@ -93,8 +94,10 @@ impl Session {
         Location::of(self.lesson(), &self.content_names)
     }
 
-    /// Returns the page URL for links to the run. It names a hosted lesson, of which a link holds only one
-    /// question, while a step of that lesson is shown.
+    /// Returns the page URL to use in links to the run.
+    ///
+    /// While a step of a lesson fetched from a URL is shown, the result also names that lesson,
+    /// because the link's fragment holds only the current question.
     pub(super) fn page_for_links(&self) -> String {
         let position = &self.active_run.position;
         let location = Location::of_lesson_step(position, &self.content_names);
@@ -121,7 +124,7 @@ impl Session {
     }
 
     fn sync_history(&mut self) -> Vec<BrowserEffect> {
-        // Until the file has arrived, the location is not the one that the URL asks for.
+        // While the file named in the URL is being fetched, the session still shows other content.
         if self.files.is_fetching() {
             return Vec::new();
         }
@@ -134,7 +137,8 @@ impl Session {
             return Vec::new();
         };
         if let Some(url) = opened_url {
-            // A location cannot express a link, a scenario file or a file that failed to load.
+            // Keep the URL as it is if it holds a shared run, names a scenario file or failed to
+            // load. A `Location` cannot represent those cases.
             let is_kept = url.contains('#')
                 || parse_query(&url).contains_key("open")
                 || self.files.error().is_some();
@@ -151,7 +155,7 @@ impl Session {
 
     fn current_visit(&self) -> Visit {
         let (active, location) = (&self.active_run, self.location());
-        // A detour is a scratch copy. The visit returns to the run from which it started.
+        // If a scratch copy of the presented run is shown, record the original run instead.
         let presented_run = active.mode.detour().and(self.history.previous_id());
         Visit {
             url: self.urls.with_query(&location.query()),
@@ -162,7 +166,8 @@ impl Session {
         }
     }
 
-    /// Frees the runs that are no longer needed, and the oldest of those that only the history needs.
+    /// Frees the earlier runs that nothing refers to, and the oldest ones if there are too many.
+    /// History entries that refer to a freed run get a link that recreates it.
     fn evict_runs(&mut self) {
         let visits = self
             .browser_history
@@ -210,8 +215,8 @@ impl Session {
         self.files.set_error(None);
     }
 
-    /// Shows an earlier visit again: as it was left if its run is still in memory, and otherwise from its
-    /// start or its link.
+    /// Returns to an earlier history entry. If its run is still in memory, the run is shown as the
+    /// user left it. Otherwise the run is recreated from the entry's lesson step or link.
     fn return_to(&mut self, visit: Visit) {
         let is_current_run = visit.run == Some(self.active_run.id);
         if is_current_run && self.location() == visit.location {
@@ -264,7 +269,8 @@ impl Session {
     }
 }
 
-/// Stores a link to `run` in each of its visits whose location does not name it.
+/// Stores a link to `run` in each history entry that refers to the run and could not recreate it
+/// from its URL.
 fn store_links(history: &mut History, run: &ActiveRun, urls: &PageUrls) {
     for visit in history
         .visits_mut()

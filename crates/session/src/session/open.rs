@@ -72,7 +72,7 @@ impl Session {
             LinkInfo::default()
         });
         let (fragment, query) = (params.link, &params.query);
-        // After a reload the user continues, so neither a task nor a question starts over.
+        // After a reload, the user's progress in a task or a question is kept.
         let is_fresh_visit = params.saved_state.is_none();
         if let Some(fragment) = &fragment {
             if let Some(lang) = fragment.lang {
@@ -84,7 +84,8 @@ impl Session {
         if let Some(saved) = params.saved_state {
             session.restore(&saved, info.question, query);
         } else if fragment.is_none() || (!info.modified && startup::names_lesson_file(query)) {
-            // A link to one question of a lesson file loads the whole lesson.
+            // Open the content named in the query. For a link to one question of a lesson file,
+            // this loads the whole lesson.
             session.open_query(query, None);
         }
         if let Some(layout) = fragment.and_then(|fragment| fragment.layout) {
@@ -133,7 +134,7 @@ impl Session {
         self.toasts.error(msg!("toast.bad_link", reason = error));
     }
 
-    /// Opens the comparison and the task that a link names.
+    /// Opens the side-by-side comparison and the programming task in a link, if it has them.
     fn open_link_extras(&mut self, fragment: &UrlFragment, is_fresh_visit: bool) {
         match fragment.comparison.as_deref().map(permalink::decode) {
             Some(Ok(setup)) => self.compare_with(&setup),
@@ -141,7 +142,8 @@ impl Session {
             None => {}
         }
         match fragment.task.as_deref().map(task::from_link) {
-            // A link to the starter code opens the user's own solution, if there is one.
+            // If the link holds the task's starter code, open the user's saved solution instead, if
+            // there is one.
             Some(Ok(task))
                 if is_fresh_visit && self.active_run.program() == Some(&task.starter.program) =>
             {
@@ -211,7 +213,8 @@ impl Session {
             FilesIntent::Close => self.modal.close(Modal::Files),
             FilesIntent::Export(format) => {
                 self.files.request_export(format);
-                // An animation needs the whole story simulated, but not past an unanswered question.
+                // An animated export needs the run simulated up to its last caption. Skip this
+                // while a question is unanswered.
                 if let Some(last) = self.narration().animation_captions().last()
                     && self.lesson().question_time().is_none()
                 {
@@ -242,7 +245,8 @@ impl Session {
     }
 
     fn report_file_error(&mut self, error: LocalizedMsg) {
-        // If the URL asked for the file, a dialog keeps the user from mistaking the default run for it.
+        // If the file was named in the URL, report the error in a dialog, so that the user does not
+        // mistake the default run for the file.
         if self.files.cancel_fetch() && self.embedded.is_none() {
             self.modal = Modal::Files;
         }
@@ -289,7 +293,7 @@ impl Session {
         }
     }
 
-    /// Opens a real system's presentation as if it were a scenario file.
+    /// Opens the captioned run that demonstrates a real system, as if it were a scenario file.
     pub(super) fn open_real_system(&mut self, system: &RealSystem) {
         if let Some(file) = system.presentation_file() {
             self.reopen(Rc::new(file.scenario()));
@@ -304,7 +308,7 @@ impl Session {
         }
     }
 
-    /// Opens the share dialog. Unless it is `for_slides`, the link is copied at once.
+    /// Opens the share dialog and, unless `for_slides` is set, copies the link immediately.
     pub(super) fn open_share(&mut self, for_slides: bool) {
         self.active_run.playing = false;
         let share_state = ShareState::new(

@@ -1,4 +1,5 @@
-//! Drives the active run's replay, one time slice per frame, and reports if it stops early.
+//! Simulates the active run towards a distant position (a *replay*), one time slice per frame, and
+//! tells the user if the replay stops early.
 
 use quorate_core::ids::Micros;
 use quorate_core::msg;
@@ -9,8 +10,8 @@ use crate::search::SearchIntent;
 use crate::{Intent, ToastKind};
 
 impl Session {
-    /// Moves the cursor to a time that may not have been simulated yet. Unless that takes longer
-    /// than a time slice, it is there when this returns.
+    /// Moves the cursor to a time that may not have been simulated yet. If that takes longer than
+    /// one time slice, the simulation continues in later frames.
     pub(super) fn replay_to(&mut self, time: Micros) {
         self.active_run.start_replay(Replay::to_time(time), None);
         self.resume_replay();
@@ -39,8 +40,8 @@ impl Session {
     }
 }
 
-/// Returns `true` unless `intent` is known to leave the run alone. A replay cannot continue once
-/// the run has changed.
+/// Returns `true` unless `intent` is known not to change the run. A replay cannot continue once the
+/// run has changed.
 pub(super) fn interrupts_replay(intent: &Intent) -> bool {
     !matches!(
         intent,

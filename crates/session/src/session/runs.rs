@@ -1,7 +1,8 @@
-//! Operations that replace the run: settings, undo, comparison, program edits and counterexamples.
+//! Operations that replace the active run: changing its settings, undoing, comparing it with a
+//! second run, editing its program and replaying a counterexample.
 //!
-//! A *setup* is the part of a scenario in which two compared runs differ: the protocol, its parameters and
-//! its disabled rules. A *preset* is a built-in scenario from the library.
+//! A *setup* is the part of a scenario in which two compared runs differ: the protocol, its
+//! parameters and its disabled rules. A *preset* is a built-in scenario from the library.
 
 use std::rc::Rc;
 
@@ -43,7 +44,7 @@ impl Session {
         }
     }
 
-    /// Undoes the last action, or the loading of the run if there is none.
+    /// Undoes the last action. If the run has no action to undo, returns to the previous run.
     pub(super) fn undo(&mut self) -> Result<(), LocalizedMsg> {
         if !self.active_run.run.has_action_to_undo() && self.history.has_previous() {
             self.restore_previous_run();
@@ -69,7 +70,7 @@ impl Session {
         Ok(())
     }
 
-    /// Starts over with another scenario, unless its parameters are invalid.
+    /// Replaces the run with a new run of `scenario`, unless the scenario's parameters are invalid.
     pub(super) fn reopen(&mut self, scenario: Rc<Scenario>) {
         if let Err(error) = quorate_run::protocol_info(&scenario) {
             self.active_run.param_error =
@@ -81,7 +82,8 @@ impl Session {
             Err(error) => return self.toasts.error(error),
         };
         let preset = self.presets.find_by_scenario(&scenario).cloned();
-        // Changing the settings can also result in a preset. Then the settings panel stays open.
+        // A change of settings can produce a scenario that equals a preset. The settings panel must
+        // stay open in that case, so check that the library was open.
         let is_from_library = self.modal == Modal::Library && preset.is_some();
         let mut next = ActiveRun::new(scenario, run, self.active_run.position.without_challenge());
         if is_from_library {
@@ -89,7 +91,8 @@ impl Session {
             self.show_description();
         } else {
             next.inherit_view(&self.active_run);
-            // A comparison that came with one preset does not carry over to another.
+            // If the old run's file opened a side-by-side comparison, close it when another preset
+            // is opened.
             let came_with_preset = self
                 .active_run
                 .file()
@@ -116,7 +119,8 @@ impl Session {
         }
     }
 
-    /// Shows the run's description. For a program it appears under the editor instead of in a panel.
+    /// Shows the run's description. For a protocol written in Python, it appears under the editor
+    /// instead of in the side panel.
     pub(super) fn show_description(&mut self) {
         match self.active_run.program() {
             Some(_) => self.side_panel.reset(),
@@ -125,7 +129,7 @@ impl Session {
         self.active_run.selection = Selection::Nothing;
     }
 
-    /// Replays the run, with the user's actions, with one rule disabled or enabled.
+    /// Disables or enables one protocol rule, and restarts the run with the same actions.
     pub(super) fn disable_rule(&mut self, id: &str, disabled: bool) {
         let mut scenario = self.active_run.run.scenario();
         self.active_run
@@ -135,13 +139,14 @@ impl Session {
         self.reopen(Rc::new(with_rule(scenario, id, disabled)));
     }
 
-    /// Applies an intent from the settings panel to one side of a comparison.
+    /// Applies an intent from the settings panel to one of two compared runs.
     pub(super) fn change_setup(&mut self, side: Side, intent: Intent) {
         match (side, intent) {
             (Side::Second, Intent::OpenScenario(scenario)) => {
                 let first = self.active_run.run.scenario();
                 let shared = with_setup(&first, &scenario);
-                // Both sides share the seed, the network and the clients.
+                // Both runs share the seed, the network and the clients, so a change to those also
+                // restarts the first run.
                 if (shared.seed, shared.network, shared.clients)
                     != (first.seed, first.network, first.clients)
                 {
@@ -181,7 +186,7 @@ impl Session {
         }
     }
 
-    /// Opens the comparison that a scenario file asks for, if any.
+    /// Opens the second run that a scenario file specifies for side-by-side comparison, if any.
     pub(super) fn compare_as_in(&mut self, file: &ScenarioFile) {
         if let Some(setup) = file.compare_with.as_deref().and_then(catalog::by_id) {
             self.compare_with(&setup);
@@ -202,7 +207,8 @@ impl Session {
         let attempt = active.mode.task_attempt();
         let scenario = match attempt {
             Some(attempt) => attempt.task.run.clone(),
-            // A counterexample to the old program is not part of the user's scenario.
+            // Drop the actions of a counterexample to the old program, since the user did not
+            // schedule them.
             None if active.counterexample().is_some() => (*active.base).clone(),
             None => active.run.scenario(),
         };
@@ -211,7 +217,8 @@ impl Session {
         }
     }
 
-    /// Replaces the run of a program, keeping the view as it is. This adds no undo step.
+    /// Replaces the run after its program was edited, keeping the layout and selection. This adds
+    /// no undo step.
     fn replace_program_run(&mut self, scenario: Scenario, run: Run) {
         let next = ActiveRun::new(Rc::new(scenario), run, self.active_run.position.clone());
         let old = std::mem::replace(&mut self.active_run, next);
@@ -337,7 +344,8 @@ impl Session {
             lang,
         )?;
         active.counterexample = Some(replay);
-        // Rebuilding now suppresses the "new branch" toast.
+        // Rebuild the panels now, so that the next refresh does not announce the new branch with a
+        // toast.
         active.rebuild_panels(None);
         active.selection = Selection::Nothing;
         active.playing = true;
@@ -346,7 +354,8 @@ impl Session {
         Ok(())
     }
 
-    /// Goes to where the search started, loading its run unless that is a branch of the current one.
+    /// Moves to the position at which the search started. Loads the searched run first, unless it
+    /// is a branch of the current run.
     fn go_to_searched_run(&mut self, target: &SearchTarget) -> Result<(), LocalizedMsg> {
         if let Some(branch) = target.find_branch(&self.active_run.run) {
             self.seek(|run| {

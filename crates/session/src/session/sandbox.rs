@@ -9,7 +9,7 @@ use crate::active_run::sandbox;
 use crate::{Modal, View};
 
 impl Session {
-    /// Returns `true` if the run started idle and tells no prepared story.
+    /// Returns `true` if the run started as an idle cluster, without prepared actions or captions.
     pub(super) fn is_sandbox(&self) -> bool {
         let active = &self.active_run;
         self.is_sandbox_scenario(&active.base)
@@ -38,7 +38,8 @@ impl Session {
             Rc::ptr_eq(&self.active_run.base, &scenario) && self.active_run.param_error.is_none();
         if was_accepted && self.is_sandbox() {
             sandbox::advance_until_ready(&mut self.active_run.run);
-            // Replacing an untouched sandbox loses nothing.
+            // If the replaced run was an unmodified sandbox, there is no need to offer a way back
+            // to it.
             if !offers_previous_run {
                 self.toasts.clear();
             }

@@ -31,8 +31,9 @@ impl Session {
     /// Handles a key press.
     pub fn on_key(&mut self, key: &str, shift: bool) -> Vec<BrowserEffect> {
         let intent = self.intent_for_key(key, shift);
-        // A presentation returns to full screen on a key press, the only time browsers allow it.
-        // They permit one such request per press, and Escape always leaves full screen.
+        // During a presentation, re-enter full screen on a key press, because browsers allow that
+        // only after user input. Skip Escape, which always leaves full screen, and the key that
+        // opens the speaker window, because browsers permit only one such request per press.
         let opens_window = intent == Some(Intent::Learn(LearnIntent::OpenSpeakerWindow));
         let may_fill_screen = self.view == View::Present && !opens_window && key != "Escape";
         let mut effects = match intent {
@@ -78,7 +79,8 @@ impl Session {
     }
 
     pub(super) fn apply(&mut self, intent: Intent) {
-        // The download is no user input, so it must not close a menu or end the intro's demonstration.
+        // Download progress is not user input, so it must not close a menu or end the intro's
+        // demonstration.
         if let Intent::Download(intent) = intent {
             return self.on_download(intent);
         }
@@ -94,7 +96,7 @@ impl Session {
         if !matches!(intent, Intent::Learn(_)) {
             self.active_run.segment = None;
         }
-        // Playing on would give away the answer to an open question.
+        // Advancing the run would give away the answer to an open question.
         let advances_run = matches!(
             intent,
             Intent::TogglePlay | Intent::Play(true) | Intent::StepForward | Intent::GoToEnd
@@ -203,7 +205,7 @@ impl Session {
                 self.toasts
                     .add(ToastKind::Info, msg!("toast.update"), reload);
             }
-            // The link brings the new version back to the current position.
+            // Put a link in the address bar, so that the new version reopens the current position.
             Intent::InstallUpdate => {
                 self.show_link_in_address_bar();
                 self.effects.push(BrowserEffect::InstallUpdate);
@@ -307,7 +309,8 @@ impl Session {
         active.playing = false;
         seek(&mut active.run);
         active.inspector_time = active.now();
-        // An embedded page shows the answer in place of the question, so rewinding must reset it.
+        // An embedded page replaces the question with its answer, so rewinding to before the
+        // question must clear the answer.
         let step = active.position.step();
         if self.embedded.is_some() && step.is_some_and(|step| active.now() < step.ask_at) {
             active.position = active.position.restarted();
@@ -320,7 +323,8 @@ impl Session {
             .push(BrowserEffect::Announce(Announcement::LastEvent));
     }
 
-    /// Goes to the arrival of the response to a client's request, and selects it.
+    /// Seeks to the time at which a client received the response to a request, and selects that
+    /// message.
     fn show_response(&mut self, client: ClientId, request: u32) -> Result<(), LocalizedMsg> {
         let run = self.active_run.focused().run();
         let message = run.response_message(client, request);

@@ -1,5 +1,5 @@
 //! The `postMessage` API for running inside an `<iframe>`: the commands that the embedding page can
-//! send, the state reported back to it, and the division of keys between the two pages.
+//! send, the state reported back to it, and which of the two pages handles each key press.
 //!
 //! *Clicker keys* are those sent by a presenter's remote control.
 
@@ -111,8 +111,11 @@ pub(crate) fn check_branch(
     Err(msg!("embed.number", field = "lane", max = max))
 }
 
-/// Returns what a key does in an embedded page, given that it would mean `intent` elsewhere. Clicker keys
-/// go to the surrounding slides before the run's start and after its end.
+/// Returns the intent for a key in an embedded page, or `None` if the page does not handle the key.
+/// `intent` is what the key means in the full app.
+///
+/// Clicker keys are left to the embedding page when the run cannot move any further in their
+/// direction.
 pub(crate) fn filter_key(
     config: EmbedConfig,
     key: &str,
@@ -132,9 +135,12 @@ pub(crate) fn filter_key(
 /// The state last posted to the embedding page, used to post only changes.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct LastPostedState {
+    /// Whether the `ready` event has been posted.
     pub ready: bool,
     pub position: RunPosition,
+    /// The furthest position simulated so far.
     pub end: RunPosition,
+    /// The id of the current branch.
     pub branch: u32,
     pub playing: bool,
     /// A caption or a question lies ahead.
@@ -159,8 +165,8 @@ impl LastPostedState {
 }
 
 /// Returns `true` if a key may trigger `intent` in an embedded page. Such a page has no dialogs,
-/// comparison, lectures or partition prompt, and the embedding page controls its language and
-/// theme.
+/// side-by-side comparison, lectures or partition prompt, and the embedding page controls its
+/// language and theme.
 fn is_allowed_when_embedded(intent: &Intent) -> bool {
     matches!(intent, Intent::Learn(LearnIntent::Guess(_)))
         || !matches!(

@@ -14,9 +14,10 @@ use crate::{Storage, storage};
 
 /// The URLs at which this page can be reached.
 pub(crate) struct PageUrls {
-    /// The URL that the page was loaded from, without the parameters that select a location.
+    /// The URL that the page was loaded from, without the parameters that select a view, lesson or
+    /// task.
     own: String,
-    /// Entered by the user if other devices cannot reach the page's own URL.
+    /// A public URL that the user entered because other devices cannot reach `own`.
     public: Option<String>,
 }
 
@@ -84,7 +85,7 @@ pub(crate) fn current_fragment(lesson: LessonState) -> UrlFragment {
     if let Some(source_file) = &active.source_file {
         fragment.narration = source_file.narration.clone();
     } else if lesson.active_step().is_some() && !is_custom_slide {
-        // A built-in question is linked by name, any other with its full text.
+        // Link a built-in question by name. Any other question is included in full.
         fragment.question = position.built_in_step().and_then(StepIndex::name);
         if fragment.question.is_none() {
             let narration = lesson::narration_for(&position.lesson, position.step_index);

@@ -45,9 +45,13 @@ pub struct ShareState {
     /// The encoded run with only the current branch.
     current_branch_only: String,
     pub branch_count: usize,
+    /// Whether the link includes all branches instead of only the current one.
     pub with_branches: bool,
+    /// Whether the link includes the captions, question or task.
     pub with_narration: bool,
+    /// Whether the link sets the language.
     pub with_lang: bool,
+    /// Whether the link sets the layout.
     pub with_layout: bool,
     /// The QR code fills the window.
     pub qr_enlarged: bool,
@@ -83,7 +87,8 @@ impl ShareState {
             let narration = active.position.lecture_slide().and_then(Slide::narration);
             fragment.narration = narration.as_ref().and_then(permalink::encode_narration);
         }
-        // An embedded run that starts at its end would leave nothing to click through.
+        // If the run is at its end, start the embedded copy from the beginning, so that the
+        // presenter can step through it.
         if for_slides && !Narration::new(lesson, presets).can_go_forward() {
             fragment.position = None;
         }
@@ -105,7 +110,8 @@ impl ShareState {
         }
     }
 
-    /// Handles the intents that stay within the dialog. `title` names the run in embedding HTML.
+    /// Handles the intents that affect only the dialog. `title` is the run's name in the embed
+    /// code.
     pub(crate) fn update(
         &mut self,
         intent: ShareIntent,

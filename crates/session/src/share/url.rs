@@ -21,9 +21,10 @@ pub struct UrlFragment {
     pub scenario: String,
     /// The position to show.
     pub position: Option<RunPosition>,
-    /// An encoded scenario whose protocol setup is compared with the first.
+    /// An encoded scenario whose protocol, parameters and disabled rules are used for a second run,
+    /// shown side by side.
     pub comparison: Option<String>,
-    /// The encoded narration.
+    /// The encoded title, captions and question.
     pub narration: Option<String>,
     /// A step of a built-in lesson, such as `split/1`.
     pub question: Option<String>,

@@ -54,7 +54,8 @@ pub type Query = BTreeMap<String, String>;
 pub(crate) struct InitialState {
     pub view: View,
     pub active: ActiveRun,
-    /// An error means that the link was invalid and `active` is the default run.
+    /// The other contents of the link. An error means that the link was invalid and `active` is the
+    /// default run.
     pub link: Result<LinkInfo, LocalizedMsg>,
 }
 
@@ -71,9 +72,9 @@ impl StartupParams {
             Some(Err(error)) => (default_run(), Err(error)),
             None => (default_run(), Ok(LinkInfo::default())),
         };
-        // The intro only counts upwards, which is acceptable with reduced motion.
+        // The intro plays even with reduced motion, because it only increments a counter.
         active.playing = active.mode.intro().is_some() || (active.playing && !self.reduced_motion);
-        // On a slide, nothing moves until the presenter clicks.
+        // A page embedded in a slide stays paused until the presenter clicks.
         let is_on_slide = self.embedded.is_some_and(|config| config.captures_keys);
         active.playing &= !is_on_slide || link.is_some_and(|link| link.play);
         InitialState {
@@ -139,6 +140,7 @@ impl StartupParams {
 /// The contents of a link other than its run.
 #[derive(Default)]
 pub(crate) struct LinkInfo {
+    /// The question that the link includes, as a position in a lesson.
     pub question: Option<CoursePosition>,
     /// The run has user actions or branches, so the question's answer may no longer hold.
     pub modified: bool,

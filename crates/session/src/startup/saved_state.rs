@@ -20,6 +20,7 @@ use crate::{ActiveRun, Selection, Storage, View};
 /// The session state to restore after a reload, stored as JSON.
 #[derive(Serialize, Deserialize)]
 pub struct SavedState {
+    /// A link that encodes the run and the position in it.
     pub link: String,
     view: View,
     speed: Speed,
@@ -35,7 +36,7 @@ pub struct SavedState {
     #[serde(default)]
     #[serde(rename = "exercise")]
     task_attempt: Option<SavedTaskAttempt>,
-    /// Editor contents that were not running yet.
+    /// The program in the editor, if it differed from the running program.
     #[serde(default)]
     draft: Option<String>,
     /// When the presentation started, in milliseconds since the Unix epoch.
@@ -92,8 +93,8 @@ impl SavedState {
         self.position.loaded_step_index()
     }
 
-    /// Restores the position in the course. `question` is the question in the link, which is all that
-    /// remains of a lesson from a file.
+    /// Restores the position in the course. A lesson loaded from a file is not saved, so
+    /// `question`, the question contained in the link, is used in its place.
     pub(crate) fn position(
         &self,
         question: Option<CoursePosition>,

@@ -6,8 +6,8 @@ mod layout;
 
 use quorate_test_support::tier;
 
-/// Returns all items in the soak tier. Otherwise returns every `stride`th item, starting at an
-/// offset that depends on the base seed.
+/// Returns all items in a soak (long-running) test run. Otherwise returns every `stride`th item,
+/// starting at an offset that depends on the test seed.
 fn sample<I: IntoIterator>(items: I, stride: usize) -> impl Iterator<Item = I::Item> {
     let stride = tier::scaled(stride, 1);
     let offset = tier::base_seed() as usize % stride;

@@ -5,6 +5,7 @@ use quorate_session::{BrowserEffect, Session};
 
 pub struct BrowserHistory {
     entries: Vec<HistoryEntry>,
+    /// The index of the current entry.
     current: usize,
     /// The session has asked to go back, which a browser does asynchronously.
     is_going_back: bool,

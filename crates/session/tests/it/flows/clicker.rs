@@ -239,7 +239,7 @@ fn clicker_navigates_built_in_lecture() {
     }
     assert_eq!(user.toast_key(), Some(key!("presentation.last_slide")));
     assert!(user.session.presentation().is_closing());
-    // Back out of the closing slide, to the start of the last slide, and then to the previous
+    // Go back from the closing slide, then to the start of the last slide, and then to the previous
     // slide.
     user.press_keys(&["PageUp", "PageUp", "PageUp"]);
     assert_eq!(
@@ -306,7 +306,7 @@ fn custom_lecture_is_saved_presented_and_exported() {
     let mut recipient = Launch::default().open();
     recipient.dispatch(Intent::Files(FilesIntent::Read(text.into_bytes().into())));
     assert!(*recipient.session.modal() == Modal::LectureEditor);
-    // A custom slide belongs to no lesson, so leaving it opens the Explore view.
+    // A slide created by the user is not part of any lesson, so leaving it opens the Explore view.
     next_visit.press_keys(&["⇧Escape"]);
     assert_eq!(next_visit.session.view(), View::Explore);
 }

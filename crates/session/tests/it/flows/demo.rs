@@ -1,4 +1,5 @@
-//! The central demo: choose a cluster size, write, partition, write on both sides, and heal.
+//! Tests of the partition demo: choose a cluster size, write, partition the network, write on both
+//! sides, and heal.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
@@ -20,10 +21,12 @@ const MAX_OUTCOME_MS: f64 = 5_000.0;
 const MAX_OUTCOME_WITH_ELECTION_MS: f64 = 8_000.0;
 const OK: Response = Response::Done { value: None };
 
-/// A user who counts their clicks and the time spent watching.
+/// A simulated user whose inputs and time spent watching are counted.
 struct Presenter {
     user: TestUser,
+    /// The number of clicks and key presses so far.
     inputs: u32,
+    /// The real time spent watching playback.
     playback_ms: f64,
 }
 
@@ -138,7 +141,7 @@ impl Presenter {
         )
     }
 
-    /// Writes to seven nodes and partitions three of them from the rest. Returns the three.
+    /// Writes to seven nodes and partitions three of them from the rest. Returns those three nodes.
     fn partition_seven(&mut self, leader_side: Side) -> NodeSet {
         for nodes in [6, NODE_COUNT] {
             self.click(Intent::SetParam("nodes", nodes.into()));
@@ -202,8 +205,9 @@ fn run_demo(protocol: &'static str, leader_side: Side, write_order: [Side; 2]) {
     presenter.watch("the fate of the blocked write", |session| {
         cluster(session).summary.status.kind != StatusKind::TimedOut
     });
-    // A register's coordinator keeps trying for a moment after its client has timed out, so the
-    // write can still succeed. A write that is not in the new leader's log cannot.
+    // In the register protocol, the coordinating node keeps trying briefly after its client has
+    // timed out, so the write can still succeed. In the other protocols, a write that is not in the
+    // new leader's log is lost.
     if protocol == "register" && presenter.cluster().summary.status.kind == StatusKind::Committed {
         presenter.watch_convergence(blocked, "Committed. Client");
     } else {

@@ -10,7 +10,7 @@ use quorate_sim::scenario::catalog;
 
 use crate::flows::user::{Launch, TestUser, open_example_run, open_with_query};
 
-/// Students, who load the lesson through a URL, see no warnings.
+/// Warnings are for the author. Students, who load the lesson through a URL, do not see them.
 #[test]
 fn lint_warnings_appear_only_for_locally_opened_lessons() {
     let file = include_str!("../../../../../static/lessons/02-majority.json");
@@ -34,7 +34,7 @@ fn lint_warnings_appear_only_for_locally_opened_lessons() {
     }
 }
 
-/// Also checks that an out-of-range step in the URL is clamped.
+/// This test also checks that an out-of-range step in the URL is clamped.
 #[test]
 fn fetched_lesson_resolves_next_file_and_reports_false_assertions() {
     let file = include_str!("../../../../../static/lessons/02-majority.json");

@@ -112,8 +112,8 @@ fn solved_challenge_can_be_undone_and_reentered() {
                 |session: &Session| is_solved(session) || !session.active_run().playing;
             user.wait_for(&lesson.id, is_stopped);
         }
-        // Undo resets the grade. One more undo returns to the lesson, and redo returns to the
-        // challenge.
+        // Undoing the actions resets the challenge to unsolved. One more undo returns to the
+        // lesson, and redo returns to the challenge.
         for _ in &challenge.solution {
             user.press_keys(&["z"]);
             assert_eq!(

@@ -6,7 +6,7 @@ use quorate_session::{Intent, Modal, Tool, View};
 
 use crate::flows::user::{TestUser, open_with_query};
 
-/// Lists the results other than features and claims as `section:id`.
+/// Formats each lesson, system and run in the results as `section:id`.
 fn entry_ids(results: &LibraryResults<'_>) -> Vec<String> {
     let run_id = |(_, preset): &RunEntry<'_>| format!("run:{}", preset.id);
     let runs = results.default_runs.iter();

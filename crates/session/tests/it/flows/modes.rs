@@ -1,6 +1,7 @@
 //! Transitions between pointer modes, dialogs and overlays.
 //!
-//! The K key arms the kill tool, S enters partition mode, and O opens the quorum intersection overlay.
+//! The K key activates the kill tool, S enters partition mode, and O opens the quorum intersection
+//! overlay.
 
 use std::rc::Rc;
 

@@ -355,7 +355,7 @@ fn two_phase_preset_opens_with_comparison() {
     };
     assert_comparing(&launch.open());
 
-    // The comparison does not carry over to another preset.
+    // The side-by-side comparison closes when another built-in scenario is opened.
     user.dispatch(open("own-abd"));
     assert!(user.session.active_run().comparison.second().is_none());
     assert!(user.session.narration().caption().is_none());

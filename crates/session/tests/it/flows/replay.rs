@@ -16,7 +16,8 @@ use quorate_sim::scenario::catalog;
 use super::user::{Launch, MS_PER_CLOCK_READING, TestUser, open_with_query, parse_fragment};
 
 const END: Micros = Micros::from_millis(20_000);
-/// A bound on the events of one slice once the clock is slow. The whole run has thousands.
+/// The maximum number of events that one time slice may simulate once the clock advances. The whole
+/// run has thousands.
 const MAX_EVENTS_PER_SLICE: u64 = 200;
 
 fn slow_down_clock() {
@@ -66,7 +67,7 @@ fn open_slowly(link: &str) -> TestUser {
 fn link_replays_in_slices_to_the_same_run() {
     let author = author();
     let mut user = open_slowly(&author.link());
-    // A change of theme does not disturb the replay.
+    // Changing the theme does not cancel the replay.
     user.dispatch(Intent::Theme(Theme::Dark));
 
     let (mut last_step, mut percentages) = (0, Vec::new());

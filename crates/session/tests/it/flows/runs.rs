@@ -20,7 +20,8 @@ fn per_run_state_does_not_leak_into_next_run() {
     user.wait_for("the run to pass step 40", |session| {
         session.active_run().panels.position.step > 40
     });
-    // Build up per-run state: a branch comparison, a partition selection and a layout.
+    // Create state that belongs to this run: two branches side by side, nodes selected for a
+    // partition, and a layout.
     user.dispatch(Intent::GoToStep(20));
     user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(1))));
     user.dispatch(Intent::Branches(BranchIntent::Compare(BranchId(0))));
@@ -48,13 +49,13 @@ fn per_run_state_does_not_leak_into_next_run() {
     );
     assert_eq!(user.session.panel(), Some(Panel::About));
 
-    // Going back restores the comparison but not the partition mode.
+    // Going back restores the side-by-side view but not the partition mode.
     user.dispatch(Intent::RestorePreviousRun);
     assert_eq!(user.hash(), previous_hash);
     let active = &user.session.active_run();
     assert!(active.comparison.second().is_some() && !active.pointer.is_partitioning());
 
-    // An armed tool does not carry over into a lesson.
+    // An active tool is deactivated when a lesson opens.
     user.dispatch(Intent::Select(Selection::Nothing));
     user.dispatch(Intent::ArmTool(PendingTool::Kill));
     assert_eq!(
@@ -105,7 +106,7 @@ fn compared_runs_share_faults() {
     let status = second.active.panels.cluster.nodes[3].status;
     assert_eq!(status, NodeStatus::Down);
     assert_eq!(second.active.run().position().at, user.now());
-    // The link includes the comparison, which also survives a change to the first run's settings.
+    // The link includes the second run, which also stays open when the first run's settings change.
     let link = user.link();
     user.dispatch(Intent::DisableRule(
         user.session.active_run().panels.protocol.rules[0].id,

@@ -1,4 +1,5 @@
-//! Putting runs on slides, as embedded pages controlled by a clicker and as exported images.
+//! Putting runs on slides, as exported images and as embedded pages driven by a presenter's remote
+//! control.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
@@ -105,7 +106,8 @@ fn exports_hide_answer_to_open_question() {
         picture(&user, None).contains("can't"),
         "the unrestricted export should show the answer"
     );
-    // An animation has its stops, but their captions are blank until the question is answered.
+    // The exported animation still pauses at each caption, but the captions are blank until the
+    // question is answered.
     let stops = user.session.narration().animation_captions();
     assert!(stops.len() > 1 && stops.iter().all(|stop| stop.en.is_empty()));
     user.dispatch_learn(LearnIntent::Reveal);

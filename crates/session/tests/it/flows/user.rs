@@ -22,7 +22,8 @@ const FRAME_MS: f64 = 16.0;
 
 thread_local! {
     static NOW_MS: Cell<f64> = const { Cell::new(0.0) };
-    /// The time that passes with each reading of the clock. At zero, work never runs out of time.
+    /// The time that passes with each reading of the clock. If it is zero, no time budget ever
+    /// expires.
     pub static MS_PER_CLOCK_READING: Cell<f64> = const { Cell::new(0.0) };
 }
 
@@ -30,6 +31,7 @@ thread_local! {
 #[derive(Default)]
 pub struct MemoryStorage {
     pub entries: RefCell<BTreeMap<String, String>>,
+    /// Whether writes fail.
     pub full: Cell<bool>,
 }
 
@@ -60,6 +62,7 @@ pub struct TestUser {
 #[derive(Default)]
 pub struct Launch<'a> {
     pub query: &'a [(&'a str, &'a str)],
+    /// The URL fragment that encodes a run, if any.
     pub link: Option<&'a str>,
     pub embedded: Option<EmbedConfig>,
     pub saved_state: Option<SavedState>,

@@ -41,7 +41,7 @@ pub fn after_step(session: &Session) {
 
 /// Checks that the URL in the address bar opens the current view.
 pub fn address_matches_view(session: &Session, url: &str) {
-    // Links and files decide the view by their contents.
+    // Skip links and files, whose view depends on their contents.
     if url.contains('#') || url.contains(".json") {
         return;
     }
@@ -69,7 +69,7 @@ fn check_message(session: &Session, message: &LocalizedMsg) {
     assert!(!text.is_empty(), "{message:?} has no text");
 }
 
-/// Calls what the UI calls on every render, under the same conditions.
+/// Calls the session's read-only methods in the same way as the UI does on every render.
 fn run_queries(session: &Session) {
     let active = session.active_run();
     let focused = session.active_run().focused();
@@ -133,6 +133,7 @@ fn run_queries(session: &Session) {
 pub struct Snapshot {
     scenario: Scenario,
     position: RunPosition,
+    /// The hash of the run, which is equal for equal runs.
     hash: u64,
     view: View,
     task_id: Option<String>,

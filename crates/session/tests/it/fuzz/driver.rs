@@ -16,9 +16,11 @@ use crate::flows::browser_history::BrowserHistory;
 use crate::flows::user::{MemoryStorage, PAGE, parse_fragment};
 
 const FRAME_MS: f64 = 50.0;
-// Every read advances the clock, so work with a time budget ends after a deterministic number of
-// slices. A frame gets a few simulation events. Any other step gets one slice of the availability
-// probe, which would otherwise dominate the run time.
+// How far the fake clock advances with each reading, so that work with a time budget ends
+// deterministically.
+//
+// A frame has time for a few simulation events. Any other step has time for only one slice of the
+// availability probe (a what-if simulation), which would otherwise dominate the test's duration.
 const FRAME_TICK_MS: f64 = 1.6;
 const OTHER_TICK_MS: f64 = 4.0;
 
@@ -176,7 +178,7 @@ impl Driver {
 
     fn reload(&mut self) -> Vec<BrowserEffect> {
         finish_replay(&mut self.session);
-        // An embedded page saves nothing.
+        // An embedded page saves no state before a reload.
         let saved = self.session.save_state(0.0);
         let saved = saved
             .filter(|_| self.start.embedded.is_none())
@@ -191,7 +193,7 @@ impl Driver {
         if let Some(before) = before {
             before.check_reloaded(&self.session);
         }
-        // Workers die with the page.
+        // A reload terminates all workers.
         [BrowserEffect::TerminateAllWorkers]
             .into_iter()
             .chain(effects)
@@ -199,7 +201,7 @@ impl Driver {
     }
 }
 
-/// Draws frames until the session is at the position of its link.
+/// Advances frames until the session has simulated up to the position in the link that it opened.
 fn finish_replay(session: &mut Session) {
     while session.active_run().is_replaying() {
         session.tick(FRAME_MS);

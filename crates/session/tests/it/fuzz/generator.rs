@@ -82,7 +82,8 @@ impl<'a> Generator<'a> {
         &items[self.below(items.len())]
     }
 
-    /// Returns an index below `len`, or occasionally `len` itself, as a stale click would.
+    /// Returns an index below `len`, or occasionally `len` itself, to imitate a click on an item
+    /// that no longer exists.
     pub fn index(&mut self, len: usize) -> usize {
         if self.one_in(12) {
             len

@@ -29,7 +29,8 @@ use super::generator::{Generator, any_variant};
 
 impl Generator<'_> {
     pub fn intent(&mut self, session: &Session) -> Intent {
-        // Favor the open dialog. Its longer flows would otherwise almost never be completed.
+        // Favor intents for the open dialog. Otherwise, interactions that take several steps would
+        // almost never be completed.
         if session.active_run().intersection.is_some() && self.one_in(3) {
             return Intent::Intersection(self.intersection_intent(session));
         }
@@ -157,7 +158,8 @@ impl Generator<'_> {
             8 => Close,
             2 => Export(*self.pick(&ExportKind::ALL)),
             1 => Browse,
-            // Valid files are a step of their own, which prints the path instead of the bytes.
+            // Generate only invalid files here. Valid files have their own kind of step, so that a
+            // failure report shows their path instead of their bytes.
             1 => Read(self.truncated_file()),
             1 => Failed(msg!("file.save_failed")),
             1 => Dragging(self.bool()),

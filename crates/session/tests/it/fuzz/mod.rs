@@ -24,7 +24,8 @@ use generator::Generator;
 use shrink::{Panic, catch_panic};
 use workers::Workers;
 
-/// Other kinds of step, including key presses, do not count towards this number.
+/// The number of intents generated for each seed. Other steps, including key presses, are not
+/// counted.
 const INTENTS_PER_SEED: u64 = 250;
 
 /// Generates and runs the sequence of one seed. Returns a report if it fails.
@@ -49,7 +50,8 @@ fn fuzz(corpus: &Corpus, seed: u64) -> Option<String> {
 fn replay(start: &Start, steps: &[Step]) -> Option<Panic> {
     catch_panic(|| {
         let mut driver = Driver::new(start);
-        // Workers run while steps are generated, not while they are applied, so repeat their work.
+        // The simulated workers ran while the steps were generated. Run them again, in case they
+        // caused the panic.
         let mut workers = Workers::default();
         for step in steps {
             for effect in driver.take_effects() {
@@ -91,7 +93,8 @@ fn random_sequences_do_not_panic_or_break_invariants() {
     let corpus = Corpus::load();
     let seeds: Vec<u64> = tier::seed_range(24, 1_000_000 / INTENTS_PER_SEED).collect();
     let mut intents = 0;
-    // Batches stop the run before a common failure has been shrunk a thousand times.
+    // Run in batches and stop at the first that fails, so that a common failure is not shrunk for
+    // every seed.
     for batch in seeds.chunks(40) {
         let reports = par_map(batch, |seed| fuzz(&corpus, *seed));
         let reports: Vec<String> = reports.into_iter().flatten().collect();

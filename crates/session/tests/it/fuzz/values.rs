@@ -43,7 +43,7 @@ impl<'a> Generator<'a> {
         bytes[..self.below(bytes.len().min(40))].into()
     }
 
-    /// Returns a valid program, or one that has lost a line.
+    /// Returns a valid program, or the same program with one line removed.
     pub fn program(&mut self) -> Rc<str> {
         let mut lines: Vec<&str> = self.pick(&self.corpus.programs).lines().collect();
         if self.one_in(3) && !lines.is_empty() {
@@ -237,7 +237,8 @@ impl<'a> Generator<'a> {
     pub fn worker_reply(&mut self) -> (usize, FromWorker) {
         let active = self.workers.active();
         if active.is_empty() {
-            // The only message that is not a reply to one of the session's requests.
+            // No worker is running, so return the only message that is not a reply to a request of
+            // the session.
             return (0, FromWorker::SweepProgress(Vec::new(), 0));
         }
         let id = *self.pick(&active);

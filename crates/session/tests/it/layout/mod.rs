@@ -19,8 +19,11 @@ use screens::{Screen, ScreenCallback, visit_all};
 struct Window {
     name: &'static str,
     height: f64,
+    /// The size of the drawing in the Learn view.
     learn: (f64, f64),
+    /// The size of the drawing in the Explore view.
     explore: (f64, f64),
+    /// The size of the drawing in the Present view.
     present: (f64, f64),
 }
 

@@ -70,7 +70,7 @@ pub fn advance_frame(session: &mut Session) {
     session.tick(FRAME_MS);
 }
 
-/// Advances frames until the availability probe has finished.
+/// Advances frames until the session has determined whether the cluster is available.
 fn settle(session: &mut Session) {
     advance_frame(session);
     while session.active_run().is_probing() {
