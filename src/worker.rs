@@ -26,6 +26,7 @@ struct WorkerState {
     paused: bool,
     /// The scheduled slice. Dropping it cancels the slice.
     next_slice: Option<Timeout>,
+    /// When progress was last reported to the page.
     last_report_ms: f64,
 }
 

@@ -1,5 +1,7 @@
 //! File features of the root component: the export dialog, file captions, drag and drop, and
 //! shortcuts.
+//!
+//! A *preset* is a built-in scenario from the library.
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::document_element;

@@ -77,6 +77,7 @@ pub enum Msg {
 #[derive(Default)]
 struct LiveStatus {
     text: String,
+    /// When `text` was last replaced.
     updated_ms: f64,
     /// The current status, which replaces `text` when the rate limit allows.
     pending: String,

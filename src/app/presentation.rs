@@ -18,6 +18,7 @@ const SPEAKER_INTERVAL_MS: f64 = 100.0;
 pub(super) struct PresentationMode {
     /// The pointer moved recently, so the controls are shown.
     pub controls_visible: bool,
+    /// Hides the controls once the pointer has been idle for a while.
     hide_timer: Option<Timeout>,
     /// Milliseconds since the Unix epoch, so that the speaker window can use the value.
     pub start_ms: f64,

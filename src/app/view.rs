@@ -22,10 +22,14 @@ use crate::widgets::icons::{Icon, outline_icon};
 
 /// Values of the root element's `data-*` attributes, for tests and benchmarks.
 pub(super) struct RunAttributes {
+    /// The hash of the run, which is equal for equal runs.
     pub hash: String,
+    /// The number of events before the cursor.
     pub step: String,
     pub time_us: String,
+    /// The number of events simulated so far.
     pub end_step: String,
+    /// The number of messages in flight.
     pub in_flight: String,
 }
 

@@ -13,6 +13,7 @@ use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, Path2d};
 /// Resolved colors and font family. A canvas cannot use CSS variables directly.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Palette {
+    /// The CSS color of each `ColorToken`, in declaration order.
     colors: Vec<String>,
     pub font: String,
 }
@@ -77,6 +78,7 @@ pub(crate) struct Surface {
     font: CachedFont,
     width: f64,
     height: f64,
+    /// Device pixels per CSS pixel.
     pixel_ratio: f64,
 }
 

@@ -22,6 +22,7 @@ use crate::widgets::number_field::NumberField;
 /// The form for the selected slide.
 pub(super) struct SlideForm {
     pub context: AppContext,
+    /// The index of the slide in the lecture.
     pub index: usize,
     pub slide: Slide,
 }

@@ -1,4 +1,6 @@
 //! Lets the animation loop paint a diagram directly, without a Yew render.
+//!
+//! A run's *cursor* is its current playback position.
 
 use std::cell::RefCell;
 use std::rc::Rc;

@@ -1,6 +1,8 @@
 //! Paints a space-time diagram on its canvas, throttling redraws during playback.
 //!
 //! Background messages are periodic ones, such as heartbeats. A step is the index of an event.
+//!
+//! A run's *cursor* is its current playback position.
 
 use quorate_core::i18n::{Lang, TextKey, format_duration, render};
 use quorate_core::msg;

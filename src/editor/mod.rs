@@ -39,6 +39,7 @@ pub(crate) struct ProgramPanelProps {
     pub description: Option<AttrValue>,
     /// The status of the counterexample searches on this program.
     pub verification_status: Option<LocalizedMsg>,
+    /// Whether counterexample searches are running on the program.
     pub verifying: bool,
     /// A counterexample is being replayed on the stage (the drawing of the cluster).
     pub replaying: bool,

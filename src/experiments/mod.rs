@@ -73,11 +73,13 @@ struct ExperimentPanel {
     selected_x: u32,
     /// The simulation results for each x value.
     summaries: Vec<SweepSummary>,
+    /// The number of simulation runs completed so far for each x value.
     runs: u32,
     /// Present while a sweep is running. The job is sent once the worker reports that it is ready.
     worker: Option<WorkerHandle>,
     paused: bool,
     error: Option<String>,
+    /// The element that contains the plot.
     figure: NodeRef,
 }
 

@@ -19,6 +19,7 @@ pub struct NumberFieldProps {
     pub unit: Option<AttrValue>,
     pub min: u32,
     pub max: u32,
+    /// The amount that the buttons and arrow keys add or subtract.
     #[prop_or(1)]
     pub step: u32,
     pub value: u32,

@@ -4,7 +4,7 @@
 //! and user-defined lectures share one file format, whose serde aliases accept the field names of
 //! older files.
 //!
-//! The *stage* is the drawing of the cluster.
+//! The *stage* is the drawing of the cluster. A run's *cursor* is its current playback position.
 
 use std::fmt;
 use std::sync::LazyLock;

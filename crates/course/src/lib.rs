@@ -10,7 +10,7 @@
 //! - `task`: programming tasks, in which the learner writes a protocol that is then graded.
 //! - `formulas` and `experiments`: closed-form results, and Monte Carlo runs to compare with
 //!   them.
-//! - `real_systems`: quorum rules of production systems, and fact checks of the source articles.
+//! - `real_systems`: quorum rules of production systems, and fact checks of published articles.
 
 pub mod bundle;
 mod content;

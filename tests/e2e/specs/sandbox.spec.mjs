@@ -1,4 +1,6 @@
-// The sandbox: the top bar's controls, the buttons on clients and the side panel.
+// The sandbox: the top bar's controls, the buttons on clients and the side panel. The stage is the
+// drawing of the cluster. A sandbox is a run that starts as an idle cluster, for free
+// experimentation.
 
 import { EXPLORE, expectNodeState, expectPartitions, expectText, expectVerdict, openApp } from "../support/app.mjs";
 import { LAPTOP, PHONE } from "../support/data.mjs";

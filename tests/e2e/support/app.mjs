@@ -1,4 +1,5 @@
-// Actions and assertions on the app's UI. URLs are relative to the context's `baseURL`.
+// Actions and assertions on the app's UI. URLs are relative to the context's `baseURL`. The stage
+// is the drawing of the cluster.
 
 import { expect as baseExpect } from "@playwright/test";
 import { readFile } from "node:fs/promises";

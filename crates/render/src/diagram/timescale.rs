@@ -1,4 +1,6 @@
 //! The time axis of a diagram: the visible range, panning, zooming and ticks.
+//!
+//! A run's *cursor* is its current playback position.
 
 use quorate_core::ids::Micros;
 

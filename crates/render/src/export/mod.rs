@@ -2,7 +2,7 @@
 //!
 //! Exports are built from the same view models as the page, so the two always agree.
 //!
-//! The *stage* is the drawing of the cluster.
+//! The *stage* is the drawing of the cluster. A run's *cursor* is its current playback position.
 
 pub mod animation;
 mod csv;

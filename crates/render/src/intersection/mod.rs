@@ -91,6 +91,7 @@ pub enum Membership {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct NodeSprite {
     pub position: Point,
+    /// The radius.
     pub r: f64,
     pub membership: Membership,
 }

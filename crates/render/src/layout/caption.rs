@@ -1,4 +1,6 @@
 //! Chooses and positions the captions next to nodes.
+//!
+//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::{key, msg};

@@ -25,6 +25,7 @@ const COMMIT_WIDTH: f64 = 260.0;
 struct VoterGrid {
     columns: usize,
     rows: usize,
+    /// The radius of each voter.
     r: f64,
 }
 

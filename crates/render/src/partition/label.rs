@@ -1,4 +1,6 @@
 //! Positions a network component's label so that it covers no node, client or caption.
+//!
+//! The *stage* is the drawing of the cluster.
 
 use super::hull::RegionOutline;
 use crate::geometry::{Point, Rect, point};

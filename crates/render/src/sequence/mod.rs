@@ -3,6 +3,8 @@
 //!
 //! The rows come from [`SequenceLog`]. Their heights depend on neither the language nor the width,
 //! so the rows in view can be found without measuring the others.
+//!
+//! A run's *cursor* is its current playback position.
 
 mod columns;
 mod description;
@@ -35,6 +37,7 @@ pub struct SequenceDiagram {
 #[derive(Clone, PartialEq, Debug)]
 pub struct PlacedRow {
     pub index: usize,
+    /// The y coordinate of the row's upper edge.
     pub top: f64,
     pub row: Rc<SequenceRow>,
     /// The state of each of the row's arrows.

@@ -31,7 +31,7 @@ pub struct SecondRun {
     pub active: ActiveRun,
     /// Set if the second run is another branch of the first run.
     pub fork: Option<ComparedBranch>,
-    /// The revision of the first run that was last copied.
+    /// The first run's change counter when its actions were last copied.
     synced_revision: u64,
     /// Whether the second run has yet to reach the simulated time of the first run.
     is_behind: bool,

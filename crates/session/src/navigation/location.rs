@@ -2,6 +2,9 @@
 //!
 //! URLs differ only in their query, so they work on any static host and in the single-file build.
 //! `QueryRequest::parse` is the inverse mapping.
+//!
+//! The *intro* is the interactive page shown on a first visit. A *sandbox* is a run that starts as
+//! an idle cluster, for free experimentation.
 
 use std::rc::Rc;
 

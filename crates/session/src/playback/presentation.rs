@@ -11,6 +11,7 @@ const MAX_TYPED_SLIDE: usize = 99;
 pub struct Presentation {
     blacked_out: bool,
     shows_closing_slide: bool,
+    /// The slide number typed so far, counted from 1.
     typed_slide: Option<usize>,
 }
 

@@ -80,6 +80,7 @@ pub struct SearchController {
     pending: Option<ToWorker>,
     /// Whether the results saved in browser storage have been loaded.
     restored: bool,
+    /// The number of searches that may run in parallel.
     max_workers: usize,
 }
 

@@ -3,6 +3,8 @@
 //!
 //! A *setup* is the part of a scenario in which two compared runs differ: the protocol, its
 //! parameters and its disabled rules. A *preset* is a built-in scenario from the library.
+//!
+//! The *intro* is the interactive page shown on a first visit.
 
 use std::rc::Rc;
 

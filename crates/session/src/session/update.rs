@@ -1,4 +1,7 @@
 //! Routes intents to features.
+//!
+//! A run's *cursor* is its current playback position. The *intro* is the interactive page shown on
+//! a first visit.
 
 use std::rc::Rc;
 

@@ -148,7 +148,7 @@ pub struct LastPostedState {
     pub ended: bool,
     pub branch_count: usize,
     pub status: String,
-    /// The revision of the run when the status was posted.
+    /// The run's change counter when the status was posted.
     pub revision: Option<u64>,
     /// When the state was posted, on the session's clock.
     pub at_ms: f64,

@@ -1,4 +1,6 @@
 //! Using the app while the course and the Chinese messages are still being downloaded.
+//!
+//! The *intro* is the interactive page shown on a first visit.
 
 use quorate_core::i18n::Lang;
 use quorate_core::key;

@@ -1,4 +1,6 @@
 //! Links, reloads and embedded pages.
+//!
+//! A *clicker* is a presenter's remote control.
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_course::lesson::StepIndex;

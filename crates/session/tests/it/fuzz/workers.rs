@@ -15,8 +15,10 @@ pub struct Workers(BTreeMap<usize, Worker>);
 #[derive(Default)]
 struct Worker {
     search: Option<CounterexampleSearch>,
+    /// The number of slices of work done so far.
     slices: u32,
     paused: bool,
+    /// Messages that the worker has yet to send.
     outbox: VecDeque<FromWorker>,
 }
 
