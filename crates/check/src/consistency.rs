@@ -153,8 +153,8 @@ impl ConsistencyMonitor {
         self.pending.push(op_id);
     }
 
-    /// Records and checks the outcome of a request. `Response::Indeterminate` means that the client gave
-    /// up.
+    /// Records and checks the outcome of a request. `Response::Indeterminate` means that the client
+    /// gave up.
     pub fn on_response(&mut self, id: RequestId, response: Response, step: u64, at: Micros) {
         let is_request = |op_id: &OperationId| self.invocations[*op_id].id == id;
         let Some(index) = self.pending.iter().position(is_request) else {

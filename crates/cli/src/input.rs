@@ -67,8 +67,8 @@ impl Input {
         })
     }
 
-    /// Reads at most `limit + 1` bytes. The extra byte lets the parser reject an oversized input
-    /// without an endless one, such as a device, being read to its end.
+    /// Reads at most `limit + 1` bytes. The extra byte lets the parser detect an oversized input,
+    /// and the limit prevents reading forever from an endless one, such as a device.
     pub fn read_up_to(&self, limit: usize) -> Result<Vec<u8>> {
         let mut bytes = Vec::new();
         self.open()?
@@ -101,7 +101,8 @@ impl Input {
     }
 }
 
-/// Returns the time that the file's expectations refer to, or else one shortly after its last action.
+/// Returns the default end time of a run: the file's `expect.until`, or else shortly after its last
+/// action.
 pub fn default_end(file: &ScenarioFile) -> Micros {
     match &file.expect {
         Some(expect) => expect.until,

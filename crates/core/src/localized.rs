@@ -33,7 +33,8 @@ pub enum MsgArg {
     Verbatim(String),
 }
 
-/// Creates a [`LocalizedMsg`](crate::localized::LocalizedMsg) from a message key and named arguments.
+/// Creates a [`LocalizedMsg`](crate::localized::LocalizedMsg) from a message key and named
+/// arguments.
 ///
 /// ```
 /// use quorate_core::i18n::{Lang, render};

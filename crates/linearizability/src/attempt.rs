@@ -37,7 +37,8 @@ impl Attempt {
         Attempt::with_initial_states(history, spans, &[start])
     }
 
-    /// Starts a query that succeeds if the operations can be linearized from any of `initial_states`.
+    /// Starts a query that succeeds if the operations can be linearized from any of
+    /// `initial_states`.
     pub(crate) fn with_initial_states(
         history: &History,
         spans: &[OpSpan],

@@ -44,6 +44,7 @@ pub struct Checker {
     ops_by_key: Vec<Vec<usize>>,
     /// The linearization of each key checked so far; empty for an undecided key.
     orders: Vec<Vec<usize>>,
+    /// A key whose check was abandoned, if any.
     undecided_key: Option<u32>,
     key_check: Option<KeyCheck>,
     result: Option<CheckResult>,
@@ -63,8 +64,8 @@ struct KeyCheck {
 
 enum CheckPhase {
     Deciding,
-    /// Bisecting for the first failing return. The prefix with `valid_len` returns is
-    /// linearizable, and the prefix with `invalid_len` returns is not.
+    /// Bisecting for the first failing return. The history up to its first `valid_len` returns is
+    /// linearizable, and the history up to its first `invalid_len` returns is not.
     Bisecting {
         returns: Vec<Rank>,
         valid_len: usize,
@@ -79,7 +80,8 @@ enum CheckPhase {
         extension_spans: Vec<OpSpan>,
         /// Indices into `extension_spans` of the open operations still to try.
         candidates: Vec<usize>,
-        /// The index into `extension_spans` of the operation being tried, or `usize::MAX` before the first.
+        /// The index into `extension_spans` of the operation being tried, or `usize::MAX` before
+        /// the first.
         current: usize,
         violation: Violation,
     },
@@ -117,7 +119,8 @@ impl Checker {
         self.orders.len()
     }
 
-    /// Discards the remaining step budget, so that [`Checker::run`] concludes without further search.
+    /// Discards the remaining step budget, so that [`Checker::run`] concludes without further
+    /// search.
     pub fn cancel(&mut self) {
         self.decide_budget = 0;
         self.explain_budget = 0;
@@ -330,7 +333,8 @@ impl Checker {
         }
         if let Some(next) = candidates.pop().filter(|_| self.explain_budget > 0) {
             *current = next;
-            // Make it required but returning last, so it can be linearized anywhere after its call.
+            // Make the candidate operation required, but let it return last, so that it can be
+            // linearized anywhere after its call.
             extension_spans[next].returned = Some(NEVER - 1 - next as Rank);
             key_check.attempt = Attempt::new(&self.history, extension_spans);
             self.key_check = Some(key_check);

@@ -10,10 +10,10 @@ pub enum Conflict {
     NeverWritten { value: Value },
     /// The operation returned before `write`, the first write of the observed value, was called.
     NotYetWritten { value: Value, write: usize },
-    /// The operation observed `old` although `newer_op`, which read or wrote `new`, had already
-    /// returned. The old value cannot have been written in between, because `old_value_op` (which read or
-    /// wrote the old value) returned before `new_value_op` (which read or wrote the new one) was called.
-    /// If the old value is the initial one, the last two may be the same operation.
+    /// The operation observed `old`, although `newer_op`, which read or wrote `new`, had already
+    /// returned. `old` is known to precede `new`, because `old_value_op`, which read or wrote
+    /// `old`, returned before the call of `new_value_op`, which read or wrote `new`. If `old` is
+    /// the initial value, `old_value_op` and `new_value_op` may be the same operation.
     StaleRead {
         old: Value,
         new: Value,
@@ -67,8 +67,9 @@ pub(crate) fn find_conflict(history: &History, key_ops: &[usize], failed_op: usi
         .unwrap_or(Conflict::NoValidOrder)
 }
 
-/// Looks for a stale read: two values, each written only once, that each must precede the other.
-/// `write` is the only write of `old`, or `None` for the initial value.
+/// Looks for a stale read: two values that are each written only once, where real-time order
+/// requires each to come before the other. `write` is the only write of `old`, or `None` if `old`
+/// is the initial value.
 fn find_stale_read(
     history: &History,
     key_ops: &[usize],
@@ -102,7 +103,8 @@ fn find_stale_read(
             .copied()
             .filter(|&i| i != failed_op && involves(i, old));
         let new_value_op = new_value_ops.max_by_key(|&i| op_at(i).call)?;
-        let initial_value_fallback = write.is_none().then_some(new_value_op); // The initial value precedes everything.
+        // The initial value precedes everything.
+        let initial_value_fallback = write.is_none().then_some(new_value_op);
         let old_value_op = old_value_ops
             .filter(|&i| op_at(i).precedes(op_at(new_value_op)))
             .min_by_key(|&i| op_at(i).returned);

@@ -170,6 +170,7 @@ impl History {
 /// A sequential execution of one key's operations.
 struct Replay<'a> {
     values: &'a ValueInterner,
+    /// Whether the key holds a string, as in `Model::Kv`.
     string_valued: bool,
     value: Value,
     /// The current value in the string model, where appends produce values that are not interned.

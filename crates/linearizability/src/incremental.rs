@@ -51,6 +51,7 @@ pub struct IncrementalChecker {
     /// responses.
     history: History,
     keys: BTreeMap<u32, TrackedKey>,
+    /// The logical clock that timestamps calls and responses.
     now: i64,
     /// The step budget of each check.
     step_budget: u64,
@@ -181,7 +182,8 @@ impl IncrementalChecker {
                 start.applied.iter_mut().for_each(renumber);
             }
             if let KeyStatus::NotLinearizable { .. } = tracked.status {
-                // The violation has already been reported, and the ids in it are now stale.
+                // The violation has already been reported, and the operation ids that it refers to
+                // are now stale.
                 tracked.operations.clear();
             }
         }

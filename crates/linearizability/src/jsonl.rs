@@ -35,7 +35,7 @@ pub const MAX_FILE_BYTES: usize = 256 << 20;
 pub(crate) const MAX_LINE_BYTES: usize = 1 << 20;
 pub(crate) const MAX_OPERATIONS: usize = 1_000_000;
 
-/// Limits on the untrusted text that an error message repeats.
+/// The maximum lengths of untrusted text that an error message quotes.
 const MAX_QUOTED_OP_CHARS: usize = 40;
 const MAX_JSON_ERROR_CHARS: usize = 200;
 
@@ -322,7 +322,8 @@ impl HistoryParser {
     }
 }
 
-/// A write or append that returned has succeeded, so its result may only confirm that.
+/// Checks the `result` of a write or append. Such an operation has succeeded if it returned, so a
+/// `result` that reports anything else is an error.
 fn check_write_result(result: Option<&Json>) -> Result<(), ParseErrorKind> {
     match result {
         None | Some(Json::Null | Json::Bool(true)) => Ok(()),

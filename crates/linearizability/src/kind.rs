@@ -25,8 +25,9 @@ pub(crate) enum OpKind {
 }
 
 impl OpKind {
-    /// Returns whether the operation has no precondition but may have an effect, so that it can be
-    /// linearized unobserved directly before any write.
+    /// Returns whether the operation can be *hidden*: linearized directly before a write, which
+    /// overwrites its effect before anything observes it. That requires an operation with an effect
+    /// but no precondition.
     pub(crate) fn can_be_hidden(self) -> bool {
         matches!(
             self,

@@ -7,9 +7,9 @@ use crate::problem::{Rank, SearchProblem};
 use crate::search_state::SearchState;
 use crate::states::StateId;
 
-/// Returns `false` if the next operation that requires state `lost_state` can no longer be satisfied.
-/// Call it after that state has been overwritten, or after an operation that could have produced it
-/// has returned.
+/// Returns `false` if the next operation that requires state `lost_state` can no longer be
+/// satisfied. Call it after that state has been overwritten, or after an operation that could have
+/// produced it has returned.
 ///
 /// The test is conservative: it may accept a dead end, but never rejects a feasible branch.
 pub(crate) fn is_feasible(

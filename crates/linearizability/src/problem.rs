@@ -164,8 +164,8 @@ impl SearchProblem {
         &self.open[from as usize..to as usize]
     }
 
-    /// Builds the layers and assigns each operation its bit. Returns `false` if [`MAX_OPEN_ENTRIES`] is
-    /// exceeded.
+    /// Builds the layers and assigns each operation its bit. Returns `false` if
+    /// [`MAX_OPEN_ENTRIES`] is exceeded.
     fn build_layers(&mut self) -> bool {
         let mut returns: Vec<u32> = Vec::new();
         for (op_id, op) in self.ops.iter_mut().enumerate() {

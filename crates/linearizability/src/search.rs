@@ -8,15 +8,15 @@ use crate::search_state::{OpStatus, SearchState, layer_of};
 use crate::states::{StateId, UNOBSERVED};
 use crate::visited::{NONE, SearchNodeId, VisitedStates};
 
-/// The number of open operations that add one step to the cost of expanding a node.
+/// Expanding a search node costs one extra step for every this many open operations.
 const OPEN_OPS_PER_STEP: u64 = 32;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum SearchOutcome {
     /// A linearization was found.
     Found,
-    /// The search space is exhausted. With [`SearchGoal::FirstLinearization`], this means that no linearization
-    /// exists.
+    /// The search space is exhausted. With [`SearchGoal::FirstLinearization`], this means that no
+    /// linearization exists.
     Exhausted,
     /// The memory limit was exceeded.
     OutOfMemory,
@@ -189,7 +189,8 @@ impl LinearizationSearch {
             "a target that must be visible cannot be hidden"
         );
         let mut next = current.clone();
-        next.set_status(&target, OpStatus::Pending); // Clear its bits for the slot's next operation.
+        // Clear its bits for the slot's next operation.
+        next.set_status(&target, OpStatus::Pending);
         next.layer += 1;
         (next.force_visible, next.last_unobserved) = (false, false);
         self.enter_layer(&mut next);
@@ -200,8 +201,8 @@ impl LinearizationSearch {
         }
     }
 
-    /// Accounts for the states that have expired and the operations that have been called by the
-    /// current layer.
+    /// Updates a search state on entering a new layer. A value that can no longer be observed
+    /// becomes `UNOBSERVED`, and newly called operations that are no-ops are resolved.
     fn enter_layer(&mut self, current: &mut SearchState) {
         if current.layer < self.problem.layers.len() {
             current.state = self.canonical_state(current, current.state);
@@ -393,7 +394,7 @@ impl LinearizationSearch {
         observed
     }
 
-    /// Returns `state`, or [`UNOBSERVED`] if it has expired by the current layer.
+    /// Returns `state`, or [`UNOBSERVED`] if no operation can observe it from the current layer on.
     fn canonical_state(&self, current: &SearchState, state: StateId) -> StateId {
         let layer = self.problem.layers.get(current.layer);
         layer.map_or(state, |layer| {

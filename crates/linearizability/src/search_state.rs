@@ -12,7 +12,7 @@ type Bits = SmallVec<[u64; 2]>;
 /// The status of an open operation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum OpStatus {
-    /// Not linearized yet; it must be before it returns.
+    /// Not linearized yet. The operation must be linearized before it returns.
     Pending,
     /// May either count as already linearized with no visible effect, or be linearized later.
     /// Unused optional operations always have this status.
@@ -28,10 +28,13 @@ pub(crate) struct SearchState {
     /// The returning operation is flexible, and this branch linearizes it explicitly instead of
     /// hiding it.
     pub force_visible: bool,
-    /// The last linearized operation has not been observed. Overwriting it now would be equivalent
-    /// to hiding it, so this branch does not try writes.
+    /// Nothing has observed the effect of the last linearized operation. Overwriting that effect
+    /// now would be equivalent to hiding the operation, which another branch covers, so this branch
+    /// does not try writes.
     pub last_unobserved: bool,
+    /// The open required operations whose status is `Linearized`.
     linearized: Bits,
+    /// The open required operations whose status is `Flexible`.
     flexible: Bits,
     /// The optional operations that have taken effect.
     applied_optional: Bits,

@@ -45,6 +45,7 @@ enum StateRepr {
 /// The interner for states and append suffixes.
 #[derive(Clone, Debug)]
 pub(crate) struct StateInterner {
+    /// Whether the key holds a string, as in `Model::Kv`.
     string_valued: bool,
     observed: ObservedValues,
     prefixes: PrefixIndex,
@@ -56,6 +57,7 @@ pub(crate) struct StateInterner {
     suffix_ids: BTreeMap<Value, SuffixId>,
     /// Memoized results of appends, by state and suffix.
     append_cache: BTreeMap<(StateId, u32), StateId>,
+    /// The memory used by interned strings.
     text_bytes: usize,
 }
 

@@ -14,6 +14,7 @@ const INITIAL_TABLE_LEN: usize = 64;
 pub(crate) struct VisitedStates {
     /// Words per state.
     stride: usize,
+    /// The encodings of all states, concatenated.
     words: Vec<u64>,
     /// For each node, its parent and the operation linearized on the way from it.
     predecessor: Vec<(SearchNodeId, u32)>,

@@ -31,7 +31,8 @@ pub(crate) fn order(
     let mut path = path.iter().peekable();
     for layer in 0..problem.layers.len() {
         let rank = problem.layers[layer].rank;
-        // As in the search, states expire at the start of a layer, before its calls are considered.
+        // As in the search, a state that can no longer be observed becomes `UNOBSERVED` at the
+        // start of a layer, before that layer's calls are considered.
         builder.state = problem.states.canonical_at(builder.state, rank);
         builder.emit_no_ops(problem, rank);
         while let Some(&op) = calls

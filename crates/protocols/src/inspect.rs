@@ -1,9 +1,9 @@
 //! Protocol introspection for the UI.
 //!
-//! Through [`Inspect`], a protocol reports each node's role and vote counts, labels its messages, and
-//! tells which vote a message belongs to. `view_model::node` and
-//! `view_model::summary` derive everything on screen from these reports. Availability is
-//! not reported here; it is determined by simulation.
+//! Through [`Inspect`], a protocol reports each node's role and vote counts, labels its messages,
+//! and tells which vote a message belongs to. `view_model::node` and `view_model::summary` derive
+//! everything on screen from these reports. Availability is not reported here; it is determined by
+//! simulation.
 //!
 //! These methods run for every event, so they must be cheap. The variables and message fields that
 //! only the inspector shows are listed by `fields`.
@@ -108,8 +108,8 @@ pub trait Inspect: Protocol {
 pub struct NodeReport<Subject> {
     /// The name of the node's role, such as "leader" or "follower".
     pub role: LocalizedMsg,
-    /// [`SemanticColor::Accent`] marks the leader or, in a leaderless protocol, a node coordinating a
-    /// request.
+    /// [`SemanticColor::Accent`] marks the leader or, in a leaderless protocol, a node coordinating
+    /// a request.
     pub color: SemanticColor,
     /// A short text below the node. Defaults to the node's stored value.
     pub caption: Option<LocalizedMsg>,
@@ -188,8 +188,8 @@ pub struct MessageReport {
     /// Text key of a plain-language explanation.
     pub explanation: TextKey,
     pub color: SemanticColor,
-    /// Index into [`ProtocolInfo::phases`]. `None` marks background traffic such as heartbeats, which the
-    /// UI may hide.
+    /// Index into [`ProtocolInfo::phases`]. `None` marks background traffic such as heartbeats,
+    /// which the UI may hide.
     pub phase: Option<usize>,
 }
 
@@ -229,8 +229,8 @@ macro_rules! property {
     };
 }
 
-/// `protocol_info!(raft)` creates the default [`ProtocolInfo`] for the protocol `raft`. A second argument replaces
-/// the default description key, `raft.description`.
+/// `protocol_info!(raft)` creates the default [`ProtocolInfo`] for the protocol `raft`. A second
+/// argument replaces the default description key, `raft.description`.
 #[macro_export]
 macro_rules! protocol_info {
     ($protocol:ident) => {

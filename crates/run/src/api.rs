@@ -21,7 +21,7 @@ use crate::probe::{Probe, ProbeCacheKey};
 use crate::tree::Run;
 use crate::view_model::{EventSummary, MessageId, PropertyState, Retention, RunPosition};
 
-/// A rough size of one node's state in a snapshot.
+/// The approximate size of one node's state in a snapshot, in bytes.
 const BYTES_PER_NODE: usize = 512;
 
 impl Run {

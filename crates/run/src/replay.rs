@@ -64,7 +64,8 @@ impl Replay {
         }
     }
 
-    /// Simulates every branch up to its end, starting with the current one, and then moves to `target`.
+    /// Simulates every branch up to its end, starting with the current one, and then moves to
+    /// `target`.
     pub(crate) fn of_branches(
         run: &Run,
         branch_ends: Vec<RunPosition>,
@@ -159,8 +160,8 @@ impl Replay {
 }
 
 impl Run {
-    /// Like [`Run::advance_to`], but gives up after [`MAX_BLOCKING_EVENTS`] events. Returns `true` if
-    /// `until` was reached. Unlike with a deadline, the result is the same on every machine.
+    /// Like [`Run::advance_to`], but gives up after [`MAX_BLOCKING_EVENTS`] events. Returns `true`
+    /// if `until` was reached. Unlike with a deadline, the result is the same on every machine.
     pub fn advance_bounded(&mut self, until: Micros) -> bool {
         self.advance_within(until, Deadline::NEVER, MAX_BLOCKING_EVENTS)
     }
@@ -215,8 +216,8 @@ impl Run {
         true
     }
 
-    /// Extends a branch up to `end`, and leaves the cursor at the end of the current branch. Returns
-    /// `true` if `end` was reached.
+    /// Extends a branch up to `end`, and leaves the cursor at the end of the current branch.
+    /// Returns `true` if `end` was reached.
     fn simulate_branch(
         &mut self,
         index: usize,

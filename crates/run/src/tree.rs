@@ -89,7 +89,8 @@ impl Run {
     }
 
     /// Returns an independent run that ends at the cursor, with the user's actions as part of its
-    /// scenario. It equals a fresh simulation of [`Run::scenario`] up to the cursor, but is quicker.
+    /// scenario. It equals a fresh simulation of [`Run::scenario`] up to the cursor, but is
+    /// quicker.
     pub fn copy_to_cursor(&self) -> Run {
         let mut branch = self
             .branch()

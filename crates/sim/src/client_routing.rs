@@ -80,8 +80,8 @@ impl<P: Protocol> World<P> {
         self.start_next_request(client, observer);
     }
 
-    /// Returns `preferred` if the client can reach it, and otherwise another node that it can reach, if
-    /// there is one.
+    /// Returns `preferred` if the client can reach it, and otherwise another node that it can
+    /// reach, if there is one.
     fn reachable_node(&self, client: ClientId, preferred: NodeId) -> NodeId {
         let reachable = self.nodes_reachable_from(client);
         if reachable.contains(preferred) {
@@ -90,8 +90,8 @@ impl<P: Protocol> World<P> {
         reachable.iter().next().unwrap_or(preferred)
     }
 
-    /// Turns a redirect into a refusal if the request is not retried and the client could not connect
-    /// to the named node. Following the redirect would waste the request's only attempt.
+    /// Turns a redirect into a refusal if the request is not retried and the client could not
+    /// connect to the named node. Following the redirect would waste the request's only attempt.
     pub(crate) fn refuse_dead_redirect(&self, client: ClientId, response: Response) -> Response {
         let pending = self.clients[client.index()].client.pending;
         let is_single_attempt =

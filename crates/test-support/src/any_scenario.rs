@@ -44,7 +44,8 @@ pub fn random_scenario(protocol: &str, seed: u64, excluded: &[&str]) -> Scenario
     };
     let current_info =
         |scenario: &Scenario| protocol_info(scenario).expect("the scenario is valid");
-    // Re-read the parameters each time, because a parameter's range can depend on earlier parameters.
+    // Re-read the parameters each time, because a parameter's range can depend on earlier
+    // parameters.
     for index in 0..current_info(&scenario).params.len() {
         let param = &current_info(&scenario).params[index];
         let is_eligible = !param.hidden && !excluded.contains(&param.id);

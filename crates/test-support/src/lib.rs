@@ -1,7 +1,7 @@
 //! Helpers shared by the tests of several crates.
 //!
 //! Everything that depends on the simulator is behind the default feature `engine`, so that the
-//! tests of the lower crates can use `tier` without building it.
+//! crates below the simulator can use `tier` in their tests without building the simulator.
 
 #[cfg(all(feature = "engine", not(target_arch = "wasm32")))]
 pub mod any_action;

@@ -39,7 +39,8 @@ pub fn busy_cluster(nodes: u32) -> Run {
     open_scenario(&scenario)
 }
 
-/// Advances a busy run by whole seconds until it has at least `events` events. Returns their number.
+/// Advances a busy run by whole seconds until it has at least `events` events. Returns their
+/// number.
 pub fn run_events(run: &mut Run, events: u64) -> u64 {
     while run.position().step < events {
         run.advance_to(run.position().at.saturating_add(millis(1_000)));

@@ -1,4 +1,5 @@
-//! Test tiers and seeds.
+//! Selects the size and the seeds of randomized tests. There are two *tiers*: the quick tier for
+//! ordinary test runs, and the much longer soak tier.
 //!
 //! By default, randomized tests run a small number of cases from a fixed seed. Two environment
 //! variables change that:

@@ -24,8 +24,8 @@ const UNDELIVERED_DELAY: Micros = Micros::from_millis(10);
 
 /// Replaces forced deliveries by delays, or returns `None` if an action is rejected.
 ///
-/// The first `prefix_len` actions of the plan belong to the original scenario and are complete by the
-/// time `from`. The rest is the scheduled trace.
+/// The first `prefix_len` actions of the plan belong to the original scenario and are complete by
+/// the time `from`. The rest is the scheduled trace.
 pub fn retime_deliveries<P: Protocol>(
     protocol: &P,
     scheduled: &Scenario,

@@ -74,8 +74,8 @@ pub struct SearchStats {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct PropertyViolation {
     pub property: PropertyId,
-    /// The violating state (see [`ModelChecker::trace_to`]), or `None` for a reachability property that
-    /// holds in no state.
+    /// The violating state (see [`ModelChecker::trace_to`]), or `None` for a reachability property
+    /// that holds in no state.
     pub state: Option<StateIndex>,
 }
 

@@ -63,7 +63,8 @@ fn scenarios_produce_frozen_hashes() {
 
 #[test]
 fn documents_still_meet_their_expectations() {
-    // The other scenarios in `coverage` state no expectations, and the other tasks are slow to grade.
+    // The other scenarios in `coverage` state no expectations, and the other tasks are slow to
+    // grade.
     let paths = [
         "scenarios/library",
         "scenarios/regression",
@@ -180,7 +181,8 @@ fn link_command_prints_frozen_links() {
             continue;
         };
         let mut expected = format!("https://quorate.example/{}\n", frozen.link);
-        // `say` is JSON, whose field names have changed. It must encode the same narration.
+        // The link's `say` parameter holds the narration as JSON, whose field names have since
+        // changed. It must still decode to the same narration.
         if let Some(say) = frozen.parameter("say") {
             let narration = permalink::decode_narration(say).unwrap();
             expected = expected.replace(say, &permalink::encode_narration(&narration).unwrap());

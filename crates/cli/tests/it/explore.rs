@@ -42,7 +42,8 @@ fn memory_limit_stops_search_and_reports_coverage() {
     let number = |key: &str| report[key].as_f64().unwrap();
     assert!(number("unique") * number("bytes_per_state") < f64::from(24 << 20));
 
-    // The claimed depth is covered: a search limited to it has no more states than were checked.
+    // Verify the reported depth: a search limited to that depth must find no more states than this
+    // one checked.
     let depth = report["exhaustive_depth"].to_string();
     let to_depth = explore(&[&model[..], &["--depth", &depth]].concat()).json();
     let checked = number("unique") - number("frontier");

@@ -48,8 +48,9 @@ fn workload() -> TempDir {
     directory
 }
 
-/// One easy key, followed by keys on which a concurrent cas exists for every ordered pair of seven
-/// values. The final read is impossible, which only an exhaustive search can show.
+/// Returns a history that is slow to check. Its first key is easy. Each other key has a concurrent
+/// compare-and-set for every ordered pair of seven values, and then an impossible read, which only
+/// an exhaustive search can detect.
 fn hard_history() -> String {
     let mut lines: Vec<String> = STALE_READ_HISTORY.lines().take(3).map(Into::into).collect();
     for key in 0..20 {
@@ -74,6 +75,7 @@ fn hard_history() -> String {
 /// A running command, which is killed if the test fails.
 struct Process {
     child: Option<Child>,
+    /// The command's working directory, which is deleted on drop.
     _directory: TempDir,
 }
 
@@ -154,7 +156,8 @@ fn wait_until(condition: impl Fn() -> bool) {
     }
 }
 
-/// Interrupts a command, and checks that it exits with 130 and has drawn no progress to its pipes.
+/// Interrupts a command, and checks that it exits with status 130 and wrote no progress bar to its
+/// piped output.
 fn interrupt(args: &[&str], options: &[&str]) -> Assert {
     let process = Process::spawn(args, options, Stdio::piped());
     process.wait_until_busy();

@@ -1,5 +1,5 @@
-//! Parser for the files in `static/locales`. The build script includes this module, so it may depend
-//! only on `std` and `format`.
+//! Parser for the files in `static/locales`. The build script includes this module, so it may
+//! depend only on `std` and `format`.
 
 use super::format;
 

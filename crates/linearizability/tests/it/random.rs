@@ -23,13 +23,14 @@ pub struct HistoryParams {
     pub read_percent: u32,
     /// Whether the string model also uses compare-and-set.
     pub string_cas: bool,
-    /// The bound on a client's steps from call to linearization point, and again from there to
-    /// return.
+    /// The maximum number of a client's simulation steps between an operation's call and its
+    /// linearization point, and also between that point and its return.
     pub max_delay: u32,
 }
 
 /// An operation in progress.
 struct OpenOperation {
+    /// The operation's index in the history.
     index: usize,
     /// The client's steps until the linearization point, or `None` once it has passed.
     until_effect: Option<u32>,

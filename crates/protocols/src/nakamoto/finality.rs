@@ -168,7 +168,8 @@ impl Nakamoto {
             previous.justified
         };
         let confirmed_height = match self.finality {
-            // The child has height `tip.height + 1`, and a block counts as its own first confirmation.
+            // The child has height `tip.height + 1`, and a block counts as its own first
+            // confirmation.
             false => (tip.height + 2).saturating_sub(self.confirmations.into()),
             true if justified == previous.justified + EPOCH_LENGTH => previous.justified,
             true => previous.confirmed_height,

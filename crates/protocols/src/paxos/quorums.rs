@@ -93,7 +93,8 @@ pub fn grid_width(n: u8) -> u8 {
     (1..=n).find(|columns| columns * columns >= n).unwrap_or(1)
 }
 
-/// Returns the rows of the grid. An incomplete last row is included only if `include_partial` is set.
+/// Returns the rows of the grid. An incomplete last row is included only if `include_partial` is
+/// set.
 fn rows(n: u8, include_partial: bool) -> Vec<NodeSet> {
     let width = grid_width(n);
     let starts = (0..n).step_by(width.into());

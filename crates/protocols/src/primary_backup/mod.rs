@@ -2,8 +2,8 @@
 //!
 //! Nodes may crash and lose their disks, but are not Byzantine.
 //!
-//! - *Commit rule*. A write is acknowledged once the primary and `required_acks` replicas have it. In
-//!   semi-synchronous mode, the primary stops waiting after a timeout and continues alone. It
+//! - *Commit rule*. A write is acknowledged once the primary and `required_acks` replicas have it.
+//!   In semi-synchronous mode, the primary stops waiting after a timeout and continues alone. It
 //!   rejects writes while fewer than `min_replicas` replicas are reachable.
 //! - *Replication*. Replicas fetch from the primary, and each fetch acknowledges the replica's log.
 //!   A replica whose log has diverged replaces it with the primary's, losing any entries that only
@@ -187,7 +187,8 @@ pub enum MessageBody {
     /// The primary's entire log, sent to a replica whose log has diverged. The position is the end
     /// of the replica's log, as reported in its fetch.
     FullResync(LogPosition, Box<Log>),
-    /// Requests a vote, or a pre-vote if `pre_vote` is set, for a candidate whose log ends at `last_position`.
+    /// Requests a vote, or a pre-vote if `pre_vote` is set, for a candidate whose log ends at
+    /// `last_position`.
     RequestVote {
         last_position: LogPosition,
         pre_vote: bool,

@@ -152,8 +152,8 @@ impl Protocol for WorkQueue {
     }
 
     fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {
-        // The store has applied every job below `next_expected`. The broker holds the unacknowledged
-        // ones.
+        // The store has applied every job below `next_expected`. The broker holds the
+        // unacknowledged ones.
         if slot < durable.next_expected {
             return SlotContent::Compacted;
         }

@@ -37,8 +37,8 @@ impl StepContext<'_, Raft> {
         }
     }
 
-    /// Commits and applies all slots below `new_commit`, then compacts the log if necessary. Only the
-    /// leader responds to clients.
+    /// Commits and applies all slots below `new_commit`, then compacts the log if necessary. Only
+    /// the leader responds to clients.
     pub(super) fn commit_up_to(&mut self, new_commit: Slot) {
         assert!(
             new_commit <= self.durable.log.end(),

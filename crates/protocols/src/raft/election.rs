@@ -65,7 +65,8 @@ impl StepContext<'_, Raft> {
             return;
         }
         if self.volatile.has_recent_leader && self.config.0.read_mode == ReadMode::Lease {
-            return self.reset_election_timer(); // honor the leader's lease even if the timer was fired early
+            // Honor the leader's lease even if the timer was fired early.
+            return self.reset_election_timer();
         }
         self.volatile.leader = None;
         if self.config.0.pre_vote {
@@ -106,8 +107,8 @@ impl StepContext<'_, Raft> {
         self.count_votes();
     }
 
-    /// Handles a vote request. `candidate_log` is the last term and last index of the candidate's log,
-    /// which compare lexicographically (§5.4.1).
+    /// Handles a vote request. `candidate_log` is the last term and last index of the candidate's
+    /// log, which compare lexicographically (§5.4.1).
     pub(super) fn on_request_vote(
         &mut self,
         from: NodeId,

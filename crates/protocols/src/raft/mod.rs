@@ -5,8 +5,8 @@
 //! # Algorithm
 //!
 //! - **Leader election** (§5.2). A follower whose election timer fires starts a new term and sends
-//!   `RequestVote`. Each node casts one durable vote per term, and only for a candidate whose log is at
-//!   least as up to date as its own (§5.4.1).
+//!   `RequestVote`. Each node casts one durable vote per term, and only for a candidate whose log
+//!   is at least as up to date as its own (§5.4.1).
 //! - **Log replication** (§5.3). The leader sends each follower the entries after their common
 //!   prefix, backing up until the consistency check passes. Conflicting entries are overwritten.
 //! - **Commitment** (§5.4.2). An entry of the leader's current term is committed once a quorum
@@ -109,8 +109,8 @@ pub enum Message {
         match_index: Slot,
         round: u32,
     },
-    /// The consistency check at `prev_log_index` failed, or the leader's term is stale. `conflict_index` is the slot
-    /// from which the leader should retry.
+    /// The consistency check at `prev_log_index` failed, or the leader's term is stale.
+    /// `conflict_index` is the slot from which the leader should retry.
     AppendRejected {
         term: u32,
         prev_log_index: Slot,

@@ -61,7 +61,8 @@ impl StepContext<'_, Raft> {
         let round = leader.round;
         leader.pending_reads.push(PendingRead { id, key, round });
         if term_start == self.durable.log.end() {
-            self.append_as_leader(LogCommand::NOOP, None); // the initial no-op was skipped because a rule is disabled
+            // The initial no-op was skipped because a rule is disabled.
+            self.append_as_leader(LogCommand::NOOP, None);
         }
         for to in self
             .durable

@@ -348,8 +348,8 @@ impl StepContext<'_, ScriptedProtocol> {
         self.out.respond(id, response);
     }
 
-    /// Records a runtime error for a read that returned an unsupported type, such as a list or a string.
-    /// The consistency checker could not detect that otherwise.
+    /// Records a runtime error for a read that returned an unsupported type, such as a list or a
+    /// string. The consistency checker could not detect that otherwise.
     fn report_invalid_read(&mut self, returned: &Val) {
         if self.durable.error.is_some() {
             return;

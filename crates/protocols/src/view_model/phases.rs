@@ -1,5 +1,5 @@
-//! The position of a run in its protocol's phase chart: the row of boxes, such as Request, Replicate
-//! and Response, that shows which part of the protocol is in progress.
+//! The position of a run in its protocol's phase chart: the row of boxes, such as Request,
+//! Replicate and Response, that shows which part of the protocol is in progress.
 
 use quorate_core::op::Response;
 

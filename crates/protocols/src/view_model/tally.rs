@@ -1,4 +1,5 @@
-//! The display data of a vote in progress: who has voted, who still can, and how many votes are needed.
+//! The display data of a vote in progress: who has voted, who still can, and how many votes are
+//! needed.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;

@@ -82,8 +82,8 @@ impl Config {
         self.threshold.quorum_size(self.nodes)
     }
 
-    /// Returns the number of votes that suffice after a timeout. It differs from [`Config::quorum_size`]
-    /// only if `count_replies_only` is set.
+    /// Returns the number of votes that suffice after a timeout. It differs from
+    /// [`Config::quorum_size`] only if `count_replies_only` is set.
     fn quorum_size_after_timeout(&self, replies: u8) -> u8 {
         if self.disabled.count_replies_only {
             replies / 2 + 1

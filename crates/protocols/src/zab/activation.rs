@@ -65,7 +65,8 @@ impl StepContext<'_, Zab> {
             *best = (sender_zxid, from);
             self.send(from, MessageBody::CurrentEpoch);
         } else if best.1 == self.me {
-            self.send(from, MessageBody::Notification(own_zxid)); // The sender may have missed the first notification.
+            // The sender may have missed the first notification.
+            self.send(from, MessageBody::Notification(own_zxid));
         }
     }
 
@@ -115,7 +116,8 @@ impl StepContext<'_, Zab> {
     pub(super) fn on_ack_epoch(&mut self, from: NodeId, sender_zxid: Zxid) {
         let follower_is_ahead = sender_zxid > self.last_zxid() && !self.config.disabled.ignore_zxid;
         match &mut self.volatile.role {
-            Role::Prospective { .. } if follower_is_ahead => self.start_election(), // Yield to the more recent history.
+            // Yield to the more recent history.
+            Role::Prospective { .. } if follower_is_ahead => self.start_election(),
             Role::Prospective { accepted } => {
                 accepted.insert(from);
                 if self.config.is_majority(*accepted) {

@@ -25,13 +25,14 @@ pub struct Blocktree {
     pub confirmation_depth: Option<u8>,
     /// Tip changes that are still being animated, newest first.
     pub tip_changes: Vec<RecentTipChange>,
+    /// The groups of nodes that can reach each other.
     pub components: Vec<NodeSet>,
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct VisibleBlock {
     pub block: BlockView,
-    /// The lowest node id in the network component where the block was mined.
+    /// The lowest node id on the miner's side of any partition, which identifies that side.
     pub component: NodeId,
     /// Time since the block was mined, capped at [`ANIMATION_DURATION`].
     pub age: Micros,
@@ -40,6 +41,7 @@ pub struct VisibleBlock {
 /// A node's recent switch to another chain tip.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct RecentTipChange {
+    /// The time since the switch.
     pub age: Micros,
     pub node: NodeId,
     pub previous_tip: ChainTip,

@@ -22,10 +22,11 @@ use super::{
 use crate::record::RecordedMessage;
 use crate::tree::Run;
 
-/// How long the cross for a lost message stays visible.
+/// How long the cross that marks a lost message stays visible.
 const LOSS_FADE_DURATION: Micros = Micros::from_millis(60);
 
-/// At this size the label table is cleared and a new generation begins.
+/// When the table of message labels reaches this size, it is cleared. Its generation number then
+/// changes, which invalidates the indices cached in messages.
 const MAX_LABELS: usize = 2_048;
 
 impl Run {
@@ -143,7 +144,8 @@ impl Run {
         }
     }
 
-    /// Returns the peers and view of each twin of a Byzantine node.
+    /// For a Byzantine node, returns the view of each of its copies (twins) and the peers that talk
+    /// to that copy.
     fn twins(&self, id: NodeId) -> Vec<(EndpointSet, NodeViewModel)> {
         let world = &self.cursor.world;
         let sim_node = &world.nodes[id.index()];
@@ -216,8 +218,8 @@ impl Run {
         node::message_view(&*self.protocol, &message.body, request)
     }
 
-    /// Returns the command that a successful response without a value answers. Such a response is
-    /// labeled differently for a read than for a write.
+    /// If `message` is a successful response without a value, returns the command that it answers.
+    /// The label of such a response depends on whether the command was a read or a write.
     pub(super) fn request_of_empty_response(&self, message: &RecordedMessage) -> Option<Command> {
         match message.body {
             MessageBody::Response {
@@ -228,8 +230,8 @@ impl Run {
         }
     }
 
-    /// Returns a message's color and whether it is background traffic. A plain reply to background
-    /// traffic, such as a heartbeat, is also background.
+    /// Returns a message's color and whether it is background traffic, such as a heartbeat. An
+    /// ordinary reply to a background message also counts as background traffic.
     pub(crate) fn message_color(&self, message: &RecordedMessage) -> (SemanticColor, bool) {
         if let Some(cached) = message.color.get() {
             return cached;

@@ -8,8 +8,9 @@ use super::MessageId;
 use crate::tree::Run;
 
 impl Run {
-    /// Returns the variables of a node at the cursor, or `None` if there is no such node. For a
-    /// Byzantine node, they are those of its first twin.
+    /// Returns the variables of a node at the cursor, or `None` if there is no such node. A
+    /// Byzantine node is simulated as several copies, and the variables are those of the first
+    /// copy.
     pub fn node_state(&self, id: NodeId) -> Option<NodeState> {
         let node = self.cursor.world.nodes.get(id.index())?;
         let snapshot = NodeSnapshot {

@@ -109,7 +109,7 @@ pub(crate) fn fault_intervals(
         .collect()
 }
 
-/// The fault that an open interval tracks.
+/// The fault of an interval that has not ended yet.
 #[derive(PartialEq)]
 enum FaultKind {
     Down(NodeId),
@@ -117,7 +117,7 @@ enum FaultKind {
     /// The directed links that are still cut.
     Cut(Vec<(Endpoint, Endpoint)>),
     Degraded(Endpoint, Endpoint),
-    /// Never ends.
+    /// A node is Byzantine. This fault is never repaired.
     Byzantine,
 }
 

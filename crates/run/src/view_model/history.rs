@@ -200,7 +200,7 @@ impl Run {
         delays.get(delays.len() / 2).copied()
     }
 
-    /// Returns the markers, fault intervals and leader terms that overlap `from..=to`.
+    /// Returns the notable events, fault intervals and leader terms that overlap `from..=to`.
     pub fn timeline(&self, from: Micros, to: Micros) -> Timeline {
         let branch = self.branch();
         let markers = branch

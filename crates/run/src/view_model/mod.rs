@@ -48,6 +48,7 @@ pub struct BranchSummary {
     pub parent: Option<(BranchId, RunPosition)>,
     /// The user's name for the branch, or a description of the action that created it.
     pub name: Option<LocalizedMsg>,
+    /// The furthest position simulated on the branch.
     pub end: RunPosition,
 }
 
@@ -62,7 +63,8 @@ pub struct InFlightMessage {
     pub color: SemanticColor,
     /// Index into the table of labels that [`Run::labels`](crate::Run::labels) returns.
     pub label: u16,
-    /// For a recently lost message, the opacity of its fading cross, from 1 to 0.
+    /// For a recently lost message, the opacity of the cross that marks the loss. It fades from 1
+    /// to 0.
     pub lost: Option<f32>,
     /// The message is queued at a paused node.
     pub queued: bool,
@@ -81,6 +83,7 @@ pub struct MessageDetail {
     pub key: MessageKey,
     pub view: MessageViewModel,
     pub sent_at: Micros,
+    /// The scheduled arrival time.
     pub due: Micros,
     pub status: DeliveryStatus,
     /// The event that sent the message.
@@ -117,11 +120,12 @@ pub struct NodeDetail {
     pub view: NodeViewModel,
     /// The name and due time of each pending timer.
     pub timers: Vec<(LocalizedMsg, Micros)>,
+    /// How much slower (positive) or faster (negative) the node's clock runs, in thousandths.
     pub skew_permille: i16,
     /// The admin commands that currently apply, with their labels.
     pub admin_commands: Vec<(LocalizedMsg, AdminCommand)>,
-    /// For a node that runs a user's program: its current source lines, and whether it is blocked
-    /// at each.
+    /// For a user-written Python protocol: the source line of each running coroutine, and whether
+    /// the coroutine is waiting there.
     pub source_lines: Vec<(u32, bool)>,
     /// For a Byzantine node: the peers and state of each twin (a copy of the node that talks only
     /// to those peers).
@@ -151,6 +155,7 @@ pub struct ClientDetail {
 /// The votes collected by one node toward a quorum.
 #[derive(Clone, PartialEq, Debug)]
 pub struct QuorumFormation {
+    /// The node that counts the votes.
     pub collector: NodeId,
     /// The nodes whose votes have been counted, including the collector.
     pub members: NodeSet,
@@ -167,7 +172,8 @@ pub struct QuorumFormation {
     pub since: Micros,
 }
 
-/// One row of the received-values matrix.
+/// The values that one node has received from the other nodes. The UI shows it as one row of a
+/// matrix, which reveals a Byzantine node that tells its peers different things.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ReceivedValues {
     pub node: NodeId,
@@ -179,16 +185,17 @@ pub struct ReceivedValues {
     pub is_quorum: bool,
 }
 
-/// The progress of a quorum formation.
+/// How far a vote has progressed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
 pub enum QuorumState {
     /// More votes may arrive.
     Collecting,
     /// Too few votes, and no further voter is reachable.
     Unreachable,
-    /// A quorum for something other than a decision, such as an election, a Paxos promise or a
-    /// read.
+    /// A quorum was reached for something other than a decision, such as an election, a Paxos
+    /// promise or a read.
     Reached,
+    /// A quorum was reached, and it decided a value.
     Decided,
 }
 
@@ -201,8 +208,8 @@ pub struct ClusterView {
     pub faults: Vec<LinkFault>,
     /// The connected components of the network, largest first.
     pub components: Vec<NodeSet>,
-    /// At most one per component, to avoid clutter in leaderless protocols, plus any quorum that
-    /// made a conflicting decision.
+    /// The vote counts to draw. To avoid clutter, there is at most one for each side of a
+    /// partition, plus any quorum that made a conflicting decision.
     pub quorum_formations: Vec<QuorumFormation>,
     /// One row per honest node. Empty if no node is Byzantine.
     pub received_values: Vec<ReceivedValues>,
@@ -282,8 +289,8 @@ pub struct PropertyState {
     pub status: PropertyStatus,
     /// An explanation of the status.
     pub reason: LocalizedMsg,
-    /// Where the property was violated. The step is 0 if a deadline passed rather than an event
-    /// causing it.
+    /// Where the property was violated. If the violation is a missed deadline rather than an event,
+    /// the step is 0 and only the time is meaningful.
     pub violated_at: Option<RunPosition>,
 }
 
@@ -291,9 +298,11 @@ pub struct PropertyState {
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct ClientOp {
     pub client: ClientId,
+    /// The client's sequence number for the request.
     pub number: u32,
     pub command: Command,
     pub invoked_at: Micros,
+    /// The time and content of the response, once it has arrived.
     pub answered: Option<(Micros, Response)>,
     /// The operation is involved in a linearizability violation.
     pub in_conflict: bool,
@@ -330,7 +339,7 @@ pub struct Arrow {
     pub background: bool,
 }
 
-/// A point event on the timeline.
+/// A notable event, such as a crash or an election, shown as a point on the timeline.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TimelineMarker {
     pub position: RunPosition,
@@ -367,6 +376,7 @@ pub struct FaultInterval {
     pub from: Micros,
     /// `None` while the fault is active.
     pub to: Option<Micros>,
+    /// The affected node or client, if the fault affects only one.
     pub peer: Option<Endpoint>,
     pub description: LocalizedMsg,
 }
@@ -381,7 +391,7 @@ pub struct LeaderTerm {
     pub to: Option<Micros>,
 }
 
-/// The markers, faults and leaders within a time range.
+/// The notable events, faults and leaders within a time range.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Timeline {
     pub markers: Vec<TimelineMarker>,

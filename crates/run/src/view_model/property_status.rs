@@ -86,8 +86,8 @@ impl Run {
             }
             _ => reason,
         };
-        // A property that is not guaranteed is never reported as violated, but the explanation is
-        // kept.
+        // If the protocol does not guarantee the property, a violation does not count as a failure.
+        // The explanation of the violation is still shown.
         let (status, reason) = match (property.guaranteed, status) {
             (false, PropertyStatus::Violated) => (PropertyStatus::NotGuaranteed, reason),
             (false, _) => (
@@ -296,8 +296,8 @@ impl Run {
         }
     }
 
-    /// Returns the prognosis for the oldest pending request. Cached, because properties are
-    /// evaluated after every event.
+    /// Predicts whether the oldest pending request will be answered. The result is cached, because
+    /// properties are evaluated after every event.
     fn prognosis(&self) -> Prognosis {
         let key = self.probe_cache_key();
         if let Some((cached_key, prognosis)) = self.prognosis_cache.get()

@@ -1,7 +1,7 @@
-//! Shows votes accumulating at a collector until they form a quorum.
+//! Computes the vote counts that the UI shows while a node collects votes toward a quorum.
 //!
-//! A [`QuorumFormation`] is the one source of the vote count: the stage draws it in every layout,
-//! and the status line is adjusted to match it.
+//! These counts are the single source for the cluster drawing, in every layout. The status line is
+//! adjusted to match them.
 //!
 //! Completed quorums are read from the trace, because a node usually discards its tally as soon as
 //! it has one.
@@ -88,7 +88,8 @@ impl Run {
         formations
     }
 
-    /// Returns another node's quorum that decided a different value for the same slot.
+    /// Returns the quorum with which another node decided a different value for the same slot, if
+    /// any.
     fn conflicting_quorum(&self, formation: &QuorumFormation) -> Option<QuorumFormation> {
         let decided = |vote: &Vote| match self.decision(vote) {
             Some(ProtocolEvent::Decided { slot, log_command }) => Some((slot, log_command)),
@@ -127,7 +128,7 @@ impl Run {
             .is_none_or(|last| last.is_invoked_by(decision.step))
     }
 
-    /// Returns the most recent votes before the cursor, newest first.
+    /// Returns the most recent votes before the cursor (the position shown), newest first.
     pub(crate) fn recent_votes(&self) -> impl Iterator<Item = &Vote> {
         let steps = self.cursor.world.steps();
         let votes = &self.branch().trace.votes;
@@ -260,7 +261,7 @@ impl Run {
         matching.map(|vote| (vote.voter, vote.at)).collect()
     }
 
-    /// Fills in the vote times of an incomplete formation.
+    /// Adds the arrival times of the votes to a count that has not reached its quorum.
     fn with_vote_times(&self, pending: QuorumFormation) -> QuorumFormation {
         let recent_votes = self.recent_voters(pending.collector, pending.members);
         let last = self
@@ -320,7 +321,8 @@ impl ClusterView {
             .find(|formation| component.contains(formation.collector))
     }
 
-    /// Returns the quorum that the status line is about: the coordinator's, or else the latest.
+    /// Returns the vote count that the status line describes: the coordinator's count, or else the
+    /// most recent one.
     pub fn current_quorum(&self) -> Option<&QuorumFormation> {
         match self.summary.coordinator {
             Some(coordinator) => self.quorum_near(coordinator),
@@ -349,8 +351,8 @@ impl ClusterView {
             .then_some(tally)
     }
 
-    /// Makes the status line report a completed quorum for as long as the stage shows it, instead
-    /// of late votes or the count of the next phase.
+    /// Makes the status line report a completed quorum for as long as the cluster drawing shows
+    /// that quorum. Otherwise the status line would move on to late votes or to the next phase.
     pub(super) fn match_status_to_quorum(&mut self) {
         let is_counting =
             self.summary.tally.is_some() && self.summary.status.kind == StatusKind::Working;

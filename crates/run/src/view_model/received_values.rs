@@ -12,7 +12,8 @@ use quorate_sim::observer::DeliveryStatus;
 use super::{NodeDetail, ReceivedValues};
 use crate::tree::Run;
 
-/// The number of recent messages examined; more than any one round sends.
+/// The number of recent messages to examine. It exceeds the number of messages in one round of any
+/// protocol.
 const MAX_MESSAGES_SEARCHED: usize = 400;
 
 impl Run {

@@ -16,8 +16,8 @@ use super::{Arrow, MessageId, RunPosition, Timeline};
 use crate::record::{RecordedEvent, Trace};
 use crate::tree::Run;
 
-/// A range with more messages than this shows a sample. They could not be told apart anyway, and
-/// drawing them all would block the page.
+/// If a time range has more messages than this, only a sample of them is shown. Drawing all of them
+/// would be unreadable and would freeze the page.
 pub const MAX_EDGES: usize = 10_000;
 
 /// A message with its send and receive events.
@@ -48,6 +48,7 @@ pub enum DiagramEventKind {
 pub struct DiagramEvent {
     pub step: u64,
     pub at: Micros,
+    /// The node or client at which the event occurred.
     pub peer: Endpoint,
     pub kind: DiagramEventKind,
 }
@@ -80,7 +81,9 @@ pub enum CausalRelation {
 /// completely.
 #[derive(Clone, PartialEq, Debug)]
 pub struct CausalCone {
+    /// The step number of the selected event.
     pub step: u64,
+    /// The node or client at which the selected event occurred.
     pub peer: Endpoint,
     /// The last step in the causal past, per line.
     before: Vec<(Endpoint, u64)>,
@@ -159,8 +162,9 @@ fn is_within_bound(bounds: &[(Endpoint, u64)], peer: Endpoint, step: u64) -> boo
 }
 
 impl Run {
-    /// Seeks to a violation and returns the responsible line of the user's program: where a node
-    /// produced the offending output or, for a timeout, where the contacted node is blocked.
+    /// Seeks to a violation and returns the responsible line of a user-written Python protocol.
+    /// This is the line that produced the offending output or, for a timeout, the line at which the
+    /// contacted node is waiting.
     pub fn blame_line(&mut self, violated_at: RunPosition) -> Option<u32> {
         self.seek_to_violation(violated_at);
         let (world, trace) = (&self.cursor.world, &self.branch().trace);
@@ -169,7 +173,7 @@ impl Run {
             self.protocol
                 .source_view(node, &sim_node.durable, &sim_node.volatile)
         };
-        // Step 0 means that a deadline passed.
+        // Step 0 means that the violation is a missed deadline rather than an event.
         if violated_at.step == 0 {
             let mut clients = world.clients.iter();
             let contacted = source(
@@ -200,7 +204,8 @@ impl Run {
         let branch = self.branch();
         let trace = &branch.trace;
         let message_count = trace.messages_between(from, to).count();
-        // With powers of two, the sample changes rarely as the range moves.
+        // Round the stride up to a power of two, so that the sample rarely changes as the range
+        // moves.
         let stride = message_count.div_ceil(MAX_EDGES).next_power_of_two() as u32;
         let mut events = Vec::new();
         let mut received: Vec<(u32, u64)> = Vec::new();
@@ -249,8 +254,8 @@ impl Run {
         }
     }
 
-    /// Returns the causal past and future of an event, or `None` if it was discarded or is on no
-    /// line.
+    /// Returns the causal past and future of an event, or `None` if the event was discarded or does
+    /// not belong to one node or client.
     pub fn causal_cone(&self, step: u64) -> Option<CausalCone> {
         let trace = &self.branch().trace;
         let peer = endpoint_of(trace.event(step)?, trace)?;

@@ -37,13 +37,14 @@ fn with_violation(summary: &ClusterSummary, properties: &[PropertyState]) -> Clu
     summary
 }
 
-/// Merges in a diagnosis, which determines whether the cluster is blocked and supplies the second
-/// line.
+/// Updates the summary with a diagnosis. The diagnosis determines whether the cluster is reported
+/// as blocked, and its message becomes the detail sentence of the status line.
 fn with_diagnosis(summary: &ClusterSummary, diagnosis: Option<&Diagnosis>) -> ClusterSummary {
     let diagnosis = diagnosis.filter(|diagnosis| !diagnosis.not_applicable);
     let mut summary = summary.clone();
     let ClusterSummary { status, tally, .. } = &mut summary;
-    // Keep the protocol's note about a proposal that lost to the decision.
+    // After a commit, the protocol's detail sentence describes a competing proposal that lost. Keep
+    // that sentence.
     if status.kind != StatusKind::Committed || status.detail.is_none() {
         status.detail = diagnosis.map(Diagnosis::to_message);
     }
@@ -51,10 +52,11 @@ fn with_diagnosis(summary: &ClusterSummary, diagnosis: Option<&Diagnosis>) -> Cl
         return summary;
     };
     match (diagnosis.blocked, status.kind, diagnosis.request) {
-        // The second line explains why the request timed out.
+        // Keep the status. The detail sentence already explains why the request timed out.
         (_, StatusKind::TimedOut, _) => {}
         (true, previous, _) => {
-            // A blocked tally explains the problem; any other status is out of date.
+            // If the status is already `Blocked`, its text and vote count explain the problem. Any
+            // other status is out of date.
             if previous != StatusKind::Blocked {
                 status.body = msg!("diagnosis.unavailable");
                 *tally = None;
@@ -62,7 +64,8 @@ fn with_diagnosis(summary: &ClusterSummary, diagnosis: Option<&Diagnosis>) -> Cl
             status.kind = StatusKind::Blocked;
             status.headline = msg!("status.blocked");
         }
-        // The request will be answered by another route, but the tally is still accurate.
+        // This vote is stuck, but the request will be answered some other way. Keep the vote count,
+        // which is still accurate.
         (false, StatusKind::Blocked, Some(_)) => {
             status.kind = StatusKind::Working;
             status.headline = msg!("status.waiting");

@@ -15,8 +15,8 @@ use crate::record::{MarkerEvent, Operation, TraceMarker};
 use crate::tree::Run;
 
 impl Run {
-    /// Returns the status line for the request that timed out last, unless a later request is more
-    /// recent news.
+    /// Returns the status line for the most recent request that timed out, or `None` if another
+    /// request is pending or has ended since.
     pub(crate) fn timed_out_status(&self) -> Option<StatusLine> {
         let clients = || {
             self.cursor
@@ -33,8 +33,8 @@ impl Run {
         let (client, command) = (operation.id.client, operation.command);
         let is_read = matches!(command, Command::Read { .. });
 
-        // The timeout is shown until the next request ends, and again after the first repair that follows
-        // it.
+        // The timeout is shown until the next request ends. For a write, it is shown again after
+        // the first repair, because the write may then take effect.
         let since_timeout = || self.markers_since(operation.response_step + 1);
         let repair = since_timeout()
             .find(|marker| is_repair(marker))
@@ -88,7 +88,7 @@ impl Run {
         })
     }
 
-    /// Returns the markers from `first_step` up to the cursor.
+    /// Returns the trace's notable events (markers) from `first_step` up to the cursor.
     fn markers_since(&self, first_step: u64) -> impl Iterator<Item = &TraceMarker> {
         let markers = &self.branch().trace.markers;
         let start = markers.partition_point(|marker| marker.step < first_step);
@@ -115,7 +115,7 @@ impl Run {
         is_committed || nodes.all(|node| self.has_written_value(node, operation.command))
     }
 
-    /// Returns whether the network is healed and no trace of the write is left in the cluster.
+    /// Returns whether the network is healed and no copy of the write remains in the cluster.
     fn is_discarded(&self, operation: &Operation) -> bool {
         let world = &self.cursor.world;
         let is_in_flight = world.in_flight().any(
@@ -128,9 +128,9 @@ impl Run {
             && !nodes.any(|node| self.holds(node, operation))
     }
 
-    /// Returns whether [`Run::holds`] sees every place where a request can wait. It does not see the
-    /// variables of a user's program, a pool of unordered requests, or the queue of an external
-    /// service.
+    /// Returns whether [`Run::holds`] can inspect every place where a request may be waiting. It
+    /// cannot inspect the variables of a user-written Python protocol, a pool of unordered
+    /// requests, or the queue of an external service.
     fn can_locate_requests(&self) -> bool {
         let (info, capabilities) = (self.protocol.info(), self.protocol.capabilities());
         let has_request_pool =

@@ -1,4 +1,5 @@
-//! Builds the timeline's markers and leader terms, and describes actions in words.
+//! Builds the contents of the timeline: markers for notable events, and each leader's term of
+//! office. Also describes actions in words.
 
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::localized::LocalizedMsg;
@@ -151,8 +152,10 @@ pub(crate) fn timeline_marker(
                 | Action::Isolate(node)
                 | Action::Equivocate { node, .. } => (at_node(node), MarkerKind::Fault),
                 Action::Heal { .. } | Action::HealAll => (None, MarkerKind::Healed),
-                Action::Request { .. } | Action::RequestOnce { .. } => return None, // The invocation has its own marker.
-                Action::PlaceClient { .. } => return None, // So does the partition that it accompanies.
+                // The client's invocation has its own marker.
+                Action::Request { .. } | Action::RequestOnce { .. } => return None,
+                // Placing a client is part of a partition, which has its own marker.
+                Action::PlaceClient { .. } => return None,
                 Action::FireTimer { node, .. } => (at_node(node), MarkerKind::Fault),
                 Action::Admin { node, .. } => (at_node(node), MarkerKind::AdminCommand),
                 _ => (None, MarkerKind::Fault),

@@ -152,7 +152,8 @@ fn send_only_leader_is_replaced_if_one_follower_misses_heartbeats() {
     }
 }
 
-/// With PreVote, followers that still receive heartbeats reject the one candidate that does not.
+/// With PreVote, only a follower that no longer receives heartbeats campaigns. The other followers
+/// still receive them, so they reject that candidate.
 #[test]
 fn pre_vote_keeps_send_only_leader_in_place() {
     let mut scenario = idle_scenario("raft", "");
@@ -190,8 +191,8 @@ fn check_quorum_deposes_send_only_leader() {
     assert_eq!(liveness(&run).status, PropertyStatus::Holds);
 }
 
-/// Elects a leader, cuts the given `(from, to)` links and sends a write. In `cuts`, index 0 is
-/// swapped with the leader's.
+/// Elects a leader, cuts the given `(from, to)` links and sends a write. In `cuts`, index 0 means
+/// the leader, and the leader's own index means `NodeId(0)`.
 fn with_cuts(scenario: &Scenario, cuts: &[(u8, u8)]) -> (Run, NodeId) {
     let mut run = open(scenario).expect("the scenario is valid");
     let leader = elect_leader(&mut run);

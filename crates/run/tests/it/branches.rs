@@ -99,7 +99,8 @@ fn manual_actions_can_be_undone_after_reopening() {
     assert_eq!(reopened.hash(), run.hash());
 }
 
-/// Creating a branch by undo and acting on that branch are separate undo steps.
+/// Undo creates a branch without the undone action. After a new action on that branch, a second
+/// undo must revert only the new action.
 #[test]
 fn undo_on_undo_branch_reverts_latest_action() {
     let mut run = open_scenario(&catalog::default_scenario());
@@ -138,7 +139,7 @@ fn link_preserves_branch_names() {
     assert!(render(&name, Lang::En).contains("node 2"));
 }
 
-/// The counterexample search adds its results to a run by grafting.
+/// Grafting attaches a computed schedule, such as a counterexample, to a run as a new branch.
 #[test]
 fn link_restores_grafted_branch() {
     let mut run = branched_run();
@@ -291,7 +292,7 @@ fn invalid_tree_errors_name_the_field() {
     }
 }
 
-/// A navigation step that precedes an action.
+/// A way of moving through the run before taking an action.
 #[derive(Clone, Debug)]
 enum Navigation {
     Advance(u64),

@@ -85,7 +85,8 @@ fn search(
     counterexamples
 }
 
-/// Raft is omitted because its counterexample is longer. The scenario catalog has it.
+/// Raft is omitted because its counterexample is too long for this search. A bundled scenario
+/// demonstrates it instead.
 #[test]
 fn one_byzantine_node_violates_majority_protocols() {
     let writes = [write(4), write(9)];

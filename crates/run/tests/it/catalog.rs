@@ -145,7 +145,7 @@ fn tied_vote_is_retried_until_both_writes_commit() {
     }
 }
 
-/// The caption shows the losing version next to the winning one.
+/// The caption below a node shows both the winning version and the concurrent version that lost.
 #[test]
 fn caption_shows_concurrent_versions() {
     let entry = EMBEDDED_SCENARIOS

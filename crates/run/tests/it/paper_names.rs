@@ -17,7 +17,9 @@ const SAMPLE_INTERVAL_MILLIS: usize = 50;
 /// The names that the inspector shows during a run.
 #[derive(Default)]
 struct ShownNames {
+    /// The names of the variables that survive a restart.
     durable: BTreeSet<String>,
+    /// The names of the variables that are lost on a restart.
     volatile: BTreeSet<String>,
     /// The field names of each message, by the first word of its label.
     messages: BTreeMap<String, BTreeSet<String>>,
@@ -98,8 +100,8 @@ fn assert_messages(shown: &ShownNames, expected: &[(&str, &[&str])]) {
     }
 }
 
-/// Asserts that the About text in both languages and the protocol's section of the guide list each
-/// of `omitted` as a simplification.
+/// Asserts that each name in `omitted` is listed as a simplification, both in the app's description
+/// of the protocol (in both languages) and in the user guide's section under `heading`.
 #[track_caller]
 fn assert_simplifications(run: &Run, heading: &str, omitted: &[&str]) {
     let guide = read_repo_file("docs/protocols.md");

@@ -130,7 +130,8 @@ fn variants(protocol: &str) -> Vec<(String, ProtocolInfo)> {
             ParamKind::Choice(choices) => choices.iter().map(|(choice, _)| *choice).collect(),
             ParamKind::Switch => vec![YES, "no"],
             ParamKind::Number { max, .. } if param.id != "nodes" => {
-                // Use the maximum, to reveal parameters that a small value hides.
+                // Set the parameter to its maximum, because some other parameters are hidden while
+                // it is small.
                 let info = info_with(&[(param.id, ParamValue::Number(*max))]);
                 variants.extend(info.map(|info| (format!("`{}: {max}`", param.id), info)));
                 continue;

@@ -243,8 +243,9 @@ fn scenario((protocol, params): Setup, nodes: u8, seed: u64) -> Scenario {
     scenario
 }
 
-/// Requires 99% of the advice to be right: a node that reaches only some of its peers may win or
-/// lose an election by a millisecond. Rates this small need fixed seeds.
+/// Asserts that at least 99% of the diagnoses are correct. Some errors are unavoidable, because a
+/// node that reaches only some of its peers may win or lose an election by a millisecond. The seeds
+/// are fixed, because so low an error rate would make the test flaky with random ones.
 fn assert_accurate(name: &str, seeds: u64, scenario: impl Fn(u64, &mut SplitMix64) -> Scenario) {
     let (mut kinds, mut wrong) = (Vec::new(), Vec::new());
     for seed in 0..seeds {

@@ -323,7 +323,8 @@ fn rejected_action_does_not_move_cursor() {
         "node 2 is already down"
     );
     assert_eq!(snapshot(&run), before);
-    // The same holds between simultaneous events that are not actions.
+    // A rejected action must not move the cursor from between two simultaneous simulator events
+    // either.
     run.advance_to(millis(900));
     run.seek_to_time(millis(200));
     run.step_back();

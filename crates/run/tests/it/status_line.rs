@@ -1,5 +1,5 @@
-//! Tests that the vote count is the same everywhere, and that it and the phase chart advance without
-//! skipping states.
+//! Tests that every part of the UI shows the same vote count, and that the vote count and the phase
+//! chart advance one step at a time.
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_protocols::view_model::phases::PhaseChartState;
@@ -7,8 +7,8 @@ use quorate_run::{PROTOCOLS, open};
 use quorate_sim::scenario::{Scenario, catalog};
 use quorate_test_support::tier;
 
-/// Returns the current vote's collector and count, and the phase chart's state, after each event of the
-/// first three seconds.
+/// Runs the first three seconds of a scenario. After each event, records the node that is counting
+/// votes with its count, and the state of the phase chart.
 fn first_three_seconds(scenario: &Scenario) -> (Vec<(NodeId, u8)>, Vec<PhaseChartState>) {
     let mut run = open(scenario).expect("the scenario is valid");
     let (mut counts, mut chart) = (Vec::new(), Vec::new());
@@ -29,9 +29,10 @@ fn first_three_seconds(scenario: &Scenario) -> (Vec<(NodeId, u8)>, Vec<PhaseChar
 
 #[test]
 fn count_advances_one_vote_at_a_time() {
-    // The register's count switches from replies to replicas. PBFT and broadcast nodes count their
-    // own vote together with another's. The chain counts blocks, and the lock and the queue have no
-    // votes.
+    // These protocols do not count one vote at a time. The register switches from counting replies
+    // to counting replicas. In PBFT and Bracha's broadcast, a node that receives a vote may cast
+    // its own vote in the same step. The blockchain counts blocks, and the lock and the queue have
+    // no votes.
     let excluded = [
         "register",
         "pbft",

@@ -63,7 +63,7 @@ fn link_preserves_action_groups() {
     assert_eq!(checkpoint(&reopened), before);
     reopened.undo().expect("node 5 was killed");
     assert!(reopened.undo().is_err());
-    // Grouping costs two bytes per group and one per branch.
+    // In a permalink, undo groups take two bytes per group plus one byte per branch.
     let mut ungrouped = run.to_tree();
     for action in &mut ungrouped.branches[0].schedule {
         action.grouped_with_previous = false;
@@ -312,7 +312,8 @@ fn restored_branch_is_not_evicted() {
     assert_eq!(run.to_tree().branches[1].schedule, schedule);
 }
 
-/// Among events with the same timestamp, the view at one must not include the effects of the next.
+/// When two events have the same timestamp, the view after the first must not show the effects of
+/// the second.
 #[test]
 fn view_does_not_depend_on_later_events() {
     for entry in catalog::EMBEDDED_SCENARIOS.iter() {

@@ -37,15 +37,19 @@ pub struct Chaos<P: Protocol> {
     pub appends: bool,
     /// The number of keys that clients use.
     pub key_count: u8,
-    /// Identifies the messages on which a correct node must never equivocate, even across restarts:
-    /// all of its messages with the same subject must be equal.
+    /// Returns the subject of a message on which a correct node must never equivocate, or `None`
+    /// for other messages. All messages that a node sends with the same subject must be equal, even
+    /// across restarts.
     pub subject_of: fn(&P::Message) -> Option<MessageSubject>,
     /// The first equivocation by a non-Byzantine node.
     pub equivocation: Option<(NodeId, [P::Message; 2])>,
+    /// The first message that each node sent on each subject.
     first_messages: BTreeMap<(NodeId, MessageSubject), P::Message>,
     /// The first request that was both decided and reported to its client as definitely failed.
     pub rejected_but_decided: Option<RequestId>,
+    /// The requests that some node has decided.
     decided: BTreeSet<RequestId>,
+    /// The requests whose clients were told that they failed.
     rejected: BTreeSet<RequestId>,
     rng: KeyedRng,
     /// Increases with each command, so that every write has a distinct value.

@@ -1,6 +1,7 @@
 //! Samples the faults and client requests that [`Chaos`] injects.
 //!
-//! Tests pin the seeds that expose known bugs, and those depend on the order of the samples.
+//! Tests hard-code the seeds that expose known bugs. Changing the order or number of random samples
+//! here invalidates those seeds.
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};

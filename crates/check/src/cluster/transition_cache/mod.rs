@@ -1,4 +1,5 @@
-//! Memoizes the transitions of individual actors (nodes and clients), keyed by state id and event id.
+//! Memoizes the transitions of individual actors (nodes and clients), keyed by state id and event
+//! id.
 
 mod node;
 

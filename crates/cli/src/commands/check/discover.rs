@@ -73,8 +73,9 @@ fn collect_documents(
     Ok(())
 }
 
-/// Recognizes files such as `package.json`, whose version is not a number. A document that merely
-/// lacks its version is not unrelated, and is reported as invalid.
+/// Returns whether a JSON file belongs to another tool, such as `package.json`, judging by a
+/// `version` field that is not a number. A file without a `version` is treated as a Quorate
+/// document and reported as invalid.
 fn is_unrelated_json(text: &str) -> bool {
     serde_json::from_str(text).is_ok_and(|json: Value| {
         !json["version"].is_number() && IDENTIFYING_FIELDS.iter().all(|name| json[name].is_null())

@@ -72,8 +72,8 @@ fn verify_lesson(bytes: &[u8], path: Option<&Path>) -> Result<Verification, Loca
     })
 }
 
-/// Reports a `next` that names neither a built-in lesson nor a file. Absolute paths depend on the
-/// web server and cannot be checked.
+/// Returns an error if the lesson's `next` field names neither a built-in lesson nor a file.
+/// Absolute paths depend on the web server and cannot be checked.
 fn missing_next_lesson(lesson: &Lesson, path: &Path) -> Option<LocalizedMsg> {
     let next = lesson.next.as_ref()?;
     if lesson::is_built_in(next) || next.starts_with('/') || path.with_file_name(next).is_file() {

@@ -107,8 +107,8 @@ pub struct Args {
     pub from: Option<Micros>,
     /// Check liveness from every state, not only from terminal ones
     ///
-    /// Finds livelocks and, with `--property steady` or `--property undisturbed`, endless or unnecessary
-    /// elections.
+    /// Finds livelocks and, with `--property steady` or `--property undisturbed`, endless or
+    /// unnecessary elections.
     #[arg(long, alias = "ahead", help_heading = "Scenarios only")]
     pub livelocks: bool,
     /// Save the first safety counterexample as a scenario for `quorate run`

@@ -14,7 +14,8 @@ pub struct Report {
     pub stats: SearchStats,
     /// `None` if the whole state space was covered.
     pub stop_reason: Option<StopReason>,
-    /// States that were discovered but not checked. For random walks, the walks not started.
+    /// The number of states that were discovered but not checked. For random walks, the number of
+    /// walks that were not started.
     pub frontier: usize,
     /// The depth up to which an incomplete breadth-first search checked every state.
     pub exhaustive_depth: Option<u32>,
@@ -22,6 +23,7 @@ pub struct Report {
     /// Reachability properties that no visited state satisfies.
     pub unreached: Vec<PropertyId>,
     pub budgets: Option<BudgetUsage>,
+    /// The duration of the search.
     pub seconds: f64,
     pub memory: MemoryUsage,
 }
@@ -32,7 +34,7 @@ pub enum StopReason {
     FirstViolation,
     StateLimit,
     DepthLimit,
-    /// The limit, in bytes.
+    /// The memory limit, given in bytes, was reached.
     MemoryLimit(u64),
     Sampling,
     Interrupted,

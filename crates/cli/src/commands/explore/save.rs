@@ -58,7 +58,8 @@ pub fn save_counterexample(
     bail!("{name}: not written: no counterexample could be replayed in the simulator")
 }
 
-/// Simulates a scenario. If it violates `property`, returns it as a file that expects the violation.
+/// Simulates a scenario. If it violates `property`, returns it as a file that expects the
+/// violation.
 fn confirm_violation(scenario: &Scenario, property: PropertyId) -> Option<ScenarioFile> {
     let last_action = scenario
         .schedule

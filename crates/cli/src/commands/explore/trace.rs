@@ -46,7 +46,9 @@ impl<P: Protocol> Labels<P> for DebugLabels {
 ///
 /// The field names and `do` values in `json` are a stable interface. `text` is not.
 pub struct TraceStep {
+    /// The step as printed with `--json`.
     pub json: Value,
+    /// The step as a line of text.
     pub text: String,
 }
 

@@ -11,6 +11,7 @@ pub struct Report<'a> {
     pub result: &'a CheckResult,
     /// The number of keys that had been checked when Ctrl-C was pressed.
     pub interrupted_after_keys: Option<usize>,
+    /// The duration of the check.
     pub seconds: f64,
 }
 

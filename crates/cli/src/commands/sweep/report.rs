@@ -26,7 +26,8 @@ impl fmt::Display for Assignment {
 /// The results for a range of seeds, with everything needed to merge them with other ranges.
 #[derive(Serialize, Deserialize)]
 pub struct Shard {
-    /// The scenario and options, without `assignment`. Only shards that agree on this can be merged.
+    /// The scenario and options, without `assignment`. Only shards that agree on this can be
+    /// merged.
     pub sweep: EncodedSweep,
     pub assignment: Option<Assignment>,
     pub seeds: SeedRange,

@@ -74,7 +74,8 @@ impl<P: Protocol> TestNode<P> {
     }
 }
 
-/// Creates a ballot. `node_number` is the one-based node number, so `ballot(3, 2)` is displayed as 3.2.
+/// Creates a ballot. `node_number` is the one-based node number, so `ballot(3, 2)` is displayed as
+/// 3.2.
 fn ballot(round: u32, node_number: u8) -> Ballot {
     Ballot {
         round,

@@ -1,4 +1,5 @@
-//! Tests of the conditions under which each read mode responds. Section numbers refer to Ongaro's dissertation.
+//! Tests of the conditions under which each read mode responds. Section numbers refer to Ongaro's
+//! dissertation.
 
 use super::*;
 

@@ -1,6 +1,7 @@
 //! Turns a run's events into the rows of a sequence diagram, one event at a time.
 //!
-//! Only the last row ever changes, which keeps checkpoints small.
+//! Repetitive messages, such as heartbeats, are *folded*: one row shows their count instead of an
+//! arrow for each. Only the last row ever changes, so a checkpoint needs to save only that row.
 
 use std::rc::Rc;
 
@@ -19,7 +20,7 @@ pub(super) struct RowBuilder {
     next_step: u64,
     /// Messages in flight that will be listed when they arrive or are lost.
     pub awaited: Vec<AwaitedMessage>,
-    /// The messages folded since the last row of another kind.
+    /// The messages folded since the last row that shows arrows or a note.
     pub folded: FoldedMessages,
 }
 
@@ -100,7 +101,7 @@ impl RowBuilder {
         self.folded = checkpoint.folded;
     }
 
-    /// Adds the row that stands for the events before the next one.
+    /// Adds a placeholder row for the earlier events that the diagram omits.
     pub fn mark_omitted(&mut self, run: &Run) {
         let event = run.branch().trace.event(self.next_step);
         let position = RunPosition {
@@ -136,8 +137,9 @@ impl RowBuilder {
         }
     }
 
-    /// Adds or updates the row of folded messages. Less than about two rounds of heartbeats get no
-    /// row, so that they do not interrupt an exchange.
+    /// Adds or updates the row that counts folded messages. The row appears only after about two
+    /// rounds of heartbeats, so that a few heartbeats do not interrupt an exchange of other
+    /// messages.
     fn show_folded(&mut self, context: EventContext<'_>) {
         let messages_per_round =
             2 * u32::from(context.run.protocol.size().saturating_sub(1).max(1));

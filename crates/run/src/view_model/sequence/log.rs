@@ -1,4 +1,4 @@
-//! Keeps the rows of a sequence diagram in step with a run's cursor.
+//! Keeps the rows of a sequence diagram up to date as a run's cursor (the position shown) moves.
 //!
 //! A *step* is the index of an event in the run. Moving the cursor forward reads only the new
 //! events, and moving it back replays a few from a checkpoint. The cost of an update therefore does
@@ -14,9 +14,10 @@ use crate::tree::Run;
 
 /// The most events that one update reads. After a longer jump, older events are omitted.
 pub const MAX_CATCH_UP_EVENTS: u64 = 8_000;
-/// Rewinding to within this many events of the omitted ones brings them back.
+/// If the cursor moves back to within this many events of the first row, the rows are rebuilt to
+/// include earlier events that had been omitted.
 const MIN_HISTORY_EVENTS: u64 = MAX_CATCH_UP_EVENTS / 4;
-/// With more rows than this, the log starts over from recent events.
+/// When there are more rows than this, the rows are rebuilt from recent events only.
 const MAX_ROWS: usize = 40_000;
 /// The number of events between checkpoints.
 const CHECKPOINT_INTERVAL: u64 = 128;
@@ -26,7 +27,7 @@ const CHECKPOINT_INTERVAL: u64 = 128;
 pub struct SequenceUpdate {
     /// The number of leading rows that are known not to have changed.
     pub unchanged_rows: usize,
-    /// The work done, in events.
+    /// The number of events that the update read.
     pub events_read: u64,
 }
 
@@ -38,7 +39,7 @@ pub struct SequenceLog {
     /// The step of the first event that the rows cover.
     first_step: u64,
     builder: RowBuilder,
-    /// The builder's state at `first_step` and at every interval after it.
+    /// The builder's state at `first_step` and every `CHECKPOINT_INTERVAL` events after it.
     checkpoints: Vec<Checkpoint>,
 }
 
@@ -64,7 +65,7 @@ impl SequenceLog {
             let index = (target - self.first_step) / CHECKPOINT_INTERVAL;
             self.checkpoints.truncate(index as usize + 1);
             self.builder.restore(&self.checkpoints[index as usize]);
-            // The checkpoint's last row may have been extended since.
+            // The last row may have changed since the checkpoint was taken, so do not count it.
             unchanged_rows = self.rows().len().saturating_sub(1);
         }
         let events_read = target.saturating_sub(self.builder.next_step());

@@ -1,5 +1,5 @@
-//! Adds the message rows of a sequence diagram: groups broadcasts, recognizes replies and folds
-//! repetitive messages.
+//! Adds the message rows of a sequence diagram. Groups broadcasts, recognizes replies, and *folds*
+//! repetitive messages, which replaces their arrows with a count.
 
 use quorate_core::msg;
 use quorate_protocols::view_model::SemanticColor;
@@ -33,7 +33,7 @@ impl RowBuilder {
             let awaited = self.awaited.remove(index);
             self.add_awaited(context, awaited, message);
         } else if self.is_folded(run, message) {
-            // A reply to a heartbeat matters after all if it is counted as a vote.
+            // A reply to a heartbeat is normally folded, but it is shown if it counts as a vote.
             if context.vote.is_some() {
                 self.add_awaited(context, AwaitedMessage::Reply(id), message);
             }
@@ -95,7 +95,8 @@ impl RowBuilder {
         }
     }
 
-    /// Lists the requests and broadcasts sent in this event, and starts waiting for its replies.
+    /// Lists the requests and broadcasts sent in this event. Replies sent in this event are listed
+    /// later, when they arrive.
     pub(super) fn add_sent_messages(&mut self, context: EventContext<'_>) {
         let trace = &context.run.branch().trace;
         let groups = self.group_sent_messages(context);
@@ -154,8 +155,9 @@ impl RowBuilder {
         is_background && self.folding == Folding::Fold
     }
 
-    /// Returns whether a timer is repeating messages that were lost. A leader does so indefinitely
-    /// while followers are unreachable, which would push everything else out of view.
+    /// Returns whether `group` is a timer's retransmission of messages that were lost. A leader
+    /// retransmits indefinitely while followers are unreachable, and those arrows would push
+    /// everything else out of view.
     fn is_retry(&self, context: EventContext<'_>, group: &MessageGroup) -> bool {
         let is_timer = matches!(context.event.kind, SimEvent::TimerFired(..));
         let was_lost = |arrow: &SequenceArrow| {
@@ -193,8 +195,9 @@ fn single_message(run: &Run, id: MessageId, message: &RecordedMessage) -> Messag
 /// Returns whether a group is a response to a client, or answers the message received in this
 /// event.
 ///
-/// Protocols do not declare their replies, so colors decide the doubtful cases: a proposal is never
-/// a reply, and neither is the reaction to a yes vote.
+/// Protocols do not mark messages as replies, so this uses a heuristic. A message back to the
+/// sender is a reply unless it is a proposal (`Accent` color) or was triggered by a yes vote
+/// (`Success` color).
 fn is_reply(context: EventContext<'_>, group: &MessageGroup) -> bool {
     let trace = &context.run.branch().trace;
     let first = trace.message(group.arrows[0].message.0);
@@ -213,8 +216,8 @@ fn is_reply(context: EventContext<'_>, group: &MessageGroup) -> bool {
     })
 }
 
-/// Returns whether two groups are the same reply to the same recipient, and either both or neither
-/// were counted as votes.
+/// Returns whether two groups are the same reply to the same recipient. A reply that counted as a
+/// vote is not the same as one that did not.
 fn is_same_reply(first: &MessageGroup, second: &MessageGroup) -> bool {
     first.is_reply
         && second.is_reply

@@ -1,8 +1,9 @@
 //! The rows of a sequence diagram, shared by the live view and the Mermaid export.
 //!
-//! Each row is a group of message arrows, a note, or a count of folded messages. Rows follow the
-//! order of the run's events. A request or broadcast is listed when it is sent, and a reply when it
-//! arrives, so that replies appear in the order in which they were counted as votes.
+//! Each row is a group of message arrows, a note, or a count of *folded* messages: repetitive ones,
+//! such as heartbeats, that get no arrows. Rows follow the order of the run's events. A request or
+//! broadcast is listed when it is sent, and a reply when it arrives, so that replies appear in the
+//! order in which they were counted as votes.
 //!
 //! Rows do not record whether a message was delivered, since that changes as time passes. Look it
 //! up with [`Run::arrow_state`].
@@ -21,7 +22,8 @@ use super::{DeliveryStatus, MessageId, RunPosition};
 use crate::tree::Run;
 pub use log::{MAX_CATCH_UP_EVENTS, SequenceLog, SequenceUpdate};
 
-/// In larger clusters, consecutive equal replies share a row even if each of them is a vote.
+/// The largest cluster in which each vote gets its own row. In larger clusters, consecutive equal
+/// replies share a row.
 pub const MAX_NODES_FOR_SEPARATE_ARROWS: u8 = 9;
 
 /// One row of a sequence diagram.
@@ -37,7 +39,7 @@ pub enum RowContent {
     Messages(MessageGroup),
     Note(Note),
     Folded(FoldedMessages),
-    /// Stands for the events before the first row, if the diagram does not start with the run.
+    /// A placeholder for earlier events, if the diagram does not begin at the start of the run.
     Omitted,
 }
 
@@ -47,7 +49,7 @@ pub struct MessageGroup {
     pub label: LocalizedMsg,
     pub color: SemanticColor,
     pub is_reply: bool,
-    /// Never empty.
+    /// One arrow per message. Never empty.
     pub arrows: Vec<SequenceArrow>,
     /// The recipient's tally after the last of these messages, if it counted them as votes.
     pub tally: Option<RunningTally>,
@@ -60,7 +62,8 @@ pub struct SequenceArrow {
     pub to: Endpoint,
 }
 
-/// The yes votes counted so far, out of all votes. These are the numbers that the stage shows.
+/// The number of yes votes counted so far and the total number of votes. The cluster drawing shows
+/// the same numbers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RunningTally {
     pub votes: u8,
@@ -101,7 +104,7 @@ pub enum NoteKind {
 /// The lifelines that a note is drawn over.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NoteAnchor {
-    /// Never empty.
+    /// The note spans these nodes. The set is never empty.
     Nodes(NodeSet),
     Client(ClientId),
 }
@@ -138,7 +141,8 @@ pub struct FoldedMessages {
 }
 
 impl FoldedMessages {
-    /// Describes the counts. Background messages are called heartbeats if the protocol has a leader.
+    /// Describes the counts. Background messages are called heartbeats if the protocol has a
+    /// leader.
     pub fn text(self, has_leader: bool) -> LocalizedMsg {
         let background = if has_leader {
             msg!("sequence.heartbeats", count = self.background)

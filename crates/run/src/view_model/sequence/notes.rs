@@ -1,4 +1,6 @@
 //! Adds the notes of a sequence diagram: faults, timeouts, elections, quorums and decisions.
+//!
+//! Notes are derived from the trace's *markers*, its index of notable events.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
@@ -15,7 +17,8 @@ use super::{MessageGroup, Note, NoteAnchor, NoteKind, RowContent};
 use crate::record::{MarkerEvent, TraceMarker, Vote};
 use crate::view_model::{MarkerKind, timeline};
 
-/// The number of earlier markers or votes searched to tell whether something is news.
+/// The number of earlier markers or votes to search when checking whether a decision or quorum has
+/// already been noted.
 const MAX_ENTRIES_SEARCHED: usize = 256;
 
 impl RowBuilder {
@@ -51,14 +54,16 @@ impl RowBuilder {
         }
     }
 
-    /// Explains messages that nothing in the diagram has caused: a client's retry or the start of
-    /// an election. `sent` has the messages of this event.
+    /// Adds a note for a timeout that caused messages to be sent: a client's retry or the start of
+    /// an election. Without the note, the messages would appear to have no cause. `sent` lists the
+    /// messages sent in this event.
     pub(super) fn add_timeout_note(&mut self, context: EventContext<'_>, sent: &[MessageGroup]) {
         if sent.is_empty() {
             return;
         }
         let (anchor, text) = match context.event.kind {
-            // A new request has a marker, and so does giving up on the previous one.
+            // A client event without a marker is a retry. Starting a request or giving up on one
+            // would have left a marker.
             SimEvent::ClientRequest(client) if markers_of(context).next().is_none() => {
                 (NoteAnchor::Client(client), msg!("sequence.client_retry"))
             }
@@ -120,7 +125,7 @@ fn restart_note(nodes: NodeSet) -> Note {
     }
 }
 
-/// Returns one note that says the same as two consecutive ones, if there is one.
+/// Combines two consecutive notes into one, or returns `None` if they cannot be combined.
 fn merge_notes(first: &Note, second: &Note) -> Option<Note> {
     let (NoteAnchor::Nodes(first_nodes), NoteAnchor::Nodes(second_nodes)) =
         (first.anchor, second.anchor)

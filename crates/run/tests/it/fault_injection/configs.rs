@@ -24,7 +24,8 @@ pub const VOTE_MODES: [vote::Mode; 3] = [
     vote::Mode::Leaderless,
 ];
 
-/// Protocols with the parameters that decide what they guarantee.
+/// The protocol variants to test, each as a protocol id and the parameters that affect its
+/// guarantees.
 #[rustfmt::skip]
 pub const VARIANTS: &[(&str, &[(&str, &str)])] = &[
     ("kafka_isr", &[]),
@@ -58,7 +59,8 @@ pub fn vote_config(mode: vote::Mode, nodes: u8) -> vote::Config {
     }
 }
 
-/// Cycles through all modes and cluster sizes.
+/// Returns a configuration of the vote protocol. Consecutive seeds cycle through all modes and
+/// cluster sizes.
 pub fn any_vote(seed: u64) -> vote::Config {
     let mode = VOTE_MODES[(seed % 3) as usize];
     vote_config(mode, CLUSTER_SIZES[(seed / 3 % 7) as usize])
@@ -85,7 +87,8 @@ pub fn paxos_config(nodes: u8, system: QuorumSystem) -> paxos::Config {
     }
 }
 
-/// Cycles through all cluster sizes and quorum systems.
+/// Returns a Paxos configuration. Consecutive seeds cycle through all cluster sizes and quorum
+/// systems.
 pub fn any_paxos(seed: u64) -> paxos::Config {
     let nodes = CLUSTER_SIZES[(seed / 5 % 7) as usize];
     let q1 = 1 + (seed / 35 % u64::from(nodes)) as u8;
@@ -100,7 +103,8 @@ pub fn any_paxos(seed: u64) -> paxos::Config {
     paxos_config(nodes, system)
 }
 
-/// Uses every key, because each one is decided only once.
+/// Creates a trial of single-decree Paxos. Clients use every key, because each key is decided only
+/// once.
 pub fn single_paxos_trial(config: paxos::Config, seed: u64) -> Trial<SinglePaxos> {
     Trial::new(SinglePaxos(config), config, seed)
         .keys(Key::COUNT)
@@ -111,7 +115,7 @@ pub fn multi_paxos_trial(config: paxos::Config, seed: u64) -> Trial<MultiPaxos> 
     Trial::new(MultiPaxos(config), config, seed).appends(seed % 3 == 2)
 }
 
-/// Draws a cluster size and all options.
+/// Returns a Raft configuration with a random cluster size and random options.
 pub fn any_raft(seed: u64) -> raft::Config {
     let mut rng = KeyedRng::new(seed, RngPurpose::Command, 4, 0);
     let nodes = [1, 2, 3, 4, 5, 5, 7, 8][rng.between(0, 7) as usize];
@@ -144,7 +148,8 @@ pub fn raft_trial(config: raft::Config, seed: u64) -> Trial<Raft> {
     Trial::new(Raft(config), config, seed).appends(seed % 3 == 2)
 }
 
-/// Draws an atomic register: R + W > N, with a query phase and write-back. All else varies.
+/// Returns a random configuration of an atomic register: R + W > N, with a query phase and
+/// write-back. All other options are random.
 pub fn any_atomic_register(seed: u64) -> Register {
     let mut rng = KeyedRng::new(seed, RngPurpose::Command, 4, 0);
     let mut random_below = |bound: u8| rng.between(0, u64::from(bound) - 1) as u8;

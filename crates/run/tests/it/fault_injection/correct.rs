@@ -18,6 +18,7 @@ struct Target {
     protocol: &'static str,
 
     runs: Runs,
+    /// Runs the trial for one seed.
     run: Box<dyn Fn(u64) -> Outcome + Send>,
     liveness: Liveness,
     /// Checks that the runs did enough work for the properties to mean something.
@@ -33,11 +34,11 @@ struct Runs {
 /// The liveness requirement for a cluster after it has been healed.
 #[derive(Clone, Copy)]
 enum Liveness {
-    /// It answers every request and converges.
+    /// The cluster must answer every request and converge.
     Required,
-    /// It does so where the configuration guarantees it.
+    /// Like `Required`, but only if the configuration guarantees liveness.
     IfGuaranteed,
-    /// Nothing: the configuration can livelock.
+    /// There is no requirement, because the configuration can livelock.
     NotRequired,
 }
 
@@ -207,7 +208,8 @@ fn targets() -> Vec<Target> {
                 soak: 500,
             },
             |seed| {
-                // Covers other configurations than the row above.
+                // Offset the seed, so that this target tests different configurations than the
+                // previous one.
                 let seed = seed + 500_000;
                 let trial = raft_trial(any_raft(seed), seed);
                 trial

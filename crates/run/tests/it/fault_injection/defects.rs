@@ -1,7 +1,8 @@
 //! With a rule disabled, random faults violate the properties that depend on it.
 //!
-//! The quick tier runs only the pinned seeds. If a change to a protocol or to the simulator
-//! invalidates them, the test searches for replacements and prints them.
+//! Each defect has *pinned* seeds that are known to expose it, and an ordinary test run uses only
+//! those. If a change to a protocol or to the simulator invalidates them, the test searches for
+//! replacements and prints them.
 
 use std::collections::BTreeSet;
 
@@ -28,23 +29,27 @@ const FAULTS: usize = 300;
 /// A protocol that is known to be unsafe.
 struct Defect {
     name: String,
+    /// Runs the trial for one seed.
     run: Box<dyn Fn(u64) -> Outcome + Send>,
-    /// Each of these must be violated by at least one pinned seed.
+    /// The properties that the defect must violate, each with at least one pinned seed.
     expected: Properties,
+    /// The seeds that are known to expose the defect.
     pinned: &'static [u64],
-    /// The soak tier also runs the seeds below this number, for the assertions in `run`.
+    /// The long-running soak tests also run all seeds below this number, to exercise the assertions
+    /// in `run`.
     soak_runs: u64,
 }
 
-/// Lists the defects. The last argument of each row is its pinned seeds. For Paxos and Raft, the
-/// one before is the number of soak runs.
+/// Lists the defects. The last argument of each row is its pinned seeds. In the rows for Paxos and
+/// Raft, the second-to-last argument is `soak_runs`.
 #[rustfmt::skip]
 fn defects() -> Vec<Defect> {
     use raft_faults::{competing_candidates, early_membership_change, slow_leader_clock, unstable_leader, unstable_leader_or_removed_nodes};
     use vote::Mode::{Coordinator, Leaderless, Peer};
 
     const ALL: &[PropertyId] = &[PropertyId::Agreement, PropertyId::Survival, PropertyId::Linearizable];
-    // With large quorums, a second decision is rare. Losing one is detected immediately.
+    // With large quorums, runs rarely decide a second value for a slot, so expect only the loss of
+    // a decided value, which is detected immediately.
     const LOST: &[PropertyId] = &[PropertyId::Survival];
     const LOST_AND_REPLACED: &[PropertyId] = &[PropertyId::Survival, PropertyId::Agreement];
     let (majority, grid) = (QuorumSystem::Majority, QuorumSystem::Grid);
@@ -86,15 +91,17 @@ fn defects() -> Vec<Defect> {
         paxos(Decrees::Single, weighted, "disjoint_quorums", LOST_AND_REPLACED, 450, &[0, 12]),
         paxos(Decrees::Multi, weighted, "disjoint_quorums", LOST, 150, &[0]),
 
-        // Clients observe this one only once in several thousand runs.
+        // This defect causes a violation that clients can observe only once in several thousand
+        // runs.
         raft("commit_old_terms", &[3, 5], unstable_leader, 300, &[4_686]),
         raft("forget_vote", &[3], competing_candidates, 300, &[5, 33, 54, 187]),
         raft("no_log_check", &[5], unstable_leader_or_removed_nodes, 100, &[0]),
         raft("early_membership_change", &[4], early_membership_change, 300, &[2, 13, 16]),
         raft("ignore_clock_drift", &[3], slow_leader_clock, 300, &[53]),
 
-        // The rules of PBFT and Bracha's broadcast, and `rejoin_at_high_watermark`, take a
-        // coordinated attack. The model checker finds those in `known_bugs`.
+        // The rules of PBFT and Bracha's broadcast, and `rejoin_at_high_watermark`, are not listed
+        // because random faults do not expose them. The `known_bugs` tests cover them with the
+        // model checker.
         variants("kafka_isr", "unclean_election", &[0]),
         variants("kafka_isr", "truncate_to_high_watermark", &[16]),
         variants("primary_backup", "vote_twice", &[11, 50]),
@@ -312,7 +319,7 @@ fn paxos(
     }
 }
 
-/// The seed selects one of the cluster `sizes`.
+/// Creates a Raft defect by disabling one rule. The seed selects the cluster size from `sizes`.
 fn raft(
     rule: &str,
     sizes: &'static [u8],
@@ -357,7 +364,8 @@ fn raft(
     }
 }
 
-/// The seed selects one of the [`VARIANTS`] of `protocol` that have the rule.
+/// Creates a defect by disabling `rule`. The seed selects one of the [`VARIANTS`] of `protocol`
+/// that have the rule.
 fn variants(protocol: &str, rule: &str, pinned: &'static [u64]) -> Defect {
     let variants: Vec<(Scenario, Properties)> = VARIANTS
         .iter()

@@ -23,11 +23,12 @@ const FAULT_SEQUENCE_PERMILLE: u16 = 50;
 /// Byzantine nodes choose new targets after this many faults.
 const BYZANTINE_RETARGET_INTERVAL: usize = 100;
 
-/// One run that is about to start.
+/// One fault injection run, configured but not yet started.
 pub struct Trial<P: Inspect> {
     chaos: Chaos<P>,
     seed: u64,
     fault_sequence: Option<FaultSequence<P>>,
+    /// The seed and the configuration, for failure messages.
     description: String,
 }
 
@@ -55,7 +56,8 @@ pub struct Outcome {
 }
 
 impl<P: Inspect> Trial<P> {
-    /// Creates a trial on one key whose clients read, write and swap, as far as supported.
+    /// Creates a trial in which clients read, write and compare-and-swap a single key. Operations
+    /// that the protocol does not support are left out.
     pub fn new(protocol: P, config: impl Debug, seed: u64) -> Self {
         let info = protocol.info();
         let mut chaos = Chaos::new(protocol, &chaos::scenario(seed));
@@ -139,7 +141,7 @@ impl<P: Inspect> Trial<P> {
             let mut properties = info.properties.iter();
             properties.any(|property| property.id == id && property.guaranteed)
         };
-        // The network stays lossy.
+        // Healing repairs nodes and links, but random message loss continues.
         chaos.heal();
         let answered = chaos.run_until_answered(info.response_deadline).is_some();
         let converged = chaos.converges(&info);
@@ -216,7 +218,8 @@ impl Trial<AnyProtocol> {
     }
 }
 
-/// Identifies the messages that an honest node never sends twice with different contents.
+/// Returns the kind, term and slot of a message on which an honest node must not equivocate, or
+/// `None` for other messages. All messages that a node sends with the same subject must be equal.
 pub fn message_subject(message: &AnyMessage) -> Option<MessageSubject> {
     Some(match *message {
         AnyMessage::Pbft(ref message) => match *message {

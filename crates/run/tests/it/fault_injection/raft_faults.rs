@@ -193,8 +193,9 @@ pub fn slow_leader_clock(chaos: &mut Chaos<Raft>, rng: &mut KeyedRng) {
     chaos.act(Action::HealAll);
 }
 
-/// An isolated new leader removes a node. That node is elected and, with a third node, removes the
-/// first. The first then obtains the fourth node's vote.
+/// Makes two leaders change the membership concurrently. Node `first` is elected, is isolated, and
+/// removes `second`. Node `second` is then elected and, together with `third`, removes `first`.
+/// Finally, `first` campaigns again and can win with the vote of the fourth node.
 pub fn early_membership_change(chaos: &mut Chaos<Raft>, rng: &mut KeyedRng) {
     let nodes = shuffled(chaos, rng);
     let [first, second, third, _] = nodes[..] else {

@@ -1,4 +1,5 @@
-//! Fault patterns that the driver does not generate.
+//! Tests with specific fault patterns that the random fault injection in `driver` does not
+//! generate.
 
 use quorate_check::consistency::Consistency;
 use quorate_core::ids::{ClientId, Micros, NodeId};
@@ -12,8 +13,9 @@ use quorate_test_support::{par_map, scenario_with, tier};
 
 use super::driver::message_subject;
 
-/// No protocol guarantees anything once a disk is lost. But none may panic, even when it observes
-/// something impossible, such as a node that has forgotten what it acknowledged.
+/// No protocol guarantees anything once a disk is lost. However, no protocol may panic, even when
+/// it observes something that should be impossible, such as a node that has forgotten what it
+/// acknowledged.
 #[test]
 fn disk_loss_violates_properties_without_panicking() {
     // The fixed seeds guarantee that a violation is seen.

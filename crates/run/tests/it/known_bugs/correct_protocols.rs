@@ -98,9 +98,9 @@ fn zab() {
         .assert_holds_to_depth(12);
 }
 
-/// Starts from three states: a partition in which neither side has enough votes; five of seven
-/// validators have voted while the other two have a longer chain; and the same after the five have
-/// finalized a payment.
+/// Searches from three starting states. In the first, the network is partitioned and neither side
+/// has enough votes. In the second, five of seven validators have voted while the other two have a
+/// longer chain. The third is like the second, but the five have also finalized a payment.
 #[test]
 fn finality() {
     let even_split = CheckCase::from_catalog_at_ms("chain-half", 2_150).enable_all_rules();

@@ -22,7 +22,8 @@ use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::{Scenario, catalog};
 use quorate_test_support::tier;
 
-/// The quick tier cuts off searches that are expected to find nothing after this many states.
+/// Except in the long-running soak tests, a search that is expected to find nothing stops after
+/// this many states.
 const QUICK_MAX_STATES: u32 = 20_000;
 
 /// A scenario to model check, with the properties, fault budgets and search limits.

@@ -29,7 +29,8 @@ fn rejoining_isr_too_early_violates_agreement() {
 }
 
 /// Two replicas have a write but do not know yet that it is committed. After the leader fails, one
-/// of them truncates the write on following the new leader, and then becomes leader itself.
+/// replica starts following the new leader and truncates the write. That replica then becomes
+/// leader itself.
 #[test]
 fn truncating_to_high_watermark_violates_agreement() {
     let correct = small_cluster("kafka_isr", 3, &[])

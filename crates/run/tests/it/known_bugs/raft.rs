@@ -5,7 +5,7 @@ use quorate_core::ids::{ClientId, NodeId};
 
 use crate::known_bugs::harness::{CheckCase, small_cluster};
 
-/// Three nodes, and client A writes at node 1.
+/// Returns a case with three nodes, in which client A writes at node 1.
 fn one_writer(params: &[(&str, &str)]) -> CheckCase {
     small_cluster("raft", 3, &[("timers", "staggered")])
         .write(ClientId(0), NodeId(0), 4)

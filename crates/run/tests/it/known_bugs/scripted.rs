@@ -1,5 +1,5 @@
-//! Tests of the verification of user programs: it finds the bug in each buggy example, and nothing
-//! in the correct ones.
+//! Tests of model checking user-written Python protocols. The search must find the bug in each
+//! buggy example, and nothing in the correct examples.
 
 use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
@@ -37,7 +37,8 @@ fn first_violation_in(scenario: &Scenario, id: &str) -> Option<PropertyId> {
     None
 }
 
-/// Programs written by students. The first line of each says what is wrong with it, if anything.
+/// Checks the student programs in `dir`. The first line of each program says what is wrong with it,
+/// if anything.
 fn check_student_programs(dir: &str, has_bug: bool) {
     par_map(list_repo_dir(dir), |path| {
         let name = path.display().to_string();

@@ -4,7 +4,8 @@ use quorate_check::cluster::budgets::BudgetKind;
 
 use crate::known_bugs::harness::CheckCase;
 
-/// Server 3 is down, and server 2 leads without a proposal that servers 1 and 3 have committed.
+/// Server 3 is down. Server 2 becomes leader although it lacks a proposal that servers 1 and 3 have
+/// committed.
 #[test]
 fn election_ignoring_zxid_loses_committed_write() {
     let buggy = CheckCase::from_catalog_at_ms("zab-ignore-zxid", 1_260)
@@ -14,7 +15,8 @@ fn election_ignoring_zxid_loses_committed_write() {
     buggy.assert_counterexample_length("survival", 7, &correct);
 }
 
-/// Only server 3 has x = 7, in the slot where servers 1 and 2 have the start of the next epoch.
+/// Only server 3 has x = 7. In the same slot, servers 1 and 2 have the no-op that starts the next
+/// epoch.
 #[test]
 fn skipping_synchronization_violates_agreement() {
     let buggy = CheckCase::from_catalog_at_ms("zab-skip-sync", 3_100).properties(&["agreement"]);

@@ -146,7 +146,8 @@ where
             server_count: servers,
         }))
         .init_network(Network::new_unordered_nonduplicating([]))
-        // The search stops once every property is decided, which this one never is.
+        // stateright stops once it has a result for every property. This property never holds,
+        // which keeps the search going to the end.
         .property(Expectation::Sometimes, "never", |_, _| false)
         .property(Expectation::Always, "linearizable", |_, state| {
             state.history.serialized_history().is_some()

@@ -1,6 +1,8 @@
 //! Compares symmetry reduction with the full search. Both must give the same results, and the
 //! reduced search must visit one state per orbit. Orbits are counted by brute force, over all
 //! permutations.
+//!
+//! An *orbit* is a set of states that differ only in how the resource managers are numbered.
 
 use std::collections::BTreeSet;
 

@@ -48,7 +48,8 @@ fn latency_matches_round_trip_count() {
     }
 }
 
-/// Unless all replicas are selected, the coordinator contacts only a quorum plus the spares.
+/// Unless it is configured to contact all replicas, the coordinator contacts only a quorum plus
+/// `extra_replicas`.
 #[test]
 fn coordinator_contacts_only_needed_replicas() {
     let is_query = |message: &Message| matches!(message, Message::Query { .. });
