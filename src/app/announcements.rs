@@ -7,7 +7,7 @@ use quorate_session::{Announcement, Selection};
 use super::App;
 use crate::inspector;
 use crate::stage::{client_aria_label, node_aria_label};
-use crate::widgets::peer_name;
+use crate::widgets::endpoint_name;
 
 impl App {
     pub(super) fn announcement_text(&self, announcement: Announcement) -> String {
@@ -40,7 +40,7 @@ impl App {
             Selection::Message(id) => focused.run().message(id).map(|detail| {
                 let (from, to) = (detail.key.from, detail.key.to);
                 let label = render(&detail.view.label, lang);
-                let (from, to) = (peer_name(from, lang), peer_name(to, lang));
+                let (from, to) = (endpoint_name(from, lang), endpoint_name(to, lang));
                 format!("{label}: {from} → {to}")
             }),
             Selection::Link(..) | Selection::Nodes(_) | Selection::Nothing => None,

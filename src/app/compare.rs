@@ -62,7 +62,7 @@ impl App {
             differing.push(render(&msg!("branches.nodes", nodes = nodes), lang));
         }
         for client in clients {
-            differing.push(render(&msg!("peer.client", client = client), lang));
+            differing.push(render(&msg!("endpoint.client", client = client), lang));
         }
         summary += &if differing.is_empty() {
             t(lang, key!("branches.same_now")).to_owned()

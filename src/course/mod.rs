@@ -27,7 +27,7 @@ pub(crate) fn step_title(step: &LessonStep, lang: Lang) -> String {
         return text.in_lang(lang).to_owned();
     }
     let mut protocols = PROTOCOLS.iter();
-    let protocol = protocols.find(|(id, ..)| *id == step.run.protocol);
+    let protocol = protocols.find(|(id, ..)| *id == step.scenario.protocol);
     protocol.map_or(String::new(), |(_, name, _)| t(lang, *name).to_owned())
 }
 

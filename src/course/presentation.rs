@@ -1,7 +1,7 @@
 //! The audience's view of a lesson or lecture: header, answer options, closing slide and slide
 //! list.
 //!
-//! A detour is a change that the presenter makes to a slide's run, such as killing a node.
+//! A what-if run is a change that the presenter makes to a slide's run, such as killing a node.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::{key, msg};
@@ -51,10 +51,10 @@ pub(crate) fn presentation_header(session: &Session, context: &AppContext) -> Ht
         <header class="present-head">
             <h1 data-testid="slide-question">{ non_breaking(&text.unwrap_or_else(|| session.run_name())) }</h1>
             { card.map(|text| html! { <p data-testid="slide-subtitle">{ inline_markup(text.in_lang(context.lang)) }</p> }) }
-            { session.active_run().mode.detour().map(|detour| html! {
-                <p class="detour" data-testid="detour">
-                    { render(&msg!("presentation.detour", action = detour.description.clone()), context.lang) }
-                    <Button id="detour-back" class="primary" intent={Intent::Learn(LearnIntent::DiscardChanges)}>{ context.t(key!("presentation.back")) }</Button>
+            { session.active_run().mode.what_if_run().map(|what_if_run| html! {
+                <p class="what-if" data-testid="what-if">
+                    { render(&msg!("presentation.what_if", action = what_if_run.description.clone()), context.lang) }
+                    <Button id="what-if-back" class="primary" intent={Intent::Learn(LearnIntent::DiscardChanges)}>{ context.t(key!("presentation.back")) }</Button>
                 </p>
             }) }
             { session.narration().step_counter().map(|counter| html! {

@@ -210,11 +210,11 @@ impl DiagramHandlers {
                     along_lifeline(events, selected, Direction::Earlier)
                 });
             }
-            "ArrowDown" => self.move_selection(|events, selected, peers| {
-                across_lifelines(events, selected, peers, 1)
+            "ArrowDown" => self.move_selection(|events, selected, endpoints| {
+                across_lifelines(events, selected, endpoints, 1)
             }),
-            "ArrowUp" => self.move_selection(|events, selected, peers| {
-                across_lifelines(events, selected, peers, -1)
+            "ArrowUp" => self.move_selection(|events, selected, endpoints| {
+                across_lifelines(events, selected, endpoints, -1)
             }),
             "Enter" => self.seek_to_selected(),
             "+" | "=" => self.handle.update_axis(|axis| axis.zoom(None, ZOOM_IN)),
@@ -244,11 +244,11 @@ impl DiagramHandlers {
         let hit = self.handle.with_painter(|painter| {
             let events = painter.diagram.events.iter();
             let events: Vec<DiagramEvent> = events.map(|(_, event)| *event).collect();
-            let peers: Vec<Endpoint> = painter.axis.lines().peers().collect();
+            let endpoints: Vec<Endpoint> = painter.axis.lines().endpoints().collect();
             let mut selected = events
                 .iter()
                 .filter(|event| Some(event.step) == painter.selected);
-            next(&events, selected.next(), &peers)
+            next(&events, selected.next(), &endpoints)
         });
         if let Some(event) = hit {
             self.handle.select(Some(event.step));
@@ -265,8 +265,8 @@ impl DiagramHandlers {
 /// Returns the stage element that corresponds to a diagram element.
 fn stage_target(hit: DiagramHit) -> Option<HitTarget> {
     match hit {
-        DiagramHit::Event(event) => Some(event.peer.into()),
-        DiagramHit::Lifeline(peer) => Some(peer.into()),
+        DiagramHit::Event(event) => Some(event.endpoint.into()),
+        DiagramHit::Lifeline(endpoint) => Some(endpoint.into()),
         DiagramHit::Message(edge) => Some(HitTarget::Message(edge.arrow.message)),
         DiagramHit::Marker(_) => None,
     }
@@ -289,7 +289,9 @@ fn along_lifeline(
     let Some(selected) = selected else {
         return events.first().copied();
     };
-    let mut on_line = events.iter().filter(|event| event.peer == selected.peer);
+    let mut on_line = events
+        .iter()
+        .filter(|event| event.endpoint == selected.endpoint);
     let next = if direction == Direction::Later {
         on_line.find(|event| event.step > selected.step)
     } else {
@@ -303,17 +305,19 @@ fn along_lifeline(
 fn across_lifelines(
     events: &[DiagramEvent],
     selected: Option<&DiagramEvent>,
-    peers: &[Endpoint],
+    endpoints: &[Endpoint],
     row_offset: isize,
 ) -> Option<DiagramEvent> {
     let Some(selected) = selected else {
         return events.first().copied();
     };
-    let mut line = peers.iter().position(|peer| *peer == selected.peer)?;
+    let mut line = endpoints
+        .iter()
+        .position(|endpoint| *endpoint == selected.endpoint)?;
     loop {
         line = line.checked_add_signed(row_offset)?;
-        let peer = *peers.get(line)?;
-        let on_line = events.iter().filter(|event| event.peer == peer);
+        let endpoint = *endpoints.get(line)?;
+        let on_line = events.iter().filter(|event| event.endpoint == endpoint);
         let nearest = on_line.min_by_key(|event| event.at.0.abs_diff(selected.at.0));
         if nearest.is_some() {
             return nearest.copied();
@@ -331,10 +335,10 @@ mod tests {
     #[test]
     fn arrow_keys_move_along_and_across_lifelines() {
         let (a, b, c) = (NodeId(0).into(), NodeId(1).into(), NodeId(2).into());
-        let event = |step, micros, peer| DiagramEvent {
+        let event = |step, micros, endpoint| DiagramEvent {
             step,
             at: Micros(micros),
-            peer,
+            endpoint,
             kind: DiagramEventKind::TimerFired,
         };
         let events = [
@@ -343,7 +347,7 @@ mod tests {
             event(3, 30, a),
             event(4, 90, c),
         ];
-        let peers = [a, b, c];
+        let endpoints = [a, b, c];
         assert_eq!(
             along_lifeline(&events, None, Direction::Later),
             Some(events[0])
@@ -362,15 +366,15 @@ mod tests {
         );
         // The middle lifeline has no events and is skipped.
         assert_eq!(
-            across_lifelines(&events, Some(&events[2]), &peers, 1),
+            across_lifelines(&events, Some(&events[2]), &endpoints, 1),
             Some(events[1])
         );
         assert_eq!(
-            across_lifelines(&events, Some(&events[3]), &peers, -1),
+            across_lifelines(&events, Some(&events[3]), &endpoints, -1),
             Some(events[2])
         );
         assert_eq!(
-            across_lifelines(&events, Some(&events[0]), &peers, -1),
+            across_lifelines(&events, Some(&events[0]), &endpoints, -1),
             None
         );
     }

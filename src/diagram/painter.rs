@@ -13,7 +13,7 @@ use quorate_render::geometry::Point;
 use quorate_render::interaction::hit::HitTarget;
 use quorate_run::Run;
 use quorate_run::view_model::EventSummary;
-use quorate_run::view_model::spacetime::{CausalCone, Spacetime, peer_label};
+use quorate_run::view_model::spacetime::{CausalCone, Spacetime, endpoint_label};
 use web_sys::{Element, HtmlElement};
 
 use super::axis::TimeAxis;
@@ -275,8 +275,8 @@ impl DiagramPainter {
                 let label = msg!(
                     "diagram.message",
                     message = message.view.label,
-                    from = peer_label(message.key.from),
-                    to = peer_label(message.key.to),
+                    from = endpoint_label(message.key.from),
+                    to = endpoint_label(message.key.to),
                     sent = message.sent_at,
                     due = message.due
                 );

@@ -180,10 +180,10 @@ impl Component for ExperimentPanel {
 
 /// Returns the plot width. It is narrower on phones, to keep the labels legible.
 fn plot_width() -> f64 {
-    const PHONE_WIDTH_PX: f64 = 700.0;
+    const MAX_PHONE_VIEWPORT_PX: f64 = 700.0;
     let inner = window().inner_width().ok().and_then(|width| width.as_f64());
     match inner {
-        Some(inner) if inner < PHONE_WIDTH_PX => PHONE_WIDTH,
+        Some(inner) if inner < MAX_PHONE_VIEWPORT_PX => PHONE_WIDTH,
         _ => DESKTOP_WIDTH,
     }
 }

@@ -1,8 +1,8 @@
-//! The Byzantine section of the node panel. Shows which peers each twin of a Byzantine node talks
-//! to, and lets the user make the node equivocate.
+//! The Byzantine section of the node panel. Shows which endpoints each twin of a Byzantine node
+//! talks to, and lets the user make the node equivocate.
 //!
 //! A Byzantine node is simulated as several twins: correct copies of the node that share its
-//! identity, each talking to different peers.
+//! identity, each talking to different endpoints.
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, NodeId};
@@ -14,7 +14,7 @@ use quorate_sim::byzantine;
 use yew::prelude::*;
 
 use crate::context::{Button, use_app_context};
-use crate::widgets::peer_name;
+use crate::widgets::endpoint_name;
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct ByzantinePanelProps {
@@ -30,23 +30,23 @@ pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
     let recipients = use_state(|| byzantine::default_twin_peers(node, nodes, clients));
     let others = (0..nodes).map(NodeId).filter(|other| *other != node);
     let others = others.map(Endpoint::Node);
-    let peers = others.chain((0..clients).map(|client| Endpoint::Client(ClientId(client))));
-    let peer = |peer: Endpoint| {
-        let is_recipient = recipients.contains(peer);
+    let endpoints = others.chain((0..clients).map(|client| Endpoint::Client(ClientId(client))));
+    let endpoint = |endpoint: Endpoint| {
+        let is_recipient = recipients.contains(endpoint);
         let onclick = {
             let recipients = recipients.clone();
             Callback::from(move |_: MouseEvent| {
                 recipients.set(if is_recipient {
-                    recipients.without(peer)
+                    recipients.without(endpoint)
                 } else {
-                    recipients.with(peer)
+                    recipients.with(endpoint)
                 });
             })
         };
         html! {
-            <button key={peer.short_label()} type="button" class="tiny" aria-label={peer_name(peer, lang)}
+            <button key={endpoint.short_label()} type="button" class="tiny" aria-label={endpoint_name(endpoint, lang)}
                 aria-pressed={is_recipient.to_string()} {onclick}>
-                { peer.short_label() }
+                { endpoint.short_label() }
             </button>
         }
     };
@@ -55,9 +55,9 @@ pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
         <section class="equivocation">
             if is_byzantine {
                 <dl data-testid="twins">
-                    for (index, (peers, report)) in props.detail.twins.iter().enumerate() {
+                    for (index, (endpoints, report)) in props.detail.twins.iter().enumerate() {
                         <div key={index} class={classes!("field", twin_class(index))}>
-                            <dt>{ render(&msg!("node.twin_peers", to = peer_list(*peers, lang).as_str()), lang) }</dt>
+                            <dt>{ render(&msg!("node.twin_peers", to = endpoint_list(*endpoints, lang).as_str()), lang) }</dt>
                             <dd>
                                 { render(&report.role, lang) }
                                 { report.caption.iter().map(|message| format!(" · {}", render(message, lang))).collect::<String>() }
@@ -69,7 +69,7 @@ pub(crate) fn ByzantinePanel(props: &ByzantinePanelProps) -> Html {
             <details data-testid="equivocation">
                 <summary>{ t(lang, if is_byzantine { key!("node.equivocate_more") } else { key!("node.equivocate") }) }</summary>
                 <p class="muted small-text">{ t(lang, key!("node.equivocate_hint")) }</p>
-                <div class="actions">{ for peers.map(peer) }</div>
+                <div class="actions">{ for endpoints.map(endpoint) }</div>
                 <div class="actions">
                     <Button id="equivocate" class="danger" intent={Intent::ApplyAction(Action::Equivocate { node, to: *recipients })}>
                         { t(lang, key!("node.equivocate")) }
@@ -85,8 +85,8 @@ pub(crate) fn twin_class(twin: usize) -> &'static str {
     ["twin-1", "twin-2", "twin-3"][twin % 3]
 }
 
-fn peer_list(peers: EndpointSet, lang: Lang) -> String {
-    let names: Vec<String> = peers.iter().map(Endpoint::short_label).collect();
+fn endpoint_list(endpoints: EndpointSet, lang: Lang) -> String {
+    let names: Vec<String> = endpoints.iter().map(Endpoint::short_label).collect();
     names.join(match lang {
         Lang::En => ", ",
         Lang::Zh => "、",

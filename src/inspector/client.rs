@@ -102,14 +102,14 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
     html! {
         <>
             <div class="panel-head">
-                <h2>{ render_capitalized(&msg!("peer.client", client = detail.id), lang) }</h2>
+                <h2>{ render_capitalized(&msg!("endpoint.client", client = detail.id), lang) }</h2>
                 <span class={classes!("pill", class)}>{ t(lang, state) }</span>
             </div>
             <dl hidden={detail.pending.is_none() && detail.queued == 0}>
                 if let Some((pending, node, attempts)) = detail.pending {
                     <>
                         { row(t(lang, key!("client.pending_request")), format_command(pending, lang)) }
-                        { row(t(lang, key!("client.last_contacted")), render(&msg!("peer.node", node = node), lang)) }
+                        { row(t(lang, key!("client.last_contacted")), render(&msg!("endpoint.node", node = node), lang)) }
                         { row(t(lang, key!("client.attempts")), attempts.to_string()) }
                     </>
                 }
@@ -133,7 +133,7 @@ pub(crate) fn ClientPanel(props: &ClientPanelProps) -> Html {
                         <option selected={target.is_none()}>{ t(lang, key!("client.any_node")) }</option>
                         for node in (0..props.nodes).map(NodeId) {
                             <option key={node.0} selected={*target == Some(node)}>
-                                { render_capitalized(&msg!("peer.node", node = node), lang) }
+                                { render_capitalized(&msg!("endpoint.node", node = node), lang) }
                             </option>
                         }
                     </select>

@@ -9,7 +9,7 @@ use quorate_sim::action::{Action, LinkOverride};
 use yew::prelude::*;
 
 use crate::context::{Button, use_app_context};
-use crate::widgets::peer_name;
+use crate::widgets::endpoint_name;
 
 /// Latency of a slow link, as a percentage of normal.
 const SLOW_PERCENT: u32 = 500;
@@ -66,7 +66,7 @@ pub(crate) fn LinkPanel(props: &LinkPanelProps) -> Html {
     let lossy_hint = msg!("link.lossy_hint", percent = u32::from(LOSSY_PERMILLE / 10));
     html! {
         <>
-            <div class="panel-head"><h2>{ peer_name(a, lang) }{ " – " }{ peer_name(b, lang) }</h2></div>
+            <div class="panel-head"><h2>{ endpoint_name(a, lang) }{ " – " }{ endpoint_name(b, lang) }</h2></div>
             <div class="actions">
                 <Button id="cut" intent={Intent::ApplyAction(cut)} {class}>{ t(lang, label) }</Button>
                 <Button id="slow" intent={degrade(!slow, lossy)} pressed={slow}
@@ -101,7 +101,7 @@ fn direction_row(fault: LinkFault, lang: Lang) -> Html {
     };
     html! {
         <div class="row direction">
-            <span>{ peer_name(from, lang) }{ " → " }{ peer_name(to, lang) }</span>
+            <span>{ endpoint_name(from, lang) }{ " → " }{ endpoint_name(to, lang) }</span>
             <span class="row-end">
                 <span class={classes!("pill", class)}>{ t(lang, state) }</span>
                 <Button id="cut-one-way" intent={Intent::ApplyAction(cut)} class="small">{ t(lang, label) }</Button>

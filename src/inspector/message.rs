@@ -13,7 +13,7 @@ use yew::prelude::*;
 use super::fields::field_list;
 use super::row;
 use crate::context::{Button, use_app_context};
-use crate::widgets::{color_class, peer_name};
+use crate::widgets::{color_class, endpoint_name};
 
 const DELAY_BY: Micros = Micros::from_millis(200);
 
@@ -50,9 +50,9 @@ pub(crate) fn MessagePanel(props: &MessagePanelProps) -> Html {
                 <span class={classes!("pill", "delivery-status", class)} data-testid="delivery-status">{ status }</span>
             </div>
             <p class={classes!("route", color_class(detail.view.color))}>
-                { peer_name(key.from, lang) }
+                { endpoint_name(key.from, lang) }
                 { " → " }
-                { peer_name(key.to, lang) }
+                { endpoint_name(key.to, lang) }
                 <span class="pill neutral" hidden={key.copy == 0}>{ t(lang, key!("message.copy")) }</span>
             </p>
             <p class="muted" data-testid="message-explanation">{ t(lang, props.contents.explanation) }</p>

@@ -23,7 +23,7 @@ use quorate_session::Selection;
 use yew::prelude::*;
 
 use crate::context::use_app_context;
-use crate::widgets::peer_name;
+use crate::widgets::endpoint_name;
 use client::ClientPanel;
 use link::LinkPanel;
 use message::MessagePanel;
@@ -96,9 +96,9 @@ pub(crate) fn title(selection: Selection, lang: Lang) -> String {
     match selection {
         Selection::Nothing => String::new(),
         Selection::Nodes(nodes) if nodes.is_empty() => String::new(),
-        Selection::Node(id) => render_capitalized(&msg!("peer.node", node = id), lang),
-        Selection::Client(id) => render_capitalized(&msg!("peer.client", client = id), lang),
-        Selection::Link(a, b) => format!("{} – {}", peer_name(a, lang), peer_name(b, lang)),
+        Selection::Node(id) => render_capitalized(&msg!("endpoint.node", node = id), lang),
+        Selection::Client(id) => render_capitalized(&msg!("endpoint.client", client = id), lang),
+        Selection::Link(a, b) => format!("{} – {}", endpoint_name(a, lang), endpoint_name(b, lang)),
         Selection::Message(_) => t(lang, key!("inspect.message")).to_owned(),
         Selection::Nodes(_) => render(&msg!("inspect.nodes", nodes = selection.nodes()), lang),
     }

@@ -56,7 +56,7 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
     html! {
         <>
             <div class="panel-head">
-                <h2>{ render_capitalized(&msg!("peer.node", node = id), lang) }</h2>
+                <h2>{ render_capitalized(&msg!("endpoint.node", node = id), lang) }</h2>
                 <span class={classes!("pill", color_class(detail.view.color))} data-testid="role"
                     hidden={detail.status == NodeStatus::Down}>
                     { render(&detail.view.role, lang) }

@@ -32,7 +32,7 @@ pub(crate) fn ReceivedMatrix(props: &ReceivedMatrixProps) -> Html {
     let row = |row: &ReceivedValues| {
         html! {
             <tr key={row.node.0}>
-                <th scope="row">{ row.node.label() }</th>
+                <th scope="row">{ row.node.display_number() }</th>
                 { for row.values.iter().map(cell) }
                 <td class={classes!("sum", row.is_quorum.then_some("success"))}>{ row.max_matching }</td>
             </tr>

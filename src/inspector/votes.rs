@@ -11,7 +11,7 @@ use yew::prelude::*;
 pub(crate) fn vote_tally(tally: &Tally, cluster: &ClusterView, lang: Lang) -> Html {
     let cell = |node: NodeId| {
         let (class, key) = vote_status(tally, cluster, node);
-        html! { <li key={node.0} {class}><b>{ node.label() }</b>{ t(lang, key) }
+        html! { <li key={node.0} {class}><b>{ node.display_number() }</b>{ t(lang, key) }
             if is_byzantine(cluster, node) {
                 <i>{ t(lang, key!("stage.equivocates")) }</i>
             }

@@ -14,7 +14,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use crate::context::AppContext;
-use crate::widgets::peer_name;
+use crate::widgets::endpoint_name;
 
 #[derive(Properties, PartialEq)]
 pub(crate) struct IntersectionPictureProps {
@@ -234,7 +234,7 @@ impl IntersectionPicture {
             return Html::default();
         };
         let position = self.animation.client_position();
-        let name = peer_name(ClientId(1).into(), props.context.lang);
+        let name = endpoint_name(ClientId(1).into(), props.context.lang);
         html! {
             <g class="client" transform={format!("translate({:.1} {:.1})", position.x, position.y)}>
                 <rect x="-52" y="-25" width="104" height="50" rx="11" />
@@ -299,7 +299,7 @@ impl IntersectionPicture {
         let is_weighted = props.pair.first_node_votes > 1 && id == NodeId(0);
         html! {
             <g key={id.0} class={classes!("node", class)} role="button" tabindex="0" aria-label={render(&text, props.context.lang)}
-                aria-pressed={(node.membership != Membership::Neither).to_string()} data-testid={format!("pick-{}", id.label())}
+                aria-pressed={(node.membership != Membership::Neither).to_string()} data-testid={format!("pick-{}", id.display_number())}
                 transform={format!("translate({:.1} {:.1})", node.position.x, node.position.y)} onclick={pick} onkeydown={press}>
                 <circle class="hit-area" r={px((r * 1.3).max(22.0))} />
                 <circle class="disc" r={px(r)} stroke-width={px((r * 0.1).max(2.0))} />

@@ -30,7 +30,7 @@ pub(crate) fn drawn_node_aria_label(
     in_selection: bool,
     lang: Lang,
 ) -> String {
-    let number = node.id.label().to_string();
+    let number = node.id.display_number().to_string();
     let shapes = groups.iter().flat_map(|group| &group.shapes);
     let visible_text = shapes.filter_map(|shape| match shape {
         Shape::Text { text, .. } if *text != number => Some(text.clone()),

@@ -16,9 +16,9 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, SvgElement};
 use yew::prelude::*;
 
+use super::endpoint_button::endpoint_key;
 use super::gesture::{Drag, GestureResult, hit_tolerance};
 use super::handle::StageHandle;
-use super::peer_button::peer_key;
 
 #[derive(Clone)]
 pub(crate) struct StageHandlers {
@@ -150,9 +150,9 @@ impl StageHandlers {
         let target = event
             .target()
             .and_then(|target| target.dyn_into::<Element>().ok());
-        let button = target.and_then(|target| target.closest("[data-peer]").ok().flatten());
-        if let Some(peer) = button.and_then(|button| peer_of(&button)) {
-            self.select(Some(HitTarget::from(peer)));
+        let button = target.and_then(|target| target.closest("[data-endpoint]").ok().flatten());
+        if let Some(endpoint) = button.and_then(|button| endpoint_of(&button)) {
+            self.select(Some(HitTarget::from(endpoint)));
         }
     }
 
@@ -194,9 +194,9 @@ impl StageHandlers {
         // Ignore keys aimed at anything but a node or client, such as the toolbar's buttons.
         let target = event.target();
         let target = target.and_then(|target| target.dyn_into::<Element>().ok());
-        let peer = target.and_then(|target| peer_of(&target));
-        let Some(peer) =
-            peer.filter(|_| !event.ctrl_key() && !event.meta_key() && !event.alt_key())
+        let endpoint = target.and_then(|target| endpoint_of(&target));
+        let Some(endpoint) =
+            endpoint.filter(|_| !event.ctrl_key() && !event.meta_key() && !event.alt_key())
         else {
             return;
         };
@@ -204,17 +204,17 @@ impl StageHandlers {
         event.prevent_default();
         event.stop_propagation();
         match direction {
-            None => self.select(Some(HitTarget::from(peer))),
+            None => self.select(Some(HitTarget::from(endpoint))),
             Some(direction) => {
-                if let Some(next) = keyboard_nav::neighbor(&self.layout, peer, direction) {
+                if let Some(next) = keyboard_nav::neighbor(&self.layout, endpoint, direction) {
                     self.focus(next);
                 }
             }
         }
     }
 
-    fn focus(&self, peer: Endpoint) {
-        let selector = format!("[data-peer={}]", peer_key(peer));
+    fn focus(&self, endpoint: Endpoint) {
+        let selector = format!("[data-endpoint={}]", endpoint_key(endpoint));
         let element = self
             .wrapper
             .cast::<Element>()
@@ -256,9 +256,9 @@ impl StageHandlers {
     }
 }
 
-/// Parses an element's `data-peer` attribute.
-fn peer_of(element: &Element) -> Option<Endpoint> {
-    let key = element.get_attribute("data-peer")?;
+/// Parses an element's `data-endpoint` attribute.
+fn endpoint_of(element: &Element) -> Option<Endpoint> {
+    let key = element.get_attribute("data-endpoint")?;
     let number = key.get(1..)?.parse().ok()?;
     Some(if key.starts_with('n') {
         Endpoint::Node(NodeId(number))

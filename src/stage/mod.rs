@@ -2,19 +2,19 @@
 //! [`quorate_render`] computes.
 //!
 //! Parts that change with simulation events are SVG rendered by Yew. Parts that change continuously
-//! are on canvases, which the animation loop repaints through [`StageHandle`]. A peer is a node or
-//! a client.
+//! are on canvases, which the animation loop repaints through [`StageHandle`]. An endpoint is a
+//! node or a client.
 
 mod action_bar;
 mod aria_labels;
 mod client_buttons;
 pub(crate) mod compare;
+mod endpoint_button;
 mod gesture;
 pub mod handle;
 mod handlers;
 pub(crate) mod measure;
 mod painter;
-mod peer_button;
 
 mod svg;
 mod view;

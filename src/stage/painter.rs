@@ -14,7 +14,7 @@ use quorate_render::picture::{ColorToken, Paint};
 use quorate_render::stage::quorum_highlight::{self, QuorumHighlights};
 use quorate_render::stage::{DrawContext, MESSAGE_RADIUS, MessageLayer};
 use quorate_run::Run;
-use quorate_run::view_model::{MessageId, QuorumFormation};
+use quorate_run::view_model::{MessageId, QuorumVoteCount};
 
 use crate::browser::canvas::{Palette, Surface};
 
@@ -23,7 +23,7 @@ pub(crate) struct StagePainter {
     pub surface: Option<Surface>,
     /// The canvas below the nodes.
     pub background: Option<Surface>,
-    pub quorum_formations: Vec<QuorumFormation>,
+    pub vote_counts: Vec<QuorumVoteCount>,
     quorum_highlights: QuorumHighlights,
     pub layout: Option<Rc<StageLayout>>,
     pub palette: Palette,
@@ -69,8 +69,7 @@ impl StagePainter {
         };
         if let Some(background) = &mut self.background {
             let now = run.position().at;
-            let quorum_highlights =
-                quorum_highlight::draw(&self.quorum_formations, now, draw_context);
+            let quorum_highlights = quorum_highlight::draw(&self.vote_counts, now, draw_context);
             if quorum_highlights != self.quorum_highlights || !self.background_is_current {
                 background.show(
                     &quorum_highlights.regions,
@@ -99,7 +98,8 @@ impl StagePainter {
             return;
         }
         self.is_blank = is_blank;
-        let peer_ring = |peer: Endpoint| Some((layout.position(peer)?, layout.node_radius() + 6.0));
+        let endpoint_ring =
+            |endpoint: Endpoint| Some((layout.position(endpoint)?, layout.node_radius() + 6.0));
         let message_ring = |message_id: MessageId| {
             let mut positions = self.messages.positions.iter();
             let (_, center) = positions.find(|(id, _)| *id == message_id)?;
@@ -107,13 +107,13 @@ impl StagePainter {
         };
         let diagram_hover = self.diagram_hover.and_then(|target| match target {
             HitTarget::Message(message_id) => message_ring(message_id),
-            HitTarget::Node(node) => peer_ring(node.into()),
-            HitTarget::Client(client) => peer_ring(client.into()),
+            HitTarget::Node(node) => endpoint_ring(node.into()),
+            HitTarget::Client(client) => endpoint_ring(client.into()),
             HitTarget::Link(..) => None,
         });
         let selected = self.selected.and_then(message_ring);
         let differing = self.differing.iter();
-        let differing = differing.filter_map(|node| peer_ring(node.into()));
+        let differing = differing.filter_map(|node| endpoint_ring(node.into()));
         let dashed = Paint::line(ColorToken::Pending, 3.0).dashed(&[3.0, 5.0]);
         let rings = selected
             .map(|ring| (ring, Paint::line(ColorToken::Foreground, 2.0)))

@@ -25,11 +25,11 @@ use yew::prelude::*;
 use super::action_bar::ActionBar;
 use super::aria_labels::{client_aria_label, drawn_node_aria_label};
 use super::client_buttons::{ClientButtons, ClientRequests, button_height_px};
+use super::endpoint_button::{EndpointButton, endpoint_key, selection_ring};
 use super::gesture::Drag;
 use super::handle::StageHandle;
 use super::handlers::StageHandlers;
 use super::measure::{font_scale, use_size};
-use super::peer_button::{PeerButton, peer_key, selection_ring};
 use super::svg::ShapeGroups;
 use crate::browser::canvas::{Palette, Surface};
 use crate::context::use_app_context;
@@ -148,9 +148,9 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
         },
     );
 
-    let formations = (cluster.quorum_formations.clone(), props.handle.clone());
-    use_effect_with(formations, |(formations, handle)| {
-        handle.update_painter(|painter| painter.quorum_formations.clone_from(formations));
+    let vote_counts = (cluster.vote_counts.clone(), props.handle.clone());
+    use_effect_with(vote_counts, |(vote_counts, handle)| {
+        handle.update_painter(|painter| painter.vote_counts.clone_from(vote_counts));
     });
 
     // Memoized: 100 nodes have about 5,000 links, too many to recompute for every event.
@@ -193,7 +193,7 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
     // A stable callback, because a new one would re-render every node.
     let focused = {
         let set = tab_stop.setter();
-        use_callback((), move |peer, ()| set.set(peer))
+        use_callback((), move |endpoint, ()| set.set(endpoint))
     };
     let onkeydown = {
         let handlers = handlers.clone();
@@ -232,12 +232,12 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
     });
     // The shape groups of a node or client are contiguous, and the first is its body.
     let body = |groups: &[ShapeGroup]| {
-        let GroupOwner::Peer(peer) = groups.first()?.owner else {
+        let GroupOwner::Endpoint(endpoint) = groups.first()?.owner else {
             return None;
         };
         let is_in_selection =
             |node| matches!(props.selection, Selection::Nodes(nodes) if nodes.contains(node));
-        let (in_selection, selected, status, name) = match peer {
+        let (in_selection, selected, status, name) = match endpoint {
             Endpoint::Node(id) => {
                 let (node, in_selection) = (cluster.nodes.get(id.index())?, is_in_selection(id));
                 let name = drawn_node_aria_label(groups, node, cluster, in_selection, lang);
@@ -250,8 +250,8 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
             }
         };
         Some(html! {
-            <PeerButton key={peer_key(peer)} {peer} groups={groups.to_vec()} ring={selection_ring(&stage_layout, peer)?} {status}
-                {selected} {in_selection} tab_stop={tab_stop == peer} {name} on_focus={focused.clone()} />
+            <EndpointButton key={endpoint_key(endpoint)} {endpoint} groups={groups.to_vec()} ring={selection_ring(&stage_layout, endpoint)?} {status}
+                {selected} {in_selection} tab_stop={tab_stop == endpoint} {name} on_focus={focused.clone()} />
         })
     };
     let selected_link = match props.selection {
@@ -311,15 +311,18 @@ fn suppress_touch_click(event: TouchEvent) {
 /// Formats the partition's components for tests, such as `1 2 3|4 5`.
 fn format_components(components: &[NodeSet]) -> String {
     let component = |nodes: &NodeSet| {
-        let labels: Vec<_> = nodes.iter().map(|node| node.label().to_string()).collect();
+        let labels: Vec<_> = nodes
+            .iter()
+            .map(|node| node.display_number().to_string())
+            .collect();
         labels.join(" ")
     };
     let parts: Vec<String> = components.iter().map(component).collect();
     parts.join("|")
 }
 
-fn exists(cluster: &ClusterView, peer: Endpoint) -> bool {
-    match peer {
+fn exists(cluster: &ClusterView, endpoint: Endpoint) -> bool {
+    match endpoint {
         Endpoint::Node(node) => node.index() < cluster.nodes.len(),
         Endpoint::Client(client) => client.index() < cluster.clients.len(),
     }

@@ -110,9 +110,9 @@ pub(crate) fn status_kind_id(kind: StatusKind) -> &'static str {
 }
 
 /// Returns a name such as "Node 3" or "Client A".
-pub(crate) fn peer_name(peer: Endpoint, lang: Lang) -> String {
-    match peer {
-        Endpoint::Node(id) => render_capitalized(&msg!("peer.node", node = id), lang),
-        Endpoint::Client(id) => render_capitalized(&msg!("peer.client", client = id), lang),
+pub(crate) fn endpoint_name(endpoint: Endpoint, lang: Lang) -> String {
+    match endpoint {
+        Endpoint::Node(id) => render_capitalized(&msg!("endpoint.node", node = id), lang),
+        Endpoint::Client(id) => render_capitalized(&msg!("endpoint.client", client = id), lang),
     }
 }

@@ -11,13 +11,13 @@ pub const MAX_NODES: u8 = 101;
 /// The maximum number of clients. Nodes and clients together must number fewer than 128.
 pub const MAX_CLIENTS: u8 = 16;
 
-/// A zero-based node id. The UI and JSON files use the one-based [`NodeId::label`].
+/// A zero-based node id. The UI and JSON files use the one-based [`NodeId::display_number`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct NodeId(pub u8);
 
 impl NodeId {
     /// Returns the one-based number shown to users.
-    pub fn label(self) -> u32 {
+    pub fn display_number(self) -> u32 {
         u32::from(self.0) + 1
     }
 
@@ -68,7 +68,7 @@ impl Endpoint {
     /// Returns the node's number or the client's letter.
     pub fn short_label(self) -> String {
         match self {
-            Endpoint::Node(node) => node.label().to_string(),
+            Endpoint::Node(node) => node.display_number().to_string(),
             Endpoint::Client(client) => client.letter().to_string(),
         }
     }

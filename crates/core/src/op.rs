@@ -102,7 +102,7 @@ impl Command {
     }
 
     /// Returns the command as a message argument that spells out a write: "write x = 7".
-    pub fn with_verb(self) -> MsgArg {
+    pub fn to_spelled_out_arg(self) -> MsgArg {
         match self {
             Command::Write { .. } => msg!("op.write", command = self).into(),
             _ => self.into(),

@@ -15,7 +15,7 @@ use crate::op::Key;
 impl Serialize for NodeId {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         if serializer.is_human_readable() {
-            serializer.serialize_u32(self.label())
+            serializer.serialize_u32(self.display_number())
         } else {
             serializer.serialize_u8(self.0)
         }

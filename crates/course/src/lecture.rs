@@ -125,7 +125,7 @@ impl Slide {
         }
         let last_caption_time = captions.last().map_or(cursor.at, |last| last.at);
         let step = LessonStep {
-            run: run.scenario(),
+            scenario: run.scenario(),
             ask_at: cursor.at,
             until: run.end().at.max(last_caption_time),
             card: name,
@@ -160,7 +160,7 @@ impl Slide {
         };
         // Validate, because the step's introductory text becomes the title, which has a lower
         // length limit.
-        let is_valid = narration.clone().into_file(step.run.clone()).is_ok();
+        let is_valid = narration.clone().into_file(step.scenario.clone()).is_ok();
         is_valid.then_some(narration)
     }
 
@@ -176,9 +176,9 @@ impl Lecture {
     fn with_inherited_versions(mut self) -> Lecture {
         for slide in &mut self.slides {
             if let SlideContent::Custom(step) = &mut slide.content
-                && step.run.version == 0
+                && step.scenario.version == 0
             {
-                step.run.version = self.version;
+                step.scenario.version = self.version;
             }
         }
         self
@@ -244,7 +244,8 @@ pub fn parse(file: &[u8]) -> Result<Lecture, LocalizedMsg> {
     for (index, slide) in lecture.slides.iter().enumerate() {
         if let SlideContent::Custom(step) = &slide.content {
             let path = format!("/slides/{index}/content/run");
-            quorate_run::open(&step.run).map_err(|error| validate::prefix_path(error, &path))?;
+            quorate_run::open(&step.scenario)
+                .map_err(|error| validate::prefix_path(error, &path))?;
         }
     }
     Ok(lecture)

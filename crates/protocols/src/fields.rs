@@ -163,15 +163,15 @@ macro_rules! single_item_values {
 
 single_item_values! {
     LocalizedMsg => |message| message;
-    String => |text| msg!("plain.text", text = text);
-    u32 => |number| msg!("plain.number", n = number);
-    usize => |count| msg!("plain.number", n = count as u64);
-    bool => |flag| msg!("plain.text", text = flag.to_string());
-    Key => |key| msg!("plain.text", text = key.letter().to_string());
-    NodeId => |node| msg!("plain.node", node = node);
-    NodeSet => |nodes| msg!("plain.nodes", nodes = nodes);
-    ClientId => |client| msg!("peer.client", client = client);
-    Command => |command| msg!("plain.command", command = command);
+    String => |text| msg!("value.text", text = text);
+    u32 => |number| msg!("value.number", n = number);
+    usize => |count| msg!("value.number", n = count as u64);
+    bool => |flag| msg!("value.text", text = flag.to_string());
+    Key => |key| msg!("value.text", text = key.letter().to_string());
+    NodeId => |node| msg!("value.node", node = node);
+    NodeSet => |nodes| msg!("value.nodes", nodes = nodes);
+    ClientId => |client| msg!("endpoint.client", client = client);
+    Command => |command| msg!("value.command", command = command);
 }
 
 impl<T: FieldValue> FieldValue for Option<T> {

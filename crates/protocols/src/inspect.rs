@@ -284,14 +284,15 @@ macro_rules! phase {
 // The properties that protocols can list. `PropertyId` documents each of them.
 pub(crate) const ONE_LEADER: PropertyInfo = property!(one_leader, OneLeader);
 pub(crate) const AGREEMENT: PropertyInfo = property!(agreement, Agreement);
-pub(crate) const SURVIVAL: PropertyInfo = property!(survival, Survival);
-pub(crate) const SPENT_ONCE: PropertyInfo = property!(spent_once, SpentOnce);
-pub(crate) const FENCED: PropertyInfo = property!(fenced, Fenced);
-pub(crate) const ONCE: PropertyInfo = property!(once, Once);
-pub(crate) const ASSERTED: PropertyInfo = property!(asserted, Asserted);
-pub(crate) const FINAL: PropertyInfo = property!(final, Final);
+pub(crate) const DECISION_DURABILITY: PropertyInfo = property!(survival, DecisionDurability);
+pub(crate) const NO_DOUBLE_SPEND: PropertyInfo = property!(spent_once, NoDoubleSpend);
+pub(crate) const NO_STALE_TOKEN_WRITE: PropertyInfo = property!(fenced, NoStaleTokenWrite);
+pub(crate) const AT_MOST_ONCE_EFFECT: PropertyInfo = property!(once, AtMostOnceEffect);
+pub(crate) const NO_PROGRAM_FAILURE: PropertyInfo = property!(asserted, NoProgramFailure);
+pub(crate) const PAYMENT_FINALITY: PropertyInfo = property!(final, PaymentFinality);
 pub(crate) const LINEARIZABLE: PropertyInfo = property!(linearizable, Linearizable);
-pub(crate) const SEQUENTIAL: PropertyInfo = property!(sequential, Sequential);
-pub(crate) const CONVERGES: PropertyInfo = property!(converges, Converges);
-pub(crate) const ANSWERED: PropertyInfo = property!(answered, Answered);
-pub(crate) const COMMITS: PropertyInfo = property!(commits, Commits);
+pub(crate) const SEQUENTIALLY_CONSISTENT: PropertyInfo =
+    property!(sequential, SequentiallyConsistent);
+pub(crate) const REPLICAS_CONVERGE: PropertyInfo = property!(converges, ReplicasConverge);
+pub(crate) const REQUESTS_ANSWERED: PropertyInfo = property!(answered, RequestsAnswered);
+pub(crate) const SOME_VALUE_COMMITTED: PropertyInfo = property!(commits, SomeValueCommitted);

@@ -48,37 +48,37 @@ properties! {
     /// No two nodes decide different values for one slot.
     Agreement = "agreement", Always;
     /// Every quorum contains a copy of every decided value.
-    Survival = "survival", Always;
+    DecisionDurability = "survival", Always;
     /// Every request is answered.
-    Answered = "answered", Eventually;
+    RequestsAnswered = "answered", Eventually;
     /// Some value is committed.
-    Commits = "commits", Sometimes;
+    SomeValueCommitted = "commits", Sometimes;
     /// Each term has at most one leader.
     OneLeader = "one_leader", Always;
     /// No chain spends a coin twice.
-    SpentOnce = "spent_once", Always;
+    NoDoubleSpend = "spent_once", Always;
     /// No write with a stale fencing token is accepted.
-    Fenced = "fenced", Always;
+    NoStaleTokenWrite = "fenced", Always;
     /// No job takes effect twice.
-    Once = "once", Always;
+    AtMostOnceEffect = "once", Always;
     /// A user's program neither fails an assertion nor stops with an error.
-    Asserted = "asserted", Always;
+    NoProgramFailure = "asserted", Always;
     /// No confirmed payment is reverted. Monitor only.
-    Final = "final", Always;
+    PaymentFinality = "final", Always;
     /// The client history is linearizable.
     Linearizable = "linearizable", Always;
     /// The client history is sequentially consistent. Monitor only.
-    Sequential = "sequential", Always;
+    SequentiallyConsistent = "sequential", Always;
     /// All running replicas store the same values.
-    Converges = "converges", Eventually;
+    ReplicasConverge = "converges", Eventually;
     /// Some client is sent a value. Model checker only.
-    ValueSeen = "value_seen", Sometimes;
+    SomeValueReturned = "value_seen", Sometimes;
     /// Elections stop. Model checker only.
-    Steady = "steady", Eventually;
+    StableLeader = "steady", Eventually;
     /// A working leader that can reach a quorum is not deposed. Model checker only.
-    Undisturbed = "undisturbed", Eventually;
+    NoLeaderDisruption = "undisturbed", Eventually;
     /// No participant commits while another aborts. Two-phase commit model only.
-    Consistent = "consistent", Always;
+    AtomicCommitment = "consistent", Always;
     /// All participants abort. Two-phase commit model only.
     AllAbort = "all_abort", Sometimes;
     /// All participants commit. Two-phase commit model only.

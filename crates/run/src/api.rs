@@ -173,7 +173,7 @@ impl Run {
 
     /// Returns a key that changes whenever a new probe could give a different result.
     pub fn probe_cache_key(&self) -> ProbeCacheKey {
-        let stable_since = self.cursor.monitor.last_action_at;
+        let stable_since = self.cursor.monitor.last_action_applied_at;
         ProbeCacheKey {
             branch: self.current_branch_id(),
             renumberings: self.renumberings,

@@ -22,7 +22,7 @@ use quorate_sim::scenario::tree::{ForkCause, ForkPoint};
 use crate::branch::Branch;
 use crate::branch::retention::MAX_TOTAL_EVENTS;
 use crate::cursor::Cursor;
-use crate::probe::{ProbeCacheKey, Prognosis};
+use crate::probe::{PredictedOutcome, ProbeCacheKey};
 use crate::view_model::RunPosition;
 
 /// Whether the branches on the redo stack may be removed to make room for a new branch.
@@ -55,8 +55,8 @@ pub struct Run {
     monitor_events: Vec<MonitorEvent>,
     /// Lazily computed protocol metadata.
     pub(crate) info: OnceCell<ProtocolInfo>,
-    /// Cached prognosis for the oldest pending request.
-    pub(crate) prognosis_cache: Cell<Option<(ProbeCacheKey, Prognosis)>>,
+    /// Cached prediction for the oldest pending request.
+    pub(crate) predicted_outcome_cache: Cell<Option<(ProbeCacheKey, PredictedOutcome)>>,
     /// The table of message labels, with a generation number that changes whenever the table is
     /// cleared. Each message caches the index of its label and the generation for which that index
     /// is valid.
@@ -83,7 +83,7 @@ impl Run {
             last_deleted: None,
             monitor_events: Vec::new(),
             info: OnceCell::new(),
-            prognosis_cache: Cell::new(None),
+            predicted_outcome_cache: Cell::new(None),
             labels: RefCell::new((1, Vec::new())),
         }
     }
@@ -235,8 +235,8 @@ impl Run {
             .map(|fork_point| fork_point.position.at);
         let mut fork_points = self.branches.iter().filter_map(|branch| branch.fork_point);
         let has_later_fork = fork_points.any(|fork_point| {
-            let shared =
-                fork_point.shared_len + usize::from(fork_point.cause == ForkCause::Omitted);
+            let shared = fork_point.shared_action_count
+                + usize::from(fork_point.cause == ForkCause::Omitted);
             fork_point.parent == self.current
                 && (shared > cursor.next_action_index || fork_point.position.at > cursor.at)
         });
@@ -302,7 +302,7 @@ impl Run {
         ForkPoint {
             parent: self.current,
             position: self.cursor.position(),
-            shared_len: self.cursor.next_action_index,
+            shared_action_count: self.cursor.next_action_index,
             cause,
         }
     }
@@ -363,7 +363,8 @@ impl Run {
         match branch.fork_point {
             // The action created this branch, so the parent already lacks it.
             Some(fork_point)
-                if (fork_point.cause, fork_point.shared_len) == (ForkCause::Added, index) =>
+                if (fork_point.cause, fork_point.shared_action_count)
+                    == (ForkCause::Added, index) =>
             {
                 redo_target = (self.current, self.cursor.position());
                 self.activate_branch(fork_point.parent);
@@ -393,7 +394,7 @@ impl Run {
         let is_undo_fork = |fork_point: &ForkPoint| fork_point.cause == ForkCause::Omitted;
         if let Some(fork_point) = current.fork_point.filter(is_undo_fork) {
             // A branch created by undo may be evicted as long as the user has not acted on it.
-            let untouched = current.user_actions.last() < Some(&fork_point.shared_len);
+            let untouched = current.user_actions.last() < Some(&fork_point.shared_action_count);
             self.branches[self.current].evictable = untouched;
         }
         self.activate_branch(branch);

@@ -8,7 +8,7 @@ pub mod any_action;
 #[cfg(feature = "engine")]
 pub mod any_scenario;
 #[cfg(feature = "engine")]
-pub mod chaos;
+pub mod fault_harness;
 #[cfg(feature = "engine")]
 pub mod golden;
 #[cfg(feature = "engine")]

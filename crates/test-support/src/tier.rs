@@ -21,7 +21,7 @@ pub fn is_soak() -> bool {
 }
 
 /// Returns the value for the current tier.
-pub fn scaled<T>(quick: T, soak: T) -> T {
+pub fn quick_or_soak<T>(quick: T, soak: T) -> T {
     if is_soak() { soak } else { quick }
 }
 
@@ -47,7 +47,7 @@ pub fn base_seed() -> u64 {
 /// Returns `quick` or `soak` consecutive seeds, starting at the base seed.
 pub fn seed_range(quick: u64, soak: u64) -> Range<u64> {
     let first = base_seed();
-    first..first + scaled(quick, soak)
+    first..first + quick_or_soak(quick, soak)
 }
 
 /// Like [`seed_range`], but prints the current seed if the loop over it panics.
@@ -102,7 +102,7 @@ pub fn proptest_config(quick: u32, soak: u32) -> proptest::test_runner::Config {
     use proptest::test_runner::{Config, RngSeed};
 
     Config {
-        cases: scaled(quick, soak),
+        cases: quick_or_soak(quick, soak),
         rng_seed: RngSeed::Fixed(base_seed()),
         failure_persistence: None,
         ..Config::default()

@@ -14,22 +14,22 @@ use crate::predicates::{preserves, survival_violation};
 pub(super) fn is_supported(property: PropertyId) -> bool {
     match property {
         PropertyId::Agreement
-        | PropertyId::Survival
-        | PropertyId::Answered
-        | PropertyId::Commits
+        | PropertyId::DecisionDurability
+        | PropertyId::RequestsAnswered
+        | PropertyId::SomeValueCommitted
         | PropertyId::OneLeader
-        | PropertyId::SpentOnce
-        | PropertyId::Fenced
-        | PropertyId::Once
-        | PropertyId::Asserted
+        | PropertyId::NoDoubleSpend
+        | PropertyId::NoStaleTokenWrite
+        | PropertyId::AtMostOnceEffect
+        | PropertyId::NoProgramFailure
         | PropertyId::Linearizable
-        | PropertyId::Converges
-        | PropertyId::ValueSeen
-        | PropertyId::Steady
-        | PropertyId::Undisturbed => true,
-        PropertyId::Final
-        | PropertyId::Sequential
-        | PropertyId::Consistent
+        | PropertyId::ReplicasConverge
+        | PropertyId::SomeValueReturned
+        | PropertyId::StableLeader
+        | PropertyId::NoLeaderDisruption => true,
+        PropertyId::PaymentFinality
+        | PropertyId::SequentiallyConsistent
+        | PropertyId::AtomicCommitment
         | PropertyId::AllAbort
         | PropertyId::AllCommit => false,
     }
@@ -54,13 +54,13 @@ impl TrackedHistory {
         TrackedHistory {
             decisions: checks_any(&[
                 PropertyId::Agreement,
-                PropertyId::Survival,
-                PropertyId::Commits,
-                PropertyId::Undisturbed,
+                PropertyId::DecisionDurability,
+                PropertyId::SomeValueCommitted,
+                PropertyId::NoLeaderDisruption,
             ]),
-            leaders: checks_any(&[PropertyId::OneLeader, PropertyId::Undisturbed]),
+            leaders: checks_any(&[PropertyId::OneLeader, PropertyId::NoLeaderDisruption]),
             client_ops: checks_any(&[PropertyId::Linearizable]),
-            active_leader: checks_any(&[PropertyId::Undisturbed]),
+            active_leader: checks_any(&[PropertyId::NoLeaderDisruption]),
         }
     }
 }
@@ -82,23 +82,23 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         for index in 0..self.properties.len() {
             let holds = match self.properties[index] {
                 PropertyId::Agreement => results.agreement,
-                PropertyId::Survival => self.survives(),
+                PropertyId::DecisionDurability => self.survives(),
                 PropertyId::OneLeader => results.election_safety,
-                PropertyId::SpentOnce
-                | PropertyId::Fenced
-                | PropertyId::Once
-                | PropertyId::Asserted => self.invariants_hold(),
-                PropertyId::Commits => results.commits,
+                PropertyId::NoDoubleSpend
+                | PropertyId::NoStaleTokenWrite
+                | PropertyId::AtMostOnceEffect
+                | PropertyId::NoProgramFailure => self.invariants_hold(),
+                PropertyId::SomeValueCommitted => results.commits,
                 PropertyId::Linearizable => results.linearizable,
-                PropertyId::ValueSeen => self.is_value_in_flight(),
+                PropertyId::SomeValueReturned => self.is_value_in_flight(),
                 // Evaluated by `evaluate_fair_runs`.
-                PropertyId::Answered
-                | PropertyId::Converges
-                | PropertyId::Steady
-                | PropertyId::Undisturbed => false,
-                PropertyId::Final
-                | PropertyId::Sequential
-                | PropertyId::Consistent
+                PropertyId::RequestsAnswered
+                | PropertyId::ReplicasConverge
+                | PropertyId::StableLeader
+                | PropertyId::NoLeaderDisruption => false,
+                PropertyId::PaymentFinality
+                | PropertyId::SequentiallyConsistent
+                | PropertyId::AtomicCommitment
                 | PropertyId::AllAbort
                 | PropertyId::AllCommit => unreachable!("unsupported properties are filtered out"),
             };
@@ -112,24 +112,24 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
         let mut bits = PropertyBits::default();
         for (index, property) in self.properties.iter().enumerate() {
             let holds = match property {
-                PropertyId::Answered => self.is_eventually_answered(),
-                PropertyId::Converges => self.converges(),
-                PropertyId::Steady => self.has_stable_leader(),
-                PropertyId::Undisturbed => self.leader_stays_in_office(),
+                PropertyId::RequestsAnswered => self.is_eventually_answered(),
+                PropertyId::ReplicasConverge => self.converges(),
+                PropertyId::StableLeader => self.has_stable_leader(),
+                PropertyId::NoLeaderDisruption => self.leader_stays_in_office(),
                 // Not liveness properties.
                 PropertyId::Agreement
-                | PropertyId::Survival
-                | PropertyId::Commits
+                | PropertyId::DecisionDurability
+                | PropertyId::SomeValueCommitted
                 | PropertyId::OneLeader
-                | PropertyId::SpentOnce
-                | PropertyId::Fenced
-                | PropertyId::Once
-                | PropertyId::Asserted
-                | PropertyId::Final
+                | PropertyId::NoDoubleSpend
+                | PropertyId::NoStaleTokenWrite
+                | PropertyId::AtMostOnceEffect
+                | PropertyId::NoProgramFailure
+                | PropertyId::PaymentFinality
                 | PropertyId::Linearizable
-                | PropertyId::Sequential
-                | PropertyId::ValueSeen
-                | PropertyId::Consistent
+                | PropertyId::SequentiallyConsistent
+                | PropertyId::SomeValueReturned
+                | PropertyId::AtomicCommitment
                 | PropertyId::AllAbort
                 | PropertyId::AllCommit => true,
             };

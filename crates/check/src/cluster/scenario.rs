@@ -26,10 +26,10 @@ pub fn default_budgets() -> Budgets {
 
 /// Liveness properties that can be checked on request even if the protocol does not guarantee them.
 const OPTIONAL_PROPERTIES: [PropertyId; 4] = [
-    PropertyId::Answered,
-    PropertyId::Converges,
-    PropertyId::Steady,
-    PropertyId::Undisturbed,
+    PropertyId::RequestsAnswered,
+    PropertyId::ReplicasConverge,
+    PropertyId::StableLeader,
+    PropertyId::NoLeaderDisruption,
 ];
 
 /// Returns a model that checks the properties that the protocol guarantees.
@@ -92,7 +92,7 @@ fn guaranteed_properties(protocol: &impl Inspect) -> Vec<PropertyId> {
     // and every search would report that before any real bug.
     let properties = protocol.info().properties.into_iter();
     properties
-        .filter(|property| property.guaranteed && property.id != PropertyId::Converges)
+        .filter(|property| property.guaranteed && property.id != PropertyId::ReplicasConverge)
         .map(|property| property.id)
         .collect()
 }

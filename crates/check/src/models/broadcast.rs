@@ -3,7 +3,7 @@
 
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key, LogCommand, RequestId};
-use quorate_protocols::bracha::{Bracha, DisabledRules, Message, VoteKind};
+use quorate_protocols::bracha::{Bracha, Defects, Message, VoteKind};
 use quorate_protocols::{PropertyId, Protocol, Slot};
 
 use crate::cluster::Cluster;
@@ -15,13 +15,10 @@ const SLOT: Slot = 0;
 
 /// Returns the model with four nodes, or three if the rule on cluster size is disabled. Node 0 is
 /// the sender.
-pub fn model(
-    disabled_rules: DisabledRules,
-    byzantine_node: NodeId,
-) -> Cluster<Bracha, ScriptedClients> {
+pub fn model(defects: Defects, byzantine_node: NodeId) -> Cluster<Bracha, ScriptedClients> {
     let protocol = Bracha {
         f: 1,
-        disabled: disabled_rules,
+        defects,
         byzantine: false,
     };
     let sender = protocol.sender(SLOT);
@@ -49,8 +46,8 @@ pub fn model(
     }
     let properties = [
         PropertyId::Agreement,
-        PropertyId::Converges,
-        PropertyId::Commits,
+        PropertyId::ReplicasConverge,
+        PropertyId::SomeValueCommitted,
     ];
     Cluster::new(protocol, clients, Budgets::NONE, &properties)
         .with_byzantine_node(byzantine_node, &messages)

@@ -116,7 +116,7 @@ pub fn model<P: Protocol>(servers: P, clients: u8, budgets: Budgets) -> Cluster<
         servers: servers.size(),
         clients,
     };
-    let properties = [PropertyId::Linearizable, PropertyId::ValueSeen];
+    let properties = [PropertyId::Linearizable, PropertyId::SomeValueReturned];
     Cluster::new(servers, client_model, budgets, &properties)
 }
 

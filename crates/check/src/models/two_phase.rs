@@ -141,7 +141,7 @@ impl Model for TwoPhase {
 
     fn properties(&self) -> Vec<PropertyId> {
         vec![
-            PropertyId::Consistent,
+            PropertyId::AtomicCommitment,
             PropertyId::AllAbort,
             PropertyId::AllCommit,
         ]

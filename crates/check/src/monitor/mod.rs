@@ -81,7 +81,7 @@ pub struct Monitor {
     /// The time and node of each disk loss.
     lost_disks: Vec<(Micros, NodeId)>,
     /// The time of the last action applied to the cluster.
-    pub last_action_at: Micros,
+    pub last_action_applied_at: Micros,
 }
 
 impl Monitor {
@@ -146,7 +146,7 @@ impl Monitor {
                     self.lost_disks.push((world.now(), node));
                     self.rescan_durable_state(world, node);
                 }
-                MonitorEvent::ActionApplied => self.last_action_at = world.now(),
+                MonitorEvent::ActionApplied => self.last_action_applied_at = world.now(),
             }
         }
     }

@@ -9,7 +9,7 @@ use quorate_core::op::{Command, Key};
 use quorate_protocols::PropertyId;
 use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
 use quorate_protocols::paxos::single::SinglePaxos;
-use quorate_protocols::paxos::{Config, DisabledRules};
+use quorate_protocols::paxos::{Config, Defects};
 use quorate_test_support::tier;
 
 const X: Key = Key(0);
@@ -20,7 +20,7 @@ const MAX_STATES: u32 = 2_600_000;
 
 /// Returns the state limit of a search that is expected to find nothing.
 fn max_safe_states() -> u32 {
-    tier::scaled(50_000, MAX_STATES)
+    tier::quick_or_soak(50_000, MAX_STATES)
 }
 
 /// Asserts that the search was exhaustive, but only in the long-running soak tests. Ordinary test
@@ -38,7 +38,7 @@ fn config(q1: u8, q2: u8) -> Config {
             allow_disjoint: false,
         },
         back_off: true,
-        disabled: DisabledRules::default(),
+        defects: Defects::default(),
         timeout: Micros::from_millis(250),
     }
 }
@@ -97,8 +97,8 @@ fn agreement_holds_iff_quorums_intersect() {
             let competing_writes = vec![vec![write(1, 0)], vec![write(2, 1)]];
             let properties = [
                 PropertyId::Agreement,
-                PropertyId::Survival,
-                PropertyId::Commits,
+                PropertyId::DecisionDurability,
+                PropertyId::SomeValueCommitted,
             ];
             let quorums_intersect = q1 + q2 > 3;
             let max_states = if quorums_intersect {
@@ -124,7 +124,7 @@ fn agreement_holds_iff_quorums_intersect() {
             } else {
                 assert_eq!(
                     violated,
-                    [PropertyId::Agreement, PropertyId::Survival],
+                    [PropertyId::Agreement, PropertyId::DecisionDurability],
                     "{name}"
                 );
             }
@@ -141,32 +141,32 @@ fn only_disabled_rules_violate_safety() {
         .with(BudgetKind::Kill, 1)
         .with(BudgetKind::Restart, 1);
     let cases = [
-        (DisabledRules::default(), vec![]),
+        (Defects::default(), vec![]),
         (
-            DisabledRules {
+            Defects {
                 forget_promise: true,
-                ..DisabledRules::default()
+                ..Defects::default()
             },
-            vec![PropertyId::Agreement, PropertyId::Survival],
+            vec![PropertyId::Agreement, PropertyId::DecisionDurability],
         ),
         (
-            DisabledRules {
+            Defects {
                 ignore_accepted: true,
-                ..DisabledRules::default()
+                ..Defects::default()
             },
-            vec![PropertyId::Agreement, PropertyId::Survival],
+            vec![PropertyId::Agreement, PropertyId::DecisionDurability],
         ),
     ];
-    for (disabled_rules, expected) in cases {
+    for (defects, expected) in cases {
         let config = Config {
-            disabled: disabled_rules,
+            defects,
             ..config(2, 2)
         };
         let competing_writes = vec![vec![write(1, 0)], vec![write(2, 1)]];
         let properties = [
             PropertyId::Agreement,
-            PropertyId::Survival,
-            PropertyId::Commits,
+            PropertyId::DecisionDurability,
+            PropertyId::SomeValueCommitted,
         ];
         let max_states = if expected.is_empty() {
             max_safe_states()
@@ -175,10 +175,10 @@ fn only_disabled_rules_violate_safety() {
         };
         let (stats, violated) = explore(config, competing_writes, budgets, &properties, max_states);
         println!(
-            "{disabled_rules:?}: {} states, violated {violated:?}",
+            "{defects:?}: {} states, violated {violated:?}",
             stats.unique
         );
-        assert_eq!(violated, expected, "{disabled_rules:?}: {stats:?}");
+        assert_eq!(violated, expected, "{defects:?}: {stats:?}");
         if violated.is_empty() {
             assert_exhaustive_in_soak(stats);
         }

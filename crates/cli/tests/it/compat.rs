@@ -154,7 +154,7 @@ fn ask_parameter_names_the_lesson_step_with_that_run() {
         let step = StepIndex::from_name(name)
             .and_then(StepIndex::step)
             .expect(name);
-        assert_eq!(step.run, frozen.decode_scenario(), "{name}");
+        assert_eq!(step.scenario, frozen.decode_scenario(), "{name}");
     }
 }
 

@@ -149,13 +149,13 @@ fn plural_count(arg: &MsgArg) -> i64 {
 fn push_arg(out: &mut String, arg: &MsgArg, lang: Lang) {
     match arg {
         MsgArg::Number(number) => out.push_str(&number.to_string()),
-        MsgArg::Node(node) => out.push_str(&node.label().to_string()),
+        MsgArg::Node(node) => out.push_str(&node.display_number().to_string()),
         MsgArg::Nodes(nodes) => out.push_str(&format_node_list(*nodes, lang)),
         MsgArg::AnyNode(nodes) if nodes.len() > MAX_LISTED_NODES => {
             out.push_str(&format_node_list(*nodes, lang));
         }
         MsgArg::AnyNode(nodes) => {
-            let labels = nodes.iter().map(|node| node.label().to_string());
+            let labels = nodes.iter().map(|node| node.display_number().to_string());
             out.push_str(&join_list(
                 &labels.collect::<Vec<_>>(),
                 key!("common.or"),
@@ -238,7 +238,7 @@ pub fn format_duration(duration: Micros, lang: Lang) -> String {
 
 /// Formats a node set as "1, 2 and 4". Larger sets use ranges: "1–16 and 20".
 pub(crate) fn format_node_list(nodes: NodeSet, lang: Lang) -> String {
-    let labels: Vec<u32> = nodes.iter().map(|node| node.label()).collect();
+    let labels: Vec<u32> = nodes.iter().map(|node| node.display_number()).collect();
     let items = if nodes.len() > MAX_LISTED_NODES {
         collapse_ranges(&labels)
     } else {

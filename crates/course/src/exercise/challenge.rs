@@ -19,7 +19,8 @@ pub struct Challenge {
     /// The instructions shown to the learner.
     pub text: LocalizedString,
     /// The scenario in which the challenge starts.
-    pub run: Scenario,
+    #[serde(rename = "run")]
+    pub scenario: Scenario,
     /// The time at which the learner takes control.
     #[serde(default)]
     #[serde(rename = "from")]
@@ -94,7 +95,7 @@ impl Challenge {
         let now = run.position().at;
         // The learner's actions are those in the run's schedule that are not in the challenge's own
         // scenario.
-        let mut scripted = self.run.schedule.clone();
+        let mut scripted = self.scenario.schedule.clone();
         let mut used_categories = Vec::new();
         for scheduled in run.scenario().schedule {
             match scripted.iter().position(|scripted| *scripted == scheduled) {

@@ -46,7 +46,8 @@ pub struct ParamRange {
 pub struct Trial {
     /// The requirement, as shown to the learner.
     pub text: LocalizedString,
-    pub run: Scenario,
+    #[serde(rename = "run")]
+    pub scenario: Scenario,
     /// The time at which the goal is checked.
     pub until: Micros,
     /// The assertions that must hold at `until`.
@@ -89,7 +90,7 @@ impl ParameterExercise {
     /// Runs every trial with `values`, which has one entry per setting.
     pub fn run_trials(&self, values: &[u32]) -> Vec<TrialResult> {
         let run_trial = |trial: &Trial| {
-            let mut scenario = trial.run.clone();
+            let mut scenario = trial.scenario.clone();
             for (setting, value) in self.settings.iter().zip(values) {
                 let value = ParamValue::Number(*value);
                 scenario.set_param(&setting.param, value);

@@ -15,12 +15,12 @@ impl Lesson {
         let steps = self.steps.iter().enumerate();
         let mut warnings: Vec<LocalizedMsg> = steps
             .flat_map(|(index, step)| {
-                scenario_no_ops(&step.run, &format!("/steps/{index}/run"), deadline)
+                scenario_no_ops(&step.scenario, &format!("/steps/{index}/run"), deadline)
             })
             .collect();
         let mut path = "/challenge".to_owned();
-        for Challenge { run, .. } in self.challenges() {
-            warnings.extend(scenario_no_ops(run, &format!("{path}/run"), deadline));
+        for Challenge { scenario, .. } in self.challenges() {
+            warnings.extend(scenario_no_ops(scenario, &format!("{path}/run"), deadline));
             path += "/then";
         }
         warnings
@@ -35,7 +35,7 @@ impl Lecture {
             let path = format!("/slides/{index}");
             if let SlideContent::Custom(step) = &slide.content {
                 warnings.extend(scenario_no_ops(
-                    &step.run,
+                    &step.scenario,
                     &format!("{path}/content/run"),
                     deadline,
                 ));

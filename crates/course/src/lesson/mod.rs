@@ -127,16 +127,17 @@ impl Lesson {
 
     /// Assigns the lesson's format version to scenarios that do not specify one.
     fn with_inherited_versions(mut self) -> Lesson {
-        let steps = self.steps.iter_mut().map(|step| &mut step.run);
+        let steps = self.steps.iter_mut().map(|step| &mut step.scenario);
         let trials = self
             .parameter_exercise
             .iter_mut()
             .flat_map(|exercise| &mut exercise.trials);
-        let mut scenarios: Vec<&mut Scenario> =
-            steps.chain(trials.map(|trial| &mut trial.run)).collect();
+        let mut scenarios: Vec<&mut Scenario> = steps
+            .chain(trials.map(|trial| &mut trial.scenario))
+            .collect();
         let mut next = self.challenge.as_mut();
         while let Some(challenge) = next {
-            scenarios.push(&mut challenge.run);
+            scenarios.push(&mut challenge.scenario);
             next = challenge.next.as_deref_mut();
         }
         for scenario in scenarios {
@@ -170,7 +171,8 @@ impl Lesson {
 #[serde(deny_unknown_fields)]
 pub struct LessonStep {
     /// The scenario to simulate.
-    pub run: Scenario,
+    #[serde(rename = "run")]
+    pub scenario: Scenario,
     /// The time at which the run pauses for the question.
     pub ask_at: Micros,
     /// The time up to which the run plays after the learner answers.
@@ -246,10 +248,10 @@ pub fn built_in(index: usize) -> Option<Content<Lesson>> {
 pub fn open(lesson: Lesson) -> Result<Content<Lesson>, LocalizedMsg> {
     for (index, step) in lesson.steps.iter().enumerate() {
         let path = format!("/steps/{index}/run");
-        quorate_run::open(&step.run).map_err(|error| validate::prefix_path(error, &path))?;
+        quorate_run::open(&step.scenario).map_err(|error| validate::prefix_path(error, &path))?;
     }
     for challenge in lesson.challenges() {
-        quorate_run::open(&challenge.run)
+        quorate_run::open(&challenge.scenario)
             .map_err(|error| validate::prefix_path(error, "/challenge/run"))?;
     }
     Ok(Content::Loaded(Rc::new(lesson)))
@@ -267,7 +269,7 @@ pub fn from_quiz(file: &ScenarioFile) -> Option<Lesson> {
         title,
         layout: file.layout,
         steps: vec![LessonStep {
-            run: file.scenario(),
+            scenario: file.scenario(),
             ask_at: quiz.ask_at,
             until: quiz.until,
             card: file.description.clone().unwrap_or_default(),

@@ -104,7 +104,7 @@ impl Slide {
 impl LessonStep {
     /// Validates a lecture's custom step, in which the texts, options and assertions are optional.
     fn validate_custom(&self) -> Result<(), LocalizedMsg> {
-        check_scenario(&self.run)?;
+        check_scenario(&self.scenario)?;
         ensure_time_in_range("/until", self.until, Micros::ZERO, MAX_TIME)?;
         ensure_field("/ask_at", self.ask_at <= self.until, || {
             msg!("lesson.quiz_too_late")
@@ -140,7 +140,7 @@ impl LessonStep {
     }
 
     fn validate(&self) -> Result<(), LocalizedMsg> {
-        check_scenario(&self.run)?;
+        check_scenario(&self.scenario)?;
         ensure_time_in_range("/until", self.until, Micros::ZERO, MAX_TIME)?;
         ensure_field("/ask_at", self.ask_at < self.until, || {
             msg!("lesson.quiz_too_late")
@@ -179,7 +179,7 @@ impl LessonStep {
 
 impl Challenge {
     fn validate(&self) -> Result<(), LocalizedMsg> {
-        check_scenario(&self.run)?;
+        check_scenario(&self.scenario)?;
         check_markup("/text", &self.text, MAX_CARD_LEN)?;
         ensure_time_in_range("/from", self.start_time, Micros::ZERO, MAX_TIME)?;
         self.goal.validate("/goal", MAX_TIME)?;
@@ -212,7 +212,7 @@ impl ParameterExercise {
         ensure_field("/best", is_complete, || msg!("file.missing"))?;
         for (index, trial) in self.trials.iter().enumerate() {
             let path = format!("/trials/{index}");
-            check_scenario(&trial.run).map_err(|error| prefix_path(error, &path))?;
+            check_scenario(&trial.scenario).map_err(|error| prefix_path(error, &path))?;
             check_plain_line(&format!("{path}/text"), &trial.text)?;
             ensure_time_in_range(
                 &format!("{path}/until"),

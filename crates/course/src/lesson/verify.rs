@@ -76,7 +76,7 @@ fn best_is_minimal(exercise: &ParameterExercise) -> bool {
 /// Checks that a challenge starts unsolved, that its solution reaches the goal in exactly
 /// `min_actions` actions, and that none of them is redundant.
 fn verify_challenge(challenge: &Challenge) -> Result<(), LocalizedMsg> {
-    let mut run = open(&challenge.run)?;
+    let mut run = open(&challenge.scenario)?;
     run.advance_to(challenge.start_time);
     if challenge.evaluate(&run) != ChallengeStatus::Unsolved {
         return Err(msg!("lesson.already_solved"));
@@ -109,10 +109,10 @@ fn status_after(
     challenge: &Challenge,
     actions: &[TimedAction],
 ) -> Result<ChallengeStatus, LocalizedMsg> {
-    let mut schedule = challenge.run.schedule.clone();
+    let mut schedule = challenge.scenario.schedule.clone();
     schedule.extend(actions);
     schedule.sort_by_key(|action| action.at);
-    let scenario = challenge.run.clone();
+    let scenario = challenge.scenario.clone();
     let mut run = open(&Scenario {
         schedule,
         ..scenario
@@ -132,7 +132,7 @@ fn status_after(
 
 /// Checks a step's assertions and answer options. Skips them if the deadline passes first.
 pub(crate) fn verify_step(step: &LessonStep, deadline: Deadline) -> Vec<LocalizedMsg> {
-    let mut run = match open(&step.run) {
+    let mut run = match open(&step.scenario) {
         Ok(run) => run,
         Err(error) => return vec![error],
     };

@@ -332,7 +332,7 @@ impl TaskSearch {
             .filter_map(|name| name.parse().ok())
             .collect();
         // Liveness violations are visible only to clients that retry.
-        let check_liveness = properties.contains(&PropertyId::Answered);
+        let check_liveness = properties.contains(&PropertyId::RequestsAnswered);
         if check_liveness {
             let enabled = ParamValue::switch(true);
             scenario.params.insert(RETRY_PARAM.to_owned(), enabled);

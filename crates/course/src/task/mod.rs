@@ -48,7 +48,8 @@ pub struct Task {
     #[serde(rename = "idea")]
     pub takeaway: LocalizedString,
     /// The scenario in which a submission is simulated first.
-    pub run: Scenario,
+    #[serde(rename = "run")]
+    pub scenario: Scenario,
     /// The expected outcome of that scenario.
     pub expect: Expectations,
     /// Also requires that some request is answered when messages take longer than the program's
@@ -187,15 +188,15 @@ fn encode_without_answers(file: &[u8]) -> Option<String> {
 impl Task {
     /// Assigns the task's format version to its scenario if that does not specify one.
     fn with_inherited_version(mut self) -> Task {
-        if self.run.version == 0 {
-            self.run.version = self.version;
+        if self.scenario.version == 0 {
+            self.scenario.version = self.version;
         }
         self
     }
 
     /// Returns the task's scenario with `program` installed.
     pub fn scenario(&self, program: &str) -> Scenario {
-        let mut scenario = self.run.clone();
+        let mut scenario = self.scenario.clone();
         let program = ParamValue::Text(program.to_owned());
         scenario.params.insert(PROGRAM_PARAM.to_owned(), program);
         scenario
@@ -211,10 +212,10 @@ impl Task {
         for (index, hint) in self.hints.iter().enumerate() {
             check_markup(&format!("/hints/{index}"), hint, MAX_CARD_LEN)?;
         }
-        check_scenario(&self.run)?;
+        check_scenario(&self.scenario)?;
         let scenario_file = ScenarioFile {
             expect: Some(self.expect.clone()),
-            ..ScenarioFile::from_scenario(self.run.clone())
+            ..ScenarioFile::from_scenario(self.scenario.clone())
         };
         scenario_file.validate()?;
         let reference_program = if self.solution.is_empty() {

@@ -12,7 +12,7 @@ use crate::lessons::find_lesson;
 /// A slide captured from a live run restores the exact state and continues identically.
 #[test]
 fn captured_slide_round_trips_through_file() {
-    let mut run = open(&find_lesson("split").steps[0].run).expect("the scenario is valid");
+    let mut run = open(&find_lesson("split").steps[0].scenario).expect("the scenario is valid");
     run.advance_to(Micros::from_millis(620));
     run.act(Action::Kill(NodeId(2))).expect("the node is up");
     run.advance_to(Micros::from_millis(900));
@@ -44,7 +44,7 @@ fn captured_slide_round_trips_through_file() {
         Some(&find_lesson("split").steps[0].prompt)
     );
     let step = captured.content.step().expect("the slide embeds its step");
-    let mut restored = open(&step.run).expect("the scenario is valid");
+    let mut restored = open(&step.scenario).expect("the scenario is valid");
     restored.advance_to(step.ask_at);
     restored.seek_to_step(
         captured

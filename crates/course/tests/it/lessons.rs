@@ -141,7 +141,7 @@ fn challenge_grades_user_actions() {
     let challenge = find_lesson("majority")
         .challenge
         .expect("the lesson has a challenge");
-    let mut run = open(&challenge.run).expect("the scenario is valid");
+    let mut run = open(&challenge.scenario).expect("the scenario is valid");
     run.advance_to(challenge.start_time);
     let mut act_and_grade = |action: Action| {
         run.act(action).expect("the action is valid");
@@ -173,7 +173,7 @@ fn challenge_grades_user_actions() {
 fn no_challenge_is_solved_by_waiting() {
     for (name, lesson) in load_lessons() {
         for challenge in lesson.challenges() {
-            let mut scenario = challenge.run.clone();
+            let mut scenario = challenge.scenario.clone();
             let is_request = |timed: &&TimedAction| matches!(timed.action, Action::Request { .. });
             scenario
                 .schedule
@@ -206,7 +206,7 @@ fn impossible_challenges_have_no_counterexample() {
         {
             let job = SearchJob {
                 max_states: 60_000,
-                ..SearchJob::for_scenario(&challenge.run, challenge.start_time)
+                ..SearchJob::for_scenario(&challenge.scenario, challenge.start_time)
                     .expect("the scenario is valid")
             };
             let mut search = CounterexampleSearch::new(job).expect("the job is valid");
@@ -292,7 +292,7 @@ fn majority_availability_matches_lesson() {
 #[test]
 fn minority_is_blocked_in_paxos_and_register() {
     let lesson = find_lesson("yours");
-    let raft = &lesson.steps.last().expect("the lesson has steps").run;
+    let raft = &lesson.steps.last().expect("the lesson has steps").scenario;
     let is_acknowledged = |run: &Run, client| {
         let mut newest_first = run.history(usize::MAX).into_iter().rev();
         let last_op = newest_first.find(|op| op.client == ClientId(client));

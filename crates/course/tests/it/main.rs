@@ -4,5 +4,5 @@ mod lectures;
 mod lessons;
 mod nakamoto;
 mod presentations;
-mod quorum_formation;
 mod tasks;
+mod vote_counts;

@@ -40,7 +40,9 @@ fn solutions_pass_the_sample_runs() {
 /// every task.
 #[test]
 fn grader_gives_each_program_its_documented_verdict() {
-    let tasks = load_tasks().into_iter().take(tier::scaled(3, usize::MAX));
+    let tasks = load_tasks()
+        .into_iter()
+        .take(tier::quick_or_soak(3, usize::MAX));
     par_map(tasks, |(name, task)| {
         let mismatches = in_english(&task.verify());
         assert!(mismatches.is_empty(), "{name}: {mismatches:#?}");

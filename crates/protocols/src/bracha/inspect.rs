@@ -5,13 +5,13 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::LogCommand;
 use quorate_core::{key, msg};
 
-use super::{Bracha, DisabledRules, Durable, Instance, Message, Timer, VoteKind};
+use super::{Bracha, Defects, Durable, Instance, Message, Timer, VoteKind};
 use crate::any::AnyProtocol;
 use crate::common::intersection::QuorumIntersection;
 use crate::extensions::DecisionLabels;
 use crate::inspect::{
-    AGREEMENT, BACKGROUND, COMMITS, CONVERGES, Inspect, MessageReport, NodeReport, SURVIVAL,
-    VoteCount, message_report,
+    AGREEMENT, BACKGROUND, DECISION_DURABILITY, Inspect, MessageReport, NodeReport,
+    REPLICAS_CONVERGE, SOME_VALUE_COMMITTED, VoteCount, message_report,
 };
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
@@ -23,20 +23,23 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let f = reader.node_count(param!(broadcast, f), 1..=3, 1)?;
     let all_properties = &[
         PropertyId::Agreement,
-        PropertyId::Survival,
-        PropertyId::Converges,
+        PropertyId::DecisionDurability,
+        PropertyId::ReplicasConverge,
     ];
-    let agreement_and_convergence = &[PropertyId::Agreement, PropertyId::Converges];
-    let disabled = DisabledRules {
+    let agreement_and_convergence = &[PropertyId::Agreement, PropertyId::ReplicasConverge];
+    let defects = Defects {
         too_few_nodes: reader
             .rule_disabled(rule!(broadcast, too_few_nodes), agreement_and_convergence),
         small_quorum: reader.rule_disabled(rule!(broadcast, small_quorum), all_properties),
-        skip_ready: reader.rule_disabled(rule!(broadcast, skip_ready), &[PropertyId::Converges]),
+        skip_ready: reader.rule_disabled(
+            rule!(broadcast, skip_ready),
+            &[PropertyId::ReplicasConverge],
+        ),
     };
     let byzantine = false;
     Ok(Bracha {
         f,
-        disabled,
+        defects,
         byzantine,
     }
     .into())
@@ -70,12 +73,12 @@ impl Inspect for Bracha {
                     key!("broadcast.property.consistency"),
                     key!("broadcast.property.consistency.hint"),
                 ),
-                SURVIVAL,
-                CONVERGES.renamed(
+                DECISION_DURABILITY,
+                REPLICAS_CONVERGE.renamed(
                     key!("broadcast.property.totality"),
                     key!("broadcast.property.totality.hint"),
                 ),
-                COMMITS,
+                SOME_VALUE_COMMITTED,
             ],
             supports_read: false,
             has_leader: false,
@@ -156,7 +159,7 @@ impl Inspect for Bracha {
     }
 
     fn rejection_reason(&self, _: &Self::VoteSubject) -> Option<LocalizedMsg> {
-        Some(msg!("broadcast.split"))
+        Some(msg!("broadcast.sender_equivocated"))
     }
 
     fn timer_label(&self, Timer::CatchUp: Timer) -> LocalizedMsg {

@@ -40,15 +40,15 @@ pub use inspect::build;
 pub struct Bracha {
     /// The number of Byzantine nodes tolerated.
     pub f: u8,
-    pub disabled: DisabledRules,
+    pub defects: Defects,
     /// Selects the Byzantine behavior: echo the first value received from any node, send Ready for
     /// it immediately, and never answer the client.
     pub byzantine: bool,
 }
 
-/// Safety rules that can be disabled to demonstrate why they are needed.
+/// Deliberate bugs. Each one breaks a safety rule to demonstrate why the rule is needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct DisabledRules {
+pub struct Defects {
     /// Uses 3f nodes instead of 3f + 1, still with quorums of n − f.
     pub too_few_nodes: bool,
     /// Uses quorums of f + 1, which contain an honest node but need not intersect.
@@ -121,7 +121,7 @@ const MAX_INSTANCES: usize = 64;
 impl Bracha {
     /// Returns the number of matching messages needed to proceed, normally n − f.
     pub(crate) fn quorum(&self) -> u8 {
-        match self.disabled.small_quorum {
+        match self.defects.small_quorum {
             _ if self.byzantine => 1,
             true => self.f + 1,
             false => self.size() - self.f,
@@ -160,7 +160,7 @@ impl Protocol for Bracha {
     type Timer = Timer;
 
     fn size(&self) -> u8 {
-        3 * self.f + u8::from(!self.disabled.too_few_nodes)
+        3 * self.f + u8::from(!self.defects.too_few_nodes)
     }
 
     fn capabilities(&self) -> Capabilities {
@@ -313,7 +313,7 @@ impl StepContext<'_, Bracha> {
     /// Sends Ready or delivers, if the threshold for either has been reached.
     fn try_advance(&mut self, slot: Slot) {
         let (quorum, f) = (self.config.quorum(), self.config.f);
-        let skip_ready = self.config.disabled.skip_ready;
+        let skip_ready = self.config.defects.skip_ready;
         let Some(instance) = self
             .instance(slot)
             .filter(|instance| instance.delivered.is_none())

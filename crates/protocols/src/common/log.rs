@@ -251,7 +251,7 @@ fn report_discarded<'a, P: Protocol, Extra: 'a>(
 
 /// Returns the label of an entry's command.
 pub(crate) fn command_label<Extra>(entry: &Entry<Extra>) -> LocalizedMsg {
-    msg!("plain.command", command = entry.log_command.command)
+    msg!("value.command", command = entry.log_command.command)
 }
 
 /// Returns the nodes known to store `slot`. For each node, `match_indices` yields the end of the

@@ -7,7 +7,9 @@ use quorate_core::{key, msg};
 
 use super::{Durable, FencedLock, Message, Timer, Volatile};
 use crate::any::AnyProtocol;
-use crate::inspect::{COMMITS, FENCED, Inspect, MessageReport, NodeReport, message_report};
+use crate::inspect::{
+    Inspect, MessageReport, NO_STALE_TOKEN_WRITE, NodeReport, SOME_VALUE_COMMITTED, message_report,
+};
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
 use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
@@ -17,7 +19,8 @@ use crate::{PropertyId, param, phase, protocol_info, rule};
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let workers = reader.node_count(param!(lock, nodes), 1..=9, 3)?;
     let lease = reader.duration(param!(lock, lease_ms), 500..=60_000, 2_000)?;
-    let no_fencing = reader.rule_disabled(rule!(lock, no_fencing), &[PropertyId::Fenced]);
+    let no_fencing =
+        reader.rule_disabled(rule!(lock, no_fencing), &[PropertyId::NoStaleTokenWrite]);
     let config = FencedLock {
         workers,
         lease,
@@ -46,7 +49,7 @@ impl Inspect for FencedLock {
                 key!("lock.simplified.reads"),
             ],
             phases: PHASES.to_vec(),
-            properties: vec![FENCED, COMMITS],
+            properties: vec![NO_STALE_TOKEN_WRITE, SOME_VALUE_COMMITTED],
             supports_read: false,
             has_leader: false,
             ..protocol_info!(lock)

@@ -88,7 +88,7 @@ impl StepContext<'_, KafkaIsr> {
         let state = self.durable.leader_and_isr;
         let live_isr = state.isr.intersection(alive);
         let (leader, isr) = match live_isr.iter().next() {
-            None if self.config.disabled.unclean_election => {
+            None if self.config.defects.unclean_election => {
                 let candidate = alive.iter().next();
                 (
                     candidate,
@@ -208,7 +208,7 @@ impl StepContext<'_, KafkaIsr> {
         for node in NodeSet::all(self.config.nodes).iter() {
             self.out.cancel_timer(Timer::ReplicaLag(node));
         }
-        if self.config.disabled.truncate_to_high_watermark && !restarted {
+        if self.config.defects.truncate_to_high_watermark && !restarted {
             self.truncate_log(self.volatile.high_watermark);
         }
         match state.leader {

@@ -4,20 +4,20 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 
-use super::{DisabledRules, Durable, FollowerState, KafkaIsr, Message, Role, Timer, Volatile};
+use super::{Defects, Durable, FollowerState, KafkaIsr, Message, Role, Timer, Volatile};
 use crate::any::AnyProtocol;
 use crate::common::log::{command_label, replicas_of};
 use crate::extensions::{DecisionLabels, LogIndexLabels};
 use crate::inspect::{
-    AGREEMENT, BACKGROUND, COMMITS, Inspect, LogView, MessageReport, NodeReport, ONE_LEADER,
-    SURVIVAL, VoteCount, message_report,
+    AGREEMENT, BACKGROUND, DECISION_DURABILITY, Inspect, LogView, MessageReport, NodeReport,
+    ONE_LEADER, SOME_VALUE_COMMITTED, VoteCount, message_report,
 };
 use crate::param_reader::{ParamReader, SESSIONS};
 use crate::params::ParamError;
 use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{PropertyId, Slot, param, phase, protocol_info, rule};
 
-const SAFETY_PROPERTIES: &[PropertyId] = &[PropertyId::Agreement, PropertyId::Survival];
+const SAFETY_PROPERTIES: &[PropertyId] = &[PropertyId::Agreement, PropertyId::DecisionDurability];
 
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
@@ -26,7 +26,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         reader.node_count(param!(kafka_isr, min_insync_replicas), 1..=nodes, 1)?;
     let max_lag = reader.duration(param!(kafka_isr, max_lag_ms), 500..=60_000, 2_000)?;
     let sessions = reader.switch(SESSIONS, true)?;
-    let disabled = DisabledRules {
+    let defects = Defects {
         unclean_election: reader
             .rule_disabled(rule!(kafka_isr, unclean_election), SAFETY_PROPERTIES),
         truncate_to_high_watermark: reader.rule_disabled(
@@ -43,7 +43,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         min_insync_replicas,
         max_lag,
         sessions,
-        disabled,
+        defects,
     };
     Ok(config.into())
 }
@@ -72,7 +72,12 @@ impl Inspect for KafkaIsr {
                 key!("settings.crash_faults_only"),
             ],
             phases: PHASES.to_vec(),
-            properties: vec![ONE_LEADER, AGREEMENT, SURVIVAL, COMMITS],
+            properties: vec![
+                ONE_LEADER,
+                AGREEMENT,
+                DECISION_DURABILITY,
+                SOME_VALUE_COMMITTED,
+            ],
             supports_append: true,
             term_name: key!("term_name.epoch"),
             ..protocol_info!(kafka_isr)
@@ -108,7 +113,7 @@ impl Inspect for KafkaIsr {
         let isr: Vec<_> = state
             .isr
             .iter()
-            .map(|node| node.label().to_string())
+            .map(|node| node.display_number().to_string())
             .collect();
         let caption = match volatile.role {
             Role::Controller { .. } => Some(msg!("kafka_isr.caption.list", list = isr.join(", "))),

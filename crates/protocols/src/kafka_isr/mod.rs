@@ -47,12 +47,12 @@ pub struct KafkaIsr {
     pub max_lag: Micros,
     /// Deduplicates retried requests, like Kafka's idempotent producer.
     pub sessions: bool,
-    pub disabled: DisabledRules,
+    pub defects: Defects,
 }
 
-/// Safety rules that can be disabled to demonstrate why they are needed.
+/// Deliberate bugs. Each one breaks a safety rule to demonstrate why the rule is needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct DisabledRules {
+pub struct Defects {
     /// Elects a replica outside the ISR if no member is alive (unclean leader election).
     pub unclean_election: bool,
     /// Followers of a new leader truncate to their own high watermark, as before KIP-101.

@@ -162,7 +162,7 @@ impl StepContext<'_, KafkaIsr> {
         else {
             return;
         };
-        let required_offset = if self.config.disabled.rejoin_at_high_watermark {
+        let required_offset = if self.config.defects.rejoin_at_high_watermark {
             self.volatile.high_watermark
         } else {
             self.volatile.high_watermark.max(*epoch_start_offset)

@@ -12,8 +12,8 @@ use crate::any::AnyProtocol;
 use crate::common::intersection::QuorumIntersection;
 use crate::extensions::{ChainView, DecisionLabels, NodeRef};
 use crate::inspect::{
-    AGREEMENT, COMMITS, CONVERGES, FINAL, Inspect, LogView, MessageReport, NodeReport, SPENT_ONCE,
-    SURVIVAL, VoteCount, message_report,
+    AGREEMENT, DECISION_DURABILITY, Inspect, LogView, MessageReport, NO_DOUBLE_SPEND, NodeReport,
+    PAYMENT_FINALITY, REPLICAS_CONVERGE, SOME_VALUE_COMMITTED, VoteCount, message_report,
 };
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
@@ -43,12 +43,14 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     if attack == Attack::None {
         reader.hide_last();
     }
-    let skip_validation =
-        reader.rule_disabled(rule!(blockchain, skip_validation), &[PropertyId::SpentOnce]);
+    let skip_validation = reader.rule_disabled(
+        rule!(blockchain, skip_validation),
+        &[PropertyId::NoDoubleSpend],
+    );
     let affected = &[
         PropertyId::Agreement,
-        PropertyId::Survival,
-        PropertyId::Final,
+        PropertyId::DecisionDurability,
+        PropertyId::PaymentFinality,
     ];
     // With the inactivity leak, these properties are not guaranteed in the first place.
     let half_stake_quorum = reader.conditional_rule_disabled(
@@ -85,16 +87,16 @@ impl Inspect for Nakamoto {
     fn info(&self) -> ProtocolInfo {
         let is_final = self.finality && !self.inactivity_leak;
         let mut properties = vec![
-            SPENT_ONCE,
-            FINAL.guaranteed_if(is_final),
-            CONVERGES,
-            COMMITS,
+            NO_DOUBLE_SPEND,
+            PAYMENT_FINALITY.guaranteed_if(is_final),
+            REPLICAS_CONVERGE,
+            SOME_VALUE_COMMITTED,
         ];
         let confirm_phase = phase!(blockchain, bury);
         if self.finality {
             properties.extend([
                 AGREEMENT.guaranteed_if(is_final),
-                SURVIVAL.guaranteed_if(is_final),
+                DECISION_DURABILITY.guaranteed_if(is_final),
             ]);
         }
         // Quorum intersection applies only with finality.
@@ -193,7 +195,7 @@ impl Inspect for Nakamoto {
             .map(|private_fork| &private_fork.tip);
         let tip = private_fork.unwrap_or(&durable.tip);
         let first_slot = tip.height.saturating_sub(MAX_SHOWN_BLOCKS);
-        let to_entry = |block: &Block| (block.miner.label(), block.log_command().command);
+        let to_entry = |block: &Block| (block.miner.display_number(), block.log_command().command);
         let mut entries: Vec<_> = tip.ancestors_above(first_slot).map(to_entry).collect();
         entries.reverse();
         Some(LogView {

@@ -9,12 +9,13 @@ use quorate_core::{key, msg};
 use super::multi::MultiPaxos;
 use super::quorums::{QuorumSystem, Quorums};
 use super::single::SinglePaxos;
-use super::{AcceptedValue, Ballot, Config, DisabledRules};
+use super::{AcceptedValue, Ballot, Config, Defects};
 use crate::any::AnyProtocol;
 use crate::common::quorum::{Quorum, majority};
 use crate::fields::FieldValue;
 use crate::inspect::{
-    AGREEMENT, ANSWERED, COMMITS, LINEARIZABLE, SURVIVAL, VoteCount, response_deadline,
+    AGREEMENT, DECISION_DURABILITY, LINEARIZABLE, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED,
+    VoteCount, response_deadline,
 };
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
@@ -24,7 +25,7 @@ use crate::{PropertyId, Slot, choices, param, protocol_info, rule};
 /// The properties at risk when a proposer can miss a chosen value.
 const SAFETY_PROPERTIES: &[PropertyId] = &[
     PropertyId::Agreement,
-    PropertyId::Survival,
+    PropertyId::DecisionDurability,
     PropertyId::Linearizable,
 ];
 
@@ -72,7 +73,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
             allow_disjoint,
         },
         back_off: reader.switch(param!(paxos, back_off), true)?,
-        disabled: DisabledRules {
+        defects: Defects {
             forget_promise,
             ignore_accepted,
         },
@@ -134,16 +135,17 @@ impl Config {
                 key!("paxos.property.agreement"),
                 key!("paxos.property.agreement.hint"),
             ),
-            SURVIVAL.renamed(
+            DECISION_DURABILITY.renamed(
                 key!("paxos.property.survival"),
                 key!("paxos.property.survival.hint"),
             ),
             LINEARIZABLE,
-            COMMITS.renamed(key!("paxos.property.chosen"), key!("property.commits.hint")),
+            SOME_VALUE_COMMITTED
+                .renamed(key!("paxos.property.chosen"), key!("property.commits.hint")),
         ];
         // Without backoff, dueling proposers can livelock.
         if self.back_off {
-            properties.push(ANSWERED);
+            properties.push(REQUESTS_ANSWERED);
         }
         ProtocolInfo {
             properties,

@@ -22,7 +22,7 @@
 //! # Assumptions
 //!
 //! Messages may be lost, delayed, reordered or duplicated. Nodes may crash and restart with their
-//! durable state intact, but are not Byzantine. [`DisabledRules`] disables individual safety rules.
+//! durable state intact, but are not Byzantine. [`Defects`] breaks individual safety rules.
 //!
 //! # Simplifications
 //!
@@ -64,9 +64,9 @@ fn highest_accepted(a: Option<AcceptedValue>, b: Option<AcceptedValue>) -> Optio
     both.max_by_key(|&(ballot, _)| ballot)
 }
 
-/// Safety rules that are disabled to demonstrate the resulting failures.
+/// Deliberate bugs. Each one breaks a safety rule to demonstrate why the rule is needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct DisabledRules {
+pub struct Defects {
     /// An acceptor loses its promises and accepted values on restart.
     pub forget_promise: bool,
     /// A proposer ignores the accepted values reported in phase 1.
@@ -79,7 +79,7 @@ pub struct Config {
     pub quorums: Quorums,
     /// Whether a rejected proposer waits for a random time before trying a higher ballot.
     pub back_off: bool,
-    pub disabled: DisabledRules,
+    pub defects: Defects,
     /// The retransmission timeout. All other timeouts are multiples of it.
     pub timeout: Micros,
 }

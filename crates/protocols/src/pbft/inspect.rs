@@ -6,13 +6,13 @@ use quorate_core::op::LogCommand;
 use quorate_core::{key, msg};
 
 use super::normal_case::voters_for;
-use super::{DisabledRules, Durable, Message, Pbft, Timer, Volatile};
+use super::{Defects, Durable, Message, Pbft, Timer, Volatile};
 use crate::any::AnyProtocol;
 use crate::common::intersection::QuorumIntersection;
 use crate::extensions::DecisionLabels;
 use crate::inspect::{
-    AGREEMENT, ANSWERED, BACKGROUND, COMMITS, Inspect, LINEARIZABLE, LogView, MessageReport,
-    NodeReport, SURVIVAL, VoteCount, message_report,
+    AGREEMENT, BACKGROUND, DECISION_DURABILITY, Inspect, LINEARIZABLE, LogView, MessageReport,
+    NodeReport, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED, VoteCount, message_report,
 };
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
@@ -23,7 +23,7 @@ use crate::{PropertyId, Protocol, Slot, param, phase, protocol_info, rule};
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let f = reader.node_count(param!(pbft, f), 1..=3, 1)?;
     let retained_slots = reader.node_count(param!(pbft, retained_slots), 1..=64, 64)?;
-    let disabled = DisabledRules {
+    let defects = Defects {
         too_few_nodes: reader.rule_disabled(
             rule!(pbft, too_few_nodes),
             &[PropertyId::Agreement, PropertyId::Linearizable],
@@ -32,7 +32,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
             rule!(pbft, skip_commit),
             &[
                 PropertyId::Agreement,
-                PropertyId::Survival,
+                PropertyId::DecisionDurability,
                 PropertyId::Linearizable,
             ],
         ),
@@ -47,7 +47,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let pbft = Pbft {
         f,
         retained_slots,
-        disabled,
+        defects,
         replies_early,
     };
     Ok(pbft.into())
@@ -90,7 +90,13 @@ impl Inspect for Pbft {
                 key!("pbft.simplified.byzantine"),
             ],
             phases: PHASES.to_vec(),
-            properties: vec![AGREEMENT, SURVIVAL, LINEARIZABLE, ANSWERED, COMMITS],
+            properties: vec![
+                AGREEMENT,
+                DECISION_DURABILITY,
+                LINEARIZABLE,
+                REQUESTS_ANSWERED,
+                SOME_VALUE_COMMITTED,
+            ],
             supports_swap: true,
             supports_append: true,
             response_deadline: Micros::from_millis(60_000),

@@ -44,14 +44,14 @@ pub struct Pbft {
     pub f: u8,
     /// The number of applied slots retained before they are compacted into a checkpoint.
     pub retained_slots: u8,
-    pub disabled: DisabledRules,
+    pub defects: Defects,
     /// Selects the Byzantine behavior of reporting success to clients before their requests commit.
     pub replies_early: bool,
 }
 
-/// Safety rules that can be disabled to demonstrate why they are needed.
+/// Deliberate bugs. Each one breaks a safety rule to demonstrate why the rule is needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct DisabledRules {
+pub struct Defects {
     /// Uses 3f replicas instead of 3f + 1, still with quorums of n − f.
     pub too_few_nodes: bool,
     /// Decides a slot as soon as it is prepared.
@@ -198,13 +198,13 @@ impl Protocol for Pbft {
     type Timer = Timer;
 
     fn size(&self) -> u8 {
-        3 * self.f + u8::from(!self.disabled.too_few_nodes)
+        3 * self.f + u8::from(!self.defects.too_few_nodes)
     }
 
     fn capabilities(&self) -> Capabilities {
         Capabilities {
             max_byzantine: self.f,
-            replies_needed: if self.disabled.trust_first_reply {
+            replies_needed: if self.defects.trust_first_reply {
                 1
             } else {
                 self.f + 1

@@ -213,7 +213,7 @@ impl StepContext<'_, Pbft> {
             log_command,
         };
         self.out.broadcast(self.me, self.config.size(), &message);
-        if self.config.disabled.skip_commit {
+        if self.config.defects.skip_commit {
             return self.decide(slot, certificate);
         }
         self.check_committed(slot, (view, log_command));

@@ -62,7 +62,7 @@ impl StepContext<'_, Pbft> {
 
     fn own_view_change(&self) -> ViewChange {
         let log = &self.durable.log;
-        let certificates = if self.config.disabled.skip_certificates {
+        let certificates = if self.config.defects.skip_certificates {
             let pre_prepared = log.entries_from(log.first_slot()).map(|(slot, entry)| {
                 let signers = NodeSet::EMPTY.with(self.me);
                 let (view, log_command) = (entry.ballot, entry.log_command);
@@ -92,7 +92,7 @@ impl StepContext<'_, Pbft> {
     /// Returns whether every certificate in a view-change message is valid.
     fn is_valid_view_change(&self, view_change: &ViewChange) -> bool {
         let mut certificates = view_change.certificates.iter();
-        self.config.disabled.skip_certificates
+        self.config.defects.skip_certificates
             || certificates.all(|(_, certificate)| self.config.is_valid_certificate(certificate))
     }
 

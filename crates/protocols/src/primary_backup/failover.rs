@@ -87,7 +87,7 @@ impl StepContext<'_, PrimaryBackup> {
         last_position: LogPosition,
         pre_vote: bool,
     ) {
-        let disabled = self.config.disabled;
+        let defects = self.config.defects;
         let has_not_voted_for_other = self
             .durable
             .voted_for
@@ -95,11 +95,11 @@ impl StepContext<'_, PrimaryBackup> {
         let may_vote = if pre_vote {
             term >= self.durable.term && self.volatile.primary_suspected
         } else {
-            term == self.durable.term && (has_not_voted_for_other || disabled.vote_twice)
+            term == self.durable.term && (has_not_voted_for_other || defects.vote_twice)
         };
         let granted = may_vote
             && !self.durable.disk_lost
-            && (last_position >= self.last_position() || disabled.skip_log_check);
+            && (last_position >= self.last_position() || defects.skip_log_check);
         if granted && !pre_vote {
             self.durable.voted_for = Some(from);
             self.out.persist();

@@ -5,8 +5,8 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 
 use super::{
-    DisabledRules, Durable, Electorate, Message, MessageBody, PrimaryBackup, ReadConcern, Role,
-    Timer, Volatile,
+    Defects, Durable, Electorate, Message, MessageBody, PrimaryBackup, ReadConcern, Role, Timer,
+    Volatile,
 };
 use crate::any::AnyProtocol;
 use crate::common::intersection::QuorumIntersection;
@@ -14,8 +14,8 @@ use crate::common::log::{command_label, replicas_of};
 use crate::common::quorum::majority;
 use crate::extensions::{DecisionLabels, LogIndexLabels};
 use crate::inspect::{
-    AGREEMENT, BACKGROUND, COMMITS, Inspect, LogView, MessageReport, NodeReport, ONE_LEADER,
-    SURVIVAL, VoteCount, message_report,
+    AGREEMENT, BACKGROUND, DECISION_DURABILITY, Inspect, LogView, MessageReport, NodeReport,
+    ONE_LEADER, SOME_VALUE_COMMITTED, VoteCount, message_report,
 };
 use crate::param_reader::{ParamReader, SESSIONS};
 use crate::params::ParamError;
@@ -55,7 +55,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         reads,
         persistence,
         sessions,
-        disabled: DisabledRules::default(),
+        defects: Defects::default(),
     };
     let (has_elections, preserves_writes) = (
         voters != Electorate::NoFailover,
@@ -65,12 +65,12 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         &[
             PropertyId::OneLeader,
             PropertyId::Agreement,
-            PropertyId::Survival,
+            PropertyId::DecisionDurability,
         ]
     } else {
         &[PropertyId::OneLeader]
     };
-    config.disabled = DisabledRules {
+    config.defects = Defects {
         vote_twice: reader.conditional_rule_disabled(
             rule!(primary_backup, vote_twice),
             affected,
@@ -78,7 +78,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         ),
         skip_log_check: reader.conditional_rule_disabled(
             rule!(primary_backup, vote_for_anyone),
-            &[PropertyId::Agreement, PropertyId::Survival],
+            &[PropertyId::Agreement, PropertyId::DecisionDurability],
             voters == Electorate::DataNodes && preserves_writes,
         ),
     };
@@ -125,8 +125,8 @@ impl Inspect for PrimaryBackup {
             properties: vec![
                 ONE_LEADER,
                 AGREEMENT.guaranteed_if(preserves_writes),
-                SURVIVAL.guaranteed_if(preserves_writes),
-                COMMITS,
+                DECISION_DURABILITY.guaranteed_if(preserves_writes),
+                SOME_VALUE_COMMITTED,
             ],
             supports_append: true,
             intersections: match self.voters {

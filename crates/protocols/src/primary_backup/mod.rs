@@ -58,7 +58,7 @@ pub struct PrimaryBackup {
     pub persistence: bool,
     /// Deduplicates retried requests, like MongoDB's retryable writes.
     pub sessions: bool,
-    pub disabled: DisabledRules,
+    pub defects: Defects,
 }
 
 /// The writes that are visible to a read on the primary.
@@ -81,9 +81,9 @@ pub enum Electorate {
     NoFailover,
 }
 
-/// Safety rules that can be disabled to demonstrate why they are needed.
+/// Deliberate bugs. Each one breaks a safety rule to demonstrate why the rule is needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct DisabledRules {
+pub struct Defects {
     /// A voter may vote for several candidates in one term.
     pub vote_twice: bool,
     /// Voters do not check that the candidate's log is up to date.

@@ -6,7 +6,9 @@ use quorate_core::{key, msg};
 
 use super::{Durable, Message, Timer, Volatile, WorkQueue};
 use crate::any::AnyProtocol;
-use crate::inspect::{COMMITS, Inspect, MessageReport, NodeReport, ONCE, message_report};
+use crate::inspect::{
+    AT_MOST_ONCE_EFFECT, Inspect, MessageReport, NodeReport, SOME_VALUE_COMMITTED, message_report,
+};
 use crate::param_reader::{ParamReader, SESSIONS};
 use crate::params::ParamError;
 use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
@@ -17,8 +19,10 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let consumers = reader.node_count(param!(queue, nodes), 1..=9, 3)?;
     let ack_timeout = reader.duration(param!(queue, ack_timeout_ms), 500..=60_000, 1_500)?;
     let sessions = reader.switch(SESSIONS, true)?;
-    let no_deduplication =
-        reader.rule_disabled(rule!(queue, no_deduplication), &[PropertyId::Once]);
+    let no_deduplication = reader.rule_disabled(
+        rule!(queue, no_deduplication),
+        &[PropertyId::AtMostOnceEffect],
+    );
     let config = WorkQueue {
         consumers,
         ack_timeout,
@@ -48,7 +52,7 @@ impl Inspect for WorkQueue {
                 key!("queue.simplified.one"),
             ],
             phases: PHASES.to_vec(),
-            properties: vec![ONCE, COMMITS],
+            properties: vec![AT_MOST_ONCE_EFFECT, SOME_VALUE_COMMITTED],
             supports_read: false,
             has_leader: false,
             ..protocol_info!(queue)

@@ -28,7 +28,7 @@ impl StepContext<'_, Raft> {
         // An entry from an earlier term can be overwritten even if a quorum stores it (Figure 8).
         let is_current_term = log.term_before(new_commit) == Some(self.durable.current_term);
         if new_commit > self.volatile.commit_index
-            && (is_current_term || self.config.0.disabled.commit_old_terms)
+            && (is_current_term || self.config.0.defects.commit_old_terms)
         {
             self.commit_up_to(new_commit);
             self.step_down_if_removed();

@@ -41,9 +41,9 @@ pub enum ReconfigMode {
     Joint,
 }
 
-/// Safety rules that are disabled to demonstrate the resulting failures.
+/// Deliberate bugs. Each one breaks a safety rule to demonstrate why the rule is needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct DisabledRules {
+pub struct Defects {
     /// The leader commits entries of earlier terms by counting replicas (Figure 8).
     pub commit_old_terms: bool,
     /// A node forgets its vote on restart.
@@ -75,7 +75,7 @@ pub struct Config {
     pub compaction_threshold: u32,
     /// Whether client sessions deduplicate retried requests (dissertation §6.3).
     pub sessions: bool,
-    pub disabled: DisabledRules,
+    pub defects: Defects,
     /// The base timeout. All timers are multiples of it.
     pub timeout: Micros,
 }
@@ -83,14 +83,14 @@ pub struct Config {
 /// The properties at risk when committed entries can be overwritten.
 const LOG_SAFETY: &[PropertyId] = &[
     PropertyId::Agreement,
-    PropertyId::Survival,
+    PropertyId::DecisionDurability,
     PropertyId::Linearizable,
 ];
 /// The properties at risk when, in addition, a term can have two leaders.
 const LOG_AND_ELECTION_SAFETY: &[PropertyId] = &[
     PropertyId::OneLeader,
     PropertyId::Agreement,
-    PropertyId::Survival,
+    PropertyId::DecisionDurability,
     PropertyId::Linearizable,
 ];
 
@@ -117,7 +117,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         reconfig_mode == ReconfigMode::SingleServer,
         read_mode == ReadMode::Lease,
     );
-    let disabled = DisabledRules {
+    let defects = Defects {
         commit_old_terms: reader.rule_disabled(rule!(raft, commit_old_terms), LOG_SAFETY),
         forget_vote: reader.rule_disabled(rule!(raft, forget_vote), LOG_AND_ELECTION_SAFETY),
         no_log_check: reader.rule_disabled(rule!(raft, no_log_check), LOG_AND_ELECTION_SAFETY),
@@ -143,7 +143,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         reconfig_mode,
         compaction_threshold,
         sessions,
-        disabled,
+        defects,
         timeout,
     };
     Ok(Raft(config).into())
@@ -175,7 +175,7 @@ impl Config {
             reconfig_mode: ReconfigMode::SingleServer,
             compaction_threshold: 64,
             sessions: true,
-            disabled: DisabledRules::default(),
+            defects: Defects::default(),
             timeout: Micros::from_millis(250),
         }
     }
@@ -208,7 +208,7 @@ impl Config {
 
     /// Returns the lease duration, measured on the leader's clock from when it sent the heartbeats.
     pub(super) fn lease_duration(&self) -> Micros {
-        self.scaled_timeout(if self.disabled.ignore_clock_drift {
+        self.scaled_timeout(if self.defects.ignore_clock_drift {
             MIN_ELECTION_PERCENT
         } else {
             LEASE_PERCENT

@@ -126,7 +126,7 @@ impl StepContext<'_, Raft> {
         }
         let log = &self.durable.log;
         let up_to_date =
-            candidate_log >= (log.last_term(), log.end()) || self.config.0.disabled.no_log_check;
+            candidate_log >= (log.last_term(), log.end()) || self.config.0.defects.no_log_check;
         let can_vote = if is_pre_vote {
             term > self.durable.current_term
         } else {
@@ -234,7 +234,7 @@ impl StepContext<'_, Raft> {
             self.out.set_timer(Timer::CheckQuorum, timeout);
         }
         // Append a no-op so that entries of earlier terms can be committed (§5.4.2).
-        if !self.config.0.disabled.commit_old_terms {
+        if !self.config.0.defects.commit_old_terms {
             self.append_as_leader(LogCommand::NOOP, None);
         }
         self.send_heartbeats();

@@ -14,8 +14,9 @@ use crate::common::log::{command_label, replicas_of};
 use crate::common::quorum::majority;
 use crate::extensions::{DecisionLabels, LogIndexLabels};
 use crate::inspect::{
-    AGREEMENT, ANSWERED, BACKGROUND, COMMITS, CONVERGES, Inspect, LINEARIZABLE, LogView,
-    MessageReport, NodeReport, ONE_LEADER, SURVIVAL, VoteCount, message_report, response_deadline,
+    AGREEMENT, BACKGROUND, DECISION_DURABILITY, Inspect, LINEARIZABLE, LogView, MessageReport,
+    NodeReport, ONE_LEADER, REPLICAS_CONVERGE, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED, VoteCount,
+    message_report, response_deadline,
 };
 use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{Slot, phase, protocol_info};
@@ -51,7 +52,7 @@ impl Inspect for Raft {
                 key!("raft.property.state_machine_safety"),
                 key!("raft.property.state_machine_safety.hint"),
             ),
-            SURVIVAL.renamed(
+            DECISION_DURABILITY.renamed(
                 key!("raft.property.leader_completeness"),
                 key!("raft.property.leader_completeness.hint"),
             ),
@@ -62,9 +63,9 @@ impl Inspect for Raft {
             properties.push(LINEARIZABLE);
         }
         if config.timers != ElectionTimers::Identical {
-            properties.extend([CONVERGES, ANSWERED]);
+            properties.extend([REPLICAS_CONVERGE, REQUESTS_ANSWERED]);
         }
-        properties.push(COMMITS);
+        properties.push(SOME_VALUE_COMMITTED);
         ProtocolInfo {
             simplifications: &[
                 key!("raft.simplified.last_applied"),

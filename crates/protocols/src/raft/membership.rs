@@ -198,7 +198,7 @@ impl StepContext<'_, Raft> {
         // Until it commits an entry of its own term, a leader cannot rule out an uncommitted change
         // by an earlier leader. The dissertation originally omitted this rule.
         let has_committed_in_term = self.volatile.commit_index > leader.term_start;
-        if !has_committed_in_term && !self.config.0.disabled.early_reconfig {
+        if !has_committed_in_term && !self.config.0.defects.early_reconfig {
             return;
         }
         let Some(target) = leader.target_members.as_deref().copied() else {

@@ -16,7 +16,7 @@
 //! [`Config`] selects these extensions from the dissertation: PreVote (§9.6), CheckQuorum (§6.2),
 //! leader stickiness (§4.2.3), ReadIndex and lease reads (§6.4), and single-server (§4.1) or joint
 //! consensus (§4.3) membership changes. Leadership transfer (§3.10), snapshots (chapter 5) and
-//! learners are always available. [`DisabledRules`] disables individual safety rules.
+//! learners are always available. [`Defects`] breaks individual safety rules.
 //!
 //! # Quorum rule
 //!
@@ -54,7 +54,7 @@ use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, Key, RequestId};
 
 use crate::{Capabilities, Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
-pub use config::{Config, DisabledRules, ElectionTimers, ReadMode, ReconfigMode, build};
+pub use config::{Config, Defects, ElectionTimers, ReadMode, ReconfigMode, build};
 use config::{HEARTBEAT_PERCENT, MIN_ELECTION_PERCENT};
 use log::{Entry, Log, Snapshot};
 use membership::Membership;
@@ -171,7 +171,7 @@ impl Protocol for Raft {
         is_restart: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
-        if is_restart && self.0.disabled.forget_vote {
+        if is_restart && self.0.defects.forget_vote {
             durable.voted_for = None;
         }
         // The node may have acknowledged a heartbeat just before crashing. The leader's lease then

@@ -45,7 +45,7 @@ pub struct Register {
     pub speculate: bool,
     /// How long a coordinator waits for replies before it retries.
     pub timeout: Micros,
-    pub disabled: DisabledRules,
+    pub defects: Defects,
 }
 
 /// The source of version timestamps.
@@ -68,11 +68,11 @@ pub enum ReplicaSelection {
     Nearest,
 }
 
-/// Safety rules that can be disabled to demonstrate why they are needed.
+/// Deliberate bugs. Each one breaks a safety rule to demonstrate why the rule is needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct DisabledRules {
+pub struct Defects {
     /// A write completes after W − 1 acknowledgments.
-    pub short_write: bool,
+    pub write_quorum_too_small: bool,
     /// A read returns the first reply.
     pub trust_first_reply: bool,
     /// A read ignores versions and returns the reply of the lowest-numbered node.
@@ -127,7 +127,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     // intersect.
     let affected_if = |is_unsafe: bool| -> &[PropertyId] {
         if is_unsafe {
-            &[PropertyId::Linearizable, PropertyId::Sequential]
+            &[PropertyId::Linearizable, PropertyId::SequentiallyConsistent]
         } else {
             &[]
         }
@@ -136,8 +136,8 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         affected_if(read_quorum > 1 && !must_intersect(replicas, 1, write_quorum));
     let affected_by_short_write =
         affected_if(write_quorum > 1 && !must_intersect(replicas, read_quorum, write_quorum - 1));
-    let disabled = DisabledRules {
-        short_write: reader.rule_disabled(
+    let defects = Defects {
+        write_quorum_too_small: reader.rule_disabled(
             rule!(register, write_quorum_minus_one),
             affected_by_short_write,
         ),
@@ -171,7 +171,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         seed: mix(reader.seed),
         speculate,
         timeout,
-        disabled,
+        defects,
     };
     Ok(config.into())
 }
@@ -197,7 +197,7 @@ impl Register {
             seed: 0,
             speculate: false,
             timeout: Micros::from_millis(250),
-            disabled: DisabledRules::default(),
+            defects: Defects::default(),
         }
     }
 
@@ -226,13 +226,13 @@ impl Register {
 
     /// Returns the number of acknowledgments that a write waits for.
     pub(crate) fn acks_needed(&self) -> u8 {
-        let shortfall = u8::from(self.disabled.short_write);
+        let shortfall = u8::from(self.defects.write_quorum_too_small);
         self.write_quorum.saturating_sub(shortfall).max(1)
     }
 
     /// Returns the number of replies that a read waits for.
     pub(crate) fn replies_needed(&self) -> u8 {
-        if self.disabled.trust_first_reply {
+        if self.defects.trust_first_reply {
             1
         } else {
             self.read_quorum

@@ -201,7 +201,7 @@ impl StepContext<'_, Register> {
 
     /// Picks the newest of a read's replies, and writes it back first if too few replicas have it.
     fn resolve_read(&mut self, op: Operation) {
-        let chosen = if self.config.disabled.ignore_versions {
+        let chosen = if self.config.defects.ignore_versions {
             op.replies.first().and_then(|(_, versioned)| *versioned)
         } else {
             op.newest()
@@ -337,7 +337,7 @@ impl StepContext<'_, Register> {
     fn give_up(&mut self, op: &Operation) {
         let response = match (op.value, op.phase) {
             (None, _) => Response::Busy,
-            (_, OpPhase::Store(_)) if !self.config.disabled.report_partial_as_failed => {
+            (_, OpPhase::Store(_)) if !self.config.defects.report_partial_as_failed => {
                 Response::Indeterminate
             }
             _ => Response::Failed,

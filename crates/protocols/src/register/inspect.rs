@@ -11,8 +11,9 @@ use super::{Durable, Message, OpPhase, Register, Timer, Versioning, Volatile, ke
 use crate::common::intersection::QuorumIntersection;
 use crate::common::quorum::Quorum;
 use crate::inspect::{
-    ANSWERED, BACKGROUND, COMMITS, CONVERGES, Inspect, LINEARIZABLE, MessageReport, NodeReport,
-    SEQUENTIAL, VoteCount, message_report, response_deadline,
+    BACKGROUND, Inspect, LINEARIZABLE, MessageReport, NodeReport, REPLICAS_CONVERGE,
+    REQUESTS_ANSWERED, SEQUENTIALLY_CONSISTENT, SOME_VALUE_COMMITTED, VoteCount, message_report,
+    response_deadline,
 };
 use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{phase, protocol_info};
@@ -52,10 +53,10 @@ impl Inspect for Register {
             phases: PHASES.to_vec(),
             properties: vec![
                 LINEARIZABLE,
-                SEQUENTIAL,
-                ANSWERED,
-                CONVERGES.guaranteed_if(self.anti_entropy),
-                COMMITS,
+                SEQUENTIALLY_CONSISTENT,
+                REQUESTS_ANSWERED,
+                REPLICAS_CONVERGE.guaranteed_if(self.anti_entropy),
+                SOME_VALUE_COMMITTED,
             ],
             intersections: vec![overlap(write, read), overlap(write, write)],
             response_deadline: response_deadline(self.timeout),

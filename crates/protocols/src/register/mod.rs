@@ -39,7 +39,7 @@ use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId};
 
 use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
-pub use config::{DisabledRules, Register, ReplicaSelection, Versioning, build};
+pub use config::{Defects, Register, ReplicaSelection, Versioning, build};
 pub use operation::{OpPhase, Operation};
 use version::{SiblingSet, Version, VersionedValue};
 

@@ -32,7 +32,7 @@ impl StepContext<'_, Register> {
         self.store_or_hint(key, versioned, intended_for);
         debug_assert!(
             self.newest(key).map(|stored| stored.version) >= Some(versioned.version)
-                || self.config.disabled.skip_version_check,
+                || self.config.defects.skip_version_check,
             "an acknowledged version must be stored"
         );
         let version = versioned.version;
@@ -42,7 +42,7 @@ impl StepContext<'_, Register> {
     /// Persists a value, unless a newer version is already stored.
     pub(super) fn store_local(&mut self, key: Key, versioned: VersionedValue) {
         let siblings = &mut self.durable.values[key_index(key)];
-        if self.config.disabled.skip_version_check {
+        if self.config.defects.skip_version_check {
             siblings.overwrite(versioned);
         } else {
             siblings.merge(versioned);

@@ -49,7 +49,7 @@ impl ListFields for ScriptedProtocol {
             let line = msg!("scripted.line", line = coroutine.line as u32);
             let locals = coroutine.locals.iter();
             let locals =
-                locals.map(|(name, value)| msg!("plain.text", text = format!("{name} = {value}")));
+                locals.map(|(name, value)| msg!("value.text", text = format!("{name} = {value}")));
             fields.push(InspectorField {
                 name: format!("{}()", coroutine.method),
                 explanation: key!("scripted.field.method"),

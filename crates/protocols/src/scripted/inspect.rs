@@ -14,8 +14,8 @@ use super::{Message, ScriptedProtocol, SharedProgram, Volatile};
 use crate::any::AnyProtocol;
 use crate::extensions::{DecisionLabels, NodeRef, SourceView};
 use crate::inspect::{
-    AGREEMENT, ANSWERED, ASSERTED, Inspect, LINEARIZABLE, MessageReport, NodeReport, ONE_LEADER,
-    VoteCount,
+    AGREEMENT, Inspect, LINEARIZABLE, MessageReport, NO_PROGRAM_FAILURE, NodeReport, ONE_LEADER,
+    REQUESTS_ANSWERED, VoteCount,
 };
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
@@ -119,8 +119,8 @@ impl Inspect for ScriptedProtocol {
                 self.write_once || self.program.uses_builtin("decide"),
                 AGREEMENT,
             ),
-            (true, ASSERTED),
-            (true, ANSWERED),
+            (true, NO_PROGRAM_FAILURE),
+            (true, REQUESTS_ANSWERED),
         ];
         ProtocolInfo {
             phases: PHASES.to_vec(),

@@ -195,7 +195,10 @@ pub(super) fn with_pending_requests<P: Inspect>(
             let (headline, body) = match in_transit {
                 Some(_) => (
                     msg!("status.request_sent"),
-                    msg!("status.request_sent.body", command = command.with_verb()),
+                    msg!(
+                        "status.request_sent.body",
+                        command = command.to_spelled_out_arg()
+                    ),
                 ),
                 None => {
                     let is_processing = |node: &NodeId| {
@@ -206,10 +209,13 @@ pub(super) fn with_pending_requests<P: Inspect>(
                             msg!(
                                 "status.waiting.on_node",
                                 node = node,
-                                command = command.with_verb()
+                                command = command.to_spelled_out_arg()
                             )
                         }
-                        None => msg!("status.waiting.body", command = command.with_verb()),
+                        None => msg!(
+                            "status.waiting.body",
+                            command = command.to_spelled_out_arg()
+                        ),
                     };
                     (msg!("status.waiting"), body)
                 }

@@ -256,7 +256,8 @@ impl ProtocolInfo {
     /// Returns whether a committed value can be lost with the current parameters.
     pub(crate) fn may_lose_commits(&self) -> bool {
         let mut properties = self.properties.iter();
-        properties.any(|property| property.id == PropertyId::Survival && !property.guaranteed)
+        properties
+            .any(|property| property.id == PropertyId::DecisionDurability && !property.guaranteed)
     }
 
     /// Returns the protocol's word for its leader.

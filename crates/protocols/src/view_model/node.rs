@@ -28,7 +28,7 @@ pub fn node_view<P: Inspect>(
         keys.filter_map(|key| {
             let value = protocol.local_value(state.durable, state.volatile, key)?;
             Some(msg!(
-                "plain.command",
+                "value.command",
                 command = Command::Write { key, value }
             ))
         })
@@ -120,7 +120,7 @@ pub(super) fn describe_body<P: Inspect>(
             Client,
             None,
             "message.request",
-            operation = command.with_verb()
+            operation = command.to_spelled_out_arg()
         ),
         MessageBody::Response { response, .. } => describe_response(*response, request_command),
     }

@@ -7,12 +7,13 @@ use quorate_core::{key, msg};
 
 use super::ballotless::BallotlessVote;
 use super::coordinator::CoordinatorVote;
-use super::{Config, DisabledRules, Mode};
+use super::{Config, Defects, Mode};
 use crate::any::AnyProtocol;
 use crate::common::intersection::QuorumIntersection;
 use crate::common::quorum::{Threshold, majority};
 use crate::inspect::{
-    AGREEMENT, ANSWERED, COMMITS, CONVERGES, NodeReport, SURVIVAL, VoteCount, response_deadline,
+    AGREEMENT, DECISION_DURABILITY, NodeReport, REPLICAS_CONVERGE, REQUESTS_ANSWERED,
+    SOME_VALUE_COMMITTED, VoteCount, response_deadline,
 };
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
@@ -20,21 +21,21 @@ use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{PropertyId, choices, param, phase, protocol_info, rule};
 
 /// The properties at risk when quorums need not intersect or votes are lost.
-const SAFETY_PROPERTIES: &[PropertyId] = &[PropertyId::Agreement, PropertyId::Survival];
+const SAFETY_PROPERTIES: &[PropertyId] = &[PropertyId::Agreement, PropertyId::DecisionDurability];
 
 /// Constructs the selected voting mode from the parameters of a scenario.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
-    let modes = choices!(vote, mode: coordinator = Mode::Coordinator, peer = Mode::Peer,
+    let modes = choices!(vote, mode: coordinator = Mode::Coordinator, peer = Mode::AllToAll,
         leaderless = Mode::Leaderless);
     let mode = reader.choice(param!(vote, mode), modes)?;
     let nodes = reader.node_count(param!(vote, nodes), 1..=MAX_NODES, 5)?;
     let threshold = read_threshold(reader, nodes)?;
     let timeout = reader.duration(param!(vote, timeout_ms), 20..=10_000, 250)?;
     let has_leader = mode == Mode::Coordinator;
-    let disabled = DisabledRules {
+    let defects = Defects {
         count_replies_only: reader
             .rule_disabled(rule!(vote, count_replies_only), SAFETY_PROPERTIES),
-        trust_leader_claims: reader.conditional_rule_disabled(
+        trust_coordinator_claims: reader.conditional_rule_disabled(
             rule!(vote, unelected_leader),
             &[PropertyId::Agreement],
             has_leader,
@@ -45,12 +46,12 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         mode,
         nodes,
         threshold,
-        disabled,
+        defects,
         timeout,
     };
     Ok(match mode {
         Mode::Coordinator => CoordinatorVote(config).into(),
-        Mode::Peer | Mode::Leaderless => BallotlessVote(config).into(),
+        Mode::AllToAll | Mode::Leaderless => BallotlessVote(config).into(),
     })
 }
 
@@ -92,8 +93,8 @@ const PHASES: [Phase; 4] = [
 pub(super) const COLLECT: usize = 1;
 pub(super) const COMMIT: usize = 2;
 
-/// The phase chart of peer mode: the six steps in the article on quorums in practice.
-const PEER_PHASES: [Phase; 6] = [
+/// The phase chart of all-to-all mode: the six steps in the article on quorums in practice.
+const ALL_TO_ALL_PHASES: [Phase; 6] = [
     phase!(vote, join),
     phase!(vote, send),
     phase!(vote, receive),
@@ -113,7 +114,7 @@ pub(super) fn shared_info(config: &Config) -> ProtocolInfo {
     let commit_quorum_size = config.quorum_size_after_timeout(1);
     let description = match config.mode {
         Mode::Coordinator => key!("vote.description.coordinator"),
-        Mode::Peer => key!("vote.description.peer"),
+        Mode::AllToAll => key!("vote.description.peer"),
         Mode::Leaderless => key!("vote.description.leaderless"),
     };
     ProtocolInfo {
@@ -136,9 +137,15 @@ pub(super) fn shared_info(config: &Config) -> ProtocolInfo {
         },
         phases: match config.mode {
             Mode::Coordinator | Mode::Leaderless => PHASES.to_vec(),
-            Mode::Peer => PEER_PHASES.to_vec(),
+            Mode::AllToAll => ALL_TO_ALL_PHASES.to_vec(),
         },
-        properties: vec![AGREEMENT, SURVIVAL, CONVERGES, ANSWERED, COMMITS],
+        properties: vec![
+            AGREEMENT,
+            DECISION_DURABILITY,
+            REPLICAS_CONVERGE,
+            REQUESTS_ANSWERED,
+            SOME_VALUE_COMMITTED,
+        ],
         supports_read: false,
         has_leader,
         intersections: vec![QuorumIntersection::for_votes(
@@ -177,7 +184,7 @@ pub(super) fn vote_count<Subject>(
     (yes, no): (NodeSet, NodeSet),
 ) -> VoteCount<Subject> {
     let replies = yes.union(no).len();
-    let title = if config.disabled.count_replies_only {
+    let title = if config.defects.count_replies_only {
         msg!("tally.replies", command = log_command.command)
     } else {
         msg!("tally.votes", command = log_command.command)

@@ -3,10 +3,10 @@
 //!
 //! # Modes
 //!
-//! - **Coordinator** (`coordinator`), from "Quorum机制在集群中的应用" (Quorums in Clusters). A primary
+//! - **Coordinator** (`coordinator`), from "Quorum机制在集群中的应用" (Quorums in Clusters). A coordinator
 //!   orders all requests, collects the votes and announces commits. If it fails, a majority elects
-//!   a new primary, which first recovers that majority's votes.
-//! - **Peer** (`ballotless`), from the untitled article on quorums in practice. A proposer
+//!   a new coordinator, which first recovers that majority's votes.
+//! - **All-to-all** (`ballotless`), from the untitled article on quorums in practice. A proposer
 //!   broadcasts its value, every node broadcasts its vote, and each node counts the votes itself.
 //! - **Leaderless** (`ballotless`), from the untitled article on leaderless clusters and
 //!   "Quorum机制在实际系统中的应用" (Quorums in Real Systems). The node that receives a request coordinates
@@ -16,7 +16,7 @@
 //!
 //! The [`Threshold`] is configurable and defaults to a majority. Safety requires that any two
 //! quorums intersect, that a node persists its vote before sending it, and that it votes for at
-//! most one value per slot (and term). [`DisabledRules`] disables individual safety rules.
+//! most one value per slot (and term). [`Defects`] breaks individual safety rules.
 //!
 //! # Assumptions
 //!
@@ -40,20 +40,23 @@ pub use inspect::build;
 /// Determines which nodes propose values and count votes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Mode {
+    /// One elected node proposes all values and counts the votes.
     Coordinator,
-    Peer,
+    /// Any node proposes, and every node counts the votes. Scenario files call this mode `peer`.
+    AllToAll,
+    /// Any node proposes, and only the proposer counts the votes.
     Leaderless,
 }
 
-/// Safety rules that are disabled to reproduce mistakes, mostly from the source articles.
+/// Deliberate bugs, most of which reproduce mistakes in the source articles.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct DisabledRules {
+pub struct Defects {
     /// After a timeout, a majority of the replies received suffices, as in `majority_response` in
     /// the article on leaderless clusters.
     pub count_replies_only: bool,
-    /// A node follows any self-proclaimed primary instead of holding an election, as in
+    /// A node follows any self-proclaimed coordinator instead of holding an election, as in
     /// `elect_leader` in "Quorums in Clusters".
-    pub trust_leader_claims: bool,
+    pub trust_coordinator_claims: bool,
     /// A node loses its durable state, including its votes, on restart.
     pub forget_on_restart: bool,
 }
@@ -64,7 +67,7 @@ pub struct Config {
     pub mode: Mode,
     pub nodes: u8,
     pub threshold: Threshold,
-    pub disabled: DisabledRules,
+    pub defects: Defects,
     /// The retransmission timeout. All other timeouts are multiples of it.
     pub timeout: Micros,
 }
@@ -85,7 +88,7 @@ impl Config {
     /// Returns the number of votes that suffice after a timeout. It differs from
     /// [`Config::quorum_size`] only if `count_replies_only` is set.
     fn quorum_size_after_timeout(&self, replies: u8) -> u8 {
-        if self.disabled.count_replies_only {
+        if self.defects.count_replies_only {
             replies / 2 + 1
         } else {
             self.quorum_size()

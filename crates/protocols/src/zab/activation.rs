@@ -56,7 +56,7 @@ impl StepContext<'_, Zab> {
         let Role::Looking { best, .. } = &mut self.volatile.role else {
             return; // The sender will learn of the leader from its next ping.
         };
-        let better = if self.config.disabled.ignore_zxid {
+        let better = if self.config.defects.ignore_zxid {
             from > best.1
         } else {
             (sender_zxid, from) > *best
@@ -114,7 +114,7 @@ impl StepContext<'_, Zab> {
     }
 
     pub(super) fn on_ack_epoch(&mut self, from: NodeId, sender_zxid: Zxid) {
-        let follower_is_ahead = sender_zxid > self.last_zxid() && !self.config.disabled.ignore_zxid;
+        let follower_is_ahead = sender_zxid > self.last_zxid() && !self.config.defects.ignore_zxid;
         match &mut self.volatile.role {
             // Yield to the more recent history.
             Role::Prospective { .. } if follower_is_ahead => self.start_election(),
@@ -148,7 +148,7 @@ impl StepContext<'_, Zab> {
             self.append_proposal(LogCommand::NOOP),
         );
         for follower in followers.without(self.me).iter() {
-            if self.config.disabled.skip_sync {
+            if self.config.defects.skip_sync {
                 self.send(follower, MessageBody::Propose(slot, entry.clone()));
             } else {
                 self.synchronize(follower);

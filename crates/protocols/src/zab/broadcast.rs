@@ -54,7 +54,7 @@ impl StepContext<'_, Zab> {
     /// next ping.
     pub(super) fn on_propose(&mut self, from: NodeId, slot: Slot, entry: Entry) {
         let log = &self.durable.log;
-        let has_history = entry.term == log.last_term() || self.config.disabled.skip_sync;
+        let has_history = entry.term == log.last_term() || self.config.defects.skip_sync;
         if slot == log.end() && has_history {
             self.append(entry);
             self.acknowledge(from, MessageBody::Ack);

@@ -5,17 +5,16 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key};
 use quorate_core::{key, msg};
 
-use super::{
-    DisabledRules, Durable, Message, MessageBody, ReadMode, Role, Timer, Volatile, Zab, Zxid,
-};
+use super::{Defects, Durable, Message, MessageBody, ReadMode, Role, Timer, Volatile, Zab, Zxid};
 use crate::any::AnyProtocol;
 use crate::common::intersection::QuorumIntersection;
 use crate::common::log::replicas_of;
 use crate::common::quorum::majority;
 use crate::extensions::{DecisionLabels, LogIndexLabels};
 use crate::inspect::{
-    AGREEMENT, ANSWERED, BACKGROUND, COMMITS, CONVERGES, Inspect, LINEARIZABLE, LogView,
-    MessageReport, NodeReport, ONE_LEADER, SURVIVAL, VoteCount, message_report,
+    AGREEMENT, BACKGROUND, DECISION_DURABILITY, Inspect, LINEARIZABLE, LogView, MessageReport,
+    NodeReport, ONE_LEADER, REPLICAS_CONVERGE, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED, VoteCount,
+    message_report,
 };
 use crate::param_reader::{ParamReader, SESSIONS};
 use crate::params::ParamError;
@@ -33,12 +32,12 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     let affected: &[PropertyId] = match read_mode {
         ReadMode::Log if sessions => &[
             PropertyId::Agreement,
-            PropertyId::Survival,
+            PropertyId::DecisionDurability,
             PropertyId::Linearizable,
         ],
-        _ => &[PropertyId::Agreement, PropertyId::Survival],
+        _ => &[PropertyId::Agreement, PropertyId::DecisionDurability],
     };
-    let disabled = DisabledRules {
+    let defects = Defects {
         skip_sync: reader.rule_disabled(rule!(zab, skip_sync), affected),
         ignore_zxid: reader.rule_disabled(rule!(zab, ignore_zxid), affected),
     };
@@ -47,7 +46,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         observers,
         read_mode,
         sessions,
-        disabled,
+        defects,
     };
     Ok(config.into())
 }
@@ -96,11 +95,11 @@ impl Inspect for Zab {
             properties: vec![
                 ONE_LEADER,
                 AGREEMENT,
-                SURVIVAL,
+                DECISION_DURABILITY,
                 LINEARIZABLE.guaranteed_if(self.read_mode == ReadMode::Log && self.sessions),
-                CONVERGES,
-                ANSWERED,
-                COMMITS,
+                REPLICAS_CONVERGE,
+                REQUESTS_ANSWERED,
+                SOME_VALUE_COMMITTED,
             ],
             supports_swap: true,
             supports_append: true,

@@ -47,7 +47,7 @@ pub struct Zab {
     pub read_mode: ReadMode,
     /// Deduplicates retried requests.
     pub sessions: bool,
-    pub disabled: DisabledRules,
+    pub defects: Defects,
 }
 
 /// How a server handles reads.
@@ -61,9 +61,9 @@ pub enum ReadMode {
     Log,
 }
 
-/// Safety rules that can be disabled to demonstrate why they are needed.
+/// Deliberate bugs. Each one breaks a safety rule to demonstrate why the rule is needed.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
-pub struct DisabledRules {
+pub struct Defects {
     /// Skips synchronization: followers append a new leader's proposals to whatever history they
     /// have.
     pub skip_sync: bool,

@@ -4,7 +4,7 @@ use quorate_core::ids::{ClientId, Micros};
 use quorate_core::op::{Command, Key, RequestId};
 use quorate_protocols::common::quorum::Threshold;
 use quorate_protocols::vote::coordinator::{CoordinatorVote, Message, Timer, Volatile};
-use quorate_protocols::vote::{Config, DisabledRules, Mode};
+use quorate_protocols::vote::{Config, Defects, Mode};
 use quorate_protocols::{Input, Output, ProtocolEvent};
 
 use crate::single_node::TestNode;
@@ -15,7 +15,7 @@ fn node(me: u8) -> TestNode<CoordinatorVote> {
         mode: Mode::Coordinator,
         nodes: 5,
         threshold: Threshold::Majority,
-        disabled: DisabledRules::default(),
+        defects: Defects::default(),
         timeout: Micros::from_millis(250),
     };
     TestNode::new(me, CoordinatorVote(config))
@@ -53,13 +53,13 @@ impl TestNode<CoordinatorVote> {
         matches!((persisted_at, sent_at), (Some(persisted_at), Some(sent_at)) if persisted_at < sent_at)
     }
 
-    fn is_primary(&self) -> bool {
-        matches!(self.volatile, Volatile::Primary { .. })
+    fn is_coordinator(&self) -> bool {
+        matches!(self.volatile, Volatile::Coordinator { .. })
     }
 }
 
-fn support(term: u32) -> Message {
-    Message::Support {
+fn vote_granted(term: u32) -> Message {
+    Message::VoteGranted {
         term,
         snapshot: None,
         entries: Vec::new(),
@@ -68,15 +68,15 @@ fn support(term: u32) -> Message {
 
 #[test]
 fn three_distinct_votes_of_five_commit() {
-    let mut primary = node(0);
-    assert!(primary.request(1).persisted_before_sending());
+    let mut coordinator = node(0);
+    assert!(coordinator.request(1).persisted_before_sending());
     let vote = Message::Vote { term: 1, slot: 0 };
-    assert!(!primary.receive(1, vote.clone()).has_decided());
+    assert!(!coordinator.receive(1, vote.clone()).has_decided());
     assert!(
-        !primary.receive(1, vote.clone()).has_decided(),
+        !coordinator.receive(1, vote.clone()).has_decided(),
         "a duplicate vote does not count"
     );
-    assert!(primary.receive(2, vote).has_decided());
+    assert!(coordinator.receive(2, vote).has_decided());
 }
 
 #[test]
@@ -86,15 +86,15 @@ fn vote_from_earlier_term_is_ignored() {
     // Node 1 starts term 2. Node 0 then wins term 3 and proposes the same slot again.
     node.receive(
         1,
-        Message::RequestSupport {
+        Message::RequestVote {
             term: 2,
             from_slot: 0,
         },
     );
-    assert!(!node.is_primary());
+    assert!(!node.is_coordinator());
     node.step(Input::Timeout(Timer::Election));
-    node.receive(1, support(3));
-    assert!(node.receive(2, support(3)).is_primary());
+    node.receive(1, vote_granted(3));
+    assert!(node.receive(2, vote_granted(3)).is_coordinator());
     // Delayed votes from term 1 belong to the earlier proposal.
     node.receive(3, Message::Vote { term: 1, slot: 0 });
     assert!(
@@ -110,28 +110,28 @@ fn vote_from_earlier_term_is_ignored() {
 }
 
 #[test]
-fn node_supports_one_candidate_per_term() {
+fn node_votes_for_one_candidate_per_term() {
     let mut voter = node(4);
-    let request = Message::RequestSupport {
+    let request = Message::RequestVote {
         term: 2,
         from_slot: 0,
     };
     assert!(voter.receive(1, request.clone()).persisted_before_sending());
-    assert!(voter.has_sent(&support(2)));
+    assert!(voter.has_sent(&vote_granted(2)));
     assert!(
         voter
             .receive(2, request.clone())
             .has_sent(&Message::Reject { term: 2 })
     );
     assert!(
-        voter.receive(1, request).has_sent(&support(2)),
+        voter.receive(1, request).has_sent(&vote_granted(2)),
         "a repeated request is granted again"
     );
     assert!(
         voter
             .receive(
                 2,
-                Message::RequestSupport {
+                Message::RequestVote {
                     term: 1,
                     from_slot: 0
                 }
@@ -141,11 +141,11 @@ fn node_supports_one_candidate_per_term() {
 }
 
 #[test]
-fn stale_primary_is_rejected_and_steps_down() {
+fn stale_coordinator_is_rejected_and_steps_down() {
     let mut voter = node(4);
     voter.receive(
         1,
-        Message::RequestSupport {
+        Message::RequestVote {
             term: 2,
             from_slot: 0,
         },
@@ -162,15 +162,19 @@ fn stale_primary_is_rejected_and_steps_down() {
             .has_sent(&Message::Reject { term: 2 })
     );
     assert!(voter.durable.log.get(0).is_none());
-    let mut primary = node(0);
-    assert!(!primary.receive(4, Message::Reject { term: 2 }).is_primary());
+    let mut coordinator = node(0);
+    assert!(
+        !coordinator
+            .receive(4, Message::Reject { term: 2 })
+            .is_coordinator()
+    );
 }
 
 #[test]
-fn new_primary_proposes_value_with_latest_term() {
-    let mut old_primary = node(0);
-    old_primary.request(1);
-    let older = *old_primary
+fn new_coordinator_proposes_value_with_latest_term() {
+    let mut old_coordinator = node(0);
+    old_coordinator.request(1);
+    let older = *old_coordinator
         .durable
         .log
         .get(0)
@@ -186,7 +190,7 @@ fn new_primary_proposes_value_with_latest_term() {
     node.step(Input::Timeout(Timer::Election));
     node.receive(
         2,
-        Message::Support {
+        Message::VoteGranted {
             term: 3,
             snapshot: None,
             entries: vec![(0, older)],
@@ -194,13 +198,13 @@ fn new_primary_proposes_value_with_latest_term() {
     );
     node.receive(
         3,
-        Message::Support {
+        Message::VoteGranted {
             term: 3,
             snapshot: None,
             entries: vec![(0, newer)],
         },
     );
-    assert!(node.is_primary());
+    assert!(node.is_coordinator());
     assert!(node.has_sent(&Message::Propose {
         term: 3,
         slot: 0,

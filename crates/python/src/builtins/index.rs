@@ -177,12 +177,15 @@ pub(crate) fn slice(vm: &mut Vm<'_>, container: &Val, parts: &[Val]) -> RuntimeR
     } else {
         (-1, length - 1)
     };
-    let (first, last) = if step > 0 { (low, high) } else { (high, low) };
+    let (default_start, default_stop) = if step > 0 { (low, high) } else { (high, low) };
     let bound = |part: i64| {
         let position = if part < 0 { part + length } else { part };
         position.clamp(low, high)
     };
-    let (mut index, end) = (start.map_or(first, bound), stop.map_or(last, bound));
+    let (mut index, end) = (
+        start.map_or(default_start, bound),
+        stop.map_or(default_stop, bound),
+    );
     let mut selected = Vec::new();
     while if step > 0 { index < end } else { index > end } {
         selected.push(items[index as usize].clone());

@@ -85,7 +85,7 @@ impl Compiler {
             );
         }
         for decorator in &def.decorators {
-            let name = self.head_name(decorator);
+            let name = self.referenced_name(decorator);
             if !matches!(
                 name.as_deref(),
                 Some("dataclasses.dataclass" | "functools.total_ordering")
@@ -136,7 +136,7 @@ impl Compiler {
         };
         let record_kind = self.record_kind(def);
         for (position, base) in def.bases.iter().enumerate() {
-            let name = self.head_name(base).unwrap_or_default();
+            let name = self.referenced_name(base).unwrap_or_default();
             let defined = self.class_index(&name);
             if position > 0 && (defined.is_some() || !is_node_class) {
                 return unsupported_feature(base.offset, "class …(A, B)");
@@ -179,7 +179,7 @@ impl Compiler {
     fn declare_method(&mut self, def: &FunctionDef, is_node_class: bool) -> CompileResult<u16> {
         let mut kind = MethodKind::Instance;
         for decorator in &def.decorators {
-            kind = match self.head_name(decorator).as_deref() {
+            kind = match self.referenced_name(decorator).as_deref() {
                 Some("staticmethod") => MethodKind::Static,
                 Some("classmethod") => MethodKind::Class,
                 Some("property") => MethodKind::Property,
@@ -259,7 +259,7 @@ impl Compiler {
         value: &Expr,
         next_auto_value: &mut i64,
     ) -> CompileResult<Expr> {
-        let is_auto = self.head_name(value).as_deref() == Some("enum.auto");
+        let is_auto = self.referenced_name(value).as_deref() == Some("enum.auto");
         let constant = constant_value(value).or(is_auto.then_some(Val::Int(*next_auto_value)));
         let (Some(name), Some(constant)) = (target.as_identifier(), constant) else {
             return unsupported_feature(value.offset, "class …(Enum): NAME = variable");

@@ -55,7 +55,7 @@ impl Compiler {
 
     /// Returns the name by which a decorator or base class is known: its qualified name if it is
     /// imported, and otherwise its identifier. Arguments and subscripts are ignored.
-    pub(super) fn head_name(&self, expr: &Expr) -> Option<String> {
+    pub(super) fn referenced_name(&self, expr: &Expr) -> Option<String> {
         let head = match &expr.kind {
             ExprKind::Call(call) => &call.function,
             ExprKind::Subscript(generic, _) => generic,
@@ -88,7 +88,7 @@ impl Compiler {
 
     pub(super) fn unsupported_decorator<T>(&self, decorator: &Expr) -> CompileResult<T> {
         let name = self
-            .head_name(decorator)
+            .referenced_name(decorator)
             .unwrap_or_else(|| "….setter".to_owned());
         unsupported_feature(decorator.offset, &format!("@{name}"))
     }

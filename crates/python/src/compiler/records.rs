@@ -11,7 +11,8 @@ const FACTORY_MARKER: &str = "<factory>";
 impl Compiler {
     /// Returns the kind of a dataclass or named tuple, or `None` for any other class.
     pub(super) fn record_kind(&self, class: &ClassDef) -> Option<ClassKind> {
-        let is_named = |expr: &Expr, name: &str| self.head_name(expr).as_deref() == Some(name);
+        let is_named =
+            |expr: &Expr, name: &str| self.referenced_name(expr).as_deref() == Some(name);
         if class.bases.iter().any(|base| {
             is_named(base, "typing.NamedTuple") || is_named(base, "collections.namedtuple")
         }) {
@@ -121,9 +122,9 @@ impl Compiler {
         let mut body = Vec::new();
         for (name, mut default) in fields {
             let mut value = Expr::identifier(offset, &name);
-            if let Some(field) = default
-                .take_if(|default| self.head_name(default).as_deref() == Some("dataclasses.field"))
-            {
+            if let Some(field) = default.take_if(|default| {
+                self.referenced_name(default).as_deref() == Some("dataclasses.field")
+            }) {
                 default = keyword_argument(&field, "default").cloned();
                 if let Some(factory) = keyword_argument(&field, "default_factory") {
                     // `factory() if name is marker else name`

@@ -63,7 +63,7 @@ fn compile_and_run(program: &str) -> bool {
 #[test]
 fn random_programs_do_not_panic() {
     let mut rng = Lcg(tier::base_seed() + 1);
-    let count = tier::scaled(8_000, 40_000);
+    let count = tier::quick_or_soak(8_000, 40_000);
     run_with_small_stack(move || {
         let mut compiled = 0;
         for _ in 0..count {
@@ -83,7 +83,7 @@ fn random_programs_do_not_panic() {
 #[test]
 fn mutated_programs_do_not_panic() {
     let mut rng = Lcg(tier::base_seed() + 2);
-    let count = tier::scaled(4_000, 20_000);
+    let count = tier::quick_or_soak(4_000, 20_000);
     run_with_small_stack(move || {
         let mut compiled = 0;
         for _ in 0..count {
@@ -117,7 +117,7 @@ fn programs_with_a_replaced_line_do_not_panic() {
         include_str!("../cpython/scopes.py"),
     ];
     let mut rng = Lcg(tier::base_seed() + 3);
-    let count = tier::scaled(400, 8_000);
+    let count = tier::quick_or_soak(400, 8_000);
     run_with_small_stack(move || {
         let all_lines: Vec<&str> = SOURCES.iter().flat_map(|source| source.lines()).collect();
         let mut compiled = 0;

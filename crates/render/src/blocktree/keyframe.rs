@@ -51,6 +51,7 @@ pub(super) struct Dimensions {
 /// The target positions of all blocks and nodes at one point in time.
 pub(super) struct Keyframe {
     pub lanes: LaneAssignment,
+    /// The position of each block.
     pub blocks: BTreeMap<BlockId, Point>,
     pub nodes: Vec<Disc>,
 }

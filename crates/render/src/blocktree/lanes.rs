@@ -50,6 +50,7 @@ pub struct MinerGroup {
 
 #[derive(Clone, PartialEq, Debug, Default)]
 pub(crate) struct LaneAssignment {
+    /// The lane in which each block is drawn.
     pub blocks: BTreeMap<BlockId, Lane>,
     /// Sorted by lane.
     pub groups: Vec<MinerGroup>,

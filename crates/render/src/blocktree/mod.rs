@@ -45,6 +45,7 @@ pub struct BlockPlacement {
 /// The block tree part of a stage layout.
 #[derive(Clone, PartialEq, Debug)]
 pub struct BlockTreeLayout {
+    /// The blocks to draw, with their positions.
     pub blocks: Vec<BlockPlacement>,
     pub groups: Vec<MinerGroup>,
     /// Side length of a full-size block.

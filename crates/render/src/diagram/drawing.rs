@@ -8,7 +8,7 @@ use quorate_core::i18n::{format_duration, render, render_capitalized};
 use quorate_core::ids::{Endpoint, Micros};
 use quorate_core::localized::LocalizedMsg;
 use quorate_run::view_model::spacetime::{
-    CausalRelation, DiagramEvent, DiagramEventKind, MessageEdge, peer_label,
+    CausalRelation, DiagramEvent, DiagramEventKind, MessageEdge, endpoint_label,
 };
 use quorate_run::view_model::{FaultInterval, LeaderTerm};
 
@@ -75,11 +75,11 @@ impl DiagramPainter<'_> {
     /// Draws the lifelines, their names and the time axis.
     pub(crate) fn draw_grid(&mut self) {
         let (lifelines, lang) = (self.lifelines, self.options.lang);
-        let labeled_peers = lifelines.labeled_peers();
+        let labeled_endpoints = lifelines.labeled_endpoints();
         // Skip unnamed lines when they are so dense that they would merge into a gray block.
-        for peer in lifelines.peers() {
-            if lifelines.are_distinguishable() || labeled_peers.contains(&peer) {
-                let y = lifelines.y(peer);
+        for endpoint in lifelines.endpoints() {
+            if lifelines.are_distinguishable() || labeled_endpoints.contains(&endpoint) {
+                let y = lifelines.y(endpoint);
                 self.picture.line(
                     point(lifelines.left, y),
                     point(lifelines.right, y),
@@ -88,18 +88,18 @@ impl DiagramPainter<'_> {
                 );
             }
         }
-        for peer in labeled_peers {
-            let color = match peer {
+        for endpoint in labeled_endpoints {
+            let color = match endpoint {
                 Endpoint::Node(_) => ColorToken::Muted,
                 Endpoint::Client(_) => ColorToken::Client,
             };
             let name = match self.config.size {
                 DiagramSize::Large if lifelines.left > 70.0 => {
-                    render_capitalized(&peer_label(peer), lang)
+                    render_capitalized(&endpoint_label(endpoint), lang)
                 }
-                _ => peer.short_label(),
+                _ => endpoint.short_label(),
             };
-            let name_position = point(lifelines.left - 12.0, lifelines.y(peer) + 4.0);
+            let name_position = point(lifelines.left - 12.0, lifelines.y(endpoint) + 4.0);
             self.picture.text(
                 name_position,
                 &name,
@@ -142,14 +142,17 @@ impl DiagramPainter<'_> {
             let Some((from, to)) = self.x_range(band.from, band.to) else {
                 continue;
             };
-            let (y, h) = match band.peer {
-                Some(peer) => (self.lifelines.y(peer), 2.0 * self.lifelines.marker_radius()),
+            let (y, h) = match band.endpoint {
+                Some(endpoint) => (
+                    self.lifelines.y(endpoint),
+                    2.0 * self.lifelines.marker_radius(),
+                ),
                 None => (BAND_TOP + BAND_HEIGHT / 2.0, BAND_HEIGHT),
             };
             let rect = Rect::from_center(point(f64::midpoint(from, to), y), to - from, h);
             self.picture
                 .rect(rect, 0.0, ColorToken::DangerSoft, ColorToken::None);
-            if band.peer.is_some() {
+            if band.endpoint.is_some() {
                 self.picture
                     .dashed_line(point(from, y), point(to, y), ColorToken::Danger, 1.0);
             } else if self.config.size != DiagramSize::SingleLine {
@@ -185,7 +188,7 @@ impl DiagramPainter<'_> {
             (message.arrow.from, x)
         });
         for burst in group_into_bursts(sent.filter(|(_, x)| *x >= self.lifelines.left)) {
-            let y = self.lifelines.y(burst.peer) + 5.0;
+            let y = self.lifelines.y(burst.endpoint) + 5.0;
             let to = burst.to.max(burst.from + 2.0);
             self.picture.line(
                 point(burst.from, y),
@@ -266,7 +269,7 @@ impl DiagramPainter<'_> {
         for (position, event) in events {
             let position = *position;
             match (
-                self.options.event_relation(event.peer, event.step),
+                self.options.event_relation(event.endpoint, event.step),
                 event.kind,
             ) {
                 (None | Some(CausalRelation::Concurrent), _) if is_crowded => {}
@@ -375,7 +378,7 @@ impl DiagramPainter<'_> {
 /// Background messages sent in quick succession by one sender, with their x range.
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct MessageBurst {
-    peer: Endpoint,
+    endpoint: Endpoint,
     from: f64,
     to: f64,
     count: usize,
@@ -384,15 +387,18 @@ struct MessageBurst {
 /// Groups `(sender, x)` pairs, given in sending order, into bursts.
 fn group_into_bursts(sent: impl Iterator<Item = (Endpoint, f64)>) -> Vec<MessageBurst> {
     let mut bursts: Vec<MessageBurst> = Vec::new();
-    for (peer, x) in sent {
-        let last = bursts.iter_mut().rev().find(|burst| burst.peer == peer);
+    for (endpoint, x) in sent {
+        let last = bursts
+            .iter_mut()
+            .rev()
+            .find(|burst| burst.endpoint == endpoint);
         match last {
             Some(burst) if x - burst.to <= MAX_COLLAPSE_GAP => {
                 burst.to = x;
                 burst.count += 1;
             }
             _ => bursts.push(MessageBurst {
-                peer,
+                endpoint,
                 from: x,
                 to: x,
                 count: 1,

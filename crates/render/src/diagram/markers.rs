@@ -34,7 +34,7 @@ pub(super) fn remove_hidden(markers: &mut Vec<(Point, TimelineMarker)>) {
 impl DiagramPainter<'_> {
     /// Draws a marker. Each kind has a distinct shape.
     pub(crate) fn draw_marker(&mut self, position: Point, marker: &TimelineMarker) {
-        let r = match marker.peer {
+        let r = match marker.endpoint {
             Some(_) if self.config.size != DiagramSize::SingleLine => {
                 self.lifelines.marker_radius()
             }
@@ -43,8 +43,8 @@ impl DiagramPainter<'_> {
         // Markers concurrent with the selected event are grayed out.
         let step = marker.position.step.saturating_sub(1);
         let is_concurrent = marker
-            .peer
-            .and_then(|peer| self.options.event_relation(peer, step))
+            .endpoint
+            .and_then(|endpoint| self.options.event_relation(endpoint, step))
             == Some(CausalRelation::Concurrent);
         let color = |color| {
             if is_concurrent {

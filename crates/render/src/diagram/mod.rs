@@ -70,9 +70,9 @@ impl DiagramOptions<'_> {
             && !self.hidden_kinds.contains(&message.kind)
     }
 
-    fn event_relation(&self, peer: Endpoint, step: u64) -> Option<CausalRelation> {
+    fn event_relation(&self, endpoint: Endpoint, step: u64) -> Option<CausalRelation> {
         self.causality
-            .map(|causality| causality.relation(peer, step))
+            .map(|causality| causality.relation(endpoint, step))
     }
 
     /// Classifies a message as happening before, after or concurrently with the selected event.
@@ -116,6 +116,7 @@ pub struct Diagram {
     pub picture: Picture,
     pub arrows: Vec<MessageArrow>,
     pub events: Vec<(Point, DiagramEvent)>,
+    /// The position of each timeline event, such as a crash or an election.
     pub markers: Vec<(Point, TimelineMarker)>,
 }
 
@@ -129,11 +130,11 @@ impl Diagram {
     ) -> Diagram {
         let lifelines = config.lifelines();
         let x = |time| lifelines.x(config.window, time);
-        let marker_position = |marker: &TimelineMarker| match marker.peer {
+        let marker_position = |marker: &TimelineMarker| match marker.endpoint {
             _ if config.size == DiagramSize::SingleLine => {
                 lifelines.on_single_line(x(marker.position.at))
             }
-            Some(peer) => point(x(marker.position.at), lifelines.y(peer)),
+            Some(endpoint) => point(x(marker.position.at), lifelines.y(endpoint)),
             // Markers that concern the whole cluster go above the lifelines, before the label of
             // their fault.
             None => point(x(marker.position.at), 7.0),
@@ -158,7 +159,7 @@ impl Diagram {
                 .filter_map(|message| MessageArrow::new(*message, &lifelines, config.window))
                 .collect(),
             events: events
-                .map(|event| (point(x(event.at), lifelines.y(event.peer)), event))
+                .map(|event| (point(x(event.at), lifelines.y(event.endpoint)), event))
                 .collect(),
             markers: markers
                 .map(|marker| (marker_position(&marker), marker))
@@ -212,8 +213,8 @@ impl Diagram {
     /// Returns the object at `p`. Events take priority over markers, and markers over messages.
     pub fn hit_test(&self, lifelines: &Lifelines, p: Point, tolerance: f64) -> Option<DiagramHit> {
         if p.x < lifelines.left - tolerance {
-            let mut peers = lifelines.peers();
-            let line = peers.find(|peer| (lifelines.y(*peer) - p.y).abs() <= 9.0);
+            let mut endpoints = lifelines.endpoints();
+            let line = endpoints.find(|endpoint| (lifelines.y(*endpoint) - p.y).abs() <= 9.0);
             return line.map(DiagramHit::Lifeline);
         }
         let events = self.events.iter().map(|(position, _)| position.distance(p));
@@ -240,14 +241,14 @@ impl Diagram {
     ) -> Picture {
         let lifelines = config.lifelines();
         let mut picture = Picture::new(config.dimensions.0, config.dimensions.1, "");
-        let peer = match (hit, stage_hover) {
-            (Some(DiagramHit::Lifeline(peer)), _) => Some(peer),
+        let endpoint = match (hit, stage_hover) {
+            (Some(DiagramHit::Lifeline(endpoint)), _) => Some(endpoint),
             (_, Some(HitTarget::Node(node))) => Some(Endpoint::Node(node)),
             (_, Some(HitTarget::Client(client))) => Some(Endpoint::Client(client)),
             _ => None,
         };
-        if let Some(peer) = peer {
-            let center = point(config.dimensions.0 / 2.0, lifelines.y(peer));
+        if let Some(endpoint) = endpoint {
+            let center = point(config.dimensions.0 / 2.0, lifelines.y(endpoint));
             let line = Rect::from_center(center, config.dimensions.0 - 4.0, 20.0);
             picture.rect(line, 4.0, ColorToken::InactiveSoft, ColorToken::None);
         }
@@ -263,7 +264,7 @@ impl Diagram {
         if let Some(DiagramHit::Event(event)) = hit {
             let position = point(
                 lifelines.x(config.window, event.at),
-                lifelines.y(event.peer),
+                lifelines.y(event.endpoint),
             );
             picture.circle(position, 8.0, ColorToken::None, ColorToken::Foreground, 2.5);
         }

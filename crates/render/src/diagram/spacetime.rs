@@ -82,13 +82,13 @@ impl Lifelines {
     }
 
     /// Returns the participants from top to bottom: clients, then nodes.
-    pub fn peers(&self) -> impl Iterator<Item = Endpoint> {
+    pub fn endpoints(&self) -> impl Iterator<Item = Endpoint> {
         let clients = (0..self.clients as u8).map(|i| Endpoint::Client(ClientId(i)));
         clients.chain((0..self.nodes as u8).map(|i| Endpoint::Node(NodeId(i))))
     }
 
-    pub(crate) fn y(&self, peer: Endpoint) -> f64 {
-        let row = match peer {
+    pub(crate) fn y(&self, endpoint: Endpoint) -> f64 {
+        let row = match endpoint {
             Endpoint::Client(client) => client.index(),
             Endpoint::Node(node) => self.clients + node.index(),
         };
@@ -106,21 +106,23 @@ impl Lifelines {
 
     /// Returns the participants whose names fit, from top to bottom. In large clusters these are
     /// node 1 and round numbers such as 5, 10 and 15.
-    pub(crate) fn labeled_peers(&self) -> Vec<Endpoint> {
+    pub(crate) fn labeled_endpoints(&self) -> Vec<Endpoint> {
         let stride = [1, 5, 10, 20, 50]
             .into_iter()
             .find(|stride| self.pitch * f64::from(*stride) >= MIN_NAME_PITCH)
             .unwrap_or(100);
         let mut next_free_y = f64::NEG_INFINITY;
         let mut labeled = Vec::new();
-        for peer in self.peers() {
-            let is_candidate = match peer {
+        for endpoint in self.endpoints() {
+            let is_candidate = match endpoint {
                 Endpoint::Client(_) => true,
-                Endpoint::Node(node) => node.label() == 1 || node.label() % stride == 0,
+                Endpoint::Node(node) => {
+                    node.display_number() == 1 || node.display_number() % stride == 0
+                }
             };
-            if is_candidate && self.y(peer) >= next_free_y {
-                next_free_y = self.y(peer) + MIN_NAME_PITCH;
-                labeled.push(peer);
+            if is_candidate && self.y(endpoint) >= next_free_y {
+                next_free_y = self.y(endpoint) + MIN_NAME_PITCH;
+                labeled.push(endpoint);
             }
         }
         labeled
@@ -180,14 +182,14 @@ mod tests {
                 for clients in [0, 1, usize::from(MAX_CLIENTS)] {
                     let lifelines =
                         Lifelines::new(DiagramSize::Small, (1400.0, height), nodes, clients);
-                    for peer in lifelines.peers() {
-                        let y = lifelines.y(peer);
+                    for endpoint in lifelines.endpoints() {
+                        let y = lifelines.y(endpoint);
                         assert!(
                             y >= HEADER_HEIGHT && y <= height - FOOTER_HEIGHT + 1e-6,
-                            "{peer:?} of {nodes} at {y}"
+                            "{endpoint:?} of {nodes} at {y}"
                         );
                     }
-                    let labeled = lifelines.labeled_peers();
+                    let labeled = lifelines.labeled_endpoints();
                     assert!(!labeled.is_empty());
                     for pair in labeled.windows(2) {
                         assert!(lifelines.y(pair[1]) - lifelines.y(pair[0]) >= MIN_NAME_PITCH);

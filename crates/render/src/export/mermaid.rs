@@ -11,7 +11,7 @@ use quorate_run::Run;
 use quorate_run::view_model::sequence::{
     ArrowState, MessageGroup, NoteAnchor, RowContent, SequenceRow,
 };
-use quorate_run::view_model::spacetime::peer_label;
+use quorate_run::view_model::spacetime::endpoint_label;
 
 /// Longer diagrams are unreadable, and Mermaid refuses to render them.
 const MAX_STATEMENTS: usize = 400;
@@ -30,7 +30,7 @@ pub fn sequence_diagram(run: &Run, rows: &[Rc<SequenceRow>], time: Micros, lang:
         .map(|node| ("participant", node.id.into()));
     let mut lines = vec!["sequenceDiagram".to_owned()];
     lines.extend(clients.chain(nodes).map(|(keyword, participant)| {
-        let name = escape(&render_capitalized(&peer_label(participant), lang));
+        let name = escape(&render_capitalized(&endpoint_label(participant), lang));
         format!("{keyword} {} as {name}", participant_id(participant))
     }));
     let all_nodes = NoteAnchor::Nodes(NodeSet::all(cluster.nodes.len() as u8));
@@ -123,9 +123,9 @@ pub(crate) fn phase_flowchart(run: &Run, lang: Lang) -> String {
 }
 
 /// Returns a Mermaid identifier for a participant. A bare number would not be valid.
-fn participant_id(peer: Endpoint) -> String {
-    match peer {
-        Endpoint::Node(node) => format!("n{}", node.label()),
+fn participant_id(endpoint: Endpoint) -> String {
+    match endpoint {
+        Endpoint::Node(node) => format!("n{}", node.display_number()),
         Endpoint::Client(client) => format!("client{}", client.letter()),
     }
 }

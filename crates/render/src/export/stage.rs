@@ -90,7 +90,7 @@ pub fn picture(
         selected: None,
     };
     let now = run.position().at;
-    let highlights = stage::quorum_highlight::draw(&cluster.quorum_formations, now, context);
+    let highlights = stage::quorum_highlight::draw(&cluster.vote_counts, now, context);
     let occupied: Vec<Rect> = occupied
         .iter()
         .copied()

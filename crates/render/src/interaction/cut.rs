@@ -43,7 +43,7 @@ fn links_across_line(
     [from, to]: [Point; 2],
 ) -> Vec<(Endpoint, Endpoint)> {
     let direction = to - from;
-    let side = |peer| Some((layout.position(peer)? - from).dot(direction.perp()) > 0.0);
+    let side = |endpoint| Some((layout.position(endpoint)? - from).dot(direction.perp()) > 0.0);
     let is_long = direction.length() > 2.0 * layout.node_radius();
     let links = links.iter().copied().filter(|_| is_long);
     links

@@ -17,8 +17,8 @@ pub enum HitTarget {
 }
 
 impl From<Endpoint> for HitTarget {
-    fn from(peer: Endpoint) -> HitTarget {
-        match peer {
+    fn from(endpoint: Endpoint) -> HitTarget {
+        match endpoint {
             Endpoint::Node(node) => HitTarget::Node(node),
             Endpoint::Client(client) => HitTarget::Client(client),
         }

@@ -25,18 +25,18 @@ pub fn neighbor(layout: &StageLayout, from: Endpoint, direction: Direction) -> O
     let cost = |position: Point| {
         let offset = position - origin;
         let forward = offset.dot(heading);
-        // Ignore peers that are more than twice as far to the side as they are ahead.
+        // Ignore endpoints that are more than twice as far to the side as they are ahead.
         let sideways = offset.cross(heading).abs();
         (forward > 1.0 && sideways <= 2.0 * forward).then_some(forward + 2.0 * sideways)
     };
-    peers(layout)
-        .filter(|&peer| peer != from)
-        .filter_map(|peer| Some((peer, cost(layout.position(peer)?)?)))
+    endpoints(layout)
+        .filter(|&endpoint| endpoint != from)
+        .filter_map(|endpoint| Some((endpoint, cost(layout.position(endpoint)?)?)))
         .min_by(|a, b| a.1.total_cmp(&b.1))
-        .map(|(peer, _)| peer)
+        .map(|(endpoint, _)| endpoint)
 }
 
-fn peers(layout: &StageLayout) -> impl Iterator<Item = Endpoint> {
+fn endpoints(layout: &StageLayout) -> impl Iterator<Item = Endpoint> {
     let nodes = (0..layout.nodes.len() as u8).map(|i| Endpoint::Node(NodeId(i)));
     nodes.chain((0..layout.clients.len() as u8).map(|i| Endpoint::Client(ClientId(i))))
 }
@@ -57,7 +57,7 @@ mod tests {
     ];
 
     #[test]
-    fn every_peer_is_reachable_from_node_1() {
+    fn every_endpoint_is_reachable_from_node_1() {
         for arrangement in [
             Arrangement::Ring,
             Arrangement::Chart {
@@ -69,11 +69,11 @@ mod tests {
                     StageLayout::new(Viewport::from_pixels(812., 520.), arrangement, nodes, 3);
                 let mut visited = BTreeSet::from([Endpoint::Node(NodeId(0))]);
                 let mut frontier = vec![Endpoint::Node(NodeId(0))];
-                while let Some(peer) = frontier.pop() {
+                while let Some(endpoint) = frontier.pop() {
                     let neighbors = DIRECTIONS
                         .into_iter()
-                        .filter_map(|direction| neighbor(&layout, peer, direction));
-                    frontier.extend(neighbors.filter(|&peer| visited.insert(peer)));
+                        .filter_map(|direction| neighbor(&layout, endpoint, direction));
+                    frontier.extend(neighbors.filter(|&endpoint| visited.insert(endpoint)));
                 }
                 assert_eq!(
                     visited.len(),

@@ -11,7 +11,7 @@ use crate::geometry::{Point, QuadBezier, distance_to_segment, lines_path};
 const CURVE_SEGMENTS: u8 = 8;
 
 impl StageLayout {
-    /// Returns the endpoints of the straight link between the edges of two peers.
+    /// Returns the two ends of the straight link between the edges of two endpoints.
     pub(crate) fn link_endpoints(&self, a: Endpoint, b: Endpoint) -> Option<(Point, Point)> {
         let (from, to) = (self.position(a)?, self.position(b)?);
         let direction = to - from;
@@ -80,7 +80,7 @@ mod tests {
     }
 
     #[test]
-    fn link_ends_at_peer_edges() {
+    fn link_ends_at_endpoint_edges() {
         let layout = StageLayout::new(Viewport::from_pixels(812., 520.), Arrangement::Ring, 5, 1);
         let (a, b) = layout
             .link_endpoints(node(0), Endpoint::Client(ClientId(0)))

@@ -59,10 +59,10 @@ impl StageLayout {
         }
     }
 
-    /// Returns the point on the edge of `peer` in `direction`, limited to 45% of that vector's
+    /// Returns the point on the edge of `endpoint` in `direction`, limited to 45% of that vector's
     /// length.
-    pub(crate) fn edge_point(&self, peer: Endpoint, center: Point, direction: Point) -> Point {
-        let edge_distance = match peer {
+    pub(crate) fn edge_point(&self, endpoint: Endpoint, center: Point, direction: Point) -> Point {
+        let edge_distance = match endpoint {
             Endpoint::Node(node) => self.nodes[node.index()].r + 1.0,
             Endpoint::Client(client) => self.clients[client.index()].distance_to_edge(direction),
         };

@@ -258,8 +258,8 @@ impl StageLayout {
     }
 
     /// Returns the center of a node or client.
-    pub fn position(&self, peer: Endpoint) -> Option<Point> {
-        match peer {
+    pub fn position(&self, endpoint: Endpoint) -> Option<Point> {
+        match endpoint {
             Endpoint::Node(node) => self.node(node).map(|disc| disc.center),
             Endpoint::Client(client) => self.clients.get(client.index()).map(|r| r.center()),
         }

@@ -155,12 +155,12 @@ fn opposite_message_paths_do_not_overlap() {
         },
     ] {
         let layout = StageLayout::new(Viewport::from_pixels(812., 520.), arrangement, 5, 1);
-        let peers: Vec<Endpoint> = (0..5)
+        let endpoints: Vec<Endpoint> = (0..5)
             .map(|i| Endpoint::Node(NodeId(i)))
             .chain([Endpoint::Client(ClientId(0))])
             .collect();
-        for &a in &peers {
-            for &b in peers.iter().filter(|&&b| b != a) {
+        for &a in &endpoints {
+            for &b in endpoints.iter().filter(|&&b| b != a) {
                 let forward = layout.message_path(a, b).expect("both are on the stage");
                 let reverse = layout.message_path(b, a).expect("both are on the stage");
                 let separation = forward.point_at(0.5).distance(reverse.point_at(0.5));

@@ -5,7 +5,7 @@
 
 use quorate_core::i18n::{Lang, render_capitalized};
 use quorate_core::ids::{ClientId, Endpoint, NodeId};
-use quorate_run::view_model::spacetime::peer_label;
+use quorate_run::view_model::spacetime::endpoint_label;
 
 use crate::geometry::outline::Outline;
 use crate::geometry::{Rect, point};
@@ -79,7 +79,9 @@ impl Columns {
         let is_named = |participant: &Endpoint| {
             let is_candidate = match participant {
                 Endpoint::Client(_) => true,
-                Endpoint::Node(node) => node.label() == 1 || node.label().is_multiple_of(stride),
+                Endpoint::Node(node) => {
+                    node.display_number() == 1 || node.display_number().is_multiple_of(stride)
+                }
             };
             let half_width = label_width(&participant.short_label()) / 2.0;
             let fits = is_candidate && self.x(*participant) - half_width >= next_free_x;
@@ -95,7 +97,7 @@ impl Columns {
     pub fn header(self, lang: Lang) -> Vec<Shape> {
         let mut picture = Picture::new(self.width, HEADER_HEIGHT, "");
         let box_width = (self.spacing() - BOX_GAP).min(MAX_BOX_WIDTH);
-        let full_name = |participant| render_capitalized(&peer_label(participant), lang);
+        let full_name = |participant| render_capitalized(&endpoint_label(participant), lang);
         let has_boxes = self.spacing() >= MIN_SPACING_FOR_BOXES;
         let has_full_names = self
             .participants()

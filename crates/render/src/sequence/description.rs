@@ -7,7 +7,7 @@ use quorate_core::msg;
 use quorate_run::view_model::sequence::{
     ArrowState, MessageGroup, Note, NoteAnchor, NoteKind, RowContent,
 };
-use quorate_run::view_model::spacetime::peer_label;
+use quorate_run::view_model::spacetime::endpoint_label;
 
 use super::PlacedRow;
 
@@ -25,7 +25,7 @@ impl PlacedRow {
             ) => {
                 let participants = match note.anchor {
                     NoteAnchor::Nodes(nodes) => msg!("sequence.nodes", nodes = nodes),
-                    NoteAnchor::Client(client) => peer_label(client.into()),
+                    NoteAnchor::Client(client) => endpoint_label(client.into()),
                 };
                 let text = render_capitalized(&note.text, lang);
                 msg!("sequence.note", text = text, participants = participants)
@@ -76,7 +76,7 @@ fn name_all(participants: impl Iterator<Item = Endpoint>) -> LocalizedMsg {
     for participant in participants {
         match participant {
             Endpoint::Node(node) => nodes = nodes.with(node),
-            Endpoint::Client(_) => return peer_label(participant),
+            Endpoint::Client(_) => return endpoint_label(participant),
         }
     }
     msg!("sequence.nodes", nodes = nodes)

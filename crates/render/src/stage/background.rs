@@ -6,7 +6,7 @@ use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::NodeSet;
 use quorate_core::{key, msg};
 use quorate_protocols::view_model::Tally;
-use quorate_run::view_model::{ClusterView, QuorumFormation, QuorumState};
+use quorate_run::view_model::{ClusterView, QuorumState, QuorumVoteCount};
 
 use super::quorum_highlight::{count_label, outcome_label};
 use super::{GroupKind, GroupOwner, ShapeGroup};
@@ -30,7 +30,7 @@ pub(crate) fn draw_chart(
         return Vec::new();
     };
     let mut background = ShapeGroup::new(GroupOwner::Stage, GroupKind::Chart);
-    let quorum = cluster.current_quorum();
+    let quorum = cluster.current_vote_count();
     let vote_lines = vote_lines(
         layout,
         quorum.map_or(NodeSet::EMPTY, |quorum| quorum.members),
@@ -80,7 +80,7 @@ pub(crate) fn draw_chart(
 
 /// Draws the box that the vote lines lead to. It shows the same count and colors as the quorum
 /// highlight in the ring layout.
-fn draw_commit_box(rect: Rect, quorum: Option<&QuorumFormation>, lang: Lang) -> ShapeGroup {
+fn draw_commit_box(rect: Rect, quorum: Option<&QuorumVoteCount>, lang: Lang) -> ShapeGroup {
     let solid = |color, soft_color| (Paint::fill(soft_color).with_stroke(color, 3.0), color);
     let dashed = Paint::fill(ColorToken::Panel)
         .with_stroke(ColorToken::Border, 2.0)

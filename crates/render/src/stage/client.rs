@@ -26,7 +26,7 @@ pub(crate) fn draw(client: &ClientDetail, layout: &StageLayout, lang: Lang) -> V
     let Some(&bounds) = layout.clients.get(client.id.index()) else {
         return Vec::new();
     };
-    let owner = GroupOwner::Peer(client.id.into());
+    let owner = GroupOwner::Endpoint(client.id.into());
     let border_width = if client.pending.is_some() { 2.5 } else { 1.6 };
     let paint = Paint::fill(ColorToken::Panel).with_stroke(ColorToken::Client, border_width);
     let mut body =

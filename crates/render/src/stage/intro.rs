@@ -61,14 +61,14 @@ pub(crate) fn intro_layout(viewport: Viewport, nodes: usize) -> StageLayout {
 }
 
 pub(crate) fn draw(cluster: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
-    let formations = cluster.quorum_formations.iter();
-    let decided = formations.filter(|formation| formation.state == QuorumState::Decided);
-    let decided = decided.fold(NodeSet::EMPTY, |nodes, formation| {
-        nodes.union(formation.members)
+    let vote_counts = cluster.vote_counts.iter();
+    let decided = vote_counts.filter(|vote_count| vote_count.state == QuorumState::Decided);
+    let decided = decided.fold(NodeSet::EMPTY, |nodes, vote_count| {
+        nodes.union(vote_count.members)
     });
-    let voters = cluster.quorum_formations.iter();
-    let voters = voters.fold(NodeSet::EMPTY, |nodes, formation| {
-        nodes.union(formation.members)
+    let voters = cluster.vote_counts.iter();
+    let voters = voters.fold(NodeSet::EMPTY, |nodes, vote_count| {
+        nodes.union(vote_count.members)
     });
     let bodies = cluster.nodes.iter().filter_map(|node| {
         let color = if decided.contains(node.id) {
@@ -146,9 +146,9 @@ fn draw_committed_value(cluster: &ClusterView, layout: &StageLayout) -> Option<S
         (true, None) => return None,
     };
     let just_committed = cluster
-        .quorum_formations
+        .vote_counts
         .iter()
-        .any(|formation| formation.state == QuorumState::Decided);
+        .any(|vote_count| vote_count.state == QuorumState::Decided);
     let color = match (is_available, just_committed) {
         (false, _) => ColorToken::Pending,
         (true, true) => ColorToken::Success,

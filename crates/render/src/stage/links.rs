@@ -1,7 +1,7 @@
 //! Draws network links: all healthy links as one faint path, and each faulty link on top of it.
 //!
 //! A *component* is a set of nodes that can reach each other. A *twin* is one of the honest copies
-//! that together simulate a Byzantine node; each talks to different peers.
+//! that together simulate a Byzantine node; each talks to different endpoints.
 //!
 //! The *stage* is the drawing of the cluster.
 
@@ -49,7 +49,7 @@ pub struct NetworkView {
 #[derive(Clone, Copy, PartialEq, Debug)]
 enum LinkCondition {
     Cut,
-    /// Only messages from the first peer to the second are dropped.
+    /// Only messages from the first endpoint to the second are dropped.
     CutOneWay(Endpoint, Endpoint),
     Degraded(LinkOverride),
 }
@@ -63,8 +63,8 @@ const MAX_CLICKABLE_MESH_NODES: usize = 12;
 
 impl NetworkView {
     pub fn new(cluster: &ClusterView, available: Option<NodeSet>) -> NetworkView {
-        let mut formations = cluster.quorum_formations.iter();
-        let has_decided = formations.any(|formation| formation.state == QuorumState::Decided);
+        let mut vote_counts = cluster.vote_counts.iter();
+        let has_decided = vote_counts.any(|vote_count| vote_count.state == QuorumState::Decided);
         let pending_requests = cluster.clients.iter();
         let pending_requests = pending_requests.filter_map(|client| {
             // During a partition, the link also shows which side an idle client is on.
@@ -74,9 +74,12 @@ impl NetworkView {
         });
         let mut twin_links: Vec<Vec<LinkEnds>> = Vec::new();
         for node in &cluster.nodes {
-            for (twin, (peers, _)) in node.twins.iter().enumerate() {
+            for (twin, (endpoints, _)) in node.twins.iter().enumerate() {
                 twin_links.resize(twin_links.len().max(twin + 1), Vec::new());
-                let links = peers.nodes.iter().map(|peer| (node.id.into(), peer.into()));
+                let links = endpoints
+                    .nodes
+                    .iter()
+                    .map(|endpoint| (node.id.into(), endpoint.into()));
                 twin_links[twin].extend(links);
             }
         }

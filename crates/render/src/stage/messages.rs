@@ -422,7 +422,7 @@ fn cross(center: Point, r: f64) -> [(Point, Point); 2] {
 /// The first index in [`QueueLengths`] that belongs to a client. Lower ones belong to nodes.
 const FIRST_CLIENT_INDEX: usize = 128;
 
-/// Counts the queued messages placed so far at each peer.
+/// Counts the queued messages placed so far at each endpoint.
 struct QueueLengths([u8; 2 * FIRST_CLIENT_INDEX]);
 
 impl Default for QueueLengths {
@@ -432,9 +432,9 @@ impl Default for QueueLengths {
 }
 
 impl QueueLengths {
-    /// Returns the next free position in the peer's queue.
-    fn next_position(&mut self, peer: Endpoint) -> usize {
-        let index = match peer {
+    /// Returns the next free position in the endpoint's queue.
+    fn next_position(&mut self, endpoint: Endpoint) -> usize {
+        let index = match endpoint {
             Endpoint::Node(node) => node.index(),
             Endpoint::Client(client) => FIRST_CLIENT_INDEX + client.index() % FIRST_CLIENT_INDEX,
         };

@@ -33,14 +33,14 @@ pub use messages::{DrawContext, MESSAGE_RADIUS, MessageLayer};
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum GroupOwner {
     Stage,
-    Peer(Endpoint),
+    Endpoint(Endpoint),
     /// A link, with the smaller endpoint first.
     Link(Endpoint, Endpoint),
 }
 
 impl From<NodeId> for GroupOwner {
     fn from(node: NodeId) -> GroupOwner {
-        GroupOwner::Peer(node.into())
+        GroupOwner::Endpoint(node.into())
     }
 }
 
@@ -55,7 +55,7 @@ pub enum GroupKind {
     /// All healthy links.
     Links,
     /// The links used by one twin. A Byzantine node is simulated as several honest copies, its
-    /// twins, which talk to different peers.
+    /// twins, which talk to different endpoints.
     TwinLinks,
     /// The link of a pending client request.
     PendingRequest,

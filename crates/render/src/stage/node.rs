@@ -15,10 +15,10 @@ use crate::layout::{Disc, Side, StageLayout};
 use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
 
 pub(crate) fn draw_all(cluster: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
-    let formations = cluster.quorum_formations.iter();
-    let decisions = formations.filter(|formation| formation.state == QuorumState::Decided);
-    let deciding_nodes = decisions.fold(NodeSet::EMPTY, |nodes, formation| {
-        nodes.union(formation.members)
+    let vote_counts = cluster.vote_counts.iter();
+    let decisions = vote_counts.filter(|vote_count| vote_count.state == QuorumState::Decided);
+    let deciding_nodes = decisions.fold(NodeSet::EMPTY, |nodes, vote_count| {
+        nodes.union(vote_count.members)
     });
     let nodes = cluster.nodes.iter().zip(captions(cluster, layout, lang));
     let mut groups = Vec::with_capacity(4 * cluster.nodes.len());
@@ -37,7 +37,7 @@ pub(crate) fn draw_all(cluster: &ClusterView, layout: &StageLayout, lang: Lang) 
         // Hide the check marks of late voters after a decision, because they would contradict the
         // decision's vote count. Nodes in the block tree layout have no check marks either.
         let is_decided = cluster
-            .quorum_near(node.id)
+            .vote_count_near(node.id)
             .is_some_and(|quorum| quorum.state == QuorumState::Decided);
         let badge = Badge::for_node(node, cluster.has_leader)
             .filter(|badge| *badge != Badge::Accepted || !(is_decided || branch_color.is_some()));
@@ -111,7 +111,7 @@ fn draw_body(
         number_style.halo = 4.0;
     }
     let baseline = center + point(0.0, font_size * 0.36);
-    group.text(baseline, node.id.label().to_string(), number_style);
+    group.text(baseline, node.id.display_number().to_string(), number_style);
     group
 }
 

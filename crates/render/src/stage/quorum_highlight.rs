@@ -12,7 +12,7 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_run::view_model::{QuorumFormation, QuorumState};
+use quorate_run::view_model::{QuorumState, QuorumVoteCount};
 
 use super::DrawContext;
 use crate::geometry::outline::Outline;
@@ -47,7 +47,11 @@ impl QuorumHighlights {
     }
 }
 
-pub fn draw(formations: &[QuorumFormation], now: Micros, context: DrawContext) -> QuorumHighlights {
+pub fn draw(
+    vote_counts: &[QuorumVoteCount],
+    now: Micros,
+    context: DrawContext,
+) -> QuorumHighlights {
     let DrawContext {
         layout,
         occupied,
@@ -59,9 +63,9 @@ pub fn draw(formations: &[QuorumFormation], now: Micros, context: DrawContext) -
     (highlights.regions.width, highlights.regions.height) =
         (layout.viewport.width, layout.viewport.height);
     let mut occupied = occupied.to_vec();
-    for formation in formations {
+    for vote_count in vote_counts {
         let painter = HighlightPainter {
-            formation,
+            vote_count,
             layout,
             occupied: &occupied,
             now,
@@ -74,19 +78,19 @@ pub fn draw(formations: &[QuorumFormation], now: Micros, context: DrawContext) -
 }
 
 /// Returns the vote count, such as "3 of 5".
-pub(super) fn count_label(formation: &QuorumFormation) -> LocalizedMsg {
+pub(super) fn count_label(vote_count: &QuorumVoteCount) -> LocalizedMsg {
     msg!(
         "area.count",
-        count = formation.votes,
-        total = formation.total
+        count = vote_count.votes,
+        total = vote_count.total
     )
 }
 
 /// Returns the words below the count if the vote has decided a value or failed.
-pub(super) fn outcome_label(formation: &QuorumFormation) -> Option<LocalizedMsg> {
+pub(super) fn outcome_label(vote_count: &QuorumVoteCount) -> Option<LocalizedMsg> {
     match (
-        formation.state,
-        formation.quorum_size.saturating_sub(formation.votes),
+        vote_count.state,
+        vote_count.quorum_size.saturating_sub(vote_count.votes),
     ) {
         (QuorumState::Decided, _) => Some(msg!("area.decided")),
         (QuorumState::Unreachable, 1) => Some(msg!("area.one_short")),
@@ -96,7 +100,7 @@ pub(super) fn outcome_label(formation: &QuorumFormation) -> Option<LocalizedMsg>
 }
 
 struct HighlightPainter<'a> {
-    formation: &'a QuorumFormation,
+    vote_count: &'a QuorumVoteCount,
     layout: &'a StageLayout,
     /// Areas that the label must avoid.
     occupied: &'a [Rect],
@@ -107,9 +111,9 @@ struct HighlightPainter<'a> {
 impl HighlightPainter<'_> {
     /// Draws the highlight and returns the bounds of its label, if it has one.
     fn draw(&self, highlights: &mut QuorumHighlights, lang: Lang) -> Option<Rect> {
-        let QuorumFormation {
+        let QuorumVoteCount {
             state, collector, ..
-        } = *self.formation;
+        } = *self.vote_count;
         let disc = self.layout.node(collector)?;
         let padding = disc.r * 1.4;
         let (color, soft_color) = match state {
@@ -125,7 +129,7 @@ impl HighlightPainter<'_> {
             let paint = Paint::fill(soft_color).with_stroke(color, border_width);
             picture.draw(Outline::Path(outline), paint);
         }
-        let ripple_progress = elapsed_fraction(self.now, self.formation.since, RIPPLE_TIME);
+        let ripple_progress = elapsed_fraction(self.now, self.vote_count.since, RIPPLE_TIME);
         if has_quorum && !self.reduced_motion && ripple_progress < 1.0 {
             // Quadratic ease-out.
             let eased = 1.0 - (1.0 - ripple_progress) * (1.0 - ripple_progress);
@@ -160,11 +164,11 @@ impl HighlightPainter<'_> {
     /// Returns the points that the region must cover: the voters' centers, or points on the way to
     /// the most recent voters.
     fn points(&self) -> Vec<Point> {
-        let formation = self.formation;
+        let vote_count = self.vote_count;
         let position = |node: NodeId| Some(self.layout.node(node)?.center);
-        let has_quorum = formation.votes >= formation.quorum_size;
+        let has_quorum = vote_count.votes >= vote_count.quorum_size;
         let extension_progress = |node: NodeId| {
-            let mut recent_votes = formation.recent_votes.iter();
+            let mut recent_votes = vote_count.recent_votes.iter();
             let (_, counted_at) = recent_votes.find(|(voter, _)| *voter == node)?;
             let time = if has_quorum {
                 FINAL_VOTE_TIME
@@ -178,13 +182,13 @@ impl HighlightPainter<'_> {
             )))
             .filter(|progress| *progress < 1.0 && !self.reduced_motion)
         };
-        let (settled, recent): (Vec<_>, Vec<_>) = formation
+        let (settled, recent): (Vec<_>, Vec<_>) = vote_count
             .members
             .iter()
             .partition(|node| extension_progress(*node).is_none());
         let mut points: Vec<Point> = settled.into_iter().filter_map(position).collect();
         if points.is_empty() {
-            points.extend(position(formation.collector));
+            points.extend(position(vote_count.collector));
         }
         let nearest = |to: Point, from: &[Point]| {
             let mut from = from.iter().copied();
@@ -203,7 +207,8 @@ impl HighlightPainter<'_> {
         });
         let extending: Vec<Point> = extending.collect();
         points.extend(extending);
-        if formation.state == QuorumState::Unreachable && !self.reduced_motion && self.uses_hull() {
+        if vote_count.state == QuorumState::Unreachable && !self.reduced_motion && self.uses_hull()
+        {
             points.extend(self.stretch_point(&points));
         }
         points
@@ -212,11 +217,11 @@ impl HighlightPainter<'_> {
     /// Returns the point to which a failed quorum currently stretches, on the way to the nearest
     /// non-member.
     fn stretch_point(&self, from: &[Point]) -> Option<Point> {
-        let progress = elapsed_fraction(self.now, self.formation.since, STRETCH_TIME);
+        let progress = elapsed_fraction(self.now, self.vote_count.since, STRETCH_TIME);
         if progress >= 1.0 {
             return None;
         }
-        let members = self.formation.members;
+        let members = self.vote_count.members;
         let non_members = (0..self.layout.nodes.len() as u8).map(NodeId);
         let non_members = non_members.filter(|node| !members.contains(*node));
         let non_members = non_members.filter_map(|node| Some(self.layout.node(node)?.center));
@@ -236,7 +241,7 @@ impl HighlightPainter<'_> {
         (color, soft_color): (ColorToken, ColorToken),
         lang: Lang,
     ) -> Option<Rect> {
-        let QuorumFormation { state, since, .. } = *self.formation;
+        let QuorumVoteCount { state, since, .. } = *self.vote_count;
         // Show the label only once the region has almost finished moving.
         let duration = match state {
             QuorumState::Unreachable => STRETCH_TIME,
@@ -247,8 +252,8 @@ impl HighlightPainter<'_> {
         if !is_settled || !self.uses_hull() {
             return None;
         }
-        let count = render(&count_label(self.formation), lang);
-        let status = outcome_label(self.formation).map(|status| render(&status, lang));
+        let count = render(&count_label(self.vote_count), lang);
+        let status = outcome_label(self.vote_count).map(|status| render(&status, lang));
         let (rect, size) = self.place_label(&count, status.as_deref().unwrap_or_default())?;
         let center = point(rect.x + rect.w / 2.0, rect.y + size);
         let color = match state {
@@ -277,7 +282,11 @@ impl HighlightPainter<'_> {
     /// Returns the bounds and font size of the label, as close to the region's center as nodes and
     /// other text allow.
     fn place_label(&self, count: &str, status: &str) -> Option<(Rect, f64)> {
-        let members = self.formation.members.with(self.formation.collector).iter();
+        let members = self
+            .vote_count
+            .members
+            .with(self.vote_count.collector)
+            .iter();
         let discs: Vec<_> = members.filter_map(|node| self.layout.node(node)).collect();
         let r = discs.first()?.r;
         let sum = discs
@@ -295,7 +304,7 @@ impl HighlightPainter<'_> {
         });
         // In the intro, the center is taken by the committed value.
         let is_intro = self.layout.arrangement == Arrangement::Intro;
-        let lacks_quorum = self.formation.state == QuorumState::Unreachable;
+        let lacks_quorum = self.vote_count.state == QuorumState::Unreachable;
         if is_intro && (!lacks_quorum || center.distance(self.layout.center) < r * 1.8) {
             return None;
         }

@@ -38,7 +38,12 @@ fn chain_scenarios() -> Vec<(String, Scenario)> {
         .map(|entry| (entry.id.to_owned(), entry.scenario()));
     let lessons = lesson::all().iter().flat_map(|lesson| {
         let steps = lesson.steps.iter().enumerate();
-        steps.map(|(index, step)| (format!("{}/{}", lesson.id, index + 1), step.run.clone()))
+        steps.map(|(index, step)| {
+            (
+                format!("{}/{}", lesson.id, index + 1),
+                step.scenario.clone(),
+            )
+        })
     });
     let mut scenarios: Vec<_> = from_catalog.chain(lessons).collect();
     for nodes in [2, 3, 9, 21] {

@@ -39,7 +39,7 @@ fn for_each_export(formats: &[ExportFormat], check: impl Fn(&Run, ExportFormat, 
     for (index, entry) in EMBEDDED_SCENARIOS.iter().enumerate() {
         let run = run_until(&entry.scenario(), 3_000);
         let selected = combinations.iter().cycle().skip(index);
-        for &(lang, (theme, layout)) in selected.take(tier::scaled(1, combinations.len())) {
+        for &(lang, (theme, layout)) in selected.take(tier::quick_or_soak(1, combinations.len())) {
             for &format in formats {
                 let options = RenderOptions {
                     theme,

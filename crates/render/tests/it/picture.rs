@@ -28,15 +28,15 @@ const LAYOUTS: [LayoutName; 3] = [LayoutName::Ring, LayoutName::Chart, LayoutNam
 /// Returns one fault of each kind, spread over different nodes if there are enough.
 fn fault_actions(nodes: usize) -> Vec<Action> {
     let node = |id: usize| NodeId((id % nodes) as u8);
-    let peer = |id: usize| Endpoint::Node(node(id));
+    let endpoint = |id: usize| Endpoint::Node(node(id));
     let degradation = LinkOverride {
         slow_percent: Some(300),
         loss_permille: None,
     };
-    let (a, b) = (peer(0), peer(1));
+    let (a, b) = (endpoint(0), endpoint(1));
     let cut = Action::Cut {
-        from: peer(2),
-        to: peer(0),
+        from: endpoint(2),
+        to: endpoint(0),
         both: false,
     };
     let skew = Action::Skew {
@@ -91,7 +91,7 @@ impl DrawnStage<'_> {
             }
         };
         for node in &self.cluster.nodes {
-            let (owner, id) = (GroupOwner::from(node.id), node.id.label());
+            let (owner, id) = (GroupOwner::from(node.id), node.id.display_number());
             let has = |kind| self.group(owner, kind).is_some();
             require(self.has_text(owner, &id.to_string()), format!("node {id}"));
 
@@ -126,7 +126,7 @@ impl DrawnStage<'_> {
             }
         }
         for client in &self.cluster.clients {
-            let (owner, id) = (GroupOwner::Peer(client.id.into()), client.id.letter());
+            let (owner, id) = (GroupOwner::Endpoint(client.id.into()), client.id.letter());
             require(
                 self.group(owner, GroupKind::Body).is_some(),
                 format!("client {id}"),
@@ -236,7 +236,10 @@ fn check_all_layouts(run: &Run, context: &str) -> BTreeSet<String> {
 #[test]
 fn view_model_is_fully_drawn_and_exported() {
     let mut kinds = BTreeSet::new();
-    for entry in EMBEDDED_SCENARIOS.iter().step_by(tier::scaled(10, 1)) {
+    for entry in EMBEDDED_SCENARIOS
+        .iter()
+        .step_by(tier::quick_or_soak(10, 1))
+    {
         let mut run = open(&entry.scenario()).expect("the scenario is valid");
         run.advance_to(Micros::from_millis(400));
         kinds.extend(check_all_layouts(&run, entry.id));

@@ -159,7 +159,7 @@ fn vote_counts_match_the_stage() {
                 continue;
             };
             run.seek_to_step(row.row.position.step);
-            let on_stage = &run.cluster_view().quorum_formations[0];
+            let on_stage = &run.cluster_view().vote_counts[0];
             // Right after a quorum is reached, the stage still shows that quorum instead of the
             // next phase.
             if on_stage.since == run.position().at {
@@ -192,7 +192,7 @@ fn heartbeats_and_lost_retries_do_not_push_a_write_out_of_view() {
 
 #[test]
 fn without_folding_every_ended_message_has_exactly_one_arrow() {
-    for entry in EMBEDDED_SCENARIOS.iter().step_by(tier::scaled(5, 1)) {
+    for entry in EMBEDDED_SCENARIOS.iter().step_by(tier::quick_or_soak(5, 1)) {
         let mut run = open(&entry.scenario()).expect("the scenario is valid");
         advance_ms(&mut run, 1_500);
         let now = run.position().at;
@@ -215,7 +215,7 @@ fn without_folding_every_ended_message_has_exactly_one_arrow() {
 
 #[test]
 fn rows_do_not_depend_on_how_the_cursor_got_there() {
-    for entry in EMBEDDED_SCENARIOS.iter().step_by(tier::scaled(5, 1)) {
+    for entry in EMBEDDED_SCENARIOS.iter().step_by(tier::quick_or_soak(5, 1)) {
         let mut run = open(&entry.scenario()).expect("the scenario is valid");
         let mut diagram = SequenceDiagram::default();
         let assert_matches_fresh = |diagram: &mut SequenceDiagram, run: &Run| {

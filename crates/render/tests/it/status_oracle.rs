@@ -37,7 +37,7 @@ fn active_faults(run: &Run) -> Vec<FaultInterval> {
 
 fn has_fault(faults: &[FaultInterval], node: Option<NodeId>, keys: &[TextKey]) -> bool {
     let matches = |fault: &FaultInterval| {
-        fault.peer == node.map(Into::into) && keys.contains(&fault.description.key)
+        fault.endpoint == node.map(Into::into) && keys.contains(&fault.description.key)
     };
     faults.iter().any(matches)
 }

@@ -73,7 +73,7 @@ mod tests {
 
     fn liveness(run: &Run) -> PropertyStatus {
         let mut properties = run.properties().into_iter();
-        let answered = properties.find(|state| state.property.id == PropertyId::Answered);
+        let answered = properties.find(|state| state.property.id == PropertyId::RequestsAnswered);
         answered
             .expect("the vote protocol has this property")
             .status

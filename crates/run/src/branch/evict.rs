@@ -20,7 +20,7 @@ impl Run {
             return Ok(());
         }
         for index in 1..self.branches.len() {
-            if let Some(fork_points) = self.reattach_children(index, redo) {
+            if let Some(fork_points) = self.child_fork_points_after_eviction(index, redo) {
                 for (child, fork_point) in fork_points {
                     self.branches[child].fork_point = Some(fork_point);
                 }
@@ -37,7 +37,11 @@ impl Run {
     /// Computes the fork points that the children of branch `index` would have as children of its
     /// parent. Returns each child's index with its new fork point, or `None` if the branch cannot
     /// be evicted.
-    fn reattach_children(&self, index: usize, redo: RedoPolicy) -> Option<Vec<(usize, ForkPoint)>> {
+    fn child_fork_points_after_eviction(
+        &self,
+        index: usize,
+        redo: RedoPolicy,
+    ) -> Option<Vec<(usize, ForkPoint)>> {
         let branch = &self.branches[index];
         if branch.name.is_some() {
             return None;
@@ -85,12 +89,12 @@ impl Run {
 /// parent. Returns `None` if no single fork point describes how the child differs from the
 /// grandparent.
 fn reparent(evicted: ForkPoint, child: ForkPoint) -> Option<ForkPoint> {
-    if child.shared_len > evicted.shared_len {
+    if child.shared_action_count > evicted.shared_action_count {
         // The child forked after the evicted branch did, so it first differs from the grandparent
         // where the evicted branch did.
         return Some(evicted);
     }
-    if child.shared_len < evicted.shared_len {
+    if child.shared_action_count < evicted.shared_action_count {
         return Some(ForkPoint {
             parent: evicted.parent,
             ..child

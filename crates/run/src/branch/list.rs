@@ -57,7 +57,7 @@ impl Run {
             ForkCause::Added => &branch.schedule,
             ForkCause::Omitted => &self.branches[fork_point.parent].schedule,
         };
-        let entry = schedule.get(fork_point.shared_len)?;
+        let entry = schedule.get(fork_point.shared_action_count)?;
         let label = crate::view_model::timeline::describe_action(&entry.action);
         let label = msg!("branch.name", action = label, time = entry.at);
         Some(match fork_point.cause {

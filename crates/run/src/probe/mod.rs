@@ -95,7 +95,7 @@ impl ProbeCacheKey {
 
 /// The predicted outcome of a pending request if no further action is taken.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub(crate) enum Prognosis {
+pub(crate) enum PredictedOutcome {
     /// The request will be answered, or the probe found no reason why it would not be.
     Answered,
     /// No node can reach a quorum.
@@ -112,7 +112,7 @@ const CRITICAL_SAMPLE_SIZE: u8 = 3;
 
 /// Limits the simulation that predicts a request's outcome. The limit on events is this number
 /// divided by the number of nodes, because events cost more in a large cluster.
-const MAX_PROGNOSIS_WORK: u64 = 400_000;
+const MAX_PREDICTION_WORK: u64 = 400_000;
 
 /// The current slice's event budget ran out.
 struct OutOfBudget;
@@ -263,22 +263,22 @@ impl Probe {
 
     /// Predicts the outcome of the oldest pending request in one call. If the trials take too many
     /// events, the protocol's quorum rule decides.
-    pub(crate) fn prognosis(mut self) -> Prognosis {
-        self.budget = MAX_PROGNOSIS_WORK / u64::from(self.world.protocol.size());
+    pub(crate) fn predicted_outcome(mut self) -> PredictedOutcome {
+        self.budget = MAX_PREDICTION_WORK / u64::from(self.world.protocol.size());
         self.predict().unwrap_or_else(|OutOfBudget| {
             let connectivity = Connectivity::of(&self.world);
             if self
                 .nodes_with_quorum(&connectivity, connectivity.running)
                 .is_empty()
             {
-                Prognosis::NoQuorum
+                PredictedOutcome::NoQuorum
             } else {
-                Prognosis::Answered
+                PredictedOutcome::Answered
             }
         })
     }
 
-    fn predict(&mut self) -> Result<Prognosis, OutOfBudget> {
+    fn predict(&mut self) -> Result<PredictedOutcome, OutOfBudget> {
         let connectivity = Connectivity::of(&self.world);
         let serving = self.nodes_with_quorum(&connectivity, connectivity.running);
         let is_linked = |node: NodeId| {
@@ -289,20 +289,20 @@ impl Probe {
         // answer.
         let must_answer = connectivity.is_cleanly_partitioned() && serving.iter().any(is_linked);
         if must_answer || self.answers_after(&[])? {
-            return Ok(Prognosis::Answered);
+            return Ok(PredictedOutcome::Answered);
         }
         if serving.is_empty() {
-            return Ok(Prognosis::NoQuorum);
+            return Ok(PredictedOutcome::NoQuorum);
         }
         if let Some(blocker) = self.find_blocker()? {
-            return Ok(Prognosis::BlockedBy(blocker.node));
+            return Ok(PredictedOutcome::BlockedBy(blocker.node));
         }
         // If healing does not help either, the network is not the cause.
         let is_cut = self.answers_after(&[Action::HealAll])?;
         Ok(if is_cut {
-            Prognosis::Partitioned
+            PredictedOutcome::Partitioned
         } else {
-            Prognosis::Answered
+            PredictedOutcome::Answered
         })
     }
 

@@ -128,14 +128,14 @@ impl Trace {
         let chunk_of = |number: u32| {
             (number / MESSAGES_PER_CHUNK - self.first_message / MESSAGES_PER_CHUNK) as usize
         };
-        let last = self.first_message + sent as u32;
+        let end = self.first_message + sent as u32;
         let chunks =
             (0..self.chunk_end_times.len()).filter(move |&c| self.chunk_end_times[c] >= since);
         chunks
             .flat_map(move |chunk| {
                 let start =
                     (self.first_message / MESSAGES_PER_CHUNK + chunk as u32) * MESSAGES_PER_CHUNK;
-                start.max(self.first_message)..(start + MESSAGES_PER_CHUNK).min(last)
+                start.max(self.first_message)..(start + MESSAGES_PER_CHUNK).min(end)
             })
             .filter_map(move |number| {
                 debug_assert!(chunk_of(number) < self.chunk_end_times.len());

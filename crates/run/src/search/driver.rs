@@ -252,9 +252,13 @@ impl CounterexampleSearch {
                 self.exhausted_budgets.push(budget);
             }
         }
-        if active.pass.properties.contains(&PropertyId::Commits) {
+        if active
+            .pass
+            .properties
+            .contains(&PropertyId::SomeValueCommitted)
+        {
             let unreached = active.checker.unreached();
-            let decided = !unreached.contains(&PropertyId::Commits);
+            let decided = !unreached.contains(&PropertyId::SomeValueCommitted);
             self.decided = Some(decided || self.decided == Some(true));
         }
         // If this pass visited every state or found every counterexample, the remaining passes for

@@ -86,12 +86,12 @@ pub(super) fn passes(info: &ProtocolInfo, check_liveness: bool, max_states: u32)
             PropertyGroup::Safety,
             &[
                 PropertyId::Agreement,
-                PropertyId::Survival,
+                PropertyId::DecisionDurability,
                 PropertyId::OneLeader,
-                PropertyId::SpentOnce,
-                PropertyId::Fenced,
-                PropertyId::Once,
-                PropertyId::Asserted,
+                PropertyId::NoDoubleSpend,
+                PropertyId::NoStaleTokenWrite,
+                PropertyId::AtMostOnceEffect,
+                PropertyId::NoProgramFailure,
             ][..],
         ),
         (
@@ -100,7 +100,7 @@ pub(super) fn passes(info: &ProtocolInfo, check_liveness: bool, max_states: u32)
         ),
         (
             PropertyGroup::Liveness,
-            &[PropertyId::Answered, PropertyId::Converges][..],
+            &[PropertyId::RequestsAnswered, PropertyId::ReplicasConverge][..],
         ),
     ];
     let guaranteed = |ids: &[PropertyId]| -> Vec<PropertyId> {
@@ -125,7 +125,7 @@ pub(super) fn passes(info: &ProtocolInfo, check_liveness: bool, max_states: u32)
             if group == PropertyGroup::Safety {
                 // Also check that some value can be committed. If none can, the safety properties
                 // hold trivially.
-                properties.extend(guaranteed(&[PropertyId::Commits]));
+                properties.extend(guaranteed(&[PropertyId::SomeValueCommitted]));
             }
             passes.push(Pass::new(group, strategy, properties, max_states));
         }
@@ -139,7 +139,7 @@ pub(super) fn single_pass(info: &ProtocolInfo, requested: &SinglePass, max_state
     let properties: Vec<_> = declared
         .filter(|id| requested.properties.contains(id))
         .collect();
-    let group = if properties.contains(&PropertyId::Answered) {
+    let group = if properties.contains(&PropertyId::RequestsAnswered) {
         PropertyGroup::Liveness
     } else if properties.contains(&PropertyId::Linearizable) {
         PropertyGroup::Linearizability

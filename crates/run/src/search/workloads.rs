@@ -170,7 +170,7 @@ fn beam_job(scenario: &Scenario, workload: &Workload, budgets: Budgets) -> Searc
         PropertyId::Linearizable,
         PropertyId::Agreement,
         PropertyId::OneLeader,
-        PropertyId::Asserted,
+        PropertyId::NoProgramFailure,
     ];
     SearchJob {
         single_pass: Some(SinglePass {
@@ -192,7 +192,7 @@ fn liveness_job(scenario: &Scenario, workload: &Workload) -> SearchJob {
     SearchJob {
         check_liveness: true,
         single_pass: Some(SinglePass {
-            properties: vec![PropertyId::Answered],
+            properties: vec![PropertyId::RequestsAnswered],
             strategy: PassStrategy::BreadthFirst,
         }),
         ..base_job(&scenario, workload, Budgets::NONE.with(BudgetKind::Kill, 1))

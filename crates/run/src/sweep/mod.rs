@@ -108,7 +108,7 @@ impl Sweep {
             .iter()
             .any(|state| state.status == PropertyStatus::Violated && state.property.is_invariant());
         let is_reverted = |state: &PropertyState| {
-            state.property.id == PropertyId::Final && state.violated_at.is_some()
+            state.property.id == PropertyId::PaymentFinality && state.violated_at.is_some()
         };
         let leader_terms = run.timeline(Micros::ZERO, self.until).leader_terms;
         let view = run.cluster_view();

@@ -53,7 +53,7 @@ impl Run {
         let info = self.protocol.info();
         let summary = summary::summarize(&*self.protocol, &cluster);
         let mut view = ClusterView {
-            quorum_formations: self.quorum_formations(&nodes, &components, &summary),
+            vote_counts: self.vote_counts(&nodes, &components, &summary),
             received_values: self.received_values(&nodes),
             blocktree: self.blocktree(&components),
             nodes,
@@ -144,8 +144,8 @@ impl Run {
         }
     }
 
-    /// For a Byzantine node, returns the view of each of its copies (twins) and the peers that talk
-    /// to that copy.
+    /// For a Byzantine node, returns the view of each of its copies (twins) and the endpoints that
+    /// talk to that copy.
     fn twins(&self, id: NodeId) -> Vec<(EndpointSet, NodeViewModel)> {
         let world = &self.cursor.world;
         let sim_node = &world.nodes[id.index()];
@@ -157,13 +157,13 @@ impl Run {
             .clients
             .iter()
             .map(|sim_client| Endpoint::Client(sim_client.client.id));
-        let peers: Vec<Endpoint> = others.map(Endpoint::Node).chain(clients).collect();
+        let endpoints: Vec<Endpoint> = others.map(Endpoint::Node).chain(clients).collect();
         let twin_view = |twin: usize| {
             let mut snapshot = cluster_snapshot(world, None);
             let view = &mut snapshot.nodes[id.index()];
             (view.durable, view.volatile) =
                 (&sim_node.twin(twin).durable, &sim_node.twin(twin).volatile);
-            let to = peers
+            let to = endpoints
                 .iter()
                 .copied()
                 .filter(|to| sim_node.twin_for(*to) == twin);

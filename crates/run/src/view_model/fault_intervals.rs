@@ -90,14 +90,14 @@ pub(crate) fn fault_intervals(
             }
             _ => None,
         };
-        if let Some((fault, peer)) = opened {
+        if let Some((fault, endpoint)) = opened {
             let description = describe_action(&action);
             intervals.push((
                 fault,
                 FaultInterval {
                     from: at,
                     to: None,
-                    peer,
+                    endpoint,
                     description,
                 },
             ));

@@ -12,13 +12,13 @@ pub mod details;
 mod fault_intervals;
 mod history;
 pub(crate) mod property_status;
-mod quorum_formation;
 mod received_values;
 pub mod sequence;
 pub mod spacetime;
 pub mod status_line;
 mod timed_out;
 pub(crate) mod timeline;
+mod vote_count;
 
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
@@ -127,8 +127,8 @@ pub struct NodeDetail {
     /// For a user-written Python protocol: the source line of each running coroutine, and whether
     /// the coroutine is waiting there.
     pub source_lines: Vec<(u32, bool)>,
-    /// For a Byzantine node: the peers and state of each twin (a copy of the node that talks only
-    /// to those peers).
+    /// For a Byzantine node: the endpoints and state of each twin (a copy of the node that talks
+    /// only to those endpoints).
     pub twins: Vec<(EndpointSet, NodeViewModel)>,
 }
 
@@ -154,7 +154,7 @@ pub struct ClientDetail {
 
 /// The votes collected by one node toward a quorum.
 #[derive(Clone, PartialEq, Debug)]
-pub struct QuorumFormation {
+pub struct QuorumVoteCount {
     /// The node that counts the votes.
     pub collector: NodeId,
     /// The nodes whose votes have been counted, including the collector.
@@ -173,7 +173,7 @@ pub struct QuorumFormation {
 }
 
 /// The values that one node has received from the other nodes. The UI shows it as one row of a
-/// matrix, which reveals a Byzantine node that tells its peers different things.
+/// matrix, which reveals a Byzantine node that tells other nodes different things.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ReceivedValues {
     pub node: NodeId,
@@ -210,7 +210,7 @@ pub struct ClusterView {
     pub components: Vec<NodeSet>,
     /// The vote counts to draw. To avoid clutter, there is at most one for each side of a
     /// partition, plus any quorum that made a conflicting decision.
-    pub quorum_formations: Vec<QuorumFormation>,
+    pub vote_counts: Vec<QuorumVoteCount>,
     /// One row per honest node. Empty if no node is Byzantine.
     pub received_values: Vec<ReceivedValues>,
     /// Present for blockchain protocols.
@@ -344,7 +344,7 @@ pub struct Arrow {
 pub struct TimelineMarker {
     pub position: RunPosition,
     /// The affected endpoint, or `None` for the whole cluster.
-    pub peer: Option<Endpoint>,
+    pub endpoint: Option<Endpoint>,
     pub kind: MarkerKind,
     pub description: LocalizedMsg,
 }
@@ -377,7 +377,7 @@ pub struct FaultInterval {
     /// `None` while the fault is active.
     pub to: Option<Micros>,
     /// The affected node or client, if the fault affects only one.
-    pub peer: Option<Endpoint>,
+    pub endpoint: Option<Endpoint>,
     pub description: LocalizedMsg,
 }
 
@@ -394,6 +394,7 @@ pub struct LeaderTerm {
 /// The notable events, faults and leaders within a time range.
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Timeline {
+    /// The events shown as icons on the timeline, such as crashes and elections.
     pub markers: Vec<TimelineMarker>,
     pub faults: Vec<FaultInterval>,
     pub leader_terms: Vec<LeaderTerm>,

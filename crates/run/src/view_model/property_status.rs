@@ -15,7 +15,7 @@ use quorate_protocols::{PropertyId, Protocol};
 
 use super::{PropertyState, PropertyStatus, RunPosition};
 use crate::cursor::Cursor;
-use crate::probe::{Probe, Prognosis};
+use crate::probe::{PredictedOutcome, Probe};
 use crate::tree::Run;
 
 /// A status, its explanation, and the position of the violation if there is one.
@@ -28,16 +28,18 @@ impl Run {
             PropertyId::Agreement => {
                 invariant_status(&monitor.agreement, holds_message(monitor.commits))
             }
-            PropertyId::Survival => {
+            PropertyId::DecisionDurability => {
                 invariant_status(&monitor.survival, holds_message(monitor.commits))
             }
-            PropertyId::SpentOnce
-            | PropertyId::Fenced
-            | PropertyId::Once
-            | PropertyId::Asserted => {
+            PropertyId::NoDoubleSpend
+            | PropertyId::NoStaleTokenWrite
+            | PropertyId::AtMostOnceEffect
+            | PropertyId::NoProgramFailure => {
                 invariant_status(&monitor.invariant, holds_message(monitor.commits))
             }
-            PropertyId::Final => invariant_status(&monitor.revoked, holds_message(monitor.commits)),
+            PropertyId::PaymentFinality => {
+                invariant_status(&monitor.revoked, holds_message(monitor.commits))
+            }
             PropertyId::OneLeader => invariant_status(
                 &monitor.election_safety,
                 msg!(
@@ -46,24 +48,26 @@ impl Run {
                 ),
             ),
             PropertyId::Linearizable => self.linearizability_status(),
-            PropertyId::Sequential => self.sequential_consistency_status(),
-            PropertyId::Converges => self.convergence_status(),
-            PropertyId::Commits if monitor.commits > 0 => (
+            PropertyId::SequentiallyConsistent => self.sequential_consistency_status(),
+            PropertyId::ReplicasConverge => self.convergence_status(),
+            PropertyId::SomeValueCommitted if monitor.commits > 0 => (
                 PropertyStatus::Reached,
                 msg!("property.commits", count = monitor.commits),
                 None,
             ),
-            PropertyId::Commits if monitor.writes > 0 => (
+            PropertyId::SomeValueCommitted if monitor.writes > 0 => (
                 PropertyStatus::Reached,
                 msg!("property.writes", count = monitor.writes),
                 None,
             ),
-            PropertyId::Commits => (PropertyStatus::Pending, msg!("property.not_reached"), None),
-            PropertyId::Answered => self.response_status(),
-            PropertyId::ValueSeen
-            | PropertyId::Steady
-            | PropertyId::Undisturbed
-            | PropertyId::Consistent
+            PropertyId::SomeValueCommitted => {
+                (PropertyStatus::Pending, msg!("property.not_reached"), None)
+            }
+            PropertyId::RequestsAnswered => self.response_status(),
+            PropertyId::SomeValueReturned
+            | PropertyId::StableLeader
+            | PropertyId::NoLeaderDisruption
+            | PropertyId::AtomicCommitment
             | PropertyId::AllAbort
             | PropertyId::AllCommit => {
                 unreachable!(
@@ -217,7 +221,7 @@ impl Run {
         let answered = operations.filter_map(|operation| Some(operation.answered?.0));
         let quiet_since = answered.filter(|at| *at <= self.cursor.at).max();
         let quiet_since = quiet_since
-            .max(Some(monitor.last_action_at))
+            .max(Some(monitor.last_action_applied_at))
             .unwrap_or_default();
         let at = quiet_since.saturating_add(self.liveness_timeout());
         if at <= self.cursor.at {
@@ -251,13 +255,15 @@ impl Run {
         if pending == 0 {
             return (PropertyStatus::Holds, msg!("property.none_pending"), None);
         }
-        let reason = match self.prognosis() {
-            Prognosis::Answered => None,
-            Prognosis::NoQuorum => Some(msg!("property.no_quorum", count = pending)),
-            Prognosis::BlockedBy(node) => {
-                Some(msg!("property.one_way", count = pending, node = node))
-            }
-            Prognosis::Partitioned => Some(msg!("property.links_cut", count = pending)),
+        let reason = match self.predicted_outcome() {
+            PredictedOutcome::Answered => None,
+            PredictedOutcome::NoQuorum => Some(msg!("property.no_quorum", count = pending)),
+            PredictedOutcome::BlockedBy(node) => Some(msg!(
+                "property.blocked_by_one_way_link",
+                count = pending,
+                node = node
+            )),
+            PredictedOutcome::Partitioned => Some(msg!("property.links_cut", count = pending)),
         };
         if let Some(reason) = reason {
             return (PropertyStatus::Blocked, reason, None);
@@ -270,7 +276,7 @@ impl Run {
                     .answered
                     .is_none_or(|(answered_at, _)| answered_at > self.cursor.at)
         });
-        let stable_since = self.cursor.monitor.last_action_at;
+        let stable_since = self.cursor.monitor.last_action_applied_at;
         // The violation dates from the deadline of the oldest overdue request.
         let due = |invoked_at: Micros| invoked_at.max(stable_since).saturating_add(timeout);
         let overdue = unanswered.find(|operation| due(operation.invoked_at) <= self.cursor.at);
@@ -298,18 +304,19 @@ impl Run {
 
     /// Predicts whether the oldest pending request will be answered. The result is cached, because
     /// properties are evaluated after every event.
-    fn prognosis(&self) -> Prognosis {
+    fn predicted_outcome(&self) -> PredictedOutcome {
         let key = self.probe_cache_key();
-        if let Some((cached_key, prognosis)) = self.prognosis_cache.get()
+        if let Some((cached_key, predicted_outcome)) = self.predicted_outcome_cache.get()
             && cached_key == key
         {
-            return prognosis;
+            return predicted_outcome;
         }
         let Cursor { world, monitor, .. } = &self.cursor;
         let probe = Probe::new(world.clone(), monitor.clone(), key.oldest_pending);
-        let prognosis = probe.prognosis();
-        self.prognosis_cache.set(Some((key, prognosis)));
-        prognosis
+        let predicted_outcome = probe.predicted_outcome();
+        self.predicted_outcome_cache
+            .set(Some((key, predicted_outcome)));
+        predicted_outcome
     }
 }
 

@@ -49,7 +49,7 @@ pub struct DiagramEvent {
     pub step: u64,
     pub at: Micros,
     /// The node or client at which the event occurred.
-    pub peer: Endpoint,
+    pub endpoint: Endpoint,
     pub kind: DiagramEventKind,
 }
 
@@ -84,7 +84,7 @@ pub struct CausalCone {
     /// The step number of the selected event.
     pub step: u64,
     /// The node or client at which the selected event occurred.
-    pub peer: Endpoint,
+    pub endpoint: Endpoint,
     /// The last step in the causal past, per line.
     before: Vec<(Endpoint, u64)>,
     /// The first step in the causal future, per line.
@@ -96,13 +96,13 @@ pub struct CausalCone {
 }
 
 impl CausalCone {
-    /// Returns the relation of the event at `step` on the line of `peer` to the selected event.
-    pub fn relation(&self, peer: Endpoint, step: u64) -> CausalRelation {
+    /// Returns the relation of the event at `step` on the line of `endpoint` to the selected event.
+    pub fn relation(&self, endpoint: Endpoint, step: u64) -> CausalRelation {
         if step == self.step {
             return CausalRelation::Selected;
         }
         let bound = |bounds: &[(Endpoint, u64)]| {
-            let found = bounds.iter().find(|(line, _)| *line == peer);
+            let found = bounds.iter().find(|(line, _)| *line == endpoint);
             found.map(|(_, step)| *step)
         };
         if bound(&self.before).is_some_and(|last| step <= last) {
@@ -148,17 +148,17 @@ fn endpoint_of(event: &RecordedEvent, trace: &Trace) -> Option<Endpoint> {
     }
 }
 
-fn raise_bound(bounds: &mut Vec<(Endpoint, u64)>, peer: Endpoint, step: u64) {
-    match bounds.iter_mut().find(|(line, _)| *line == peer) {
+fn raise_bound(bounds: &mut Vec<(Endpoint, u64)>, endpoint: Endpoint, step: u64) {
+    match bounds.iter_mut().find(|(line, _)| *line == endpoint) {
         Some((_, last)) => *last = (*last).max(step),
-        None => bounds.push((peer, step)),
+        None => bounds.push((endpoint, step)),
     }
 }
 
-fn is_within_bound(bounds: &[(Endpoint, u64)], peer: Endpoint, step: u64) -> bool {
+fn is_within_bound(bounds: &[(Endpoint, u64)], endpoint: Endpoint, step: u64) -> bool {
     bounds
         .iter()
-        .any(|(line, last)| *line == peer && step <= *last)
+        .any(|(line, last)| *line == endpoint && step <= *last)
 }
 
 impl Run {
@@ -211,7 +211,7 @@ impl Run {
         let mut received: Vec<(u32, u64)> = Vec::new();
         // A message received after `to` has an edge but no receive event.
         for (step, event) in trace.events_between(from, to) {
-            let Some(peer) = endpoint_of(event, trace) else {
+            let Some(endpoint) = endpoint_of(event, trace) else {
                 continue;
             };
             let kind = match event.kind {
@@ -228,7 +228,7 @@ impl Run {
             events.push(DiagramEvent {
                 step,
                 at,
-                peer,
+                endpoint,
                 kind,
             });
         }
@@ -258,8 +258,8 @@ impl Run {
     /// not belong to one node or client.
     pub fn causal_cone(&self, step: u64) -> Option<CausalCone> {
         let trace = &self.branch().trace;
-        let peer = endpoint_of(trace.event(step)?, trace)?;
-        let mut before = vec![(peer, step)];
+        let endpoint = endpoint_of(trace.event(step)?, trace)?;
+        let mut before = vec![(endpoint, step)];
         let mut past_count = 0;
         for earlier in (trace.first_step()..=step).rev() {
             let Some(event) = trace.event(earlier) else {
@@ -278,7 +278,7 @@ impl Run {
                 raise_bound(&mut before, message.key.from, message.send_step);
             }
         }
-        let mut after = vec![(peer, step)];
+        let mut after = vec![(endpoint, step)];
         let mut future_count = 0;
         for later in step + 1..trace.steps() {
             let Some(event) = trace.event(later) else {
@@ -289,12 +289,14 @@ impl Run {
             };
             let is_from_future = match event.kind {
                 SimEvent::Arrived(number) => trace.message(number).is_some_and(|message| {
-                    let from = after.iter().find(|(peer, _)| *peer == message.key.from);
+                    let from = after
+                        .iter()
+                        .find(|(endpoint, _)| *endpoint == message.key.from);
                     from.is_some_and(|(_, first)| message.send_step >= *first)
                 }),
                 _ => false,
             };
-            let line_in_future = after.iter().any(|(peer, _)| *peer == line);
+            let line_in_future = after.iter().any(|(endpoint, _)| *endpoint == line);
             if is_from_future && !line_in_future {
                 after.push((line, later));
             }
@@ -302,7 +304,7 @@ impl Run {
         }
         Some(CausalCone {
             step,
-            peer,
+            endpoint,
             before,
             after,
             past_count,
@@ -312,6 +314,6 @@ impl Run {
 }
 
 /// Returns the display name of an endpoint.
-pub fn peer_label(peer: Endpoint) -> LocalizedMsg {
-    super::timeline::endpoint_label(peer)
+pub fn endpoint_label(endpoint: Endpoint) -> LocalizedMsg {
+    super::timeline::endpoint_label(endpoint)
 }

@@ -14,10 +14,10 @@ use super::{LeaderTerm, MarkerKind, RunPosition, TimelineMarker};
 use crate::record::{MarkerEvent, TraceMarker};
 
 /// Returns the display name of an endpoint.
-pub(crate) fn endpoint_label(peer: Endpoint) -> LocalizedMsg {
-    match peer {
-        Endpoint::Node(node) => msg!("peer.node", node = node),
-        Endpoint::Client(client) => msg!("peer.client", client = client),
+pub(crate) fn endpoint_label(endpoint: Endpoint) -> LocalizedMsg {
+    match endpoint {
+        Endpoint::Node(node) => msg!("endpoint.node", node = node),
+        Endpoint::Client(client) => msg!("endpoint.client", client = client),
     }
 }
 
@@ -141,9 +141,9 @@ pub(crate) fn timeline_marker(
         at: marker.at,
     };
     let at_node = |node: NodeId| Some(Endpoint::Node(node));
-    let (peer, kind, description) = match marker.event {
+    let (endpoint, kind, description) = match marker.event {
         MarkerEvent::Action(action) => {
-            let (peer, kind) = match action {
+            let (endpoint, kind) = match action {
                 Action::Kill(node) | Action::LoseDisk(node) => (at_node(node), MarkerKind::Killed),
                 Action::Restart(node) => (at_node(node), MarkerKind::Restarted),
                 Action::Pause(node) => (at_node(node), MarkerKind::Paused),
@@ -160,7 +160,7 @@ pub(crate) fn timeline_marker(
                 Action::Admin { node, .. } => (at_node(node), MarkerKind::AdminCommand),
                 _ => (None, MarkerKind::Fault),
             };
-            (peer, kind, describe_action(&action))
+            (endpoint, kind, describe_action(&action))
         }
         MarkerEvent::Protocol(node, ProtocolEvent::Decided { slot, log_command }) => {
             let description = msg!(
@@ -237,7 +237,7 @@ pub(crate) fn timeline_marker(
     };
     Some(TimelineMarker {
         position,
-        peer,
+        endpoint,
         kind,
         description,
     })

@@ -35,7 +35,7 @@ fn idle_scenario(protocol: &'static str, mode: &str) -> Scenario {
 /// Returns the state of the liveness property that every request is answered.
 fn liveness(run: &Run) -> PropertyState {
     let mut properties = run.properties().into_iter();
-    let found = properties.find(|state| state.property.id == PropertyId::Answered);
+    let found = properties.find(|state| state.property.id == PropertyId::RequestsAnswered);
     found.expect("every protocol has this property")
 }
 
@@ -108,7 +108,7 @@ fn send_only_leader_blocks_progress() {
             assert_eq!(state.status, PropertyStatus::Blocked, "{name}, {second} s");
             assert_eq!(
                 state.reason.key,
-                key!("property.one_way"),
+                key!("property.blocked_by_one_way_link"),
                 "{name}, {second} s"
             );
         }
@@ -168,7 +168,10 @@ fn pre_vote_keeps_send_only_leader_in_place() {
     cut(&mut run, leader, others[0]);
     submit_write(&mut run, 2);
     advance_secs(&mut run, 60);
-    assert_eq!(liveness(&run).reason.key, key!("property.one_way"));
+    assert_eq!(
+        liveness(&run).reason.key,
+        key!("property.blocked_by_one_way_link")
+    );
 }
 
 /// With CheckQuorum, a leader that receives no replies from a majority steps down.
@@ -219,7 +222,7 @@ fn hub_connected_to_leader_does_not_take_over() {
             let state = liveness(&run);
             assert_eq!(
                 state.reason.key,
-                key!("property.one_way"),
+                key!("property.blocked_by_one_way_link"),
                 "{name}, {second} s"
             );
         }
@@ -272,7 +275,10 @@ fn minority_leader_can_block_pre_vote() {
     }
     submit_write(&mut run, 2);
     advance_secs(&mut run, 60);
-    assert_eq!(liveness(&run).reason.key, key!("property.one_way"));
+    assert_eq!(
+        liveness(&run).reason.key,
+        key!("property.blocked_by_one_way_link")
+    );
     let diagnosis = diagnose(&run);
     assert_eq!(diagnosis.blocker.map(|blocker| blocker.node), Some(leader));
     assert!(diagnosis.repairs.contains(&Repair::Kill(leader)));

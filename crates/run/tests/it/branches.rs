@@ -263,7 +263,9 @@ fn invalid_tree_errors_name_the_field() {
         ("/branches/moment", |tree| {
             fork_point(tree).position.step = u64::MAX;
         }),
-        ("/branches/shared", |tree| fork_point(tree).shared_len = 77),
+        ("/branches/shared", |tree| {
+            fork_point(tree).shared_action_count = 77
+        }),
         ("/branches/made", |tree| {
             fork_point(tree).position.at = millis(5_000);
         }),

@@ -10,7 +10,7 @@ use quorate_check::models::broadcast;
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocols::PropertyId;
-use quorate_protocols::bracha::DisabledRules;
+use quorate_protocols::bracha::Defects;
 use quorate_protocols::params::ParamValue;
 use quorate_run::build_protocol;
 use quorate_run::search::{Counterexample, CounterexampleSearch, SearchJob};
@@ -123,7 +123,8 @@ fn one_byzantine_node_violates_majority_protocols() {
     ];
     for (scenario, property) in cases {
         let name = format!("{} {:?}", scenario.protocol, scenario.params);
-        let without_byzantine = search(&scenario, 0, property, tier::scaled(20_000, 400_000));
+        let without_byzantine =
+            search(&scenario, 0, property, tier::quick_or_soak(20_000, 400_000));
         assert!(
             without_byzantine.is_empty(),
             "{name}: {without_byzantine:?}"
@@ -152,7 +153,7 @@ fn tolerating_one_byzantine_node_takes_four_nodes() {
         let limits = Limits {
             stop_at_first: true,
             states: if is_safe {
-                tier::scaled(50_000, 1_500_000)
+                tier::quick_or_soak(50_000, 1_500_000)
             } else {
                 1_500_000
             },
@@ -183,19 +184,19 @@ fn broadcast_tolerates_one_byzantine_node_of_four() {
             .collect();
         (stats.unique, counterexamples)
     };
-    let all_rules = DisabledRules::default();
+    let all_rules = Defects::default();
     assert_eq!(search(all_rules, 0), (244_337, vec![]), "Byzantine sender");
     assert_eq!(
         search(all_rules, 1),
         (591_906, vec![]),
         "Byzantine receiver"
     );
-    let small_quorum = DisabledRules {
+    let small_quorum = Defects {
         too_few_nodes: true,
         ..all_rules
     };
     assert_eq!(
         search(small_quorum, 0).1,
-        [PropertyId::Agreement, PropertyId::Converges]
+        [PropertyId::Agreement, PropertyId::ReplicasConverge]
     );
 }

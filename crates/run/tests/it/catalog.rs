@@ -127,7 +127,7 @@ fn tied_vote_is_retried_until_both_writes_commit() {
         .position;
     for proposer in [0, 2] {
         let endpoint = Some(Endpoint::Node(NodeId(proposer)));
-        let abandoned = gave_up.clone().any(|marker| marker.peer == endpoint);
+        let abandoned = gave_up.clone().any(|marker| marker.endpoint == endpoint);
         assert!(abandoned, "both proposers abandon the slot after a 2-2 tie");
     }
     assert!(run.history(9).iter().all(|op| op.answered.is_some()));

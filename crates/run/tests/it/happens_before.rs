@@ -23,7 +23,7 @@ fn clocks(diagram: &Spacetime) -> BTreeMap<u64, (Endpoint, VectorClock)> {
     let mut current: BTreeMap<Endpoint, VectorClock> = BTreeMap::new();
     let mut clocks: BTreeMap<u64, (Endpoint, VectorClock)> = BTreeMap::new();
     for event in &diagram.events {
-        let mut clock = current.get(&event.peer).cloned().unwrap_or_default();
+        let mut clock = current.get(&event.endpoint).cloned().unwrap_or_default();
         if let DiagramEventKind::Received(message_id) = event.kind {
             let (from, sent) = sent_in[&message_id];
             // The message carries the clock of the sender's last event up to the send.
@@ -37,9 +37,9 @@ fn clocks(diagram: &Spacetime) -> BTreeMap<u64, (Endpoint, VectorClock)> {
                 }
             }
         }
-        *clock.entry(event.peer).or_default() += 1;
-        current.insert(event.peer, clock.clone());
-        clocks.insert(event.step, (event.peer, clock));
+        *clock.entry(event.endpoint).or_default() += 1;
+        current.insert(event.endpoint, clock.clone());
+        clocks.insert(event.step, (event.endpoint, clock));
     }
     clocks
 }
@@ -104,7 +104,7 @@ fn delivered_messages_end_at_their_receive_event() {
         assert!(edge.arrow.lost || edge.arrow.end >= edge.arrow.sent_at);
         if let Some(step) = edge.receive_step {
             let event = event(step).expect("the receive event is in the diagram");
-            assert_eq!((event.peer, event.at), (edge.arrow.to, edge.arrow.end));
+            assert_eq!((event.endpoint, event.at), (edge.arrow.to, edge.arrow.end));
             assert_eq!(event.kind, DiagramEventKind::Received(edge.arrow.message));
             received += 1;
         }

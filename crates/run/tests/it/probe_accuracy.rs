@@ -282,10 +282,14 @@ fn assert_accurate(name: &str, seeds: u64, scenario: impl Fn(u64, &mut SplitMix6
 
 fn assert_accurate_for(setups: &[Setup]) {
     for setup in setups {
-        assert_accurate(&format!("{setup:?}"), tier::scaled(6, 40), |seed, rng| {
-            let nodes = 3 + rng.below(4) as u8;
-            scenario(*setup, nodes, seed)
-        });
+        assert_accurate(
+            &format!("{setup:?}"),
+            tier::quick_or_soak(6, 40),
+            |seed, rng| {
+                let nodes = 3 + rng.below(4) as u8;
+                scenario(*setup, nodes, seed)
+            },
+        );
     }
 }
 
@@ -302,7 +306,7 @@ fn diagnosis_is_accurate_with_random_parameters() {
         "pbft",
         "lock",
     ];
-    assert_accurate("any settings", tier::scaled(24, 160), |seed, _| {
+    assert_accurate("any settings", tier::quick_or_soak(24, 160), |seed, _| {
         let protocol = protocols[seed as usize % protocols.len()];
         let mut scenario = random_scenario(protocol, seed, &["timers", "back_off"]);
         scenario.clients.count = 2;

@@ -345,7 +345,7 @@ fn property_is_violated_from_its_violation_time() {
     let mut run = open_scenario(&lossy_scenario());
     let liveness = |run: &Run| {
         let mut properties = run.properties().into_iter();
-        let liveness = properties.find(|state| state.property.id == PropertyId::Answered);
+        let liveness = properties.find(|state| state.property.id == PropertyId::RequestsAnswered);
         liveness.expect("the vote protocol has this property")
     };
     run.advance_to(millis(25_000));
@@ -364,7 +364,7 @@ fn property_is_violated_from_its_violation_time() {
     run.advance_to(millis(90_000));
     let now = run.properties();
     let violated = first_new_violation(&before, &now).expect("the request was never answered");
-    assert_eq!(violated.property.id, PropertyId::Answered);
+    assert_eq!(violated.property.id, PropertyId::RequestsAnswered);
     assert!(
         first_new_violation(&now, &now).is_none(),
         "the violation is reported only once"

@@ -20,7 +20,7 @@ fn first_three_seconds(scenario: &Scenario) -> (Vec<(NodeId, u8)>, Vec<PhaseChar
         chart.push(cluster.summary.progress);
         counts.extend(
             cluster
-                .current_quorum()
+                .current_vote_count()
                 .map(|quorum| (quorum.collector, quorum.votes)),
         );
     }
@@ -77,7 +77,7 @@ fn status_line_and_stage_show_the_same_count() {
     let mut counts_checked = 0;
     for entry in catalog::EMBEDDED_SCENARIOS
         .iter()
-        .step_by(tier::scaled(4, 1))
+        .step_by(tier::quick_or_soak(4, 1))
     {
         let mut run = open(&entry.scenario()).expect("the scenario is valid");
         run.advance_to(Micros::from_millis(2_000));
@@ -90,12 +90,12 @@ fn status_line_and_stage_show_the_same_count() {
                 .tally
                 .as_ref()
                 .filter(|tally| !tally.counts_blocks)
-                && let Some(quorum) = cluster.current_quorum()
+                && let Some(quorum) = cluster.current_vote_count()
             {
                 assert_eq!(quorum.votes, tally.yes_weight(), "{context}");
                 counts_checked += 1;
             }
-            for quorum in &cluster.quorum_formations {
+            for quorum in &cluster.vote_counts {
                 let arcs = cluster.open_tally(quorum.collector);
                 assert!(
                     arcs.is_none_or(|tally| tally.yes_weight() == quorum.votes),

@@ -62,7 +62,7 @@ fn every_size_commits_iff_majority_is_up() {
             let name = format!("{mode}, {nodes} nodes");
             let run = run_with_crashes(&scenario, tolerated);
             assert_eq!(
-                property_status(&run, PropertyId::Commits),
+                property_status(&run, PropertyId::SomeValueCommitted),
                 PropertyStatus::Reached,
                 "{name}"
             );
@@ -72,7 +72,7 @@ fn every_size_commits_iff_majority_is_up() {
                 "{name}"
             );
             assert_eq!(
-                property_status(&run, PropertyId::Survival),
+                property_status(&run, PropertyId::DecisionDurability),
                 PropertyStatus::Holds,
                 "{name}"
             );
@@ -80,12 +80,12 @@ fn every_size_commits_iff_majority_is_up() {
             if tolerated + 1 < nodes {
                 let run = run_with_crashes(&scenario, tolerated + 1);
                 assert_eq!(
-                    property_status(&run, PropertyId::Commits),
+                    property_status(&run, PropertyId::SomeValueCommitted),
                     PropertyStatus::Pending,
                     "{name}"
                 );
                 assert_eq!(
-                    property_status(&run, PropertyId::Answered),
+                    property_status(&run, PropertyId::RequestsAnswered),
                     PropertyStatus::Blocked,
                     "{name}"
                 );
@@ -122,7 +122,7 @@ fn each_threshold_requires_its_vote_count() {
             let crashed = 7 - u32::from(quorum_size);
             let run = run_with_crashes(&scenario, crashed);
             assert_eq!(
-                property_status(&run, PropertyId::Commits),
+                property_status(&run, PropertyId::SomeValueCommitted),
                 PropertyStatus::Reached,
                 "{name}"
             );
@@ -130,15 +130,17 @@ fn each_threshold_requires_its_vote_count() {
             if quorum_size > 1 {
                 let run = run_with_crashes(&scenario, crashed + 1);
                 assert_eq!(
-                    property_status(&run, PropertyId::Commits),
+                    property_status(&run, PropertyId::SomeValueCommitted),
                     PropertyStatus::Pending,
                     "{name}"
                 );
             }
             // Below a majority, a committed value can be lost with a minority of the nodes.
             let safe = quorum_size >= majority(7);
-            let survival =
-                property_status(&run_with_crashes(&scenario, crashed), PropertyId::Survival);
+            let survival = property_status(
+                &run_with_crashes(&scenario, crashed),
+                PropertyId::DecisionDurability,
+            );
             assert_eq!(
                 survival == PropertyStatus::Holds,
                 safe,

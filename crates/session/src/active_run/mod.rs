@@ -37,7 +37,7 @@ use crate::program::ProgramEditor;
 use crate::search::CounterexampleReplay;
 use crate::{Clock, Selection, Side};
 use compare::Comparison;
-use mode::{Detour, PointerMode, RunMode};
+use mode::{PointerMode, RunMode, WhatIfRun};
 pub use panel_data::PanelData;
 use replay::PendingReplay;
 
@@ -133,14 +133,14 @@ impl ActiveRun {
 
     /// Returns a copy of the current branch in which `action` can be tried without affecting this
     /// run.
-    pub(crate) fn detour_for(&self, action: &Action) -> ActiveRun {
+    pub(crate) fn what_if_run_for(&self, action: &Action) -> ActiveRun {
         let cursor = self.run.position();
         let run = self.run.copy_to_cursor();
         ActiveRun {
             layout: self.layout,
             pointer: self.pointer,
             source_file: self.source_file.clone(),
-            mode: RunMode::Detour(Detour {
+            mode: RunMode::WhatIfRun(WhatIfRun {
                 description: quorate_run::describe_action(action),
                 started_at: cursor.at,
             }),
@@ -172,14 +172,14 @@ impl ActiveRun {
     /// Returns `true` if `selection` names a node, client, link or message of this run.
     pub(crate) fn contains(&self, selection: Selection) -> bool {
         let cluster = &self.panels.cluster;
-        let has_peer = |peer| match peer {
+        let has_endpoint = |endpoint| match endpoint {
             Endpoint::Node(node) => node.index() < cluster.nodes.len(),
             Endpoint::Client(client) => client.index() < cluster.clients.len(),
         };
         match selection {
-            Selection::Node(node) => has_peer(Endpoint::Node(node)),
-            Selection::Client(client) => has_peer(Endpoint::Client(client)),
-            Selection::Link(from, to) => has_peer(from) && has_peer(to),
+            Selection::Node(node) => has_endpoint(Endpoint::Node(node)),
+            Selection::Client(client) => has_endpoint(Endpoint::Client(client)),
+            Selection::Link(from, to) => has_endpoint(from) && has_endpoint(to),
             Selection::Message(id) => self.run.message(id).is_some(),
             Selection::Nothing => true,
             Selection::Nodes(_) => false,

@@ -56,12 +56,12 @@ pub enum RunMode {
     /// The run executes the user's solution to a programming task.
     Task(TaskAttempt),
     /// A scratch copy of the presented run, for answering a question from the audience.
-    Detour(Detour),
+    WhatIfRun(WhatIfRun),
 }
 
-/// The action that started a detour, and when it was applied.
+/// The action that started a what-if run, and when it was applied.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Detour {
+pub struct WhatIfRun {
     pub description: LocalizedMsg,
     /// The simulated time at which the action was applied.
     pub started_at: Micros,
@@ -82,9 +82,9 @@ impl RunMode {
         }
     }
 
-    pub fn detour(&self) -> Option<&Detour> {
+    pub fn what_if_run(&self) -> Option<&WhatIfRun> {
         match self {
-            RunMode::Detour(detour) => Some(detour),
+            RunMode::WhatIfRun(what_if_run) => Some(what_if_run),
             _ => None,
         }
     }

@@ -20,9 +20,9 @@ pub(crate) fn open(position: &CoursePosition, index: usize) -> Option<ActiveRun>
         ..position.clone()
     };
     let challenge = position.challenge()?;
-    let run = quorate_run::open(&challenge.run).expect("lessons are validated when loaded");
+    let run = quorate_run::open(&challenge.scenario).expect("lessons are validated when loaded");
     let replay = Replay::to_time(challenge.start_time);
-    let mut active = ActiveRun::new(Rc::new(challenge.run.clone()), run, position);
+    let mut active = ActiveRun::new(Rc::new(challenge.scenario.clone()), run, position);
     active.start_replay(replay, None);
     Some(active)
 }

@@ -43,7 +43,7 @@ pub(crate) fn capture_slide(lesson: LessonState, presets: &Presets) -> Slide {
     let title = title.or_else(|| Some(&presets.find_by_scenario(&active.base)?.name));
     let title = title.or_else(|| {
         let step = position.lesson_step()?;
-        (step.run == *active.base).then_some(&position.lesson.title)
+        (step.scenario == *active.base).then_some(&position.lesson.title)
     });
     let title = title.cloned().unwrap_or_default();
     let captions = Narration::new(lesson, presets).captions();

@@ -27,7 +27,7 @@ const LEAD_IN: Micros = Micros::from_millis(350);
 /// Returns `None` at the end of a lesson.
 pub(crate) fn open_step(position: &CoursePosition, paused: bool) -> Option<ActiveRun> {
     let lesson_step = position.step()?;
-    let run = quorate_run::open(&lesson_step.run).expect("lessons are validated when loaded");
+    let run = quorate_run::open(&lesson_step.scenario).expect("lessons are validated when loaded");
     let slide = position.lecture_slide();
     let lead_in = if paused { Micros::ZERO } else { LEAD_IN };
     let start = RunPosition {
@@ -36,7 +36,7 @@ pub(crate) fn open_step(position: &CoursePosition, paused: bool) -> Option<Activ
             .and_then(|slide| slide.start_event)
             .unwrap_or(u64::MAX),
     };
-    let mut active = ActiveRun::new(Rc::new(lesson_step.run.clone()), run, position.clone());
+    let mut active = ActiveRun::new(Rc::new(lesson_step.scenario.clone()), run, position.clone());
     active.start_replay(Replay::to_position(start), None);
     active.playing = !paused;
     let layout = match slide {
@@ -84,7 +84,7 @@ impl<'a> LessonState<'a> {
     /// Returns `true` unless the user has changed or replaced the step's run.
     pub fn is_run_unchanged(self) -> bool {
         self.step()
-            .is_none_or(|step| !self.active.is_modified() && *self.active.base == step.run)
+            .is_none_or(|step| !self.active.is_modified() && *self.active.base == step.scenario)
     }
 
     /// Returns the current step if it is on screen with its run unchanged.
@@ -97,7 +97,7 @@ impl<'a> LessonState<'a> {
     pub fn is_free_run(self) -> bool {
         let is_replaced = self
             .step()
-            .is_some_and(|step| *self.active.base != step.run);
+            .is_some_and(|step| *self.active.base != step.scenario);
         self.view == View::Explore
             || (is_replaced && self.active.position.lecture_position.is_none())
     }
@@ -172,7 +172,7 @@ impl<'a> LessonState<'a> {
     /// Returns the scenario that a reset should restore. This is the current step's scenario if
     /// `scenario` differs from it only in its schedule, and otherwise `scenario` itself.
     pub(crate) fn base_of(self, scenario: &Scenario) -> Rc<Scenario> {
-        let original = self.step().map(|step| &step.run).filter(|original| {
+        let original = self.step().map(|step| &step.scenario).filter(|original| {
             let schedule = original.schedule.clone();
             **original
                 == Scenario {

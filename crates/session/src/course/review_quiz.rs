@@ -79,11 +79,11 @@ fn question_step(
         at: FAULT_TIME,
         action,
     });
-    let mut run = catalog::vote("leaderless", u32::from(nodes));
-    run.clients.count = requests.len() as u8;
-    run.clients.timeout = Micros::from_millis(9_000);
-    run.network.delay = Delay::Fixed(Micros::from_millis(40));
-    run.schedule = faults.chain(requests).collect();
+    let mut scenario = catalog::vote("leaderless", u32::from(nodes));
+    scenario.clients.count = requests.len() as u8;
+    scenario.clients.timeout = Micros::from_millis(9_000);
+    scenario.network.delay = Delay::Fixed(Micros::from_millis(40));
+    scenario.schedule = faults.chain(requests).collect();
     let to_option = |(text, correct): &(LocalizedMsg, bool)| QuizOption {
         text: localize(text),
         correct: *correct,
@@ -91,7 +91,7 @@ fn question_step(
     };
     let quorum_size = u32::from(majority(nodes));
     LessonStep {
-        run,
+        scenario,
         ask_at: REQUEST_TIME.saturating_add(Micros::from_millis(20)),
         until: Micros::from_millis(900),
         card: LocalizedString::default(),
@@ -183,7 +183,7 @@ mod tests {
 
     /// Returns, for each client, whether it has a response by the end of the step.
     fn clients_answered(step: &LessonStep) -> Vec<bool> {
-        let mut run = quorate_run::open(&step.run).expect("generated scenarios are valid");
+        let mut run = quorate_run::open(&step.scenario).expect("generated scenarios are valid");
         run.advance_to(step.until);
         let operations = run.history(usize::MAX);
         let is_answered = |client| {
@@ -191,7 +191,7 @@ mod tests {
                 .iter()
                 .any(|op| op.client == ClientId(client) && op.answered.is_some())
         };
-        (0..step.run.clients.count).map(is_answered).collect()
+        (0..step.scenario.clients.count).map(is_answered).collect()
     }
 
     #[test]

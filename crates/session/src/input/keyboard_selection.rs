@@ -21,8 +21,8 @@ pub(crate) fn next_link(
         _ => (Endpoint::Node(NodeId(0)), None),
     };
     let nodes = (0..cluster.nodes.len() as u8).map(|id| Endpoint::Node(NodeId(id)));
-    let peers: Vec<Endpoint> = nodes.filter(|peer| *peer != from).collect();
-    let to = cycle(&peers, current, backwards).ok_or_else(|| msg!("toast.no_link"))?;
+    let endpoints: Vec<Endpoint> = nodes.filter(|endpoint| *endpoint != from).collect();
+    let to = cycle(&endpoints, current, backwards).ok_or_else(|| msg!("toast.no_link"))?;
     Ok(Selection::Link(from, to))
 }
 

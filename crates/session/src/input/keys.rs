@@ -48,7 +48,7 @@ pub const SHORTCUTS: &[(&[&str], TextKey)] = &[
     (&["3", "Enter"], key!("keys.go_to_slide")),
     (&["G"], key!("keys.slides")),
     (&["N"], key!("keys.speaker")),
-    (&["Backspace"], key!("keys.end_detour")),
+    (&["Backspace"], key!("keys.end_what_if_run")),
     (&["B"], key!("keys.black")),
     (&["⇧ Esc"], key!("keys.end_presentation")),
     (&["?"], key!("keys.help")),

@@ -38,7 +38,7 @@ impl QuorumPicker {
 
     pub fn node_label(&self, node: NodeId) -> String {
         match self.run_rule {
-            Some(_) => node.label().to_string(),
+            Some(_) => node.display_number().to_string(),
             None => node.letter().to_string(),
         }
     }

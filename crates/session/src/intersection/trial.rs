@@ -89,7 +89,7 @@ impl Trial {
             _ => {
                 let cluster = run.cluster_view();
                 let (yes, quorum_size) = cluster
-                    .current_quorum()
+                    .current_vote_count()
                     .map_or((NodeSet::EMPTY, 0), |quorum| {
                         (quorum.members, quorum.quorum_size)
                     });

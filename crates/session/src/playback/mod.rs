@@ -147,7 +147,7 @@ impl Playback {
             StatusKind::Committed | StatusKind::Blocked | StatusKind::Violated
         );
         let status_changed = is_notable && kind != before.cluster.summary.status.kind;
-        let mut quorums = panels.cluster.quorum_formations.iter();
+        let mut quorums = panels.cluster.vote_counts.iter();
         let decided = quorums.any(|quorum| {
             quorum.state == QuorumState::Decided && quorum.since > before.position.at
         });

@@ -51,8 +51,8 @@ impl CaptionCache {
 /// Where a clicker press leads within a run.
 pub(crate) enum ClickerStop {
     Caption(Micros),
-    /// Back to the presented run from a [`Detour`](crate::active_run::mode::Detour).
-    LeaveDetour,
+    /// Back to the presented run from a [`WhatIfRun`](crate::active_run::mode::WhatIfRun).
+    LeaveWhatIfRun,
     /// There are no more captions.
     End,
     /// No caption applies, so the run moves by one event.
@@ -150,7 +150,7 @@ impl<'a> Narration<'a> {
             let current = (active.position.slide_index() + 1).min(total);
             return Some(StepCounter { current, total });
         }
-        if active.mode.detour().is_some() {
+        if active.mode.what_if_run().is_some() {
             return None;
         }
         // The start of the run is the first step, whether or not it has a caption.
@@ -204,7 +204,7 @@ impl<'a> Narration<'a> {
     pub(crate) fn next_stop(self) -> ClickerStop {
         let active = self.lesson.active();
         // In a scratch copy of the run, skip the stop for the action that created the copy.
-        let after = match active.mode.detour() {
+        let after = match active.mode.what_if_run() {
             Some(_) => active.now().saturating_add(ANIMATION_DURATION),
             None => active.now(),
         };
@@ -221,10 +221,11 @@ impl<'a> Narration<'a> {
         let captions = self.captions();
         let mut times = captions.iter().map(|caption| caption.at);
         let target = times.rfind(|at| *at < active.now());
-        if let Some(detour) = active.mode.detour()
-            && target.is_none_or(|at| at <= detour.started_at.saturating_add(ANIMATION_DURATION))
+        if let Some(what_if_run) = active.mode.what_if_run()
+            && target
+                .is_none_or(|at| at <= what_if_run.started_at.saturating_add(ANIMATION_DURATION))
         {
-            return ClickerStop::LeaveDetour;
+            return ClickerStop::LeaveWhatIfRun;
         }
         target.map_or(ClickerStop::Event, ClickerStop::Caption)
     }

@@ -75,7 +75,7 @@ impl Presentation {
             "b" | "." => Intent::Blackout(!self.blacked_out),
             "escape" if shift => Intent::View(View::Learn),
             "escape" if has_tool => return None,
-            "escape" if active.mode.detour().is_some() => {
+            "escape" if active.mode.what_if_run().is_some() => {
                 Intent::Learn(LearnIntent::DiscardChanges)
             }
             "escape" => Intent::Learn(LearnIntent::ShowExitHint),

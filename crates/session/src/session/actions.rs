@@ -85,7 +85,7 @@ impl Session {
         let active = &self.active_run;
         self.view != View::Learn
             && active.position.challenge.is_none()
-            && matches!(active.mode, RunMode::Normal | RunMode::Detour(_))
+            && matches!(active.mode, RunMode::Normal | RunMode::WhatIfRun(_))
     }
 
     /// Adapts the actions of an experimenting user: requests are not retried, and each side of a
@@ -146,13 +146,13 @@ impl Session {
     /// stays intact. A sandbox has no prepared schedule and is changed directly.
     pub(super) fn apply_actions(&mut self, actions: &[Action]) {
         if self.view == View::Present
-            && self.active_run.mode.detour().is_none()
+            && self.active_run.mode.what_if_run().is_none()
             && !self.is_sandbox()
             && let Some(first) = actions.first()
         {
             // The inspector would cover the presentation.
             self.active_run.selection = Selection::Nothing;
-            self.load(self.active_run.detour_for(first));
+            self.load(self.active_run.what_if_run_for(first));
         }
         let is_experimenting = self.is_experimenting();
         let actions = if is_experimenting {

@@ -35,7 +35,7 @@ impl Session {
             if was_custom_slide {
                 view = View::Explore;
             }
-            if self.active_run.mode.detour().is_some() {
+            if self.active_run.mode.what_if_run().is_some() {
                 self.active_run.mode = RunMode::Normal;
             }
             self.active_run.intersection = None;
@@ -100,7 +100,7 @@ impl Session {
                 self.modal.close(Modal::SlideList);
                 self.go_to_step(position.at_slide(index));
             }
-            LearnIntent::DiscardChanges if self.active_run.mode.detour().is_some() => {
+            LearnIntent::DiscardChanges if self.active_run.mode.what_if_run().is_some() => {
                 self.restore_previous_run();
             }
             LearnIntent::DiscardChanges if is_presenting && self.lesson().is_free_run() => {
@@ -213,7 +213,7 @@ impl Session {
                 self.seek(|run| run.seek_to_time(time));
                 self.replay_to(time);
             }
-            ClickerStop::LeaveDetour => self.restore_previous_run(),
+            ClickerStop::LeaveWhatIfRun => self.restore_previous_run(),
             ClickerStop::End => self.offer_to_end(msg!("presentation.last_slide")),
             ClickerStop::Event => self.seek(step_one_event),
         }

@@ -156,7 +156,7 @@ impl Session {
     fn current_visit(&self) -> Visit {
         let (active, location) = (&self.active_run, self.location());
         // If a scratch copy of the presented run is shown, record the original run instead.
-        let presented_run = active.mode.detour().and(self.history.previous_id());
+        let presented_run = active.mode.what_if_run().and(self.history.previous_id());
         Visit {
             url: self.urls.with_query(&location.query()),
             run: Some(presented_run.unwrap_or(active.id)),

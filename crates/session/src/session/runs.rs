@@ -208,7 +208,7 @@ impl Session {
         let active = &mut self.active_run;
         let attempt = active.mode.task_attempt();
         let scenario = match attempt {
-            Some(attempt) => attempt.task.run.clone(),
+            Some(attempt) => attempt.task.scenario.clone(),
             // Drop the actions of a counterexample to the old program, since the user did not
             // schedule them.
             None if active.counterexample().is_some() => (*active.base).clone(),

@@ -26,7 +26,7 @@ impl Session {
 
     fn is_lesson_scenario(&self, scenario: &Scenario) -> bool {
         let step = self.active_run.position.step();
-        step.is_some_and(|step| step.run == *scenario)
+        step.is_some_and(|step| step.scenario == *scenario)
     }
 
     /// Starts over with another scenario. If that is a sandbox, skips its first election.

@@ -171,7 +171,7 @@ pub(crate) fn open_link(
             let step = fragment.question.as_deref().and_then(StepIndex::from_name);
             let step = step.filter(|step| {
                 step.step()
-                    .is_some_and(|lesson_step| lesson_step.run == base)
+                    .is_some_and(|lesson_step| lesson_step.scenario == base)
             });
             (step.map(CoursePosition::at), None)
         }

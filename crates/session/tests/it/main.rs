@@ -9,7 +9,7 @@ use quorate_test_support::tier;
 /// Returns all items in a soak (long-running) test run. Otherwise returns every `stride`th item,
 /// starting at an offset that depends on the test seed.
 fn sample<I: IntoIterator>(items: I, stride: usize) -> impl Iterator<Item = I::Item> {
-    let stride = tier::scaled(stride, 1);
+    let stride = tier::quick_or_soak(stride, 1);
     let offset = tier::base_seed() as usize % stride;
     items.into_iter().skip(offset).step_by(stride)
 }

@@ -67,7 +67,7 @@ pub struct ForkPoint {
     pub parent: usize,
     pub position: RunPosition,
     /// The length of the action prefix shared with the parent.
-    pub shared_len: usize,
+    pub shared_action_count: usize,
     pub cause: ForkCause,
 }
 
@@ -146,7 +146,9 @@ impl BranchTree {
             ForkCause::Added => schedule,
             ForkCause::Omitted => &self.branches[fork.parent].schedule,
         };
-        actions.get(fork.shared_len).map(|entry| entry.timed_action)
+        actions
+            .get(fork.shared_action_count)
+            .map(|entry| entry.timed_action)
     }
 
     /// Validates the limits and the structure of the tree, and the scenario of each branch.
@@ -190,8 +192,8 @@ impl BranchTree {
         validate_position("/branches/moment", fork.position)?;
         let schedule = &self.branches[index].schedule;
         let parent = &self.branches[fork.parent].schedule;
-        let prefix = schedule.get(..fork.shared_len);
-        let shares_prefix = prefix.is_some() && prefix == parent.get(..fork.shared_len);
+        let prefix = schedule.get(..fork.shared_action_count);
+        let shares_prefix = prefix.is_some() && prefix == parent.get(..fork.shared_action_count);
         ensure_field("/branches/shared", shares_prefix, invalid_link_error)?;
         let forking_action = self.forking_action(fork, schedule);
         let is_after_fork = forking_action.is_some_and(|entry| entry.at >= fork.position.at);

@@ -13,7 +13,7 @@ use quorate_check::models::two_phase::{MAX_RMS, TwoPhase};
 use quorate_check::models::{broadcast, register};
 use quorate_core::ids::NodeId;
 use quorate_protocols::Protocol;
-use quorate_protocols::bracha::DisabledRules;
+use quorate_protocols::bracha::Defects;
 
 use super::report::Report;
 use super::trace::{DebugLabels, DisplayLabels, TraceStep};
@@ -45,9 +45,9 @@ pub fn check(name: &str, args: &Args) -> Result<Report> {
         "broadcast" => {
             let [nodes, byzantine] =
                 read_parameters(args, [("nodes", 3..=4, 4), ("faulty", 1..=3, 1)])?;
-            let disabled_rules = DisabledRules {
+            let disabled_rules = Defects {
                 too_few_nodes: nodes == 3,
-                ..DisabledRules::default()
+                ..Defects::default()
             };
             let model = broadcast::model(disabled_rules, NodeId(byzantine - 1));
             Ok(search::check_cluster(model, args, DEFAULT_STATES, &DisplayLabels)?.0)

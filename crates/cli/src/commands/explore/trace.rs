@@ -106,20 +106,26 @@ impl TraceStep {
                     .with("to", Value::from_iter(peers.iter().map(endpoint_json)))
             }
             Step::Cut(from, to) => TraceStep {
-                text: format!("link node {} → node {} fails", from.label(), to.label()),
+                text: format!(
+                    "link node {} → node {} fails",
+                    from.display_number(),
+                    to.display_number()
+                ),
                 json: json!({
                     "do": "cut",
-                    "from": from.label(),
-                    "to": to.label(),
+                    "from": from.display_number(),
+                    "to": to.display_number(),
                     "message": "everything from now on",
                 }),
             },
             Step::Tick(lagging) => TraceStep {
                 text: match lagging {
-                    Some(node) => format!("clocks advance, except on node {}", node.label()),
+                    Some(node) => {
+                        format!("clocks advance, except on node {}", node.display_number())
+                    }
                     None => "clocks advance".to_owned(),
                 },
-                json: json!({ "do": "tick", "late": lagging.map(NodeId::label) }),
+                json: json!({ "do": "tick", "late": lagging.map(NodeId::display_number) }),
             },
         }
     }
@@ -132,8 +138,8 @@ impl TraceStep {
 
 fn node_step(action: &str, node: NodeId, event: &str) -> TraceStep {
     TraceStep {
-        json: json!({ "do": action, "node": node.label() }),
-        text: format!("node {} {event}", node.label()),
+        json: json!({ "do": action, "node": node.display_number() }),
+        text: format!("node {} {event}", node.display_number()),
     }
 }
 
@@ -146,14 +152,14 @@ fn client_step(action: &str, client: ClientId, event: &str) -> TraceStep {
 
 fn endpoint_json(endpoint: Endpoint) -> Value {
     match endpoint {
-        Endpoint::Node(node) => json!(node.label()),
+        Endpoint::Node(node) => json!(node.display_number()),
         Endpoint::Client(client) => json!(client.letter()),
     }
 }
 
 fn endpoint_name(endpoint: Endpoint) -> String {
     match endpoint {
-        Endpoint::Node(node) => format!("node {}", node.label()),
+        Endpoint::Node(node) => format!("node {}", node.display_number()),
         Endpoint::Client(client) => format!("client {}", client.letter()),
     }
 }
@@ -169,7 +175,7 @@ fn describe_body<P: Protocol>(
         MessageBody::Response { response, .. } => match response {
             Response::Done { value: Some(value) } => format!("done: {value}"),
             Response::Done { value: None } => "done".to_owned(),
-            Response::Redirect(node) => format!("redirect to node {}", node.label()),
+            Response::Redirect(node) => format!("redirect to node {}", node.display_number()),
             Response::Busy => "busy".to_owned(),
             Response::Swapped { succeeded: true } => "swapped".to_owned(),
             Response::Swapped { succeeded: false } => "not swapped".to_owned(),

@@ -8,7 +8,7 @@ use quorate_core::{key, msg};
 use super::{Durable, Message, MultiPaxos, Timer, Volatile};
 use crate::extensions::DecisionLabels;
 use crate::inspect::{
-    BACKGROUND, CONVERGES, Inspect, LogView, MessageReport, NodeReport, message_report,
+    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, REPLICAS_CONVERGE, message_report,
 };
 use crate::paxos::MAX_ELECTION_PERCENT;
 use crate::paxos::inspect::{ACCEPT, CHOSEN, ELECT, PaxosVote, accepted_label};
@@ -21,7 +21,7 @@ impl Inspect for MultiPaxos {
     fn info(&self) -> ProtocolInfo {
         let common = self.0.info(key!("paxos.description.multi"));
         let mut properties = common.properties;
-        properties.extend(self.0.back_off.then_some(CONVERGES));
+        properties.extend(self.0.back_off.then_some(REPLICAS_CONVERGE));
         ProtocolInfo {
             properties,
             simplifications: &[

@@ -145,7 +145,7 @@ impl Protocol for MultiPaxos {
         is_restart: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
-        if is_restart && self.0.disabled.forget_promise {
+        if is_restart && self.0.defects.forget_promise {
             durable.promised = Ballot::NONE;
             durable.log.forget_undecided();
         }

@@ -108,7 +108,7 @@ impl StepContext<'_, MultiPaxos> {
             return;
         }
         let (ballot, mut reported) = (*ballot, std::mem::take(highest_accepted));
-        if self.config.0.disabled.ignore_accepted {
+        if self.config.0.defects.ignore_accepted {
             reported.clear();
         }
         let applied = self.durable.log.applied_end();

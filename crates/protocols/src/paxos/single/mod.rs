@@ -151,7 +151,7 @@ impl Protocol for SinglePaxos {
         is_restart: bool,
         _: &mut Outbox<Self>,
     ) -> Volatile {
-        if is_restart && self.0.disabled.forget_promise {
+        if is_restart && self.0.defects.forget_promise {
             for instance in &mut durable.instances {
                 instance.promised = Ballot::NONE;
                 instance.accepted = None;

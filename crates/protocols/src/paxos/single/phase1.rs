@@ -110,7 +110,7 @@ impl StepContext<'_, SinglePaxos> {
             request: Some(pending.id),
             command: pending.command,
         });
-        let log_command = if self.config.0.disabled.ignore_accepted {
+        let log_command = if self.config.0.defects.ignore_accepted {
             own_value.or(reported)
         } else {
             reported.or(own_value)

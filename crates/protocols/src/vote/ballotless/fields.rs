@@ -1,4 +1,5 @@
-//! The variables and message fields of peer and leaderless voting. Slots are shown starting at 1.
+//! The variables and message fields of all-to-all and leaderless voting. Slots are shown starting
+//! at 1.
 
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
@@ -10,14 +11,14 @@ use crate::Slot;
 use crate::fields::{InspectorField, ListFields, fields, stored_values};
 
 impl ListFields for BallotlessVote {
-    fn durable_fields(&self, _: NodeId, ledger: &Durable) -> Vec<InspectorField> {
-        let entries = || ledger.entries_from(ledger.first_slot());
+    fn durable_fields(&self, _: NodeId, vote_log: &Durable) -> Vec<InspectorField> {
+        let entries = || vote_log.entries_from(vote_log.first_slot());
         let votes = entries().map(|(slot, entry)| slot_item(slot, entry.log_command));
         let committed = entries().filter(|(_, entry)| entry.decided).count() as u32;
         fields! {
-            "values": "vote.field.values" => stored_values(|key| ledger.value(key)),
+            "values": "vote.field.values" => stored_values(|key| vote_log.value(key)),
             "votes[]": "vote.field.votes" => votes.collect::<Vec<_>>(),
-            "committed": "vote.field.committed" => ledger.first_slot() + committed,
+            "committed": "vote.field.committed" => vote_log.first_slot() + committed,
         }
     }
 
@@ -34,12 +35,12 @@ impl ListFields for BallotlessVote {
         match message {
             Message::Join => Vec::new(),
             Message::Propose { slot, log_command }
-            | Message::Confirm { slot, log_command }
+            | Message::Vote { slot, log_command }
             | Message::Decided { slot, log_command } => fields! {
                 "value": "field.proposed_value" => log_command.command,
                 "slot": "field.slot" => slot + 1,
             },
-            Message::Closed { slot } => fields! { "slot": "field.slot" => slot + 1 },
+            Message::SlotCompacted { slot } => fields! { "slot": "field.slot" => slot + 1 },
             Message::SyncRequest(decisions) | Message::SyncResponse(decisions) => {
                 let decided = decisions.decided.iter();
                 let items = decided.map(|&(slot, log_command)| slot_item(slot, log_command));

@@ -1,4 +1,4 @@
-//! Introspection of peer and leaderless voting for the UI.
+//! Introspection of all-to-all and leaderless voting for the UI.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
@@ -26,10 +26,10 @@ impl Inspect for BallotlessVote {
     fn describe_node(
         &self,
         me: NodeId,
-        ledger: &Durable,
+        vote_log: &Durable,
         volatile: &Volatile,
     ) -> NodeReport<(Slot, LogCommand)> {
-        let last = ledger.entries_from(ledger.first_slot()).last();
+        let last = vote_log.entries_from(vote_log.first_slot()).last();
         let undecided = last.filter(|(_, entry)| !entry.decided);
         let mut report = voter_report(
             msg!("role.peer"),
@@ -37,14 +37,14 @@ impl Inspect for BallotlessVote {
         );
         if !volatile.proposals.is_empty() {
             report.color = SemanticColor::Accent;
-            report.role = if self.is_peer_mode() {
+            report.role = if self.broadcasts_votes() {
                 msg!("role.proposer")
             } else {
                 msg!("role.coordinator")
             };
         }
         let mut add_count = |slot, log_command, voters: (NodeSet, NodeSet)| {
-            let phase = match self.is_peer_mode() {
+            let phase = match self.broadcasts_votes() {
                 true if voters.0 == NodeSet::EMPTY.with(me) => SEND,
                 true => BUILD_QUORUM,
                 false => COLLECT,
@@ -64,7 +64,7 @@ impl Inspect for BallotlessVote {
                 (proposal.votes_for, proposal.votes_against),
             );
         }
-        // In peer mode, a node also counts votes for other nodes' proposals.
+        // In all-to-all mode, a node also counts votes for other nodes' proposals.
         let is_own = |log_command| {
             volatile
                 .proposals
@@ -84,7 +84,7 @@ impl Inspect for BallotlessVote {
     }
 
     fn describe_message(&self, message: &Message) -> MessageReport {
-        let [propose_phase, vote_phase, decide_phase] = if self.is_peer_mode() {
+        let [propose_phase, vote_phase, decide_phase] = if self.broadcasts_votes() {
             [SEND, CONFIRM, EXECUTE]
         } else {
             [COLLECT, COLLECT, COMMIT]
@@ -97,13 +97,15 @@ impl Inspect for BallotlessVote {
                 "vote.message.propose",
                 command = log_command.command
             ),
-            Message::Confirm { log_command, .. } => message_report!(
+            Message::Vote { log_command, .. } => message_report!(
                 Success,
                 vote_phase,
                 "vote.message.vote",
                 command = log_command.command
             ),
-            Message::Closed { .. } => message_report!(Danger, vote_phase, "vote.message.closed"),
+            Message::SlotCompacted { .. } => {
+                message_report!(Danger, vote_phase, "vote.message.slot_compacted")
+            }
             Message::Decided { log_command, .. } => message_report!(
                 Neutral,
                 decide_phase,
@@ -120,7 +122,7 @@ impl Inspect for BallotlessVote {
     fn vote_in(&self, message: &Message, subject: &(Slot, LogCommand)) -> Option<bool> {
         match message {
             // A proposal implies the proposer's own vote.
-            Message::Propose { slot, log_command } | Message::Confirm { slot, log_command } => {
+            Message::Propose { slot, log_command } | Message::Vote { slot, log_command } => {
                 (*slot == subject.0).then_some(*log_command == subject.1)
             }
             _ => None,

@@ -1,5 +1,5 @@
-//! Peer and leaderless voting: each node votes once per slot, with no ballots or second round. See
-//! the [parent module](super) for the sources, assumptions and quorum rule.
+//! All-to-all and leaderless voting: each node votes once per slot, with no ballots or second
+//! round. See the [parent module](super) for the sources, assumptions and quorum rule.
 //!
 //! The node that receives a request takes the next free slot, votes for its own proposal and
 //! broadcasts it. Every node durably votes for the first proposal it receives for a slot and never
@@ -7,8 +7,8 @@
 //! proposer that can no longer win retries in a later slot. A slot without a winner stays undecided
 //! and blocks nothing.
 //!
-//! - In **peer** mode, every vote is broadcast and each node counts for itself. A decision takes
-//!   about N² messages.
+//! - In **all-to-all** mode, every vote is broadcast and each node counts for itself. A decision
+//!   takes about N² messages.
 //! - In **leaderless** mode, votes go to the proposer, which broadcasts the decision. A decision
 //!   takes about 3N messages.
 //!
@@ -21,32 +21,32 @@
 
 mod fields;
 mod inspect;
-mod ledger;
 mod steps;
+mod vote_log;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Key, LogCommand};
 
 use super::{Config, Mode};
 use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
-use ledger::{DecisionSet, Ledger};
+use vote_log::{DecisionSet, VoteLog};
 
 /// The delay of the first anti-entropy round after a restart, as a percentage of the base timeout.
 const RESTART_SYNC_PERCENT: u64 = 10;
 
-/// The peer and leaderless voting protocols.
+/// The all-to-all and leaderless voting protocols.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct BallotlessVote(pub Config);
 
 /// The state that survives a restart: the node's votes and the decisions it knows.
-pub type Durable = Ledger;
+pub type Durable = VoteLog;
 
 /// The state that is lost on a restart.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Volatile {
     /// This node's undecided proposals.
     pub proposals: Vec<Proposal>,
-    /// The votes received for undecided slots. Used in peer mode only.
+    /// The votes received for undecided slots. Used in all-to-all mode only.
     pub tallies: Vec<SlotTally>,
     /// Whether the next node in the ring is known to have all decisions that this node has.
     pub successor_in_sync: bool,
@@ -76,19 +76,19 @@ pub struct SlotTally {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    /// Announces that the sender has started. Used in peer mode only.
+    /// Announces that the sender has started. Used in all-to-all mode only.
     Join,
     Propose {
         slot: Slot,
         log_command: LogCommand,
     },
-    /// The sender's vote for the slot. It is broadcast in peer mode.
-    Confirm {
+    /// The sender's vote for the slot. It is broadcast in all-to-all mode.
+    Vote {
         slot: Slot,
         log_command: LogCommand,
     },
     /// The sender has compacted the slot and can no longer vote on it.
-    Closed {
+    SlotCompacted {
         slot: Slot,
     },
     /// The proposer has reached a quorum. Used in leaderless mode only.
@@ -114,8 +114,8 @@ pub enum Timer {
 
 impl BallotlessVote {
     /// Returns whether votes are broadcast rather than sent to the proposer.
-    pub(super) fn is_peer_mode(&self) -> bool {
-        self.0.mode == Mode::Peer
+    pub(super) fn broadcasts_votes(&self) -> bool {
+        self.0.mode == Mode::AllToAll
     }
 }
 
@@ -130,7 +130,7 @@ impl Protocol for BallotlessVote {
     }
 
     fn initial_durable(&self) -> Durable {
-        Ledger::default()
+        VoteLog::default()
     }
 
     fn start(
@@ -140,10 +140,10 @@ impl Protocol for BallotlessVote {
         is_restart: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
-        if is_restart && self.0.disabled.forget_on_restart {
+        if is_restart && self.0.defects.forget_on_restart {
             *durable = self.initial_durable();
         }
-        if self.is_peer_mode() {
+        if self.broadcasts_votes() {
             out.broadcast(me, self.0.nodes, &Message::Join);
         }
         if is_restart && self.0.nodes > 1 {
@@ -196,8 +196,8 @@ impl StepContext<'_, BallotlessVote> {
         match message {
             Message::Join => {} // membership is static
             Message::Propose { slot, log_command } => self.on_propose(from, slot, log_command),
-            Message::Confirm { slot, log_command } => self.on_confirm(from, slot, log_command),
-            Message::Closed { slot } => self.on_closed(from, slot),
+            Message::Vote { slot, log_command } => self.on_vote(from, slot, log_command),
+            Message::SlotCompacted { slot } => self.on_slot_compacted(from, slot),
             Message::Decided { slot, log_command } => self.decide(slot, log_command),
             Message::SyncRequest(decisions) => self.on_sync_request(from, &decisions),
             Message::SyncResponse(decisions) => self.on_sync_response(from, &decisions),

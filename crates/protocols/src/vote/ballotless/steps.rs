@@ -1,9 +1,9 @@
-//! The message and timer handlers of peer and leaderless voting.
+//! The message and timer handlers of all-to-all and leaderless voting.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
 
-use super::ledger::{DecisionSet, Entry};
+use super::vote_log::{DecisionSet, Entry};
 use super::{BallotlessVote, Message, Proposal, SlotTally, Timer};
 use crate::vote::RETRANSMIT_PERCENT;
 use crate::{ProtocolEvent, Slot, StepContext};
@@ -66,7 +66,7 @@ impl StepContext<'_, BallotlessVote> {
             Timer::Retransmit,
             self.config.0.fixed_timeout(RETRANSMIT_PERCENT),
         );
-        self.count_peer_vote(self.me, slot, log_command);
+        self.count_broadcast_vote(self.me, slot, log_command);
         self.maybe_decide_own(slot, self.config.0.quorum_size());
     }
 
@@ -87,27 +87,27 @@ impl StepContext<'_, BallotlessVote> {
 
     pub(super) fn on_propose(&mut self, from: NodeId, slot: Slot, log_command: LogCommand) {
         if slot < self.durable.first_slot() {
-            return self.out.send(from, Message::Closed { slot });
+            return self.out.send(from, Message::SlotCompacted { slot });
         }
         if let Some(&Entry { log_command, .. }) = self.durable.get(slot) {
-            // Votes never change. Repeating this one covers a lost confirmation.
-            return self.out.send(from, Message::Confirm { slot, log_command });
+            // Votes never change. Repeating this one covers a lost `Vote` message.
+            return self.out.send(from, Message::Vote { slot, log_command });
         }
         if !self.durable.is_open(slot) {
             return self.sync_with(from); // the slot is beyond this node's window
         }
         self.vote(slot, log_command);
-        let confirm = Message::Confirm { slot, log_command };
-        if self.config.is_peer_mode() {
-            self.out.broadcast(self.me, self.config.0.nodes, &confirm);
-            self.count_peer_vote(from, slot, log_command);
-            self.count_peer_vote(self.me, slot, log_command);
+        let vote = Message::Vote { slot, log_command };
+        if self.config.broadcasts_votes() {
+            self.out.broadcast(self.me, self.config.0.nodes, &vote);
+            self.count_broadcast_vote(from, slot, log_command);
+            self.count_broadcast_vote(self.me, slot, log_command);
         } else {
-            self.out.send(from, confirm);
+            self.out.send(from, vote);
         }
     }
 
-    pub(super) fn on_confirm(&mut self, from: NodeId, slot: Slot, log_command: LogCommand) {
+    pub(super) fn on_vote(&mut self, from: NodeId, slot: Slot, log_command: LogCommand) {
         match self
             .volatile
             .proposals
@@ -120,13 +120,13 @@ impl StepContext<'_, BallotlessVote> {
             Some(_) => self.count_opposing_vote(from, slot),
             None => {}
         }
-        self.count_peer_vote(from, slot, log_command);
+        self.count_broadcast_vote(from, slot, log_command);
         self.maybe_decide_own(slot, self.config.0.quorum_size());
     }
 
-    /// In peer mode, counts a vote and decides the slot once the value has a quorum.
-    fn count_peer_vote(&mut self, voter: NodeId, slot: Slot, log_command: LogCommand) {
-        if !self.config.is_peer_mode() || !self.durable.is_open(slot) {
+    /// In all-to-all mode, counts a vote and decides the slot once the value has a quorum.
+    fn count_broadcast_vote(&mut self, voter: NodeId, slot: Slot, log_command: LogCommand) {
+        if !self.config.broadcasts_votes() || !self.durable.is_open(slot) {
             return;
         }
         let tallies = &mut self.volatile.tallies;
@@ -154,7 +154,7 @@ impl StepContext<'_, BallotlessVote> {
             return;
         };
         self.decide(slot, log_command);
-        if !self.config.is_peer_mode() {
+        if !self.config.broadcasts_votes() {
             let decided = Message::Decided { slot, log_command };
             self.out.broadcast(self.me, self.config.0.nodes, &decided);
         }
@@ -305,7 +305,7 @@ impl StepContext<'_, BallotlessVote> {
 
     /// Handles a reply that the slot is compacted. It counts as an opposing vote, and shows that
     /// this node is lagging.
-    pub(super) fn on_closed(&mut self, from: NodeId, slot: Slot) {
+    pub(super) fn on_slot_compacted(&mut self, from: NodeId, slot: Slot) {
         self.count_opposing_vote(from, slot);
         self.sync_with(from);
     }

@@ -1,4 +1,4 @@
-//! The view change of coordinator voting: electing a primary and recovering undecided slots.
+//! The view change of coordinator voting: electing a coordinator and recovering undecided slots.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
@@ -10,21 +10,21 @@ use crate::vote::{MAX_ELECTION_PERCENT, MIN_ELECTION_PERCENT, RETRANSMIT_PERCENT
 use crate::{ProtocolEvent, Slot, StepContext};
 
 impl StepContext<'_, CoordinatorVote> {
-    /// Follows the sender of a primary's message. If its term is stale, sends a rejection instead
-    /// and returns `false`.
-    pub(super) fn try_follow(&mut self, primary: NodeId, term: u32) -> bool {
+    /// Follows the sender of a coordinator's message. If its term is stale, sends a rejection
+    /// instead and returns `false`.
+    pub(super) fn try_follow(&mut self, coordinator: NodeId, term: u32) -> bool {
         if term < self.durable.current_term {
-            self.reject(primary);
+            self.reject(coordinator);
             return false;
         }
         if term > self.durable.current_term {
             self.advance_term(term);
         }
-        let primary = Some(primary);
-        if *self.volatile == (Volatile::Backup { primary }) {
+        let coordinator = Some(coordinator);
+        if *self.volatile == (Volatile::Backup { coordinator }) {
             self.reset_election_timer();
         } else {
-            self.become_backup(primary);
+            self.become_backup(coordinator);
         }
         true
     }
@@ -42,15 +42,15 @@ impl StepContext<'_, CoordinatorVote> {
         self.out.set_timer(Timer::Election, timeout);
     }
 
-    fn become_backup(&mut self, primary: Option<NodeId>) {
-        *self.volatile = Volatile::Backup { primary };
-        for timer in [Timer::Heartbeat, Timer::Retransmit, Timer::Poll] {
+    fn become_backup(&mut self, coordinator: Option<NodeId>) {
+        *self.volatile = Volatile::Backup { coordinator };
+        for timer in [Timer::Heartbeat, Timer::Retransmit, Timer::CoordinatorQuery] {
             self.out.cancel_timer(timer);
         }
         self.reset_election_timer();
     }
 
-    /// Moves to a later term as a backup that supports no candidate.
+    /// Moves to a later term as a backup that has voted for no candidate.
     fn advance_term(&mut self, term: u32) {
         debug_assert!(term > self.durable.current_term, "the term must increase");
         self.durable.current_term = term;
@@ -59,7 +59,7 @@ impl StepContext<'_, CoordinatorVote> {
         self.become_backup(None);
     }
 
-    /// Starts the next term with this node supporting itself.
+    /// Starts the next term with this node voting for itself.
     fn begin_term(&mut self) {
         self.durable.current_term += 1;
         self.durable.voted_for = Some(self.me);
@@ -67,46 +67,46 @@ impl StepContext<'_, CoordinatorVote> {
     }
 
     pub(super) fn on_election_timeout(&mut self) {
-        if self.config.0.disabled.trust_leader_claims {
-            return self.poll_for_leader();
+        if self.config.0.defects.trust_coordinator_claims {
+            return self.query_for_coordinator();
         }
         self.begin_term();
         let (term, from_slot) = (self.durable.current_term, self.durable.log.applied_end());
         *self.volatile = Volatile::Candidate {
-            supporters: NodeSet::EMPTY.with(self.me),
+            votes_granted: NodeSet::EMPTY.with(self.me),
             rejected_by: NodeSet::EMPTY,
             reported: self.durable.log.entries_from(from_slot).collect(),
         };
-        let request = Message::RequestSupport { term, from_slot };
+        let request = Message::RequestVote { term, from_slot };
         self.out.broadcast(self.me, self.config.0.nodes, &request);
         self.reset_election_timer();
-        self.maybe_become_primary();
+        self.maybe_become_coordinator();
     }
 
-    pub(super) fn on_request_support(&mut self, from: NodeId, term: u32, from_slot: Slot) {
+    pub(super) fn on_request_vote(&mut self, from: NodeId, term: u32, from_slot: Slot) {
         if term > self.durable.current_term {
             self.advance_term(term);
         }
-        let can_support = self
+        let can_vote = self
             .durable
             .voted_for
             .is_none_or(|candidate| candidate == from);
-        if term < self.durable.current_term || !can_support {
+        if term < self.durable.current_term || !can_vote {
             return self.reject(from);
         }
         self.durable.voted_for = Some(from);
         self.out.persist();
         self.reset_election_timer();
         let log = &self.durable.log;
-        let support = Message::Support {
+        let vote_granted = Message::VoteGranted {
             term,
             snapshot: log.snapshot_for(from_slot),
             entries: log.entries_from(from_slot).collect(),
         };
-        self.out.send(from, support);
+        self.out.send(from, vote_granted);
     }
 
-    pub(super) fn on_support(
+    pub(super) fn on_vote_granted(
         &mut self,
         from: NodeId,
         term: u32,
@@ -114,19 +114,19 @@ impl StepContext<'_, CoordinatorVote> {
         entries: &[(Slot, Entry<u32>)],
     ) {
         let Volatile::Candidate {
-            supporters,
+            votes_granted,
             reported,
             ..
         } = self.volatile
         else {
             return;
         };
-        if term != self.durable.current_term || !supporters.insert(from) {
+        if term != self.durable.current_term || !votes_granted.insert(from) {
             return;
         }
         reported.extend(entries.iter().filter(|(_, entry)| !entry.decided));
         self.learn(snapshot, entries);
-        self.maybe_become_primary();
+        self.maybe_become_coordinator();
     }
 
     /// Handles a rejection, which carries the sender's term.
@@ -138,23 +138,23 @@ impl StepContext<'_, CoordinatorVote> {
         }
     }
 
-    fn maybe_become_primary(&mut self) {
+    fn maybe_become_coordinator(&mut self) {
         if let Volatile::Candidate {
-            supporters,
+            votes_granted,
             reported,
             ..
         } = self.volatile
-            && supporters.len() >= majority(self.config.0.nodes)
+            && votes_granted.len() >= majority(self.config.0.nodes)
         {
             let reported = std::mem::take(reported);
-            self.become_primary(&reported);
+            self.become_coordinator(&reported);
         }
     }
 
-    /// Becomes primary and proposes again every value that may have been committed.
-    fn become_primary(&mut self, reported: &[(Slot, Entry<u32>)]) {
+    /// Becomes coordinator and proposes again every value that may have been committed.
+    fn become_coordinator(&mut self, reported: &[(Slot, Entry<u32>)]) {
         let proposals = Vec::new();
-        *self.volatile = Volatile::Primary { proposals };
+        *self.volatile = Volatile::Coordinator { proposals };
         self.out.cancel_timer(Timer::Election);
         let term = self.durable.current_term;
         self.out.emit(ProtocolEvent::BecameLeader { term });
@@ -176,33 +176,35 @@ impl StepContext<'_, CoordinatorVote> {
         }
     }
 
-    /// Asks which nodes claim to be primary. This is the unsafe replacement for an election.
-    fn poll_for_leader(&mut self) {
+    /// Asks which nodes claim to be coordinator. This is the unsafe replacement for an election.
+    fn query_for_coordinator(&mut self) {
         let claims = NodeSet::EMPTY;
-        *self.volatile = Volatile::Polling { claims };
-        let query = Message::LeaderQuery;
+        *self.volatile = Volatile::FindingCoordinator { claims };
+        let query = Message::CoordinatorQuery;
         self.out.broadcast(self.me, self.config.0.nodes, &query);
-        self.out
-            .set_timer(Timer::Poll, self.config.0.fixed_timeout(RETRANSMIT_PERCENT));
+        self.out.set_timer(
+            Timer::CoordinatorQuery,
+            self.config.0.fixed_timeout(RETRANSMIT_PERCENT),
+        );
     }
 
-    pub(super) fn on_leader_query(&mut self, from: NodeId) {
-        if let Volatile::Primary { .. } = self.volatile {
+    pub(super) fn on_coordinator_query(&mut self, from: NodeId) {
+        if let Volatile::Coordinator { .. } = self.volatile {
             let term = self.durable.current_term;
-            self.out.send(from, Message::LeaderClaim { term });
+            self.out.send(from, Message::CoordinatorClaim { term });
         }
     }
 
-    pub(super) fn on_leader_claim(&mut self, from: NodeId, term: u32) {
+    pub(super) fn on_coordinator_claim(&mut self, from: NodeId, term: u32) {
         self.durable.current_term = self.durable.current_term.max(term);
-        if let Volatile::Polling { claims } = self.volatile {
+        if let Volatile::FindingCoordinator { claims } = self.volatile {
             claims.insert(from);
         }
     }
 
-    /// Follows a node that claimed to be primary, or else takes over without a vote.
-    pub(super) fn on_poll_timeout(&mut self) {
-        let Volatile::Polling { claims } = *self.volatile else {
+    /// Follows a node that claimed to be coordinator, or else takes over without a vote.
+    pub(super) fn on_coordinator_query_timeout(&mut self) {
+        let Volatile::FindingCoordinator { claims } = *self.volatile else {
             return;
         };
         // Like `max` in the source article's code, break the tie in favor of the first node.
@@ -210,6 +212,6 @@ impl StepContext<'_, CoordinatorVote> {
             return self.become_backup(Some(first));
         }
         self.begin_term();
-        self.become_primary(&[]);
+        self.become_coordinator(&[]);
     }
 }

@@ -22,14 +22,16 @@ impl ListFields for CoordinatorVote {
 
     fn volatile_fields(&self, _: NodeId, _: &Durable, volatile: &Volatile) -> Vec<InspectorField> {
         match volatile {
-            Volatile::Backup { primary } => {
-                fields! { "coordinator": "vote.field.coordinator" => *primary }
+            Volatile::Backup { coordinator } => {
+                fields! { "coordinator": "vote.field.coordinator" => *coordinator }
             }
-            Volatile::Candidate { supporters, .. } => fields! {
-                "votesGranted": "field.votes_granted" => *supporters,
+            Volatile::Candidate { votes_granted, .. } => fields! {
+                "votesGranted": "field.votes_granted" => *votes_granted,
             },
-            Volatile::Polling { claims } => fields! { "claims": "vote.field.claims" => *claims },
-            Volatile::Primary { proposals } => fields! {
+            Volatile::FindingCoordinator { claims } => {
+                fields! { "claims": "vote.field.claims" => *claims }
+            }
+            Volatile::Coordinator { proposals } => fields! {
                 "yesVotes": "vote.field.yes_votes" => proposals.first().map(|oldest| oldest.voters),
             },
         }
@@ -50,7 +52,7 @@ impl ListFields for CoordinatorVote {
                 "slot": "field.slot" => slot + 1,
                 "term": "field.sender_term" => *term,
             },
-            Message::Reject { term } | Message::LeaderClaim { term } => fields! {
+            Message::Reject { term } | Message::CoordinatorClaim { term } => fields! {
                 "term": "field.sender_term" => *term,
             },
             Message::Heartbeat { term, applied_end } => fields! {
@@ -63,15 +65,15 @@ impl ListFields for CoordinatorVote {
             Message::Decided { entries, .. } => fields! {
                 "entries[]": "field.missed_entries" => vote_items(entries),
             },
-            Message::RequestSupport { term, from_slot } => fields! {
+            Message::RequestVote { term, from_slot } => fields! {
                 "term": "field.sender_term" => *term,
                 "fromSlot": "field.from_slot" => from_slot + 1,
             },
-            Message::Support { term, entries, .. } => fields! {
+            Message::VoteGranted { term, entries, .. } => fields! {
                 "term": "field.sender_term" => *term,
                 "votes[]": "vote.field.votes" => vote_items(entries),
             },
-            Message::LeaderQuery => Vec::new(),
+            Message::CoordinatorQuery => Vec::new(),
         }
     }
 }

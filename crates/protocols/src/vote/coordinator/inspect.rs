@@ -47,7 +47,7 @@ impl Inspect for CoordinatorVote {
         );
         match volatile {
             Volatile::Backup { .. } => {}
-            Volatile::Primary { proposals } => {
+            Volatile::Coordinator { proposals } => {
                 (report.role, report.color) = (msg!("role.coordinator"), SemanticColor::Accent);
                 for proposal in proposals {
                     let (slot, yes) = (proposal.slot, proposal.voters);
@@ -63,14 +63,14 @@ impl Inspect for CoordinatorVote {
                 }
             }
             Volatile::Candidate {
-                supporters,
+                votes_granted,
                 rejected_by,
                 ..
             } => {
                 (report.role, report.color) = (msg!("role.candidate"), SemanticColor::Pending);
                 report.caption = Some(msg!("caption.candidate", term = term));
                 let subject = CoordinatorSubject::Election(term);
-                let voters = (*supporters, *rejected_by);
+                let voters = (*votes_granted, *rejected_by);
                 report.counts.push(VoteCount {
                     title: msg!("raft.counts.votes", node = me, term = term),
                     term: term.into(),
@@ -78,7 +78,7 @@ impl Inspect for CoordinatorVote {
                     ..vote_count(&self.0, subject, LogCommand::NOOP, COLLECT, voters)
                 });
             }
-            Volatile::Polling { .. } => {
+            Volatile::FindingCoordinator { .. } => {
                 (report.role, report.color) = (msg!("role.polling"), SemanticColor::Pending);
             }
         }
@@ -107,12 +107,16 @@ impl Inspect for CoordinatorVote {
             Message::Heartbeat { .. } => message_report!(Neutral, BACKGROUND, "message.heartbeat"),
             Message::CatchUp { .. } => message_report!(Neutral, BACKGROUND, "message.catch_up"),
             Message::Decided { .. } => message_report!(Neutral, COMMIT, "message.catch_up_reply"),
-            Message::RequestSupport { term, .. } => {
+            Message::RequestVote { term, .. } => {
                 message_report!(Pending, COLLECT, "message.request_vote", term = *term)
             }
-            Message::Support { .. } => message_report!(Success, COLLECT, "vote.message.support"),
-            Message::LeaderQuery => message_report!(Pending, COLLECT, "vote.message.leader_query"),
-            Message::LeaderClaim { .. } => {
+            Message::VoteGranted { .. } => {
+                message_report!(Success, COLLECT, "vote.message.vote_granted")
+            }
+            Message::CoordinatorQuery => {
+                message_report!(Pending, COLLECT, "vote.message.leader_query")
+            }
+            Message::CoordinatorClaim { .. } => {
                 message_report!(Pending, COLLECT, "vote.message.leader_claim")
             }
         }
@@ -121,7 +125,7 @@ impl Inspect for CoordinatorVote {
     fn vote_in(&self, message: &Message, subject: &CoordinatorSubject) -> Option<bool> {
         let (voted_on, is_yes) = match *message {
             Message::Vote { slot, .. } => (CoordinatorSubject::Proposal(slot), true),
-            Message::Support { term, .. } => (CoordinatorSubject::Election(term), true),
+            Message::VoteGranted { term, .. } => (CoordinatorSubject::Election(term), true),
             Message::Reject { term } => (CoordinatorSubject::Election(term), false),
             _ => return None,
         };
@@ -137,7 +141,7 @@ impl Inspect for CoordinatorVote {
             Timer::Election => msg!("timer.election"),
             Timer::Heartbeat => msg!("timer.heartbeat"),
             Timer::Retransmit => msg!("timer.votes"),
-            Timer::Poll => msg!("timer.poll"),
+            Timer::CoordinatorQuery => msg!("timer.poll"),
         }
     }
 

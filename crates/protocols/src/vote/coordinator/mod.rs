@@ -1,21 +1,22 @@
-//! Coordinator voting: a primary orders the requests, collects votes and announces commits.
+//! Coordinator voting: one node orders the requests, collects votes and announces commits.
 //!
 //! This is a minimal form of the normal case and view change of Viewstamped Replication (Oki and
 //! Liskov, 1988) and Multi-Paxos (Lamport, 1998). See the [parent module](super) for the source
 //! article and assumptions.
 //!
-//! - **Normal case.** The primary assigns a request to the next slot and broadcasts it. A backup
-//!   that knows of no later term persists its vote and replies. The slot is committed once it has
-//!   the configured number of votes.
-//! - **View change.** A backup that stops hearing from the primary starts a new term and requests
-//!   support. Each node supports one candidate per term and reports its votes. With a majority, the
-//!   candidate becomes primary and proposes again the value with the latest term in each undecided
-//!   slot. As long as commit quorums intersect majorities, this preserves every committed value.
-//! - **Catch-up.** A lagging backup requests the decided slots from the primary.
+//! - **Normal case.** The coordinator assigns a request to the next slot and broadcasts it. A
+//!   backup that knows of no later term persists its vote and replies. The slot is committed once
+//!   it has the configured number of votes.
+//! - **View change.** A backup that stops hearing from the coordinator starts a new term and
+//!   requests votes. Each node votes for one candidate per term and reports its log. With a
+//!   majority, the candidate becomes coordinator and proposes again the value with the latest term
+//!   in each undecided slot. As long as commit quorums intersect majorities, this preserves every
+//!   committed value.
+//! - **Catch-up.** A lagging backup requests the decided slots from the coordinator.
 //!
 //! # Simplifications
 //!
-//! The primary is always the coordinator. There are no membership changes, leases or batches.
+//! There are no membership changes, leases or batches.
 
 mod election;
 mod fields;
@@ -39,7 +40,7 @@ pub struct CoordinatorVote(pub Config);
 pub struct Durable {
     /// The latest term that this node has seen.
     pub current_term: u32,
-    /// The candidate that this node supports in the current term.
+    /// The candidate that this node voted for in the current term.
     pub voted_for: Option<NodeId>,
     pub log: SlotLog<u32>,
 }
@@ -48,26 +49,26 @@ pub struct Durable {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Volatile {
     Backup {
-        primary: Option<NodeId>,
+        coordinator: Option<NodeId>,
     },
     Candidate {
-        supporters: NodeSet,
+        votes_granted: NodeSet,
         /// For display only: it shows why an election is failing.
         rejected_by: NodeSet,
-        /// The log entries reported by the supporters.
+        /// The log entries reported by the nodes that voted for this candidate.
         reported: Vec<(Slot, Entry<u32>)>,
     },
-    /// The node is asking which nodes claim to be primary. This replaces elections if
-    /// `DisabledRules::trust_leader_claims` is set.
-    Polling {
+    /// The node is asking which nodes claim to be coordinator. This replaces elections if
+    /// `Defects::trust_coordinator_claims` is set.
+    FindingCoordinator {
         claims: NodeSet,
     },
-    Primary {
+    Coordinator {
         proposals: Vec<Proposal>,
     },
 }
 
-/// A slot for which the primary is collecting votes.
+/// A slot for which the coordinator is collecting votes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Proposal {
     pub slot: Slot,
@@ -76,7 +77,7 @@ pub struct Proposal {
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    /// The primary requests votes for a value.
+    /// The coordinator requests votes for a value.
     Propose {
         term: u32,
         slot: Slot,
@@ -87,7 +88,7 @@ pub enum Message {
         term: u32,
         slot: Slot,
     },
-    /// The sender rejects a primary or candidate, and reports its own term.
+    /// The sender rejects a coordinator or candidate, and reports its own term.
     Reject {
         term: u32,
     },
@@ -95,7 +96,7 @@ pub enum Message {
         term: u32,
         slot: Slot,
     },
-    /// The primary is alive and has applied all slots below `applied_end`.
+    /// The coordinator is alive and has applied all slots below `applied_end`.
     Heartbeat {
         term: u32,
         applied_end: Slot,
@@ -109,21 +110,21 @@ pub enum Message {
         snapshot: Option<Box<Snapshot>>,
         entries: Vec<(Slot, Entry<u32>)>,
     },
-    /// A candidate requests support. It has applied all slots below `from_slot`.
-    RequestSupport {
+    /// A candidate requests votes. It has applied all slots below `from_slot`.
+    RequestVote {
         term: u32,
         from_slot: Slot,
     },
-    /// The sender supports the candidate, and reports its log from the requested slot on.
-    Support {
+    /// The sender votes for the candidate, and reports its log from the requested slot on.
+    VoteGranted {
         term: u32,
         snapshot: Option<Box<Snapshot>>,
         entries: Vec<(Slot, Entry<u32>)>,
     },
-    /// Asks which nodes claim to be primary. See [`Volatile::Polling`].
-    LeaderQuery,
-    /// The sender claims to be primary.
-    LeaderClaim {
+    /// Asks which nodes claim to be coordinator. See [`Volatile::FindingCoordinator`].
+    CoordinatorQuery,
+    /// The sender claims to be coordinator.
+    CoordinatorClaim {
         term: u32,
     },
 }
@@ -134,8 +135,8 @@ pub enum Timer {
     Heartbeat,
     /// Resends proposals to nodes that have not voted.
     Retransmit,
-    /// Ends the wait for leader claims.
-    Poll,
+    /// Ends the wait for `CoordinatorClaim` replies.
+    CoordinatorQuery,
 }
 
 impl Protocol for CoordinatorVote {
@@ -148,7 +149,7 @@ impl Protocol for CoordinatorVote {
         self.0.nodes
     }
 
-    /// A cluster starts with `NodeId(0)` as the primary of term 1, without an election.
+    /// A cluster starts with `NodeId(0)` as the coordinator of term 1, without an election.
     fn initial_durable(&self) -> Durable {
         Durable {
             current_term: 1,
@@ -164,21 +165,21 @@ impl Protocol for CoordinatorVote {
         is_restart: bool,
         out: &mut Outbox<Self>,
     ) -> Volatile {
-        if is_restart && self.0.disabled.forget_on_restart {
+        if is_restart && self.0.defects.forget_on_restart {
             *durable = self.initial_durable();
         }
         if me == NodeId(0) && !is_restart {
             out.set_timer(Timer::Heartbeat, self.0.fixed_timeout(HEARTBEAT_PERCENT));
             let proposals = Vec::new();
-            return Volatile::Primary { proposals };
+            return Volatile::Coordinator { proposals };
         }
         out.set_timer(
             Timer::Election,
             self.0
                 .random_timeout(MIN_ELECTION_PERCENT, MAX_ELECTION_PERCENT),
         );
-        let primary = (!is_restart).then_some(NodeId(0));
-        Volatile::Backup { primary }
+        let coordinator = (!is_restart).then_some(NodeId(0));
+        Volatile::Backup { coordinator }
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
@@ -189,7 +190,7 @@ impl Protocol for CoordinatorVote {
             Input::Timeout(Timer::Retransmit) => cx.on_retransmit_timeout(),
             Input::Timeout(Timer::Heartbeat) => cx.send_heartbeat(),
             Input::Timeout(Timer::Election) => cx.on_election_timeout(),
-            Input::Timeout(Timer::Poll) => cx.on_poll_timeout(),
+            Input::Timeout(Timer::CoordinatorQuery) => cx.on_coordinator_query_timeout(),
             Input::Admin(_) => {} // no membership changes or leadership transfer
         }
     }
@@ -207,7 +208,7 @@ impl Protocol for CoordinatorVote {
     }
 
     fn can_serve(&self, group: NodeSet) -> bool {
-        // Electing a primary takes a majority, even if the commit threshold is lower.
+        // Electing a coordinator takes a majority, even if the commit threshold is lower.
         group.len() >= self.0.quorum_size().max(majority(self.0.nodes))
     }
 }
@@ -226,16 +227,16 @@ impl StepContext<'_, CoordinatorVote> {
             Message::Heartbeat { term, applied_end } => self.on_heartbeat(from, term, applied_end),
             Message::CatchUp { from_slot } => self.on_catch_up(from, from_slot),
             Message::Decided { snapshot, entries } => self.learn(snapshot.as_deref(), &entries),
-            Message::RequestSupport { term, from_slot } => {
-                self.on_request_support(from, term, from_slot);
+            Message::RequestVote { term, from_slot } => {
+                self.on_request_vote(from, term, from_slot);
             }
-            Message::Support {
+            Message::VoteGranted {
                 term,
                 snapshot,
                 entries,
-            } => self.on_support(from, term, snapshot.as_deref(), &entries),
-            Message::LeaderQuery => self.on_leader_query(from),
-            Message::LeaderClaim { term } => self.on_leader_claim(from, term),
+            } => self.on_vote_granted(from, term, snapshot.as_deref(), &entries),
+            Message::CoordinatorQuery => self.on_coordinator_query(from),
+            Message::CoordinatorClaim { term } => self.on_coordinator_claim(from, term),
         }
     }
 }

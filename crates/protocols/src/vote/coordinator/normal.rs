@@ -15,7 +15,7 @@ impl StepContext<'_, CoordinatorVote> {
             return self.out.respond(id, Response::Done { value: None });
         }
         match self.volatile {
-            Volatile::Primary { .. } => {
+            Volatile::Coordinator { .. } => {
                 // A retry of a pending request is answered when the original is committed.
                 let request = Some(id);
                 let is_duplicate =
@@ -25,16 +25,16 @@ impl StepContext<'_, CoordinatorVote> {
                 }
             }
             Volatile::Backup {
-                primary: Some(primary),
-            } => self.out.respond(id, Response::Redirect(*primary)),
+                coordinator: Some(coordinator),
+            } => self.out.respond(id, Response::Redirect(*coordinator)),
             _ => self.out.respond(id, Response::Busy),
         }
     }
 
-    /// Casts the primary's own vote and broadcasts the proposal.
+    /// Casts the coordinator's own vote and broadcasts the proposal.
     pub(super) fn propose(&mut self, slot: Slot, log_command: LogCommand) {
-        let Volatile::Primary { proposals } = self.volatile else {
-            unreachable!("only a primary proposes")
+        let Volatile::Coordinator { proposals } = self.volatile else {
+            unreachable!("only a coordinator proposes")
         };
         if !self.durable.log.is_open(slot) {
             return; // the window is full; the client will retry
@@ -90,7 +90,7 @@ impl StepContext<'_, CoordinatorVote> {
         if term != self.durable.current_term {
             return;
         }
-        if let Volatile::Primary { proposals } = self.volatile
+        if let Volatile::Coordinator { proposals } = self.volatile
             && let Some(proposal) = proposals.iter_mut().find(|proposal| proposal.slot == slot)
         {
             proposal.voters.insert(from);
@@ -99,7 +99,7 @@ impl StepContext<'_, CoordinatorVote> {
     }
 
     fn maybe_commit(&mut self, slot: Slot, quorum_size: u8) {
-        let Volatile::Primary { proposals } = self.volatile else {
+        let Volatile::Coordinator { proposals } = self.volatile else {
             return;
         };
         let has_quorum =
@@ -129,14 +129,14 @@ impl StepContext<'_, CoordinatorVote> {
         self.out.emit(ProtocolEvent::Decided { slot, log_command });
     }
 
-    /// Applies decided slots in order. Only the primary responds to clients.
+    /// Applies decided slots in order. Only the coordinator responds to clients.
     fn apply(&mut self) {
-        let is_primary = matches!(self.volatile, Volatile::Primary { .. });
+        let is_coordinator = matches!(self.volatile, Volatile::Coordinator { .. });
         let out = &mut *self.out;
         self.durable
             .log
             .apply_decided(RETAINED_SLOTS, |log_command, _| {
-                if let (true, Some(id)) = (is_primary, log_command.request) {
+                if let (true, Some(id)) = (is_coordinator, log_command.request) {
                     out.respond(id, Response::Done { value: None });
                 }
             });
@@ -144,7 +144,7 @@ impl StepContext<'_, CoordinatorVote> {
 
     /// Resends proposals to the nodes that have not voted.
     pub(super) fn on_retransmit_timeout(&mut self) {
-        let Volatile::Primary { proposals } = self.volatile else {
+        let Volatile::Coordinator { proposals } = self.volatile else {
             return;
         };
         // Drop proposals for slots that were decided by catching up.
@@ -156,7 +156,7 @@ impl StepContext<'_, CoordinatorVote> {
         for &Proposal { slot, voters } in &pending {
             let entry = self.durable.log.get(slot);
             let log_command = entry
-                .expect("the primary votes before it proposes")
+                .expect("the coordinator votes before it proposes")
                 .log_command;
             let missing = NodeSet::all(self.config.0.nodes).difference(voters);
             for to in missing.iter() {
@@ -203,9 +203,9 @@ impl StepContext<'_, CoordinatorVote> {
         }
     }
 
-    /// Handles the primary's announcement that slots `from..to` are decided. A vote cast in the
+    /// Handles the coordinator's announcement that slots `from..to` are decided. A vote cast in the
     /// current term is for the decided value; any other slot has to be fetched.
-    fn mark_decided(&mut self, primary: NodeId, from: Slot, to: Slot) {
+    fn mark_decided(&mut self, coordinator: NodeId, from: Slot, to: Slot) {
         let mut missing = to > self.durable.log.end();
         for slot in from..to.min(self.durable.log.end()) {
             match self.durable.log.get(slot) {
@@ -216,13 +216,13 @@ impl StepContext<'_, CoordinatorVote> {
         }
         self.apply();
         if missing {
-            self.request_catch_up(primary);
+            self.request_catch_up(coordinator);
         }
     }
 
-    fn request_catch_up(&mut self, primary: NodeId) {
+    fn request_catch_up(&mut self, coordinator: NodeId) {
         let from_slot = self.durable.log.applied_end();
-        self.out.send(primary, Message::CatchUp { from_slot });
+        self.out.send(coordinator, Message::CatchUp { from_slot });
     }
 
     pub(super) fn on_catch_up(&mut self, from: NodeId, from_slot: Slot) {

@@ -9,7 +9,7 @@ use quorate_protocols::common::slots::Entry;
 use quorate_protocols::paxos::multi::{self, MultiPaxos};
 use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
 use quorate_protocols::paxos::single::{self, SinglePaxos};
-use quorate_protocols::paxos::{Ballot, Config, DisabledRules};
+use quorate_protocols::paxos::{Ballot, Config, Defects};
 use quorate_protocols::{Input, Outbox, Output, Protocol, ProtocolEvent};
 
 use crate::single_node::TestNode;
@@ -24,7 +24,7 @@ fn config() -> Config {
             allow_disjoint: false,
         },
         back_off: true,
-        disabled: DisabledRules::default(),
+        defects: Defects::default(),
         timeout: Micros::from_millis(250),
     }
 }

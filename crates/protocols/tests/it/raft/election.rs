@@ -58,12 +58,12 @@ fn vote_requires_up_to_date_log() {
 #[test]
 fn node_votes_once_per_term_across_restart() {
     for forget_vote in [false, true] {
-        let disabled = DisabledRules {
+        let defects = Defects {
             forget_vote,
-            ..DisabledRules::default()
+            ..Defects::default()
         };
         let mut cluster = TestCluster::new(Config {
-            disabled,
+            defects,
             ..Config::with_nodes(3)
         });
         cluster.fire_timer(0, Timer::Election);

@@ -79,12 +79,12 @@ fn request_is_answered_once_majority_stores_it() {
 #[test]
 fn figure_8_committing_old_term_by_count_is_unsafe() {
     for commit_old_terms in [false, true] {
-        let disabled = DisabledRules {
+        let defects = Defects {
             commit_old_terms,
-            ..DisabledRules::default()
+            ..Defects::default()
         };
         let mut cluster = TestCluster::new(Config {
-            disabled,
+            defects,
             ..Config::with_nodes(3)
         });
         cluster.seed_log(0, &[1]);

@@ -68,12 +68,12 @@ fn members_change_through_a_joint_configuration() {
 #[test]
 fn membership_change_waits_for_commit_in_current_term() {
     for early_reconfig in [false, true] {
-        let disabled = DisabledRules {
+        let defects = Defects {
             early_reconfig,
-            ..DisabledRules::default()
+            ..Defects::default()
         };
         let mut cluster = TestCluster::new(Config {
-            disabled,
+            defects,
             ..Config::with_nodes(4)
         });
         let nodes = [0, 1, 2, 3];

@@ -13,7 +13,7 @@ use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId, Respon
 use quorate_protocols::raft::log::Entry;
 use quorate_protocols::raft::membership::Membership;
 use quorate_protocols::raft::{
-    Config, DisabledRules, Durable, Message, Raft, ReadMode, ReconfigMode, Role, Timer, Volatile,
+    Config, Defects, Durable, Message, Raft, ReadMode, ReconfigMode, Role, Timer, Volatile,
     VoteReason,
 };
 use quorate_protocols::{Input, Outbox, Output, Protocol, State};

@@ -187,7 +187,7 @@ fn marker_note(context: EventContext<'_>, marker: &TraceMarker) -> Option<Note> 
     let all_nodes = NoteAnchor::Nodes(NodeSet::all(protocol.size()));
     Some(Note {
         kind,
-        anchor: marker.peer.map_or(all_nodes, NoteAnchor::from),
+        anchor: marker.endpoint.map_or(all_nodes, NoteAnchor::from),
         text: marker.description,
     })
 }
@@ -198,7 +198,7 @@ fn decided_value(context: EventContext<'_>, event: ProtocolEvent) -> Option<Loca
         ProtocolEvent::Decided { log_command, .. } if log_command.command != Command::Noop => {
             Some(context.run.protocol.labels().decision_label(log_command))
         }
-        ProtocolEvent::WriteCommitted { command } => Some(msg!("plain.command", command = command)),
+        ProtocolEvent::WriteCommitted { command } => Some(msg!("value.command", command = command)),
         _ => None,
     }
 }

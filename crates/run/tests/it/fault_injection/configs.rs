@@ -20,7 +20,7 @@ const CLUSTER_SIZES: [u8; 7] = [1, 2, 3, 4, 5, 7, 8];
 
 pub const VOTE_MODES: [vote::Mode; 3] = [
     vote::Mode::Coordinator,
-    vote::Mode::Peer,
+    vote::Mode::AllToAll,
     vote::Mode::Leaderless,
 ];
 
@@ -54,7 +54,7 @@ pub fn vote_config(mode: vote::Mode, nodes: u8) -> vote::Config {
         mode,
         nodes,
         threshold: Threshold::Majority,
-        disabled: vote::DisabledRules::default(),
+        defects: vote::Defects::default(),
         timeout: TIMEOUT,
     }
 }
@@ -82,7 +82,7 @@ pub fn paxos_config(nodes: u8, system: QuorumSystem) -> paxos::Config {
             allow_disjoint: false,
         },
         back_off: true,
-        disabled: paxos::DisabledRules::default(),
+        defects: paxos::Defects::default(),
         timeout: TIMEOUT,
     }
 }

@@ -77,7 +77,7 @@ impl Target {
     }
 
     fn check(&self, base_seed: u64) {
-        let runs = tier::scaled(self.runs.quick, self.runs.soak);
+        let runs = tier::quick_or_soak(self.runs.quick, self.runs.soak);
         let mut average = Averages::default();
         for seed in tier::Seeds::from(base_seed..base_seed + runs) {
             let outcome = (self.run)(seed);

@@ -45,23 +45,23 @@ struct Defect {
 #[rustfmt::skip]
 fn defects() -> Vec<Defect> {
     use raft_faults::{competing_candidates, early_membership_change, slow_leader_clock, unstable_leader, unstable_leader_or_removed_nodes};
-    use vote::Mode::{Coordinator, Leaderless, Peer};
+    use vote::Mode::{Coordinator, Leaderless, AllToAll};
 
-    const ALL: &[PropertyId] = &[PropertyId::Agreement, PropertyId::Survival, PropertyId::Linearizable];
+    const ALL: &[PropertyId] = &[PropertyId::Agreement, PropertyId::DecisionDurability, PropertyId::Linearizable];
     // With large quorums, runs rarely decide a second value for a slot, so expect only the loss of
     // a decided value, which is detected immediately.
-    const LOST: &[PropertyId] = &[PropertyId::Survival];
-    const LOST_AND_REPLACED: &[PropertyId] = &[PropertyId::Survival, PropertyId::Agreement];
+    const LOST: &[PropertyId] = &[PropertyId::DecisionDurability];
+    const LOST_AND_REPLACED: &[PropertyId] = &[PropertyId::DecisionDurability, PropertyId::Agreement];
     let (majority, grid) = (QuorumSystem::Majority, QuorumSystem::Grid);
     let (sizes, weighted) = (QuorumSystem::Sizes { q1: 2, q2: 4 }, QuorumSystem::Weighted { weight: 3 });
     let atomic = short_timeout_register();
 
     vec![
         vote(Coordinator, "count_replies_only", &[0, 3]),
-        vote(Peer, "count_replies_only", &[0]),
+        vote(AllToAll, "count_replies_only", &[0]),
         vote(Leaderless, "count_replies_only", &[0]),
         vote(Coordinator, "forget_on_restart", &[0]),
-        vote(Peer, "forget_on_restart", &[0]),
+        vote(AllToAll, "forget_on_restart", &[0]),
         vote(Leaderless, "forget_on_restart", &[0]),
         vote(Coordinator, "unelected_leader", &[0]),
 
@@ -133,7 +133,7 @@ fn redundant_register_rules_violate_nothing() {
         let config = Register {
             read_quorum,
             write_quorum,
-            disabled: register_rules(rule),
+            defects: register_defects(rule),
             ..Register::atomic(3)
         };
         assert_eq!(
@@ -213,9 +213,9 @@ fn assert_answered(outcome: Outcome) -> Outcome {
 
 fn vote(mode: vote::Mode, rule: &str, pinned: &'static [u64]) -> Defect {
     let config = vote::Config {
-        disabled: vote::DisabledRules {
+        defects: vote::Defects {
             count_replies_only: rule == "count_replies_only",
-            trust_leader_claims: rule == "unelected_leader",
+            trust_coordinator_claims: rule == "unelected_leader",
             forget_on_restart: rule == "forget_on_restart",
         },
         ..vote_config(mode, 5)
@@ -238,9 +238,9 @@ fn short_timeout_register() -> Register {
     }
 }
 
-fn register_rules(disabled: &str) -> register::DisabledRules {
-    register::DisabledRules {
-        short_write: disabled == "write_quorum_minus_one",
+fn register_defects(disabled: &str) -> register::Defects {
+    register::Defects {
+        write_quorum_too_small: disabled == "write_quorum_minus_one",
         trust_first_reply: disabled == "first_reply",
         ignore_versions: disabled == "no_version_comparison",
         report_partial_as_failed: disabled == "partial_write_fails",
@@ -259,10 +259,10 @@ fn register_protected_properties(config: Register, rule: &str) -> Properties {
 
 fn register_rule(rule: &str, pinned: &'static [u64]) -> Defect {
     let config = Register {
-        disabled: register_rules(rule),
+        defects: register_defects(rule),
         ..short_timeout_register()
     };
-    let expected = Properties::from([PropertyId::Linearizable, PropertyId::Sequential]);
+    let expected = Properties::from([PropertyId::Linearizable, PropertyId::SequentiallyConsistent]);
     assert_eq!(
         register_protected_properties(config, rule),
         expected,
@@ -300,7 +300,7 @@ fn paxos(
 ) -> Defect {
     let mut config = paxos_config(5, system);
     config.quorums.allow_disjoint = rule == "disjoint_quorums";
-    config.disabled = paxos::DisabledRules {
+    config.defects = paxos::Defects {
         forget_promise: rule == "forget_promise",
         ignore_accepted: rule == "ignore_accepted_values",
     };
@@ -327,7 +327,7 @@ fn raft(
     soak_runs: u64,
     pinned: &'static [u64],
 ) -> Defect {
-    let disabled_rules = raft::DisabledRules {
+    let disabled_rules = raft::Defects {
         commit_old_terms: rule == "commit_old_terms",
         forget_vote: rule == "forget_vote",
         no_log_check: rule == "no_log_check",
@@ -344,7 +344,7 @@ fn raft(
     let allowed = expected.clone();
     let run = move |seed: u64| {
         let config = raft::Config {
-            disabled: disabled_rules,
+            defects: disabled_rules,
             read_mode,
             ..raft::Config::with_nodes(sizes[seed as usize % sizes.len()])
         };

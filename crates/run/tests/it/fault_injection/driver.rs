@@ -12,10 +12,10 @@ use quorate_run::build_protocol;
 use quorate_sim::action::Action;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::Scenario;
-use quorate_test_support::chaos::{self, Chaos, MessageSubject};
+use quorate_test_support::fault_harness::{self, FaultHarness, MessageSubject};
 
 /// A protocol-specific sequence of faults that makes a rare interleaving likely.
-pub type FaultSequence<P> = fn(&mut Chaos<P>, &mut KeyedRng);
+pub type FaultSequence<P> = fn(&mut FaultHarness<P>, &mut KeyedRng);
 
 /// The probability of running the fault sequence after each random fault.
 const FAULT_SEQUENCE_PERMILLE: u16 = 50;
@@ -25,7 +25,7 @@ const BYZANTINE_RETARGET_INTERVAL: usize = 100;
 
 /// One fault injection run, configured but not yet started.
 pub struct Trial<P: Inspect> {
-    chaos: Chaos<P>,
+    harness: FaultHarness<P>,
     seed: u64,
     fault_sequence: Option<FaultSequence<P>>,
     /// The seed and the configuration, for failure messages.
@@ -60,11 +60,11 @@ impl<P: Inspect> Trial<P> {
     /// that the protocol does not support are left out.
     pub fn new(protocol: P, config: impl Debug, seed: u64) -> Self {
         let info = protocol.info();
-        let mut chaos = Chaos::new(protocol, &chaos::scenario(seed));
-        chaos.reads = info.supports_read;
-        chaos.swaps = info.supports_swap;
+        let mut harness = FaultHarness::new(protocol, &fault_harness::scenario(seed));
+        harness.reads = info.supports_read;
+        harness.swaps = info.supports_swap;
         Trial {
-            chaos,
+            harness,
             seed,
             fault_sequence: None,
             description: format!("seed {seed}, {config:?}"),
@@ -72,13 +72,13 @@ impl<P: Inspect> Trial<P> {
     }
 
     pub fn keys(mut self, keys: u8) -> Self {
-        self.chaos.key_count = keys;
+        self.harness.key_count = keys;
         self
     }
 
     /// Replaces every other swap with an append, if `enabled` and supported.
     pub fn appends(mut self, enabled: bool) -> Self {
-        self.chaos.appends = enabled && self.chaos.world.protocol.info().supports_append;
+        self.harness.appends = enabled && self.harness.world.protocol.info().supports_append;
         self
     }
 
@@ -90,20 +90,20 @@ impl<P: Inspect> Trial<P> {
     /// Injects `faults` faults, heals the cluster and waits for it to recover.
     pub fn run_with_faults(mut self, faults: usize) -> Outcome {
         let mut rng = KeyedRng::new(self.seed, RngPurpose::Command, 3, 0);
-        while self.chaos.actions.len() < faults {
+        while self.harness.actions.len() < faults {
             if self
-                .chaos
+                .harness
                 .actions
                 .len()
                 .is_multiple_of(BYZANTINE_RETARGET_INTERVAL)
             {
                 self.assign_byzantine_nodes();
             }
-            self.chaos.inject_random_action();
+            self.harness.inject_random_action();
             if let Some(fault_sequence) = self.fault_sequence
                 && rng.bernoulli_permille(FAULT_SEQUENCE_PERMILLE)
             {
-                fault_sequence(&mut self.chaos, &mut rng);
+                fault_sequence(&mut self.harness, &mut rng);
             }
         }
         self.recover()
@@ -112,22 +112,22 @@ impl<P: Inspect> Trial<P> {
     /// Makes as many nodes Byzantine as the protocol tolerates. Each equivocates to about half of
     /// its peers.
     fn assign_byzantine_nodes(&mut self) {
-        let chaos = &mut self.chaos;
-        for byzantine_node in (0..chaos.world.protocol.capabilities().max_byzantine).map(NodeId) {
+        let harness = &mut self.harness;
+        for byzantine_node in (0..harness.world.protocol.capabilities().max_byzantine).map(NodeId) {
             let mut rng = KeyedRng::new(
                 self.seed,
                 RngPurpose::NodeAvailability,
                 byzantine_node.0.into(),
-                chaos.actions.len() as u64,
+                harness.actions.len() as u64,
             );
-            let nodes = (0..chaos.world.protocol.size()).map(|id| Endpoint::Node(NodeId(id)));
+            let nodes = (0..harness.world.protocol.size()).map(|id| Endpoint::Node(NodeId(id)));
             let clients =
-                (0..chaos.world.clients.len() as u8).map(|id| Endpoint::Client(ClientId(id)));
+                (0..harness.world.clients.len() as u8).map(|id| Endpoint::Client(ClientId(id)));
             let to = nodes
                 .chain(clients)
                 .filter(|peer| *peer != byzantine_node.into() && rng.bernoulli_permille(500))
                 .collect();
-            chaos.act(Action::Equivocate {
+            harness.act(Action::Equivocate {
                 node: byzantine_node,
                 to,
             });
@@ -135,32 +135,32 @@ impl<P: Inspect> Trial<P> {
     }
 
     fn recover(self) -> Outcome {
-        let mut chaos = self.chaos;
-        let info = chaos.world.protocol.info();
+        let mut harness = self.harness;
+        let info = harness.world.protocol.info();
         let guarantees = |id: PropertyId| {
             let mut properties = info.properties.iter();
             properties.any(|property| property.id == id && property.guaranteed)
         };
         // Healing repairs nodes and links, but random message loss continues.
-        chaos.heal();
-        let answered = chaos.run_until_answered(info.response_deadline).is_some();
-        let converged = chaos.converges(&info);
+        harness.heal();
+        let answered = harness.run_until_answered(info.response_deadline).is_some();
+        let converged = harness.converges(&info);
 
-        let (monitor, consistency) = (&chaos.monitor, &chaos.consistency);
+        let (monitor, consistency) = (&harness.monitor, &harness.consistency);
         let violated: BTreeSet<_> = [
             (PropertyId::OneLeader, monitor.election_safety.is_some()),
             (PropertyId::Agreement, monitor.agreement.is_some()),
-            (PropertyId::Survival, monitor.survival.is_some()),
-            (PropertyId::SpentOnce, monitor.invariant.is_some()),
-            (PropertyId::Fenced, monitor.invariant.is_some()),
-            (PropertyId::Once, monitor.invariant.is_some()),
-            (PropertyId::Final, monitor.revoked.is_some()),
+            (PropertyId::DecisionDurability, monitor.survival.is_some()),
+            (PropertyId::NoDoubleSpend, monitor.invariant.is_some()),
+            (PropertyId::NoStaleTokenWrite, monitor.invariant.is_some()),
+            (PropertyId::AtMostOnceEffect, monitor.invariant.is_some()),
+            (PropertyId::PaymentFinality, monitor.revoked.is_some()),
             (
                 PropertyId::Linearizable,
                 consistency.verdict() == Consistency::Violated,
             ),
             (
-                PropertyId::Sequential,
+                PropertyId::SequentiallyConsistent,
                 consistency.sequential().0 == Consistency::Violated,
             ),
         ]
@@ -189,17 +189,17 @@ impl<P: Inspect> Trial<P> {
         ) {
             description += &format!("\n  {reason:?}");
         }
-        if let Some(messages) = &chaos.equivocation {
+        if let Some(messages) = &harness.equivocation {
             description += &format!("\n  conflicting messages: {messages:?}");
         }
         Outcome {
             description,
             violated,
-            guarantees_answers: guarantees(PropertyId::Answered),
+            guarantees_answers: guarantees(PropertyId::RequestsAnswered),
             answered,
             converged,
-            equivocated: chaos.equivocation.is_some(),
-            committed_failed_request: chaos.rejected_but_decided.is_some(),
+            equivocated: harness.equivocation.is_some(),
+            committed_failed_request: harness.rejected_but_decided.is_some(),
             consistency: consistency.verdict(),
             commits: monitor.commits,
             writes: monitor.writes,
@@ -213,7 +213,7 @@ impl Trial<AnyProtocol> {
     pub fn from_scenario(scenario: &Scenario, seed: u64) -> Self {
         let protocol = build_protocol(scenario).expect("the scenario is valid");
         let mut trial = Trial::new(protocol, (&scenario.protocol, &scenario.params), seed);
-        trial.chaos.subject_of = message_subject;
+        trial.harness.subject_of = message_subject;
         trial
     }
 }

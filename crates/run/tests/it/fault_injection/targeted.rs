@@ -8,7 +8,7 @@ use quorate_protocols::params::ParamKind;
 use quorate_run::{PROTOCOLS, build_protocol, protocol_info};
 use quorate_sim::action::Action;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
-use quorate_test_support::chaos::{self, Chaos};
+use quorate_test_support::fault_harness::{self, FaultHarness};
 use quorate_test_support::{par_map, scenario_with, tier};
 
 use super::driver::message_subject;
@@ -34,16 +34,17 @@ fn disk_loss_violates_properties_without_panicking() {
         let mut violated = false;
         for protocol in scenarios.iter().flat_map(build_protocol) {
             for &seed in &seeds {
-                let mut chaos = Chaos::new(protocol.clone(), &chaos::scenario(seed));
-                (chaos.reads, chaos.swaps) = (info.supports_read, info.supports_swap);
+                let mut harness =
+                    FaultHarness::new(protocol.clone(), &fault_harness::scenario(seed));
+                (harness.reads, harness.swaps) = (info.supports_read, info.supports_swap);
                 for round in 0..40 {
                     for _ in 0..8 {
-                        chaos.inject_random_action();
+                        harness.inject_random_action();
                     }
-                    chaos.act(Action::LoseDisk(NodeId(((seed + round) % 5) as u8)));
+                    harness.act(Action::LoseDisk(NodeId(((seed + round) % 5) as u8)));
                 }
-                violated |= chaos.consistency.verdict() == Consistency::Violated
-                    || chaos.monitor.survival.is_some();
+                violated |= harness.consistency.verdict() == Consistency::Violated
+                    || harness.monitor.survival.is_some();
             }
         }
         // Lock holders and queue workers are stateless, and their store never fails.
@@ -70,29 +71,33 @@ fn lagging_pbft_primary_starts_its_view_once() {
     let mut view_changes = 0;
     for seed in tier::seeds(300, 300) {
         let mut rng = KeyedRng::new(seed, RngPurpose::NodeAvailability, 0, 0);
-        let mut chaos = Chaos::new(protocol.clone(), &chaos::scenario(seed));
-        chaos.subject_of = message_subject;
-        chaos.act(Action::Isolate(next_primary));
+        let mut harness = FaultHarness::new(protocol.clone(), &fault_harness::scenario(seed));
+        harness.subject_of = message_subject;
+        harness.act(Action::Isolate(next_primary));
         for _ in 0..4 {
-            chaos.act(write(0, old_primary));
+            harness.act(write(0, old_primary));
         }
-        chaos.run_until_answered(Micros::from_millis(60_000));
-        chaos.act(Action::Pause(old_primary));
-        chaos.act(write(1, backup));
+        harness.run_until_answered(Micros::from_millis(60_000));
+        harness.act(Action::Pause(old_primary));
+        harness.act(write(1, backup));
         for (max_wait_ms, action) in [
             (1_500, Action::HealAll),
             (800, Action::Resume(old_primary)),
             (3_000, Action::HealAll),
         ] {
             let wait = Micros::from_millis(rng.between(0, max_wait_ms));
-            let until = chaos.world.now().saturating_add(wait);
-            while chaos.world.next_event_time().is_some_and(|at| at <= until) {
-                chaos.step();
+            let until = harness.world.now().saturating_add(wait);
+            while harness
+                .world
+                .next_event_time()
+                .is_some_and(|at| at <= until)
+            {
+                harness.step();
             }
-            chaos.act(action);
+            harness.act(action);
         }
-        view_changes += u32::from(chaos.monitor.terms_with_leader > 1);
-        assert_eq!(chaos.equivocation, None);
+        view_changes += u32::from(harness.monitor.terms_with_leader > 1);
+        assert_eq!(harness.equivocation, None);
     }
     println!("{view_changes} view changes");
     assert!(view_changes > 30);

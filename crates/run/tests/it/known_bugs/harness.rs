@@ -254,7 +254,7 @@ impl CheckCase {
     /// Asserts that no property is violated within `depth` steps.
     pub fn assert_holds_to_depth(&self, depth: u32) {
         let max_states = self.limits.states;
-        let max_states = tier::scaled(max_states.min(QUICK_MAX_STATES), max_states);
+        let max_states = tier::quick_or_soak(max_states.min(QUICK_MAX_STATES), max_states);
         let case = self.clone().max_depth(depth).max_states(max_states);
         let mut result = case.search_until_violation();
         let violations: Vec<String> = result

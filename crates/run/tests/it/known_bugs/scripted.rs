@@ -50,7 +50,7 @@ fn check_student_programs(dir: &str, has_bug: bool) {
         scenario.params.insert("program".to_owned(), program);
         // A program that runs on one server is expected to stop answering when that server fails.
         let violated = first_violation_in(&scenario, &name)
-            .filter(|id| !(is_single_server && *id == PropertyId::Answered));
+            .filter(|id| !(is_single_server && *id == PropertyId::RequestsAnswered));
         assert_eq!(violated.is_some(), has_bug, "{name}: {violated:?}");
     });
 }
@@ -81,15 +81,15 @@ fn correct_examples_have_no_counterexamples() {
 fn buggy_examples_violate_the_expected_property() {
     let expected = [
         ("own-backup", PropertyId::Linearizable),
-        ("own-elect-document", PropertyId::Answered),
-        ("own-lock", PropertyId::Asserted),
+        ("own-elect-document", PropertyId::RequestsAnswered),
+        ("own-lock", PropertyId::NoProgramFailure),
         // The lock service is a single point of failure.
-        ("own-lock-fenced", PropertyId::Answered),
+        ("own-lock-fenced", PropertyId::RequestsAnswered),
         ("own-majority-write", PropertyId::Linearizable),
         ("own-no-write-back", PropertyId::Linearizable),
         ("own-one-one", PropertyId::Linearizable),
         ("own-paxos-own-value", PropertyId::Agreement),
-        ("own-two-phase", PropertyId::Answered),
+        ("own-two-phase", PropertyId::RequestsAnswered),
         ("own-vote-document", PropertyId::Linearizable),
     ];
     let examples = EMBEDDED_SCENARIOS
@@ -99,7 +99,7 @@ fn buggy_examples_violate_the_expected_property() {
     // Liveness is searched last, after all safety searches have been exhausted.
     let selected = expected
         .into_iter()
-        .filter(|&(_, property)| tier::is_soak() || property != PropertyId::Answered);
+        .filter(|&(_, property)| tier::is_soak() || property != PropertyId::RequestsAnswered);
     par_map(selected, |(id, property)| {
         assert_eq!(first_violation(id), Some(property), "{id}");
     });

@@ -73,7 +73,10 @@ fn check(mode: &str, nodes: u32, rule: &str, expected: &[(PropertyId, usize)]) {
 
 #[test]
 fn count_replies_only_has_counterexamples() {
-    let expected = [(PropertyId::Survival, 2), (PropertyId::Agreement, 4)];
+    let expected = [
+        (PropertyId::DecisionDurability, 2),
+        (PropertyId::Agreement, 4),
+    ];
     check("leaderless", 4, "count_replies_only", &expected);
 }
 
@@ -83,7 +86,7 @@ fn forget_on_restart_has_counterexample() {
         "coordinator",
         3,
         "forget_on_restart",
-        &[(PropertyId::Survival, 5)],
+        &[(PropertyId::DecisionDurability, 5)],
     );
 }
 
@@ -93,7 +96,7 @@ fn believe_leaders_has_counterexample() {
         "coordinator",
         3,
         "unelected_leader",
-        &[(PropertyId::Survival, 5)],
+        &[(PropertyId::DecisionDurability, 5)],
     );
 }
 
@@ -112,7 +115,7 @@ fn insufficient_budget_is_reported() {
     assert!(exhausted.contains(&BudgetKind::Restart), "{exhausted:?}");
     let (counterexamples, _) =
         find_violations(&scenario, no_restart.with(BudgetKind::Restart, 1), u32::MAX);
-    assert_eq!(counterexamples, [(PropertyId::Survival, 5)]);
+    assert_eq!(counterexamples, [(PropertyId::DecisionDurability, 5)]);
 }
 
 /// A unanimous vote stalls when one node crashes. That is not a liveness violation, because no

@@ -133,7 +133,7 @@ fn unreachability_is_reported_only_by_exhaustive_search() {
     let counterexample = exhaustive.violations()[0];
     assert_eq!(
         counterexample.property,
-        PropertyId::ValueSeen,
+        PropertyId::SomeValueReturned,
         "a single server never receives a quorum of replies"
     );
     assert_eq!(

@@ -118,7 +118,7 @@ fn duplicate_write_is_executed_once() {
     let mut cluster = TestCluster::new(Register::atomic(3));
     cluster.request(ClientId(0), NodeId(0), Command::Write { key: X, value: 4 });
     let key = cluster
-        .chaos
+        .harness
         .world
         .in_flight()
         .next()
@@ -143,13 +143,13 @@ fn duplicate_write_is_executed_once() {
 fn timeout_distinguishes_failed_from_indeterminate() {
     let outcome = |isolate_at: u64, partial_failed: bool| {
         let mut config = Register::atomic(3);
-        config.disabled.report_partial_as_failed = partial_failed;
+        config.defects.report_partial_as_failed = partial_failed;
         let mut cluster = TestCluster::new(config);
         cluster.request(ClientId(0), NodeId(0), Command::Write { key: X, value: 7 });
         cluster.run_ms(isolate_at);
         cluster.act(Action::Isolate(NodeId(0)));
         let response_in_flight = |cluster: &TestCluster| {
-            let mut in_flight = cluster.chaos.world.in_flight();
+            let mut in_flight = cluster.harness.world.in_flight();
             in_flight.find_map(|envelope| match envelope.body {
                 quorate_protocols::MessageBody::Response { response, .. } => Some(response),
                 _ => None,
@@ -158,7 +158,7 @@ fn timeout_distinguishes_failed_from_indeterminate() {
         loop {
             match response_in_flight(&cluster) {
                 Some(response) => return (response, cluster.stored_values()),
-                None => assert!(cluster.chaos.step()),
+                None => assert!(cluster.harness.step()),
             }
         }
     };
@@ -248,7 +248,7 @@ fn replicas_are_consecutive_on_the_ring() {
         register
             .replicas_of(Key(key))
             .iter()
-            .map(NodeId::label)
+            .map(NodeId::display_number)
             .collect::<Vec<_>>()
     };
     assert_eq!(replicas(0), [1, 2, 3]);

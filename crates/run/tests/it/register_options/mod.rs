@@ -12,13 +12,13 @@ use quorate_protocols::{Input, Outbox, Output, Protocol, State};
 use quorate_sim::action::Action;
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario, catalog};
-use quorate_test_support::chaos::Chaos;
+use quorate_test_support::fault_harness::FaultHarness;
 
 const X: Key = Key(0);
 
 /// A fault-free cluster in which every message takes exactly 10 ms.
 struct TestCluster {
-    chaos: Chaos<Register>,
+    harness: FaultHarness<Register>,
     register: Register,
 }
 
@@ -36,30 +36,30 @@ impl TestCluster {
             ..catalog::default_for_protocol("register")
         };
         TestCluster {
-            chaos: Chaos::new(register, &scenario),
+            harness: FaultHarness::new(register, &scenario),
             register,
         }
     }
 
     fn run_ms(&mut self, millis: u64) {
         let end = self
-            .chaos
+            .harness
             .world
             .now()
             .saturating_add(Micros::from_millis(millis));
         while self
-            .chaos
+            .harness
             .world
             .next_event_time()
             .is_some_and(|next| next <= end)
         {
-            self.chaos.step();
+            self.harness.step();
         }
-        self.chaos.world.advance_to(end);
+        self.harness.world.advance_to(end);
     }
 
     fn act(&mut self, action: Action) {
-        assert!(self.chaos.act(action), "{action:?} is invalid");
+        assert!(self.harness.act(action), "{action:?} is invalid");
     }
 
     fn request(&mut self, client: ClientId, node: NodeId, command: Command) {
@@ -77,7 +77,7 @@ impl TestCluster {
 
     /// Returns each node's stored value of `X`, or 0 if it has none.
     fn stored_values(&self) -> Vec<u32> {
-        let nodes = self.chaos.world.nodes.iter();
+        let nodes = self.harness.world.nodes.iter();
         nodes
             .map(|sim_node| {
                 self.register
@@ -90,18 +90,18 @@ impl TestCluster {
     /// Reads `X` at a node as client 1. Returns the value and the latency in milliseconds, which
     /// includes 10 ms each way between client and node.
     fn read(&mut self, node: NodeId) -> (u32, u64) {
-        let start = self.chaos.world.now();
+        let start = self.harness.world.now();
         self.request(ClientId(1), node, Command::Read { key: X });
         while self.is_pending(ClientId(1)) {
-            assert!(self.chaos.step(), "the read was never answered");
+            assert!(self.harness.step(), "the read was never answered");
         }
-        let latency_ms = self.chaos.world.now().saturating_sub(start).0 / 1_000;
-        let value = self.chaos.world.clients[1].client.last_seen(X);
+        let latency_ms = self.harness.world.now().saturating_sub(start).0 / 1_000;
+        let value = self.harness.world.clients[1].client.last_seen(X);
         (value.unwrap_or_default(), latency_ms)
     }
 
     fn is_pending(&self, client: ClientId) -> bool {
-        self.chaos.world.clients[client.index()]
+        self.harness.world.clients[client.index()]
             .client
             .pending
             .is_some()
@@ -109,13 +109,13 @@ impl TestCluster {
 
     /// Returns the sorted labels of the recipients of the matching in-flight messages.
     fn recipients(&self, predicate: impl Fn(&Message) -> bool) -> Vec<u32> {
-        let in_flight = self.chaos.world.in_flight();
+        let in_flight = self.harness.world.in_flight();
         let mut to: Vec<u32> = in_flight
             .filter_map(|envelope| match (&envelope.body, envelope.key.to) {
                 (quorate_protocols::MessageBody::Protocol(message), Endpoint::Node(to))
                     if predicate(message) =>
                 {
-                    Some(to.label())
+                    Some(to.display_number())
                 }
                 _ => None,
             })

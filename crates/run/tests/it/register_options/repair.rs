@@ -89,7 +89,7 @@ fn hinted_handoff_delivers_sloppy_writes() {
         "no home replica has the value"
     );
     let hints = |cluster: &TestCluster| {
-        let nodes = cluster.chaos.world.nodes.iter();
+        let nodes = cluster.harness.world.nodes.iter();
         nodes
             .map(|sim_node| sim_node.durable.hints.len())
             .sum::<usize>()

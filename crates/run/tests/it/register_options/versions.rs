@@ -9,10 +9,10 @@ fn concurrent_writes_become_siblings() {
     cluster.request(ClientId(0), NodeId(0), Command::Write { key: X, value: 4 });
     cluster.request(ClientId(1), NodeId(1), Command::Write { key: X, value: 7 });
     cluster.run_ms(300);
-    for sim_node in &cluster.chaos.world.nodes {
+    for sim_node in &cluster.harness.world.nodes {
         let stored = &sim_node.durable.values[0];
         let version = stored.version().expect("the key was written");
-        assert_eq!((version.timestamp, version.node.label()), (1, 2));
+        assert_eq!((version.timestamp, version.node.display_number()), (1, 2));
         assert_eq!(stored.newest().map(|item| item.value), Some(7));
         let lost: Vec<u32> = stored.siblings().iter().map(|item| item.value).collect();
         assert_eq!(lost, [4]);
@@ -21,7 +21,7 @@ fn concurrent_writes_become_siblings() {
     let has_no_siblings = |sim_node: &quorate_sim::world::SimNode<Register>| {
         sim_node.durable.values[0].siblings().is_empty()
     };
-    assert!(cluster.chaos.world.nodes.iter().all(has_no_siblings));
+    assert!(cluster.harness.world.nodes.iter().all(has_no_siblings));
 }
 
 /// A timestamp from a fast clock supersedes later writes, unless they have a query phase.

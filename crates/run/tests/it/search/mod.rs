@@ -138,8 +138,8 @@ fn from_catalog(id: &str) -> Scenario {
 fn search_finds_majority_of_replies_bug() {
     let rule = &["count_replies_only"];
     let buggy = two_writers("vote", 4, &[("mode", "leaderless")], rule);
-    assert_counterexample(&buggy, Micros::ZERO, PropertyId::Survival, 3);
-    assert_counterexample(&buggy, millis(520), PropertyId::Survival, 2);
+    assert_counterexample(&buggy, Micros::ZERO, PropertyId::DecisionDurability, 3);
+    assert_counterexample(&buggy, millis(520), PropertyId::DecisionDurability, 2);
 }
 
 #[test]
@@ -177,7 +177,7 @@ fn deep_search_finds_raft_figure_8() {
     });
     let found = counterexamples
         .iter()
-        .find(|found| found.property == PropertyId::Survival);
+        .find(|found| found.property == PropertyId::DecisionDurability);
     assert_replays(&buggy, from, found.expect("a counterexample is found"));
 }
 
@@ -318,7 +318,7 @@ fn coverage_lists_unchecked_properties() {
         max_states: 2_000,
         ..job(&scenario, Micros::ZERO)
     });
-    assert_eq!(coverage.unchecked, [PropertyId::Sequential]);
+    assert_eq!(coverage.unchecked, [PropertyId::SequentiallyConsistent]);
 }
 
 #[test]

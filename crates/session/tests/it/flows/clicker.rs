@@ -1,7 +1,7 @@
 //! Presenting lectures and narrated runs with a clicker, a remote control that sends Page Down and Page Up.
 //!
 //! Each press plays to the next *stop*, where the caption changes. An action during a presentation starts
-//! a *detour*, a scratch copy of the run.
+//! a *what-if run*, a scratch copy of the run.
 
 use std::rc::Rc;
 
@@ -116,7 +116,7 @@ fn real_system_examples_are_narrated_by_clicker() {
 }
 
 #[test]
-fn action_during_presentation_starts_reversible_detour() {
+fn action_during_presentation_starts_reversible_what_if_run() {
     let mut user = present(majority_survives());
     for _ in 0..2 {
         user.press_keys(&["PageDown"]);
@@ -140,7 +140,7 @@ fn action_during_presentation_starts_reversible_detour() {
         user.press_keys(back_keys);
         assert_eq!((user.now(), user.hash()), (start_time, start_hash));
         assert_eq!(user.node_status(2), NodeStatus::Up);
-        assert!(user.session.active_run().mode.detour().is_none());
+        assert!(user.session.active_run().mode.what_if_run().is_none());
     }
 }
 

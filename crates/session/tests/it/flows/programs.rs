@@ -372,11 +372,11 @@ fn fixed_sleep_fails_under_longer_message_delay() {
     assert_eq!(status.key, key!("exercise.slow_network"));
     assert_eq!(user.session.active_run().program(), Some(&*program));
     let delay = |user: &TestUser| user.session.active_run().base.network.delay;
-    assert_ne!(delay(&user), task.run.network.delay);
+    assert_ne!(delay(&user), task.scenario.network.delay);
 
     type_program(&mut user, &task_solution(&task.id));
     user.wait_for("the program to run", |session| {
         session.active_run().editor.draft().is_none()
     });
-    assert_eq!(delay(&user), task.run.network.delay);
+    assert_eq!(delay(&user), task.scenario.network.delay);
 }

@@ -212,12 +212,12 @@ impl<'a> Generator<'a> {
         let scenario = match self.below(5) {
             0 => {
                 fragment.question = step_index.name();
-                lesson.steps[step_index.step].run.clone()
+                lesson.steps[step_index.step].scenario.clone()
             }
             1 => {
                 let narration = lesson::narration_for(lesson, step_index.step);
                 fragment.narration = narration.as_ref().and_then(permalink::encode_narration);
-                lesson.steps[step_index.step].run.clone()
+                lesson.steps[step_index.step].scenario.clone()
             }
             2 => {
                 let task = self.pick(task::all());

@@ -72,7 +72,7 @@ impl<'a> Generator<'a> {
         ClientId(self.index(session.active_run().panels.cluster.clients.len()) as u8)
     }
 
-    fn peer(&mut self, session: &Session) -> Endpoint {
+    fn endpoint(&mut self, session: &Session) -> Endpoint {
         any_variant!(self, Endpoint {
             4 => Node(self.node(session)),
             1 => Client(self.client(session)),
@@ -102,8 +102,8 @@ impl<'a> Generator<'a> {
     fn message_key(&mut self, session: &Session) -> MessageKey {
         let message = session.active_run().run().message(self.message(session));
         let unknown = || MessageKey {
-            from: self.peer(session),
-            to: self.peer(session),
+            from: self.endpoint(session),
+            to: self.endpoint(session),
             number: 0,
             copy: 0,
         };
@@ -115,7 +115,7 @@ impl<'a> Generator<'a> {
             1 => Nothing,
             5 => Node(self.node(session)),
             1 => Client(self.client(session)),
-            2 => Link(self.peer(session), self.peer(session)),
+            2 => Link(self.endpoint(session), self.endpoint(session)),
             2 => Message(self.message(session)),
             1 => Nodes(self.nodes(session)),
         })
@@ -128,12 +128,12 @@ impl<'a> Generator<'a> {
             1 => Pause(self.node(session)),
             1 => Resume(self.node(session)),
             1 => Skew { node: self.node(session), permille: *self.pick(&[-500, 0, 500]) },
-            1 => Cut { from: self.peer(session), to: self.peer(session), both: self.bool() },
-            1 => Heal { from: self.peer(session), to: self.peer(session), both: self.bool() },
+            1 => Cut { from: self.endpoint(session), to: self.endpoint(session), both: self.bool() },
+            1 => Heal { from: self.endpoint(session), to: self.endpoint(session), both: self.bool() },
             2 => Partition(self.nodes(session)),
             1 => Isolate(self.node(session)),
             2 => HealAll,
-            1 => Degrade { a: self.peer(session), b: self.peer(session), settings: self.link_override() },
+            1 => Degrade { a: self.endpoint(session), b: self.endpoint(session), settings: self.link_override() },
             1 => Drop(self.message_key(session)),
             1 => Duplicate(self.message_key(session)),
             1 => Delay { message: self.message_key(session), by: Micros::from_millis(100) },
@@ -148,7 +148,7 @@ impl<'a> Generator<'a> {
             1 => LoseDisk(self.node(session)),
             1 => RequestOnce { client: self.client(session), node: None, command: self.command() },
             1 => PlaceClient { client: self.client(session), node: self.node(session) },
-            1 => Equivocate { node: self.node(session), to: EndpointSet::default().with(self.peer(session)) },
+            1 => Equivocate { node: self.node(session), to: EndpointSet::default().with(self.endpoint(session)) },
         })
     }
 

@@ -87,8 +87,7 @@ impl RenderedScreen {
             reduced_motion: false,
             selected: None,
         };
-        let highlights =
-            quorum_highlight::draw(&cluster.quorum_formations, run.position().at, context);
+        let highlights = quorum_highlight::draw(&cluster.vote_counts, run.position().at, context);
         let occupied: Vec<Rect> = occupied
             .iter()
             .copied()
@@ -153,14 +152,14 @@ impl RenderedScreen {
                 }
             }
             for (node, disc) in (0u8..).zip(&self.layout.nodes) {
-                let is_owner =
-                    text.owner == GroupOwner::Peer(Endpoint::Node(quorate_core::ids::NodeId(node)));
+                let is_owner = text.owner
+                    == GroupOwner::Endpoint(Endpoint::Node(quorate_core::ids::NodeId(node)));
                 if !is_owner && text.bounds.distance(disc.center) < disc.r - 1.0 {
                     problems.push(format!("“{content}” overlaps node {}", node + 1));
                 }
             }
             for (client, client_box) in self.layout.clients.iter().enumerate() {
-                let is_owner = matches!(text.owner, GroupOwner::Peer(Endpoint::Client(owner)) if owner.index() == client);
+                let is_owner = matches!(text.owner, GroupOwner::Endpoint(Endpoint::Client(owner)) if owner.index() == client);
                 if !is_owner && text.bounds.overlaps(client_box.inflate(-1.0)) {
                     problems.push(format!("“{content}” overlaps client {}", client + 1));
                 }

@@ -18,7 +18,7 @@ const SCREENS_PER_STEP: usize = 12;
 
 /// Plays the demo for each protocol and cluster size.
 pub fn visit_demos(on_screen: ScreenCallback) {
-    for protocol in &PROTOCOLS[..tier::scaled(2, PROTOCOLS.len())] {
+    for protocol in &PROTOCOLS[..tier::quick_or_soak(2, PROTOCOLS.len())] {
         for node_count in CLUSTER_SIZES {
             let mut session = open_with_query(&[("view", "explore")]);
             session.update(Intent::OpenSandbox(protocol));

@@ -50,7 +50,7 @@ struct PackedOffset {
 struct PackedBranch {
     /// The index of the parent branch.
     parent: u8,
-    shared_len: u16,
+    shared_action_count: u16,
     step: u64,
     /// The microseconds from the fork to the action that caused it; usually 0.
     fork_lead_time: u64,
@@ -171,7 +171,7 @@ fn pack_branch(tree: &BranchTree, branch: &SavedBranch) -> PackedBranch {
     let action_time = forking_action.map_or(fork.position.at, |entry| entry.at);
     PackedBranch {
         parent: fork.parent as u8,
-        shared_len: fork.shared_len as u16,
+        shared_action_count: fork.shared_action_count as u16,
         step: fork.position.step,
         fork_lead_time: action_time.saturating_sub(fork.position.at).0,
         cause: match fork.cause {
@@ -179,7 +179,7 @@ fn pack_branch(tree: &BranchTree, branch: &SavedBranch) -> PackedBranch {
             ForkCause::Omitted => PackedForkCause::Omitted,
         },
         name: branch.name.clone(),
-        edits: compute_edits(parent, &branch.schedule, fork.shared_len),
+        edits: compute_edits(parent, &branch.schedule, fork.shared_action_count),
         end: offset_between(fork.position, branch.end),
     }
 }
@@ -189,14 +189,14 @@ fn pack_branch(tree: &BranchTree, branch: &SavedBranch) -> PackedBranch {
 fn compute_edits(
     parent: &[BranchAction],
     schedule: &[BranchAction],
-    shared_len: usize,
+    shared_action_count: usize,
 ) -> Vec<ScheduleEdit> {
     let mut edits = Vec::new();
-    let mut last = shared_len
+    let mut last = shared_action_count
         .checked_sub(1)
         .map_or(0, |at| schedule[at].timed_action.at.0);
-    let mut next = shared_len;
-    for entry in &schedule[shared_len..] {
+    let mut next = shared_action_count;
+    for entry in &schedule[shared_action_count..] {
         let rest = parent[next..].iter();
         let mut not_later = rest.take_while(|other| other.timed_action.at <= entry.timed_action.at);
         if let Some(skipped) = not_later.position(|other| other == entry) {
@@ -231,11 +231,11 @@ fn compute_edits(
 /// too long.
 fn apply_edits(
     parent: &[BranchAction],
-    shared_len: usize,
+    shared_action_count: usize,
     edits: Vec<ScheduleEdit>,
 ) -> Option<Vec<BranchAction>> {
-    let mut schedule = parent.get(..shared_len)?.to_vec();
-    let mut rest = &parent[shared_len..];
+    let mut schedule = parent.get(..shared_action_count)?.to_vec();
+    let mut rest = &parent[shared_action_count..];
     for edit in edits {
         let last = schedule.last().map_or(0, |entry| entry.timed_action.at.0);
         let (delta, action, manual) = match edit {
@@ -264,8 +264,8 @@ fn apply_edits(
 
 /// Run-length encodes the undo groups after the prefix that the branch shares with its parent.
 fn pack_groups(branch: &SavedBranch) -> Vec<(u16, u16)> {
-    let shared_len = branch.fork.map_or(0, |fork| fork.shared_len);
-    let runs = branch.schedule[shared_len..]
+    let shared_action_count = branch.fork.map_or(0, |fork| fork.shared_action_count);
+    let runs = branch.schedule[shared_action_count..]
         .chunk_by(|previous, other| previous.grouped_with_previous == other.grouped_with_previous);
     let mut groups = Vec::new();
     let mut before = 0;
@@ -282,7 +282,7 @@ fn pack_groups(branch: &SavedBranch) -> Vec<(u16, u16)> {
 
 /// Restores the undo groups of a branch. Returns `None` if they are out of range.
 fn apply_groups(branch: &mut SavedBranch, groups: &[(u16, u16)]) -> Option<()> {
-    let mut next = branch.fork.map_or(0, |fork| fork.shared_len);
+    let mut next = branch.fork.map_or(0, |fork| fork.shared_action_count);
     for &(before, count) in groups {
         let first = next + usize::from(before);
         next = first + usize::from(count);
@@ -339,8 +339,8 @@ fn unpack_tree(
 
 fn unpack_branch(tree: &BranchTree, packed: PackedBranch) -> Option<SavedBranch> {
     let parent = tree.branches.get(usize::from(packed.parent))?;
-    let shared_len = usize::from(packed.shared_len);
-    let schedule = apply_edits(&parent.schedule, shared_len, packed.edits)?;
+    let shared_action_count = usize::from(packed.shared_action_count);
+    let schedule = apply_edits(&parent.schedule, shared_action_count, packed.edits)?;
     let cause = match packed.cause {
         PackedForkCause::Added => ForkCause::Added,
         PackedForkCause::Omitted => ForkCause::Omitted,
@@ -351,7 +351,7 @@ fn unpack_branch(tree: &BranchTree, packed: PackedBranch) -> Option<SavedBranch>
             step: packed.step,
             at: Micros::ZERO,
         },
-        shared_len,
+        shared_action_count,
         cause,
     };
     let action_time = tree.forking_action(&fork, &schedule)?.at;

@@ -16,7 +16,7 @@ use quorate_protocols::ProtocolEvent;
 use quorate_protocols::view_model::{ClusterSummary, NodeStatus, StatusKind, Tally};
 use quorate_sim::action::Action;
 
-use super::{ClusterView, NodeDetail, QuorumFormation, QuorumState};
+use super::{ClusterView, NodeDetail, QuorumState, QuorumVoteCount};
 use crate::record::{MarkerEvent, TraceMarker, Vote};
 use crate::tree::Run;
 
@@ -28,14 +28,14 @@ const RECENT_VOTE_WINDOW: Micros = Micros::from_millis(30);
 const MAX_VOTES_SEARCHED: usize = 4_000;
 
 impl Run {
-    /// Returns the current or most recent quorum formation in each network component, plus any
+    /// Returns the current or most recent vote count in each network component, plus any
     /// conflicting quorums.
-    pub(crate) fn quorum_formations(
+    pub(crate) fn vote_counts(
         &self,
         nodes: &[NodeDetail],
         components: &[NodeSet],
         summary: &ClusterSummary,
-    ) -> Vec<QuorumFormation> {
+    ) -> Vec<QuorumVoteCount> {
         let is_up = |node: &&NodeDetail| node.status == NodeStatus::Up;
         let running: NodeSet = nodes.iter().filter(is_up).map(|node| node.id).collect();
         // Quorums from before a partition say nothing about its components.
@@ -46,7 +46,7 @@ impl Run {
         let components = components
             .iter()
             .map(|component| component.intersection(running));
-        let formations = components.filter_map(|component| {
+        let vote_counts = components.filter_map(|component| {
             let completed = self.last_quorum(component, since);
             // Prefer the vote that the status line describes.
             let described = summary
@@ -55,13 +55,13 @@ impl Run {
                 .zip(summary.tally.as_ref());
             let pending = match described {
                 Some((collector, tally)) => {
-                    is_open(tally).then(|| open_formation(collector, tally))
+                    is_open(tally).then(|| open_vote_count(collector, tally))
                 }
                 None => best_open_tally(nodes, component),
             };
             let is_blocked = described.is_some() && summary.status.kind == StatusKind::Blocked;
-            let is_recent = |formation: &QuorumFormation| {
-                self.cursor.at.saturating_sub(formation.since) < MIN_DISPLAY_TIME
+            let is_recent = |vote_count: &QuorumVoteCount| {
+                self.cursor.at.saturating_sub(vote_count.since) < MIN_DISPLAY_TIME
             };
             match pending {
                 Some(pending) if is_blocked || !completed.as_ref().is_some_and(is_recent) => {
@@ -70,38 +70,38 @@ impl Run {
                 _ => completed,
             }
         });
-        let mut formations: Vec<QuorumFormation> = formations.collect();
+        let mut vote_counts: Vec<QuorumVoteCount> = vote_counts.collect();
         if self.cursor.monitor.agreement.is_some() {
-            let conflicts: Vec<QuorumFormation> = formations
+            let conflicts: Vec<QuorumVoteCount> = vote_counts
                 .iter()
-                .filter_map(|formation| self.conflicting_quorum(formation))
+                .filter_map(|vote_count| self.conflicting_quorum(vote_count))
                 .collect();
             for conflict in conflicts {
-                if formations
+                if vote_counts
                     .iter()
-                    .all(|formation| formation.collector != conflict.collector)
+                    .all(|vote_count| vote_count.collector != conflict.collector)
                 {
-                    formations.push(conflict);
+                    vote_counts.push(conflict);
                 }
             }
         }
-        formations
+        vote_counts
     }
 
     /// Returns the quorum with which another node decided a different value for the same slot, if
     /// any.
-    fn conflicting_quorum(&self, formation: &QuorumFormation) -> Option<QuorumFormation> {
+    fn conflicting_quorum(&self, vote_count: &QuorumVoteCount) -> Option<QuorumVoteCount> {
         let decided = |vote: &Vote| match self.decision(vote) {
             Some(ProtocolEvent::Decided { slot, log_command }) => Some((slot, log_command)),
             _ => None,
         };
         let mut collector_votes = self
             .recent_votes()
-            .filter(|vote| vote.collector == formation.collector && vote.reaches_quorum());
+            .filter(|vote| vote.collector == vote_count.collector && vote.reaches_quorum());
         let (slot, log_command) = collector_votes.find_map(decided)?;
         let others = self
             .recent_votes()
-            .filter(|vote| vote.collector != formation.collector && vote.reaches_quorum());
+            .filter(|vote| vote.collector != vote_count.collector && vote.reaches_quorum());
         let mut others = others.filter(|vote| {
             decided(vote).is_some_and(|(other_slot, other_command)| {
                 other_slot == slot && other_command != log_command
@@ -109,7 +109,7 @@ impl Run {
         });
         others
             .next()
-            .map(|vote| self.completed_formation(vote, QuorumState::Decided))
+            .map(|vote| self.completed_vote_count(vote, QuorumState::Decided))
     }
 
     /// Returns `true` if there has been a decision and no request since.
@@ -138,7 +138,7 @@ impl Run {
 
     /// Returns the last quorum formed in a component from step `since` on, provided that all its
     /// voters are still in the component and none has crashed since.
-    fn last_quorum(&self, component: NodeSet, since: u64) -> Option<QuorumFormation> {
+    fn last_quorum(&self, component: NodeSet, since: u64) -> Option<QuorumVoteCount> {
         let completing = |vote: &&Vote| vote.reaches_quorum() && component.contains(vote.collector);
         let votes = self.recent_votes().take_while(|vote| vote.step >= since);
         let mut completing = votes.filter(completing);
@@ -161,7 +161,7 @@ impl Run {
         } else {
             QuorumState::Reached
         };
-        Some(self.completed_formation(last, state))
+        Some(self.completed_vote_count(last, state))
     }
 
     fn has_voter_crashed(&self, vote: &Vote) -> bool {
@@ -173,8 +173,8 @@ impl Run {
         })
     }
 
-    fn completed_formation(&self, vote: &Vote, state: QuorumState) -> QuorumFormation {
-        QuorumFormation {
+    fn completed_vote_count(&self, vote: &Vote, state: QuorumState) -> QuorumVoteCount {
+        QuorumVoteCount {
             collector: vote.collector,
             members: vote.yes,
             recent_votes: self.recent_voters(vote.collector, vote.yes),
@@ -262,12 +262,12 @@ impl Run {
     }
 
     /// Adds the arrival times of the votes to a count that has not reached its quorum.
-    fn with_vote_times(&self, pending: QuorumFormation) -> QuorumFormation {
+    fn with_vote_times(&self, pending: QuorumVoteCount) -> QuorumVoteCount {
         let recent_votes = self.recent_voters(pending.collector, pending.members);
         let last = self
             .recent_votes()
             .find(|vote| vote.collector == pending.collector);
-        QuorumFormation {
+        QuorumVoteCount {
             since: last.map_or(Micros::ZERO, |vote| vote.at),
             recent_votes,
             ..pending
@@ -276,7 +276,7 @@ impl Run {
 }
 
 /// Returns the most promising incomplete tally in a component.
-fn best_open_tally(nodes: &[NodeDetail], component: NodeSet) -> Option<QuorumFormation> {
+fn best_open_tally(nodes: &[NodeDetail], component: NodeSet) -> Option<QuorumVoteCount> {
     let counts = component.iter().filter_map(|node| {
         let tally = nodes[node.index()].view.tally.as_ref()?;
         (is_open(tally) && !tally.yes.is_empty()).then_some((node, tally))
@@ -284,7 +284,7 @@ fn best_open_tally(nodes: &[NodeDetail], component: NodeSet) -> Option<QuorumFor
     let lowest_id = |node| std::cmp::Reverse(node);
     let (collector, tally) = counts
         .max_by_key(|(node, tally)| (tally.is_reachable(), tally.yes_weight(), lowest_id(*node)))?;
-    Some(open_formation(collector, tally))
+    Some(open_vote_count(collector, tally))
 }
 
 /// Returns whether `tally` counts the votes of nodes and is short of its quorum.
@@ -292,8 +292,8 @@ fn is_open(tally: &Tally) -> bool {
     !tally.counts_blocks && !tally.is_reached()
 }
 
-fn open_formation(collector: NodeId, tally: &Tally) -> QuorumFormation {
-    QuorumFormation {
+fn open_vote_count(collector: NodeId, tally: &Tally) -> QuorumVoteCount {
+    QuorumVoteCount {
         collector,
         members: tally.yes,
         recent_votes: Vec::new(),
@@ -311,25 +311,25 @@ fn open_formation(collector: NodeId, tally: &Tally) -> QuorumFormation {
 
 impl ClusterView {
     /// Returns the quorum shown in the network component of `node`.
-    pub fn quorum_near(&self, node: NodeId) -> Option<&QuorumFormation> {
+    pub fn vote_count_near(&self, node: NodeId) -> Option<&QuorumVoteCount> {
         let component = self
             .components
             .iter()
             .find(|component| component.contains(node))?;
-        self.quorum_formations
+        self.vote_counts
             .iter()
-            .find(|formation| component.contains(formation.collector))
+            .find(|vote_count| component.contains(vote_count.collector))
     }
 
     /// Returns the vote count that the status line describes: the coordinator's count, or else the
     /// most recent one.
-    pub fn current_quorum(&self) -> Option<&QuorumFormation> {
+    pub fn current_vote_count(&self) -> Option<&QuorumVoteCount> {
         match self.summary.coordinator {
-            Some(coordinator) => self.quorum_near(coordinator),
+            Some(coordinator) => self.vote_count_near(coordinator),
             None => self
-                .quorum_formations
+                .vote_counts
                 .iter()
-                .max_by_key(|formation| formation.since),
+                .max_by_key(|vote_count| vote_count.since),
         }
     }
 
@@ -343,11 +343,11 @@ impl ClusterView {
             .as_ref()
             .filter(|tally| is_open(tally) && detail.status != NodeStatus::Down)?;
         let shown = self
-            .quorum_formations
+            .vote_counts
             .iter()
-            .find(|formation| formation.collector == node);
+            .find(|vote_count| vote_count.collector == node);
         shown
-            .is_none_or(|formation| formation.members == tally.yes)
+            .is_none_or(|vote_count| vote_count.members == tally.yes)
             .then_some(tally)
     }
 
@@ -357,7 +357,7 @@ impl ClusterView {
         let is_counting =
             self.summary.tally.is_some() && self.summary.status.kind == StatusKind::Working;
         if let Some(quorum) = self
-            .current_quorum()
+            .current_vote_count()
             .filter(|quorum| is_counting && quorum.votes >= quorum.quorum_size)
         {
             self.summary.status.body = msg!(

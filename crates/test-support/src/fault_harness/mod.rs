@@ -22,7 +22,7 @@ use quorate_sim::world::World;
 const CLIENT_COUNT: u8 = 3;
 
 /// A simulated cluster under random faults and requests, with monitors that check its behavior.
-pub struct Chaos<P: Protocol> {
+pub struct FaultHarness<P: Protocol> {
     pub world: World<P>,
     pub monitor: Monitor,
     /// The actions applied so far.
@@ -155,13 +155,13 @@ pub fn scenario(seed: u64) -> Scenario {
     }
 }
 
-impl<P: Inspect> Chaos<P> {
-    pub fn new(protocol: P, scenario: &Scenario) -> Chaos<P> {
+impl<P: Inspect> FaultHarness<P> {
+    pub fn new(protocol: P, scenario: &Scenario) -> FaultHarness<P> {
         let subject_of: fn(&P::Message) -> Option<MessageSubject> = |_| None;
         let mut observed = Observations::new(subject_of);
         let world = World::new(Rc::new(protocol), scenario, &mut observed);
         let rng = KeyedRng::new(scenario.seed, RngPurpose::Command, 2, 0);
-        Chaos {
+        FaultHarness {
             world,
             monitor: Monitor::default(),
             actions: Vec::new(),
@@ -303,7 +303,9 @@ impl<P: Inspect> Chaos<P> {
     /// they still differ after the response deadline in `info`.
     pub fn converges(&mut self, info: &ProtocolInfo) -> bool {
         let mut properties = info.properties.iter();
-        if !properties.any(|property| property.id == PropertyId::Converges && property.guaranteed) {
+        if !properties
+            .any(|property| property.id == PropertyId::ReplicasConverge && property.guaranteed)
+        {
             return true;
         }
         let end = self.world.now().saturating_add(info.response_deadline);

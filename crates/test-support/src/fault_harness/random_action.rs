@@ -1,4 +1,4 @@
-//! Samples the faults and client requests that [`Chaos`] injects.
+//! Samples the faults and client requests that [`FaultHarness`] injects.
 //!
 //! Tests hard-code the seeds that expose known bugs. Changing the order or number of random samples
 //! here invalidates those seeds.
@@ -8,9 +8,9 @@ use quorate_core::op::{Command, Key};
 use quorate_protocols::inspect::Inspect;
 use quorate_sim::action::{Action, LinkOverride};
 
-use super::{CLIENT_COUNT, Chaos};
+use super::{CLIENT_COUNT, FaultHarness};
 
-impl<P: Inspect> Chaos<P> {
+impl<P: Inspect> FaultHarness<P> {
     fn random_node(&mut self) -> NodeId {
         NodeId(
             self.rng

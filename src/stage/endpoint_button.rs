@@ -10,8 +10,8 @@ use yew::prelude::*;
 use super::svg::draw_group;
 
 #[derive(PartialEq, Properties)]
-pub(crate) struct PeerButtonProps {
-    pub peer: Endpoint,
+pub(crate) struct EndpointButtonProps {
+    pub endpoint: Endpoint,
     pub groups: Vec<ShapeGroup>,
     /// The outline of the selection and focus ring.
     pub ring: Outline,
@@ -28,10 +28,10 @@ pub(crate) struct PeerButtonProps {
 }
 
 #[component]
-pub(crate) fn PeerButton(props: &PeerButtonProps) -> Html {
-    let peer = props.peer;
-    let (kind, id) = match peer {
-        Endpoint::Node(node) => ("node", format!("node-{}", node.label())),
+pub(crate) fn EndpointButton(props: &EndpointButtonProps) -> Html {
+    let endpoint = props.endpoint;
+    let (kind, id) = match endpoint {
+        Endpoint::Node(node) => ("node", format!("node-{}", node.display_number())),
         Endpoint::Client(client) => ("client", format!("client-{}", client.letter())),
     };
     let status = props.status.map(|status| match status {
@@ -45,10 +45,10 @@ pub(crate) fn PeerButton(props: &PeerButtonProps) -> Html {
         selected.then_some("selected"),
         in_selection.then_some("in-selection")
     );
-    let onfocus = props.on_focus.reform(move |_: FocusEvent| peer);
+    let onfocus = props.on_focus.reform(move |_: FocusEvent| endpoint);
     html! {
         <g {class} role="button" tabindex={if props.tab_stop { "0" } else { "-1" }}
-            data-peer={peer_key(peer)} data-testid={id} data-status={status}
+            data-endpoint={endpoint_key(endpoint)} data-testid={id} data-status={status}
             aria-label={props.name.clone()} aria-pressed={(selected || in_selection).to_string()} {onfocus}>
             <path class="ring" d={props.ring.svg_path()} />
             { for props.groups.iter().map(draw_group) }
@@ -57,8 +57,8 @@ pub(crate) fn PeerButton(props: &PeerButtonProps) -> Html {
 }
 
 /// Returns the selection ring's outline, which leaves space for the vote arcs around a node.
-pub(crate) fn selection_ring(layout: &StageLayout, peer: Endpoint) -> Option<Outline> {
-    Some(match peer {
+pub(crate) fn selection_ring(layout: &StageLayout, endpoint: Endpoint) -> Option<Outline> {
+    Some(match endpoint {
         Endpoint::Node(node) => {
             let disc = layout.node(node)?;
             let margin = if disc.r > 15.0 { 13.0 } else { 4.5 };
@@ -71,9 +71,9 @@ pub(crate) fn selection_ring(layout: &StageLayout, peer: Endpoint) -> Option<Out
     })
 }
 
-/// Returns the `data-peer` attribute that identifies a peer's element.
-pub(crate) fn peer_key(peer: Endpoint) -> String {
-    match peer {
+/// Returns the `data-endpoint` attribute that identifies an endpoint's element.
+pub(crate) fn endpoint_key(endpoint: Endpoint) -> String {
+    match endpoint {
         Endpoint::Node(node) => format!("n{}", node.0),
         Endpoint::Client(client) => format!("c{}", client.0),
     }

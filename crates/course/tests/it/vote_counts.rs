@@ -1,9 +1,9 @@
-//! Tests that the view model shows quorums forming, in every voting protocol. A *formation* is one
+//! Tests that the view model shows quorums forming, in every voting protocol. A *vote count* is one
 //! attempt to collect a quorum, with the votes received so far.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_course::lesson::StepIndex;
-use quorate_run::view_model::{QuorumFormation, QuorumState};
+use quorate_run::view_model::{QuorumState, QuorumVoteCount};
 use quorate_run::{Run, open};
 use quorate_sim::scenario::catalog;
 
@@ -12,21 +12,21 @@ fn nodes(ids: &[u8]) -> NodeSet {
     ids.iter().map(|id| NodeId(id - 1)).collect()
 }
 
-fn formations_at(run: &mut Run, millis: u64) -> Vec<QuorumFormation> {
+fn vote_counts_at(run: &mut Run, millis: u64) -> Vec<QuorumVoteCount> {
     run.seek_or_simulate(Micros::from_millis(millis));
-    run.cluster_view().quorum_formations
+    run.cluster_view().vote_counts
 }
 
 #[test]
 fn only_majority_side_forms_a_quorum() {
     let step_index = StepIndex::from_name("split/1").expect("the lesson step exists");
-    let mut run = open(&step_index.step().expect("the lesson step exists").run)
+    let mut run = open(&step_index.step().expect("the lesson step exists").scenario)
         .expect("the scenario is valid");
-    let [formation] = &formations_at(&mut run, 300)[..] else {
+    let [vote_count] = &vote_counts_at(&mut run, 300)[..] else {
         panic!("expected one quorum before the partition");
     };
-    assert_eq!(formation.state, QuorumState::Decided);
-    let [majority, minority] = &formations_at(&mut run, 740)[..] else {
+    assert_eq!(vote_count.state, QuorumState::Decided);
+    let [majority, minority] = &vote_counts_at(&mut run, 740)[..] else {
         panic!("expected one quorum attempt per side");
     };
     assert_eq!(
@@ -42,13 +42,13 @@ fn only_majority_side_forms_a_quorum() {
         (QuorumState::Unreachable, nodes(&[4, 5]))
     );
     // Seeking backward shows the quorum while it is still forming.
-    let before = formations_at(&mut run, 700);
+    let before = vote_counts_at(&mut run, 700);
     assert_eq!(before[0].state, QuorumState::Collecting);
     assert_eq!(before[0].votes, 1);
 }
 
 #[test]
-fn formation_completes_iff_it_has_enough_votes() {
+fn vote_count_completes_iff_it_has_enough_votes() {
     for protocol in [
         "vote",
         "register",
@@ -63,15 +63,17 @@ fn formation_completes_iff_it_has_enough_votes() {
             open(&catalog::default_for_protocol(protocol)).expect("the scenario is valid");
         let mut outcomes = Vec::new();
         for millis in (0..2_000).step_by(5) {
-            for formation in formations_at(&mut run, millis) {
-                let has_quorum = formation.votes >= formation.quorum_size;
-                let is_complete =
-                    matches!(formation.state, QuorumState::Decided | QuorumState::Reached);
+            for vote_count in vote_counts_at(&mut run, millis) {
+                let has_quorum = vote_count.votes >= vote_count.quorum_size;
+                let is_complete = matches!(
+                    vote_count.state,
+                    QuorumState::Decided | QuorumState::Reached
+                );
                 assert_eq!(
                     has_quorum, is_complete,
-                    "{protocol} at {millis} ms: {formation:?}"
+                    "{protocol} at {millis} ms: {vote_count:?}"
                 );
-                outcomes.push(formation.state);
+                outcomes.push(vote_count.state);
             }
         }
         assert!(
@@ -86,10 +88,10 @@ fn conflicting_quorums_are_both_shown() {
     for (name, shared) in [("majority/2", nodes(&[])), ("liars/1", nodes(&[2]))] {
         let step = StepIndex::from_name(name).and_then(StepIndex::step);
         let step = step.expect("the lesson step exists");
-        let mut run = open(&step.run).expect("the scenario is valid");
-        let formations = formations_at(&mut run, step.until.0 / 1_000);
-        let [first, second] = &formations[..] else {
-            panic!("{name}: {formations:?}");
+        let mut run = open(&step.scenario).expect("the scenario is valid");
+        let vote_counts = vote_counts_at(&mut run, step.until.0 / 1_000);
+        let [first, second] = &vote_counts[..] else {
+            panic!("{name}: {vote_counts:?}");
         };
         assert_eq!(first.members.intersection(second.members), shared, "{name}");
         assert_eq!(

@@ -56,7 +56,7 @@ pub struct DecisionSet {
 
 /// One node's votes and decisions.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
-pub struct Ledger {
+pub struct VoteLog {
     /// The slot of the first element of `entries`. Earlier slots are compacted into `compacted`.
     first_slot: Slot,
     compacted: MergedState,
@@ -65,7 +65,7 @@ pub struct Ledger {
     current: MergedState,
 }
 
-impl Ledger {
+impl VoteLog {
     /// Returns the first uncompacted slot.
     pub(crate) fn first_slot(&self) -> Slot {
         self.first_slot
@@ -238,13 +238,13 @@ mod tests {
         }
     }
 
-    fn ledger_with(decided: impl IntoIterator<Item = (Slot, LogCommand)>) -> Ledger {
-        let mut ledger = Ledger::default();
+    fn vote_log_with(decided: impl IntoIterator<Item = (Slot, LogCommand)>) -> VoteLog {
+        let mut vote_log = VoteLog::default();
         for (slot, log_command) in decided {
-            ledger.insert(slot, log_command);
-            ledger.decide(slot);
+            vote_log.insert(slot, log_command);
+            vote_log.decide(slot);
         }
-        ledger
+        vote_log
     }
 
     /// Covers a request that is decided both before and after another client's, and a client whose
@@ -264,29 +264,29 @@ mod tests {
             [2, 0, 1],
             [2, 1, 0],
         ] {
-            let ledger = ledger_with(order.map(|i| decisions[i]));
-            assert_eq!(ledger.value(Key(0)), Some(90), "{order:?}");
+            let vote_log = vote_log_with(order.map(|i| decisions[i]));
+            assert_eq!(vote_log.value(Key(0)), Some(90), "{order:?}");
         }
         let reordered = [(5, write(0, 2, 20)), (4, write(0, 3, 30))];
         assert_eq!(
-            ledger_with(reordered).value(Key(0)),
+            vote_log_with(reordered).value(Key(0)),
             Some(30),
             "the client's later request wins"
         );
     }
 
     #[test]
-    fn lagging_ledger_catches_up_from_compacted_state() {
+    fn lagging_vote_log_catches_up_from_compacted_state() {
         let decided =
-            |count| ledger_with((0..count).map(|slot| (slot, write(0, slot + 1, slot * 10))));
-        let ledger = decided(200);
-        assert_eq!(ledger.first_slot(), 200 - RETAINED_SLOTS);
-        assert_eq!(ledger.slot_content(0), SlotContent::Compacted);
-        assert!(ledger.is_decided(0) && !ledger.is_open(0) && !ledger.is_open(199));
-        let window_end = ledger.first_slot() + MAX_SLOTS_AHEAD;
-        assert!(ledger.is_open(window_end - 1) && !ledger.is_open(window_end));
+            |count| vote_log_with((0..count).map(|slot| (slot, write(0, slot + 1, slot * 10))));
+        let vote_log = decided(200);
+        assert_eq!(vote_log.first_slot(), 200 - RETAINED_SLOTS);
+        assert_eq!(vote_log.slot_content(0), SlotContent::Compacted);
+        assert!(vote_log.is_decided(0) && !vote_log.is_open(0) && !vote_log.is_open(199));
+        let window_end = vote_log.first_slot() + MAX_SLOTS_AHEAD;
+        assert!(vote_log.is_open(window_end - 1) && !vote_log.is_open(window_end));
         let mut lagging = decided(10);
-        let decisions = ledger.decisions();
+        let decisions = vote_log.decisions();
         assert!(lagging.merge_compacted(&decisions));
         assert!(
             !lagging.merge_compacted(&decisions),
@@ -296,14 +296,14 @@ mod tests {
             lagging.insert(slot, log_command);
             lagging.decide(slot);
         }
-        assert_eq!(lagging, ledger);
+        assert_eq!(lagging, vote_log);
     }
 
     #[test]
     fn late_decision_for_compacted_slot_takes_effect() {
         let first = (0, write(1, 1, 90));
         let rest = || (1..=RETAINED_SLOTS).map(|slot| (slot, LogCommand::NOOP));
-        let (mut lagging, up_to_date) = (ledger_with(rest()), ledger_with([first]));
+        let (mut lagging, up_to_date) = (vote_log_with(rest()), vote_log_with([first]));
         assert_eq!(lagging.value(Key(0)), None);
         assert!(lagging.merge_compacted(&up_to_date.decisions()));
         assert_eq!(lagging.value(Key(0)), Some(90));
