@@ -59,9 +59,10 @@ pub(super) fn idle_summary<P: Inspect>(
             };
             // In a leader-based protocol, a decision that no node stores is lost.
             let is_lost = info.has_leader && decision.holders.is_empty();
-            // If the leader lacks the write, replication will erase the other nodes' copies of it.
+            // A new leader recovers a write that it lacks only if it has to read from a quorum.
+            let recovers_writes = !may_lose_commits && !info.intersections.is_empty();
             let leader_without_write =
-                leader.filter(|leader| may_lose_commits && !decision.holders.contains(*leader));
+                leader.filter(|leader| !recovers_writes && !decision.holders.contains(*leader));
             let status = if is_lost {
                 status_line(StatusKind::Blocked, msg!("status.lost"), body)
             } else if let Some(leader) = leader_without_write {
