@@ -138,6 +138,10 @@ impl Replay {
                 return (self.events_left == 0).then_some(false);
             }
             run.seek_to_step(target.step);
+            // The target may lie just before the first event that is due at its time.
+            if !run.has_event_due_by(target.at.saturating_sub(Micros(1))) {
+                run.cursor.at = run.cursor.at.max(target.at);
+            }
         }
         let position = run.position();
         Some(position.at == target.at || position.step == target.step)

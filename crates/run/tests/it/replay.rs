@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_run::{Deadline, Replay, ReplayOutcome, Run, open};
-use quorate_sim::action::Action;
+use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::catalog;
 
 fn busy_run() -> Run {
@@ -46,4 +46,19 @@ fn copy_to_cursor_continues_like_a_fresh_simulation() {
     assert_eq!(copy.hash(), fresh.hash());
     assert!(copy.history(usize::MAX) == fresh.history(usize::MAX));
     assert!(copy.properties() == fresh.properties());
+}
+
+#[test]
+fn position_just_before_an_action_is_restored() {
+    let scenario = catalog::default_for_protocol("vote");
+    let mut run = open(&scenario).expect("the scenario is valid");
+    let at = Micros::from_millis(5_001);
+    let action = Action::Kill(NodeId(0));
+    run.graft((at, at), &[TimedAction { at, action }], "crash".to_owned())
+        .expect("there is room for a branch");
+    let position = run.position();
+
+    let mut restored = open(&run.scenario()).expect("the scenario is valid");
+    Replay::to_position(position).resume(&mut restored, Deadline::NEVER);
+    assert_eq!(restored.position(), position);
 }
