@@ -155,8 +155,7 @@ impl DiagramPainter<'_> {
             if band.endpoint.is_some() {
                 self.picture
                     .dashed_line(point(from, y), point(to, y), ColorToken::Danger, 1.0);
-            } else if self.config.size != DiagramSize::SingleLine {
-                // When all participants share one lifeline, the markers would cover the label.
+            } else {
                 let text = render_capitalized(&band.description, self.options.lang);
                 let style = TextStyle::new(FONT_SIZE, Anchor::Start, ColorToken::Danger);
                 self.try_draw_text(point(from + 12.0, BAND_TOP - 3.5), &text, style);
@@ -349,7 +348,7 @@ impl DiagramPainter<'_> {
         }
     }
 
-    /// Draws the single-line timeline with its labeled fault bands.
+    /// Draws the single-line timeline. Its fault bands have no labels, which the markers would cover.
     pub(crate) fn draw_single_line(&mut self, bands: &[FaultInterval]) {
         let center_y = self.lifelines.on_single_line(0.0).y;
         for band in bands {
@@ -359,11 +358,6 @@ impl DiagramPainter<'_> {
             let rect = Rect::from_center(point(f64::midpoint(from, to), center_y), to - from, 20.0);
             self.picture
                 .rect(rect, 0.0, ColorToken::DangerSoft, ColorToken::None);
-            let text = render(&band.description, self.options.lang);
-            if text_width(&text, FONT_SIZE) + 12.0 < to - from {
-                let style = TextStyle::new(FONT_SIZE, Anchor::Start, ColorToken::Danger);
-                self.try_draw_text(point(from + 6.0, center_y + 4.0), &text, style);
-            }
         }
         let ends = (self.lifelines.left, self.lifelines.right);
         self.picture.line(
