@@ -174,6 +174,7 @@ impl Session {
         self.active_run.position = saved.position(question, &*self.storage);
         self.active_run.base = self.lesson().base_of(&self.active_run.base);
         saved.restore(&mut self.active_run, &mut self.playback);
+        self.side_panel.follow_selection(true);
         if let Some(draft) = saved.draft() {
             self.edit_program(draft.into());
         }
