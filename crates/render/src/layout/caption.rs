@@ -10,9 +10,11 @@ use quorate_run::view_model::{ClusterView, NodeDetail};
 use super::labels::LabelPlacer;
 use super::{CaptionSlot, Side, StageLayout};
 use crate::geometry::{Point, Rect, point};
-use crate::text_metrics::{ellipsize, text_width};
+use crate::text_metrics::text_width;
 
 pub(crate) const CAPTION_FONT_SIZE: f64 = 13.0;
+/// The factor by which a caption may exceed its slot's width if it then overlaps nothing.
+const MAX_OVERFLOW: f64 = 1.3;
 
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct CaptionLine {
@@ -66,9 +68,17 @@ pub(crate) fn captions(
             continue;
         };
         let mut texts = caption_texts(node, is_coordinator(&node), lang);
-        texts.truncate(slot.max_lines.into());
-        let mut lines = position_lines(&texts, slot);
-        while !lines.iter().all(|line| placer.is_free(line.bounds())) {
+        let is_free = |line: &CaptionLine| {
+            let bounds = line.bounds();
+            placer.is_free(bounds)
+                && (bounds.w <= slot.max_width || layout.viewport.bounds().contains_rect(bounds))
+        };
+        let mut lines = position_lines(&fit(&texts, slot, slot.max_width * MAX_OVERFLOW), slot);
+        if !lines.iter().all(is_free) {
+            texts = fit(&texts, slot, slot.max_width);
+            lines = position_lines(&texts, slot);
+        }
+        while !lines.iter().all(is_free) {
             texts.pop();
             lines = position_lines(&texts, slot);
         }
@@ -117,6 +127,19 @@ pub fn down_label(node: &NodeDetail) -> TextKey {
     }
 }
 
+/// Returns the lines that fit into `slot`. A line that is too wide loses the detail after its first
+/// comma or parenthesis, or else is omitted, because a truncated word or value would mislead.
+fn fit(texts: &[(String, bool)], slot: CaptionSlot, max_width: f64) -> Vec<(String, bool)> {
+    let fitting = texts.iter().filter_map(|(text, is_role)| {
+        let summary = text.split([',', '，', '(', '（']).next()?.trim_end();
+        let text = [text.as_str(), summary]
+            .into_iter()
+            .find(|text| text_width(text, CAPTION_FONT_SIZE) <= max_width)?;
+        Some((text.to_owned(), *is_role)).filter(|_| !text.is_empty())
+    });
+    fitting.take(slot.max_lines.into()).collect()
+}
+
 fn position_lines(texts: &[(String, bool)], slot: CaptionSlot) -> Vec<CaptionLine> {
     let count = texts.len() as f64;
     let line_height = CAPTION_FONT_SIZE + 3.0;
@@ -128,7 +151,7 @@ fn position_lines(texts: &[(String, bool)], slot: CaptionSlot) -> Vec<CaptionLin
             Side::Right | Side::Left => 4.5 + (index - (count - 1.0) / 2.0) * line_height,
         };
         CaptionLine {
-            text: ellipsize(text, CAPTION_FONT_SIZE, slot.max_width),
+            text: text.clone(),
             is_role: *is_role,
             baseline: slot.anchor + point(0.0, dy),
             side: slot.side,

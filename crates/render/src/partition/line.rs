@@ -99,7 +99,9 @@ pub(crate) fn partition_line(
             p.y.clamp(bounds.y, bounds.bottom()),
         )
     };
-    Some(left_edge.chain(right_edge).map(clamp_to_bounds).collect())
+    let corners: Vec<Point> = left_edge.chain(right_edge).map(clamp_to_bounds).collect();
+    // The teeth cut across a tight curve, which can take them into a node.
+    (clearance(&corners) > 1.0).then_some(corners)
 }
 
 /// Returns the point at `distance` along a polyline, and the unit tangent there.

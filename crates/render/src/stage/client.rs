@@ -82,11 +82,19 @@ fn draw_text(body: &mut ShapeGroup, client: &ClientDetail, bounds: Rect, lang: L
         if color == ColorToken::Danger && !is_single_line {
             name = ellipsize(&format!("{letter}: {request}"), NAME_FONT_SIZE, max_width);
             let outcome = suffix.trim_start_matches([':', ' ']);
+            let is_unknown = matches!(client.last_result, Some((_, Response::Indeterminate)));
+            let short_outcome = if is_unknown {
+                t(lang, key!("client.outcome_unknown.short"))
+            } else {
+                outcome
+            };
             let max_width = bounds.w - 6.0;
-            size = size
-                .min(size * max_width / text_width(outcome, size))
-                .max(MIN_OUTCOME_FONT_SIZE);
-            text = ellipsize(outcome, size, bounds.w);
+            size = size.min(size * max_width / text_width(outcome, size));
+            text = outcome.to_owned();
+            if size < MIN_OUTCOME_FONT_SIZE {
+                size = REQUEST_FONT_SIZE;
+                text = ellipsize(short_outcome, size, max_width);
+            }
         }
     }
     body.text(name_position, name, name_style);

@@ -189,7 +189,11 @@ pub fn occupied_areas(groups: &[ShapeGroup]) -> impl Iterator<Item = Rect> {
     let has_text = |group: &&ShapeGroup| {
         matches!(
             group.kind,
-            GroupKind::Caption | GroupKind::ComponentLabel | GroupKind::DegradedLink
+            GroupKind::Caption
+                | GroupKind::Chart
+                | GroupKind::CommitBox
+                | GroupKind::ComponentLabel
+                | GroupKind::DegradedLink
         )
     };
     let shapes = groups

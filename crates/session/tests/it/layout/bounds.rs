@@ -25,6 +25,8 @@ const BUTTON_HEIGHT: f64 = 30.0;
 const TOUCH_BUTTON_HEIGHT: f64 = 44.0;
 /// Minimum distance between a partition line and a node.
 const MIN_PARTITION_CLEARANCE: f64 = 12.0;
+/// In larger clusters, neighbors are too close for that distance, and the line must only miss them.
+const MAX_UNCROWDED_NODES: usize = 9;
 /// Padding included in text bounds, which is allowed to overlap.
 const TEXT_PADDING: f64 = 2.0;
 
@@ -171,7 +173,14 @@ impl RenderedScreen {
                 .iter()
                 .map(|line| distance_to_polygon(line, disc.center) - disc.r);
             let clearance = clearance.fold(f64::INFINITY, f64::min);
-            if clearance < MIN_PARTITION_CLEARANCE {
+            let is_crowded = self.layout.nodes.len() > MAX_UNCROWDED_NODES;
+            if clearance
+                < if is_crowded {
+                    0.0
+                } else {
+                    MIN_PARTITION_CLEARANCE
+                }
+            {
                 problems.push(format!(
                     "the partition line is only {clearance:.0} px from node {}",
                     node + 1
