@@ -31,13 +31,15 @@ fn first_three_seconds(scenario: &Scenario) -> (Vec<(NodeId, u8)>, Vec<PhaseChar
 fn count_advances_one_vote_at_a_time() {
     // These protocols do not count one vote at a time. The register switches from counting replies
     // to counting replicas. In PBFT and Bracha's broadcast, a node that receives a vote may cast
-    // its own vote in the same step. The blockchain counts blocks, and the lock and the queue have
-    // no votes.
+    // its own vote in the same step. The blockchain counts blocks, and primary-backup, Kafka,
+    // the lock and the queue have no votes.
     let excluded = [
         "register",
         "pbft",
         "broadcast",
         "blockchain",
+        "primary_backup",
+        "kafka_isr",
         "lock",
         "queue",
     ];
