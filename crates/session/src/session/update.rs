@@ -87,6 +87,9 @@ impl Session {
         if let Intent::Download(intent) = intent {
             return self.on_download(intent);
         }
+        if !matches!(intent, Intent::CloseToast(_)) {
+            self.menu = None;
+        }
         if self.download.must_wait(&intent) {
             return self.wait_for_download(intent);
         }
@@ -107,9 +110,7 @@ impl Session {
         if advances_run && self.lesson().is_asking() {
             return self.apply(Intent::ShowError(msg!("learn.guess_first")));
         }
-        if !matches!(intent, Intent::CloseToast(_)) {
-            self.menu = None;
-        }
+
         if let Err(error) = self.route(intent) {
             self.toasts.error(error);
         }
