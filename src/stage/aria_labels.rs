@@ -31,11 +31,7 @@ pub(crate) fn drawn_node_aria_label(
     lang: Lang,
 ) -> String {
     let number = node.id.display_number().to_string();
-    let shapes = groups.iter().flat_map(|group| &group.shapes);
-    let visible_text = shapes.filter_map(|shape| match shape {
-        Shape::Text { text, .. } if *text != number => Some(text.clone()),
-        _ => None,
-    });
+    let visible_text = visible_text(groups).filter(|text| *text != number);
     let mut label = parts(node, cluster, in_selection, lang);
     let others = label.split_off(1);
     label.extend(visible_text);
@@ -43,6 +39,14 @@ pub(crate) fn drawn_node_aria_label(
     let others: Vec<String> = others.collect();
     label.extend(others);
     label.join(", ")
+}
+
+fn visible_text(groups: &[ShapeGroup]) -> impl Iterator<Item = String> {
+    let shapes = groups.iter().flat_map(|group| &group.shapes);
+    shapes.filter_map(|shape| match shape {
+        Shape::Text { text, .. } => Some(text.clone()),
+        Shape::Path(..) => None,
+    })
 }
 
 fn parts(node: &NodeDetail, cluster: &ClusterView, in_selection: bool, lang: Lang) -> Vec<String> {
@@ -79,7 +83,12 @@ fn parts(node: &NodeDetail, cluster: &ClusterView, in_selection: bool, lang: Lan
     parts
 }
 
-pub(crate) fn client_aria_label(client: &ClientDetail, lang: Lang) -> String {
+/// Returns a client's accessible name, which starts with the text that `groups` draw for it.
+pub(crate) fn client_aria_label(
+    groups: &[ShapeGroup],
+    client: &ClientDetail,
+    lang: Lang,
+) -> String {
     let mut parts = vec![render(&msg!("stage.client", client = client.id), lang)];
     match client.pending {
         Some((command, node, _)) => {
@@ -97,5 +106,8 @@ pub(crate) fn client_aria_label(client: &ClientDetail, lang: Lang) -> String {
         let queued = client.queued.min(1_000) as u32;
         parts.push(render(&msg!("stage.queued", count = queued), lang));
     }
-    parts.join(", ")
+    let mut label: Vec<String> = visible_text(groups).collect();
+    parts.retain(|part| !label.contains(part));
+    label.extend(parts);
+    label.join(", ")
 }

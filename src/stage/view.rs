@@ -245,7 +245,7 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
                 (in_selection, selected, Some(node.status), name)
             }
             Endpoint::Client(id) => {
-                let name = client_aria_label(cluster.clients.get(id.index())?, lang);
+                let name = client_aria_label(groups, cluster.clients.get(id.index())?, lang);
                 (false, props.selection == Selection::Client(id), None, name)
             }
         };
