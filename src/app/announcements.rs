@@ -35,7 +35,7 @@ impl App {
             }
             Selection::Client(id) => {
                 let client = cluster.clients.get(id.index());
-                client.map(|client| client_aria_label(client, lang))
+                client.map(|client| client_aria_label(&[], client, lang))
             }
             Selection::Message(id) => focused.run().message(id).map(|detail| {
                 let (from, to) = (detail.key.from, detail.key.to);
