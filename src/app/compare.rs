@@ -14,7 +14,7 @@ impl App {
     /// Returns the name of the example program or branch shown on `side`, if it has one.
     pub(super) fn side_name(&self, side: Side) -> Option<String> {
         let first = self.session.active_run();
-        let second = &first.comparison.second()?.active;
+        let second = &first.comparison.second()?.active_run;
         if first.program() == second.program() {
             return self.branch_name(side);
         }
@@ -28,10 +28,15 @@ impl App {
 
     fn branch_name(&self, side: Side) -> Option<String> {
         let session = &self.session;
-        let fork = session.active_run().comparison.second()?.fork.as_ref()?;
+        let compared = session
+            .active_run()
+            .comparison
+            .second()?
+            .compared_branch
+            .as_ref()?;
         let branch = match side {
             Side::First => session.active_run().panels.branch,
-            Side::Second => fork.branch,
+            Side::Second => compared.branch,
         };
         let found = session
             .active_run()
@@ -46,10 +51,10 @@ impl App {
     pub(super) fn fork_summary(&self) -> Option<String> {
         let session = &self.session;
         let second = session.active_run().comparison.second()?;
-        let fork = second.fork.as_ref()?;
+        let compared = second.compared_branch.as_ref()?;
         let lang = session.lang();
         let mut summary = render(
-            &msg!("branches.fork_description", time = fork.fork_point.at),
+            &msg!("branches.fork_description", time = compared.fork_point.at),
             lang,
         );
         summary.push(' ');

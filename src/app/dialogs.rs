@@ -61,7 +61,7 @@ impl App {
         let protocol = session.active_run().focused().panels.protocol.clone();
         html! {
             <SideScope {side}>
-                <Settings scenario={session.active_run().focused().base.clone()} {protocol} error={session.active_run().param_error.clone()} />
+                <Settings scenario={session.active_run().focused().initial_scenario.clone()} {protocol} error={session.active_run().param_error.clone()} />
             </SideScope>
         }
     }

@@ -76,7 +76,7 @@ impl App {
         let opened = session.active_run().source_file.as_ref();
         let preset = session
             .presets()
-            .find_by_scenario(&session.active_run().base);
+            .find_by_scenario(&session.active_run().initial_scenario);
         let (title, description) = match (opened, preset) {
             (Some(OpenedScenario { file, .. }), _) => {
                 (file.title.as_ref(), file.description.as_ref())

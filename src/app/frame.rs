@@ -96,7 +96,7 @@ impl App {
         let run = session.active_run().run();
         self.stage.paint(run);
         if let Some(second) = session.active_run().comparison.second() {
-            self.second_stage.paint(second.active.run());
+            self.second_stage.paint(second.active_run.run());
         }
         if session.has_diagram() {
             self.diagram.paint(run);

@@ -46,7 +46,7 @@ impl App {
                 <>
                     { line(&session.active_run().panels, toast, Html::default()) }
                     { controls }
-                    { line(&second.active.panels, None, Html::default()) }
+                    { line(&second.active_run.panels, None, Html::default()) }
                 </>
             },
         };

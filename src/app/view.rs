@@ -163,8 +163,8 @@ impl App {
         };
         let column = |side, panels: &PanelData, other: &PanelData, handle| {
             let (first, second) = (
-                &session.active_run().base.disabled_rules[..],
-                &second.active.base.disabled_rules[..],
+                &session.active_run().initial_scenario.disabled_rules[..],
+                &second.active_run.initial_scenario.disabled_rules[..],
             );
             let (disabled, other_disabled) = match side {
                 Side::First => (first, second),
@@ -193,10 +193,10 @@ impl App {
             }
         };
         html! {
-            <div class="sides">
-                <p class="fork-note" data-testid="fork-summary" hidden={second.fork.is_none()}>{ self.fork_summary() }</p>
-                { column(Side::First, &session.active_run().panels, &second.active.panels, &self.stage) }
-                { column(Side::Second, &second.active.panels, &session.active_run().panels, &self.second_stage) }
+            <div class="compared-runs">
+                <p class="fork-note" data-testid="fork-summary" hidden={second.compared_branch.is_none()}>{ self.fork_summary() }</p>
+                { column(Side::First, &session.active_run().panels, &second.active_run.panels, &self.stage) }
+                { column(Side::Second, &second.active_run.panels, &session.active_run().panels, &self.second_stage) }
             </div>
         }
     }
@@ -255,7 +255,7 @@ impl App {
             .groups
             .iter()
             .find(|group| group.protocol == active.panels.protocol.id);
-        let preset = session.presets().find_by_scenario(&active.base);
+        let preset = session.presets().find_by_scenario(&active.initial_scenario);
         let description = preset.filter(|preset| preset.id != active.panels.protocol.id);
         let description = description
             .map(|preset| localized_text(session.lang(), &preset.description).to_owned());

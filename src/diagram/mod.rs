@@ -116,7 +116,7 @@ fn header(handle: &DiagramHandle, info: &DiagramInfo, lang: Lang) -> Html {
                 { zoom("diagram-out", filled_icons::MINUS, key!("stage.zoom_out"), |axis| axis.zoom(None, ZOOM_OUT)) }
                 { zoom("diagram-in", filled_icons::PLUS, key!("stage.zoom_in"), |axis| axis.zoom(None, ZOOM_IN)) }
                 { zoom("diagram-fit", filled_icons::WIDE, key!("stage.zoom_fit"), TimeAxis::fit) }
-                <Button id="diagram-close" intent={Intent::OpenTool(Tool::Diagram)} icon={filled_icons::CLOSE}
+                <Button id="diagram-close" intent={Intent::OpenTool(Tool::SpacetimeDiagram)} icon={filled_icons::CLOSE}
                     label={t(lang, key!("diagram.close"))} class="square quiet" />
             </div>
         </div>

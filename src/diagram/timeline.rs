@@ -92,7 +92,7 @@ pub(crate) fn TimelineView(props: &TimelineProps) -> Html {
                 { zoom("zoom-fit", "↔", key!("stage.zoom_fit"), TimeAxis::fit) }
                 // These buttons are for narrow windows, where they do not fit in the playback
                 // controls.
-                <Button key="diagram" id="timeline-diagram" intent={Intent::OpenTool(Tool::Diagram)}
+                <Button key="diagram" id="timeline-diagram" intent={Intent::OpenTool(Tool::SpacetimeDiagram)}
                     icon={filled_icons::DIAGRAM} label={t(lang, key!("playback.diagram"))} class="narrow-only" />
                 <Button key="branches" id="timeline-branches" intent={Intent::OpenTool(Tool::Branches)}
                     icon={filled_icons::BRANCHES} label={t(lang, key!("playback.branches"))} class="narrow-only" />

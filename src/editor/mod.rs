@@ -148,7 +148,7 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
     };
     html! {
         <aside class={classes!("program", "floating", "left", shows_program.then_some("open"))} aria-label={context.t(key!("scripted.param.program"))} data-testid="program-panel">
-            <div class="views tabs" role="group">
+            <div class="segmented-control tabs" role="group">
                 { tab(true, key!("scripted.param.program"), "tab-program") }
                 { tab(false, key!("editor.stage"), "tab-stage") }
             </div>

@@ -31,7 +31,7 @@ pub fn rules(picker: &QuorumPicker, rules: &[QuorumIntersection], context: &AppC
     html! {
         <>
             { run_rule_buttons(picker, rules, context) }
-            <div class="views" role="group" aria-label={context.t(key!("intersection.kind"))}>{ for [QuorumSystemKind::Sizes, QuorumSystemKind::Weights, QuorumSystemKind::Grid].map(kind) }</div>
+            <div class="segmented-control" role="group" aria-label={context.t(key!("intersection.kind"))}>{ for [QuorumSystemKind::Sizes, QuorumSystemKind::Weights, QuorumSystemKind::Grid].map(kind) }</div>
             { size_sliders(picker, context) }
             if picker.kind() == QuorumSystemKind::Weights {
                 { weight_slider(picker, context) }

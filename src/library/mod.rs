@@ -181,7 +181,7 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
                     <ol>{ for lessons }</ol>
                 </section>
                 <div class="library-results">
-                    <div class="views library-tabs" role="group" aria-label={context.t(key!("library.sections"))} hidden={is_searching}>
+                    <div class="segmented-control library-tabs" role="group" aria-label={context.t(key!("library.sections"))} hidden={is_searching}>
                         { tab(LibraryTab::Systems, key!("library.section.systems"), "library-tab-systems") }
                         { tab(LibraryTab::Runs, key!("library.section.runs"), "library-tab-runs") }
                         { tab(LibraryTab::Articles, key!("library.section.articles"), "library-tab-articles") }

@@ -33,7 +33,7 @@ pub(crate) fn bounds_form(context: &AppContext, state: &SearchState) -> Html {
     let applicable_of =
         |kinds: &'static [BudgetKind]| kinds.iter().filter(|kind| applicable.contains(kind));
     let budget = |kind: &BudgetKind| budget(context, *kind, job.budgets.get(*kind).into());
-    let start_time = format_duration(job.from, lang);
+    let start_time = format_duration(job.start_time, lang);
     html! {
         <div class="search-bounds">
             <p>{ inline_markup(&render(&msg!("search.intro", time = &*start_time), lang)) }</p>

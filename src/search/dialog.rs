@@ -70,7 +70,7 @@ fn other_run_notice(state: &SearchState, is_current_run: bool, lang: Lang) -> Ht
         <div class="search-origin" hidden={other.is_none()}>
             if let Some(target) = other {
                 <p>
-                    { render(&msg!("search.other_run", time = target.job.from), lang) }
+                    { render(&msg!("search.other_run", time = target.job.start_time), lang) }
                     { " " }
                     <Button id="search-go-to-run" intent={Intent::Search(SearchIntent::GoToSearchedRun)} class="small">
                         { t(lang, key!("search.go_to_origin")) }

@@ -40,7 +40,7 @@ pub(super) fn Footer(props: &FooterProps) -> Html {
             <button type="button" class="small" data-testid="sequence-copy" {onclick}>
                 { context.t(key!("sequence.copy")) }
             </button>
-            <Button id="sequence-spacetime" class="small" intent={Intent::OpenTool(Tool::Diagram)}>
+            <Button id="sequence-spacetime" class="small" intent={Intent::OpenTool(Tool::SpacetimeDiagram)}>
                 { context.t(key!("sequence.spacetime")) }
             </Button>
             <span role="status">{ is_copied.then(|| context.t(key!("export.copied"))) }</span>

@@ -24,7 +24,7 @@ pub(crate) fn mini_gauge(filled: u8, total: u8, class: &'static str) -> Html {
             "M{:.2} {:.2}A{RADIUS} {RADIUS} 0 0 1 {:.2} {:.2}",
             from.x, from.y, to.x, to.y
         );
-        html! { <path key={number} d={path} class={classes!("seat", (number < filled).then_some("filled"))} /> }
+        html! { <path key={number} d={path} class={classes!("segment", (number < filled).then_some("filled"))} /> }
     };
     html! { <svg {class} viewBox="0 0 26 18" aria-hidden="true">{ for (0..total).map(segment) }</svg> }
 }

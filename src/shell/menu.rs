@@ -80,7 +80,7 @@ pub(super) fn tools_menu(is_open: bool, is_comparing: bool, context: &AppContext
                 { outline_icon(Icon::Compare) }{ context.t(key!("tools.compare")) }
             </Button>
             { item("branches", Icon::Branches, key!("tools.branches"), key!("playback.branches"), Intent::OpenTool(Tool::Branches)) }
-            { item("diagram-open", Icon::Diagram, key!("playback.diagram"), key!("keys.diagram"), Intent::OpenTool(Tool::Diagram)) }
+            { item("diagram-open", Icon::Diagram, key!("playback.diagram"), key!("keys.diagram"), Intent::OpenTool(Tool::SpacetimeDiagram)) }
             { item("intersection-open", Icon::Intersection, key!("intersection.tool"), key!("intersection.tool_hint"), open_intersection) }
             { item("experiments-open", Icon::Chart, key!("experiment.title"), key!("experiment.hint"), open_experiments) }
             { item("add-slide", Icon::Bookmark, key!("lecture.add"), key!("lecture.add_hint"), Intent::Lecture(LectureIntent::AddSlide)) }

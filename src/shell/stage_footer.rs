@@ -31,7 +31,7 @@ pub(crate) fn layout_switcher(current: LayoutName, has_logs: bool, lang: Lang) -
         }
     };
     html! {
-        <div class="layouts views" role="group" aria-label={t(lang, key!("tools.layout"))}>{ for offered.map(layout) }</div>
+        <div class="layouts segmented-control" role="group" aria-label={t(lang, key!("tools.layout"))}>{ for offered.map(layout) }</div>
     }
 }
 

@@ -42,7 +42,7 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
     };
     html! {
         <header class="top-bar">
-            <a class="skip" href="#stage-area">{ context.t(key!("header.skip")) }</a>
+            <a class="skip-link" href="#stage-area">{ context.t(key!("header.skip")) }</a>
             <h1 class="brand">
                 <Button id="home" class="quiet" intent={Intent::ShowIntro} hint={context.t(key!("bar.home"))}>{ logo() }<span>{ "Quorate" }</span></Button>
             </h1>
@@ -55,7 +55,7 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
             if !props.is_intro {
                 { property_badge(&props.properties, props.hide_spoilers, props.shows_properties, &context) }
             }
-            <div class="views" role="group" aria-label={context.t(key!("bar.views"))}>
+            <div class="segmented-control" role="group" aria-label={context.t(key!("bar.views"))}>
                 { view_button(View::Learn, key!("bar.learn")) }
                 { view_button(View::Explore, key!("bar.explore")) }
             </div>

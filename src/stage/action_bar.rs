@@ -57,7 +57,7 @@ pub(crate) fn ActionBar(props: &ActionBarProps) -> Html {
     };
     let node = props.node;
     html! {
-        <div class="node-bar" role="toolbar" aria-label={render(&msg!("stage.actions", node = node), lang)}
+        <div class="node-action-bar" role="toolbar" aria-label={render(&msg!("stage.actions", node = node), lang)}
             ref={bar}>
             { match props.status {
                 NodeStatus::Down => button(

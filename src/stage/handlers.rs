@@ -272,6 +272,11 @@ fn is_on_button(event: &PointerEvent) -> bool {
     event
         .target()
         .and_then(|target| target.dyn_into::<Element>().ok())
-        .and_then(|target| target.closest(".node-bar, .client-buttons").ok().flatten())
+        .and_then(|target| {
+            target
+                .closest(".node-action-bar, .client-buttons")
+                .ok()
+                .flatten()
+        })
         .is_some()
 }

@@ -291,7 +291,7 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
             </svg>
             <canvas key="messages" class="messages" aria-hidden="true" ref={canvas} />
             <div key="client-buttons">{ for client_buttons }</div>
-            <div key="node-bar">
+            <div key="node-action-bar">
                 if let Some((node, bounds)) = bar {
                     <ActionBar node={node.id} status={node.status} {bounds} />
                 }

@@ -216,8 +216,8 @@ pub fn response_deadline(timeout: Micros) -> Micros {
     Micros::from_millis(30_000).max(Micros(timeout.0 * 120))
 }
 
-/// `property!(agreement, Agreement)` defines a guaranteed property with the text keys
-/// `property.agreement.name` and `property.agreement.hint`.
+/// `property!(agreement, Agreement)` defines a property that the protocol claims to satisfy, with
+/// the text keys `property.agreement.name` and `property.agreement.hint`.
 macro_rules! property {
     ($id:ident, $variant:ident) => {
         PropertyInfo {
@@ -257,7 +257,7 @@ macro_rules! protocol_info {
             has_leader: true,
             leader_name: quorate_core::key!("raft.role.leader"),
             term_name: quorate_core::key!("term_name.term"),
-            decided_name: quorate_core::key!("decided_name.committed"),
+            decision_verb: quorate_core::key!("decided_name.committed"),
             commit_quorum_size: 1,
             has_opaque_storage: false,
         }

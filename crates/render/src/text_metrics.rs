@@ -2,7 +2,7 @@
 //!
 //! Measuring in the browser would be exact, but slow and not testable natively.
 
-/// Returns the estimated width of `text` at font size `size`, in units.
+/// Returns the estimated width of `text` at font size `size`, in the same unit as `size`.
 pub fn text_width(text: &str, size: f64) -> f64 {
     text.chars().map(advance).sum::<f64>() * size
 }

@@ -183,7 +183,7 @@ impl<P: Protocol> World<P> {
             Action::LoseDisk(node) => self.lose_disk(node, observer),
         }
         self.drop_separated_client_messages(observer);
-        self.discard_cancelled_events();
+        self.discard_or_requeue_stale_events();
         Ok(())
     }
 
@@ -278,7 +278,7 @@ impl<P: Protocol> World<P> {
                         timers.iter_mut().find(|timer| timer.seq == entry.seq)
                     {
                         active_timer.seq = seq;
-                        active_timer.queued_at = self.now;
+                        active_timer.queue_entry_due = self.now;
                         active_timer.due = self.now;
                     }
                 }

@@ -95,7 +95,7 @@ impl<P: Protocol> World<P> {
         twin.deferred.clear();
         for active_timer in &mut twin.timers {
             active_timer.due = active_timer.due.max(self.now);
-            active_timer.queued_at = active_timer.due;
+            active_timer.queue_entry_due = active_timer.due;
             active_timer.seq = self
                 .queue
                 .push(active_timer.due, PendingEvent::Timer { node, twin_index });

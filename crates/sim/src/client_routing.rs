@@ -92,7 +92,11 @@ impl<P: Protocol> World<P> {
 
     /// Turns a redirect into a refusal if the request is not retried and the client could not
     /// connect to the named node. Following the redirect would waste the request's only attempt.
-    pub(crate) fn refuse_dead_redirect(&self, client: ClientId, response: Response) -> Response {
+    pub(crate) fn refuse_if_redirect_unreachable(
+        &self,
+        client: ClientId,
+        response: Response,
+    ) -> Response {
         let pending = self.clients[client.index()].client.pending;
         let is_single_attempt =
             pending.is_some_and(|pending| pending.retry_policy == RetryPolicy::Never);

@@ -65,12 +65,12 @@ impl<P: Protocol> World<P> {
                 let MessageBody::Response { id, response } = message.body else {
                     unreachable!("nodes only send responses to clients")
                 };
-                let response = self.refuse_dead_redirect(client, response);
+                let response = self.refuse_if_redirect_unreachable(client, response);
                 let receiver = &mut self.clients[client.index()].client;
                 let response = if self.protocol.capabilities().rejection_is_final {
                     response
                 } else {
-                    receiver.qualify_rejection(response)
+                    receiver.rejection_to_indeterminate_if_duplicated(response)
                 };
                 let client_action = receiver.on_response(from, id, response);
                 self.apply_client_action(client, client_action, observer);
@@ -162,10 +162,10 @@ impl<P: Protocol> World<P> {
         {
             active_timer.due = due;
             // Timers are reset far more often than they fire. When one is postponed, keep its queue
-            // entry and let `discard_cancelled_events` requeue it, which is cheaper than adding an
-            // entry per reset.
-            if active_timer.queued_at > due {
-                active_timer.queued_at = due;
+            // entry and let `discard_or_requeue_stale_events` requeue it, which is cheaper than
+            // adding an entry per reset.
+            if active_timer.queue_entry_due > due {
+                active_timer.queue_entry_due = due;
                 active_timer.seq = self.queue.push(due, timer_event(node, twin_index));
             }
             return;
@@ -174,7 +174,7 @@ impl<P: Protocol> World<P> {
         sim_node.timers.push(ActiveTimer {
             timer,
             due,
-            queued_at: due,
+            queue_entry_due: due,
             seq,
         });
     }

@@ -41,8 +41,8 @@ pub enum SimEvent<P: Protocol> {
     /// processed.
     Arrived(u32),
     TimerFired(NodeId, P::Timer),
-    /// A client timed out or generated a new request.
-    ClientRequest(ClientId),
+    /// A client's timer fired, either to retry or abandon a request, or to generate the next one.
+    ClientTimerFired(ClientId),
     Action(Action),
 }
 

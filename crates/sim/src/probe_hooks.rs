@@ -36,7 +36,7 @@ impl<P: Protocol> World<P> {
         } else {
             self.client_settings.timeout.max(MIN_GIVE_UP_TIMEOUT)
         };
-        self.discard_cancelled_events();
+        self.discard_or_requeue_stale_events();
     }
 
     /// Restricts a client's retries to `nodes`. A pending request is retried at once if that is
@@ -56,7 +56,7 @@ impl<P: Protocol> World<P> {
             pending.attempts = 0;
             let client_action = sim_client.client.retry(nodes);
             self.apply_client_action(id, client_action, observer);
-            self.discard_cancelled_events();
+            self.discard_or_requeue_stale_events();
         }
     }
 }

@@ -64,8 +64,8 @@ pub struct ActiveTimer<T> {
     pub timer: T,
     /// The time at which the timer fires.
     pub due: Micros,
-    /// The time of the timer's queue entry, which is never later than `due`.
-    pub(crate) queued_at: Micros,
+    /// The due time of the timer's queue entry, which is never later than `due`.
+    pub(crate) queue_entry_due: Micros,
     /// The sequence number of the timer's queue entry.
     pub(crate) seq: u64,
 }
@@ -259,17 +259,17 @@ impl<P: Protocol> World<P> {
             }
             PendingEvent::ClientTimeout { client } => {
                 let client_action = self.on_client_timeout(client);
-                self.begin_event(SimEvent::ClientRequest(client), observer);
+                self.begin_event(SimEvent::ClientTimerFired(client), observer);
                 self.apply_client_action(client, client_action, observer);
             }
             PendingEvent::NextRequest { client } => {
                 let command = self.next_command(client);
                 self.clients[client.index()].client.enqueue(command, None);
-                self.begin_event(SimEvent::ClientRequest(client), observer);
+                self.begin_event(SimEvent::ClientTimerFired(client), observer);
                 self.start_next_request(client, observer);
             }
         }
-        self.discard_cancelled_events();
+        self.discard_or_requeue_stale_events();
         true
     }
 
@@ -315,9 +315,9 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Discards cancelled entries from the head of the queue, so that the head is always a real
-    /// event.
-    pub(crate) fn discard_cancelled_events(&mut self) {
+    /// Discards cancelled entries and requeues postponed timers until the head of the queue is an
+    /// event that will really happen at its due time.
+    pub(crate) fn discard_or_requeue_stale_events(&mut self) {
         while let Some(&entry) = self.queue.peek() {
             let is_live = match entry.event {
                 PendingEvent::Arrival { index } => self.in_flight[index as usize]
@@ -331,7 +331,7 @@ impl<P: Protocol> World<P> {
                     {
                         Some(active_timer) if active_timer.due > entry.at => {
                             // The timer was postponed after this entry was queued.
-                            active_timer.queued_at = active_timer.due;
+                            active_timer.queue_entry_due = active_timer.due;
                             active_timer.seq = self.queue.push(active_timer.due, entry.event);
                             false
                         }
@@ -356,7 +356,7 @@ impl<P: Protocol> World<P> {
             SimEvent::Started => self.digest.add(&tag::STARTED),
             SimEvent::Arrived(id) => self.digest.add(&(tag::ARRIVED, self.now, id)),
             SimEvent::TimerFired(node, _) => self.digest.add(&(tag::TIMER_FIRED, self.now, node)),
-            SimEvent::ClientRequest(client) => {
+            SimEvent::ClientTimerFired(client) => {
                 self.digest.add(&(tag::CLIENT_REQUEST, self.now, client));
             }
             SimEvent::Action(action) => self.digest.add(&(tag::ACTION, self.now, action)),

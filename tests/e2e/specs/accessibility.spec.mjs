@@ -46,13 +46,13 @@ async function openWithInspector(page) {
 /** Tabs through the page once and calls `visit` with a handle to each focused element. */
 async function forEachTabStop(page, visit) {
   const focusMatches = (selector) => page.evaluate((selector) => document.activeElement.matches(selector), selector);
-  await page.locator(".skip").focus();
+  await page.locator(".skip-link").focus();
   for (let stop = 0; stop < MAX_TAB_STOPS; stop += 1) {
     await visit(await page.evaluateHandle(() => document.activeElement));
     await press(page, "Tab");
     // After the last element, the browser's own UI takes the focus once.
     if (await focusMatches("body")) await press(page, "Tab");
-    if (await focusMatches(".skip")) return;
+    if (await focusMatches(".skip-link")) return;
   }
   throw new Error(`focus did not return to the skip link within ${MAX_TAB_STOPS} stops`);
 }

@@ -41,7 +41,7 @@ export const findUnreachableControls = (page) =>
     const root = document.querySelector("dialog[open]") ?? document;
     const elements = [...root.querySelectorAll("button, a, input, select, aside, nav, h1, h2, [data-testid=status-line]")]
       // The skip link and headings for screen readers are hidden on purpose.
-      .filter((element) => !element.matches(".skip") && getComputedStyle(element).clipPath === "none")
+      .filter((element) => !element.matches(".skip-link") && getComputedStyle(element).clipPath === "none")
       .filter((element) => element.checkVisibility({ visibilityProperty: true, opacityProperty: true }));
 
     const defects = [];
@@ -74,7 +74,7 @@ export const findObscuredContent = (page) =>
     const nameOf = (element) =>
       element.closest("[data-testid]:not(.app)")?.dataset.testid ?? (element.getAttribute("class") || element.localName);
     const isVisible = (element) =>
-      element.checkVisibility({ visibilityProperty: true, opacityProperty: true }) && !element.closest(".sr-only, .skip");
+      element.checkVisibility({ visibilityProperty: true, opacityProperty: true }) && !element.closest(".sr-only, .skip-link");
     const topmostAt = (x, y) =>
       document.elementsFromPoint(x, y).find((element) => !element.matches("canvas") && isVisible(element));
 

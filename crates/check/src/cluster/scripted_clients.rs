@@ -94,7 +94,7 @@ impl ClientModel for ScriptedClients {
         let response = if self.rejection_is_final {
             reply.response
         } else {
-            client.qualify_rejection(reply.response)
+            client.rejection_to_indeterminate_if_duplicated(reply.response)
         };
         let action = client.on_response(from, reply.id, response);
         self.apply_output(client, action, Attempt::Later, output);

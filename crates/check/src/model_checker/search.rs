@@ -297,7 +297,7 @@ impl<M: Model> ModelChecker<M> {
         if self.space.truncated_by.is_some() {
             return;
         }
-        for property in self.unreached() {
+        for property in self.unreached_properties() {
             self.violations.push(PropertyViolation {
                 property,
                 state: None,
@@ -306,7 +306,7 @@ impl<M: Model> ModelChecker<M> {
     }
 
     /// Returns the reachability properties that no visited state satisfies.
-    pub fn unreached(&self) -> Vec<PropertyId> {
+    pub fn unreached_properties(&self) -> Vec<PropertyId> {
         let properties = self.properties.iter().zip(&self.reached);
         properties
             .filter(|(property, reached)| property.kind() == PropertyKind::Sometimes && !**reached)

@@ -339,7 +339,7 @@ impl TaskSearch {
         }
         SearchJob {
             link: permalink::encode(&scenario),
-            from: Micros::ZERO,
+            start_time: Micros::ZERO,
             budgets: self.budgets(),
             extra_requests: 0,
             check_liveness,

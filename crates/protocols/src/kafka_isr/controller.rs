@@ -23,7 +23,7 @@ impl StepContext<'_, KafkaIsr> {
     pub(super) fn send_heartbeat(&mut self) {
         let version = self.durable.leader_and_isr.version;
         let (restarted, disk_lost) = (
-            self.volatile.role == Role::Restarted,
+            self.volatile.role == Role::AwaitingNewEpoch,
             self.durable.disk_lost,
         );
         let heartbeat = Message::Heartbeat {
@@ -159,8 +159,8 @@ impl StepContext<'_, KafkaIsr> {
         } = &mut self.volatile.role
         {
             *pending_isr = NodeSet::EMPTY;
-            // If a replica was not lagging, the controller removed it because it lost its disk. The
-            // offset recorded for that replica is then invalid.
+            // A replica leaves the ISR because it lagged or lost its disk. In the latter case its
+            // recorded offset is invalid.
             for node in previous.isr.difference(state.isr).iter() {
                 let follower = &mut followers[node.index()];
                 follower.log_end_offset = follower.log_end_offset.filter(|_| follower.lagging);
@@ -174,7 +174,7 @@ impl StepContext<'_, KafkaIsr> {
     pub(super) fn assume_role(&mut self, restarted: bool) {
         let state = self.durable.leader_and_isr;
         if state.leader == Some(self.me) && (restarted || self.durable.disk_lost) {
-            self.volatile.role = Role::Restarted;
+            self.volatile.role = Role::AwaitingNewEpoch;
             return;
         }
         if state.leader == Some(self.me) {

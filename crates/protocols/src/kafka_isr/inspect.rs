@@ -102,10 +102,10 @@ impl Inspect for KafkaIsr {
                 counts.extend(replication_count(me, durable, volatile, followers));
                 (msg!("raft.role.leader"), SemanticColor::Accent)
             }
-            Role::Follower | Role::Restarted if state.isr.contains(me) => {
+            Role::Follower | Role::AwaitingNewEpoch if state.isr.contains(me) => {
                 (msg!("kafka_isr.role.in_sync"), SemanticColor::Neutral)
             }
-            Role::Follower | Role::Restarted => {
+            Role::Follower | Role::AwaitingNewEpoch => {
                 (msg!("kafka_isr.role.out_of_sync"), SemanticColor::Pending)
             }
         };

@@ -102,7 +102,7 @@ pub enum Role {
     },
     Follower,
     /// A former leader that has restarted and is waiting for the controller to start a new epoch.
-    Restarted,
+    AwaitingNewEpoch,
     Leader {
         /// Indexed by node. The leader's own entry is unused.
         followers: Vec<FollowerState>,

@@ -153,7 +153,7 @@ impl Config {
             response_deadline: response_deadline(self.timeout),
             commit_quorum_size: self.quorums.phase2().min_size(),
             term_name: key!("term_name.round"),
-            decided_name: key!("decided_name.chosen"),
+            decision_verb: key!("decided_name.chosen"),
             ..protocol_info!(paxos, description)
         }
     }

@@ -41,6 +41,18 @@ pub enum SemanticColor {
     Client,
 }
 
+impl SemanticColor {
+    /// Returns `true` if the color marks a leader or coordinator, or a value that it sends.
+    pub fn is_leader_or_coordinator(self) -> bool {
+        self == SemanticColor::Accent
+    }
+
+    /// Returns `true` if the color marks an election or other round that is still in progress.
+    pub fn is_round_in_progress(self) -> bool {
+        self == SemanticColor::Pending
+    }
+}
+
 /// Whether a node is running.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
 pub enum NodeStatus {
@@ -239,7 +251,7 @@ pub struct ProtocolInfo {
     /// Text key of the protocol's word for a period of leadership, such as "term" or "view".
     pub term_name: TextKey,
     /// Text key of the protocol's word for a decided value: "committed" or "chosen".
-    pub decided_name: TextKey,
+    pub decision_verb: TextKey,
     /// The number of nodes that must store a decision for it to be durable.
     pub commit_quorum_size: u8,
     /// Whether nodes may store a decision in a form that the monitor cannot inspect, as a

@@ -10,7 +10,7 @@ use super::input::{ClusterSnapshot, Payload};
 use super::node::build_tally;
 use super::phases::PhaseChartState;
 use super::tally::Tally;
-use super::{ClusterSummary, SemanticColor, StatusKind, StatusLine};
+use super::{ClusterSummary, StatusKind, StatusLine};
 use crate::inspect::{Inspect, NodeReport, VoteCount};
 
 /// Summarizes what the cluster is doing.
@@ -30,7 +30,7 @@ pub fn summarize<P: Inspect>(protocol: &P, cluster: &ClusterSnapshot<'_, P>) -> 
     // In a leaderless protocol, the accent color marks a coordinator rather than a leader.
     let leaders = reports
         .iter()
-        .filter(|(_, report)| info.has_leader && report.color == SemanticColor::Accent);
+        .filter(|(_, report)| info.has_leader && report.color.is_leader_or_coordinator());
     let leaders: NodeSet = leaders.map(|(node, _)| *node).collect();
     let leader = leaders
         .iter()
@@ -114,7 +114,7 @@ fn most_relevant_count<'a, P: Inspect>(
         .last_decision
         .and_then(|decision| decision.log_command.request);
     let counts = reports.iter().flat_map(|(node, report)| {
-        let is_coordinator = report.color == SemanticColor::Accent;
+        let is_coordinator = report.color.is_leader_or_coordinator();
         let counts = report.counts.iter();
         counts.map(move |count| {
             (

@@ -32,7 +32,7 @@ use timescale::TimeWindow;
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct DiagramConfig {
     pub size: DiagramSize,
-    /// Width and height, in units.
+    /// Width and height, in logical units.
     pub dimensions: (f64, f64),
     pub nodes: usize,
     /// The number of clients.

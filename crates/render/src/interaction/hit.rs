@@ -25,7 +25,7 @@ impl From<Endpoint> for HitTarget {
     }
 }
 
-/// The maximum distance from each kind of object that still counts as a hit, in units.
+/// The maximum distance from each kind of object that still counts as a hit, in logical units.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct HitTolerance {
     pub message: f64,

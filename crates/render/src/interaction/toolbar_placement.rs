@@ -11,7 +11,8 @@ use crate::layout::StageLayout;
 pub(crate) const WIDTH: f64 = 124.0;
 pub(crate) const HEIGHT: f64 = 42.0;
 
-/// Distance from the node's edge to the toolbar, in units. Leaves space for the selection ring.
+/// Distance from the node's edge to the toolbar, in logical units. Leaves space for the selection
+/// ring.
 const GAP: f64 = 16.0;
 
 /// Returns the toolbar's bounds in pixels.

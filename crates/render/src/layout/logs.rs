@@ -11,7 +11,7 @@ use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use quorate_protocols::Slot;
-use quorate_protocols::view_model::{LogEntryView, NodeStatus, SemanticColor};
+use quorate_protocols::view_model::{LogEntryView, NodeStatus};
 use quorate_run::view_model::ClusterView;
 
 use super::{Arrangement, CaptionSlot, Disc, Side, StageLayout};
@@ -286,7 +286,7 @@ pub fn log_table(cluster: &ClusterView, columns: usize) -> LogTable {
         .summary
         .coordinator
         .map(|node| &cluster.nodes[node.index()]);
-    let leader = leader.filter(|node| node.view.color == SemanticColor::Accent);
+    let leader = leader.filter(|node| node.view.color.is_leader_or_coordinator());
     let leader_log = leader.and_then(|node| node.view.log.as_ref());
     let committed_entry = |slot| {
         let mut committed_logs = logs().filter(|(_, log)| slot < log.commit_index);

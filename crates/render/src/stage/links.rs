@@ -8,7 +8,6 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::msg;
-use quorate_protocols::view_model::SemanticColor;
 use quorate_run::view_model::{ClusterView, LinkFault, QuorumState};
 use quorate_sim::action::LinkOverride;
 
@@ -85,7 +84,7 @@ impl NetworkView {
         }
         let nodes = cluster.nodes.iter();
         let leaders =
-            nodes.filter(|node| cluster.has_leader && node.view.color == SemanticColor::Accent);
+            nodes.filter(|node| cluster.has_leader && node.view.color.is_leader_or_coordinator());
         NetworkView {
             faulty_links: merge_faults(&cluster.faults),
             running: cluster.running_nodes(),

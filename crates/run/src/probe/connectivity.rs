@@ -46,13 +46,13 @@ impl Connectivity {
     pub(crate) fn equivalence_classes(&self) -> Vec<NodeSet> {
         let mut classes: Vec<(NodeSet, NodeSet)> = Vec::new();
         for node in self.running.iter() {
-            let group = self.neighborhood(node);
+            let neighborhood = self.neighborhood(node);
             match classes
                 .iter_mut()
-                .find(|(neighborhood, _)| *neighborhood == group)
+                .find(|(class_neighborhood, _)| *class_neighborhood == neighborhood)
             {
                 Some((_, nodes)) => *nodes = nodes.with(node),
-                None => classes.push((group, NodeSet::EMPTY.with(node))),
+                None => classes.push((neighborhood, NodeSet::EMPTY.with(node))),
             }
         }
         classes.into_iter().map(|(_, nodes)| nodes).collect()
@@ -61,8 +61,8 @@ impl Connectivity {
     /// Returns `true` if the running nodes form fully connected components with no links between
     /// them.
     pub(crate) fn is_cleanly_partitioned(&self) -> bool {
-        let mut groups = self.equivalence_classes().into_iter();
-        groups.all(|nodes| nodes.iter().all(|node| self.receivers(node) == nodes))
+        let mut classes = self.equivalence_classes().into_iter();
+        classes.all(|nodes| nodes.iter().all(|node| self.receivers(node) == nodes))
     }
 
     /// Returns a copy with all links of `node` healed.
@@ -86,9 +86,9 @@ impl Connectivity {
         // Consecutive nodes usually share a neighborhood, so cache the last result.
         let mut last = (NodeSet::EMPTY, false);
         let has_quorum = |node: &NodeId| {
-            let group = self.bidirectional[node.index()].intersection(running);
-            if group != last.0 {
-                last = (group, is_quorum(group));
+            let neighborhood = self.bidirectional[node.index()].intersection(running);
+            if neighborhood != last.0 {
+                last = (neighborhood, is_quorum(neighborhood));
             }
             last.1
         };

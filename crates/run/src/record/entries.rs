@@ -35,7 +35,7 @@ pub(crate) struct RecordedMessage {
     /// Lost when sent, either at random or because the link was cut.
     pub lost_on_send: bool,
     /// When the message was queued at a paused node.
-    pub queued_at: Option<Micros>,
+    pub deferred_at: Option<Micros>,
     /// The step number of the event that sent the message.
     pub send_step: u64,
     /// The cached position of this message's label in the run's label table. It is valid only until
@@ -132,9 +132,9 @@ pub(crate) struct Vote {
     pub collector: NodeId,
     pub voter: NodeId,
     /// All affirmative voters so far, including this one.
-    pub yes: NodeSet,
-    /// The total weight of `yes`.
-    pub votes: u8,
+    pub yes_voters: NodeSet,
+    /// The total weight of `yes_voters`.
+    pub yes_weight: u8,
     /// The weight required for a quorum.
     pub quorum_size: u8,
     /// The total weight of all members.
@@ -144,6 +144,6 @@ pub(crate) struct Vote {
 impl Vote {
     /// Returns `true` if a quorum exists once this vote is counted.
     pub(crate) fn reaches_quorum(&self) -> bool {
-        self.votes >= self.quorum_size
+        self.yes_weight >= self.quorum_size
     }
 }

@@ -183,7 +183,7 @@ impl Trace {
             {
                 message.due = before;
             }
-            message.queued_at = message.queued_at.filter(|_| in_flight.deferred);
+            message.deferred_at = message.deferred_at.filter(|_| in_flight.deferred);
             message.status = if in_flight.deferred {
                 DeliveryStatus::Deferred
             } else {
@@ -281,8 +281,8 @@ impl Trace {
             at: self.now,
             collector,
             voter,
-            yes: yes.intersection(members),
-            votes: weight(yes.intersection(members)),
+            yes_voters: yes.intersection(members),
+            yes_weight: weight(yes.intersection(members)),
             quorum_size: nearest.map_or(count.quorum_size, |group| group.len()),
             total: weight(count.members),
         });

@@ -74,7 +74,7 @@ impl Observer<AnyProtocol> for Recorder<'_> {
             reschedules: Vec::new(),
             status,
             lost_on_send: message.lost.is_some(),
-            queued_at: None,
+            deferred_at: None,
             send_step,
             label: Cell::new((0, 0)),
             color: Cell::new(None),
@@ -92,7 +92,7 @@ impl Observer<AnyProtocol> for Recorder<'_> {
         };
         message.status = status;
         if status == DeliveryStatus::Deferred {
-            message.queued_at = Some(message.due.max(now));
+            message.deferred_at = Some(message.due.max(now));
         }
         let end = message.end();
         trace.update_chunk_end(number, end);

@@ -13,9 +13,11 @@ use super::passes::{PassStrategy, PropertyGroup};
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum StopReason {
     /// Every state reachable within the budgets was visited.
-    Exhausted,
+    #[serde(rename = "Exhausted")]
+    AllStatesVisited,
     /// A counterexample was found for every property of the pass.
-    AllFound,
+    #[serde(rename = "AllFound")]
+    AllPropertiesViolated,
     StateLimit,
     MemoryLimit,
     /// A randomized pass ran to completion, which is not exhaustive.
@@ -58,7 +60,7 @@ impl Coverage {
         let is_conclusive = |pass: &PassReport| {
             matches!(
                 pass.stop_reason,
-                StopReason::Exhausted | StopReason::AllFound
+                StopReason::AllStatesVisited | StopReason::AllPropertiesViolated
             )
         };
         self.passes.iter().all(is_conclusive)

@@ -68,7 +68,7 @@ pub struct CounterexampleSearch {
     violated: Vec<PropertyId>,
     /// Whether a value was decided in any visited state, or `None` if no pass has checked that.
     decided: Option<bool>,
-    /// The guaranteed properties that no pass checks.
+    /// The properties that the protocol claims to satisfy but that no pass checks.
     unchecked: Vec<PropertyId>,
 }
 
@@ -115,12 +115,12 @@ impl CounterexampleSearch {
                 continue;
             }
             self.violated.push(violation.property);
-            let (scenario, from) = (&self.scenario, self.job.from);
+            let (scenario, start_time) = (&self.scenario, self.job.start_time);
             counterexamples.extend(build_counterexample(
                 &mut active.checker,
                 violation,
                 scenario,
-                from,
+                start_time,
             ));
         }
         match self.stop_reason(&active) {
@@ -175,7 +175,7 @@ impl CounterexampleSearch {
     }
 
     pub fn coverage(&self) -> Coverage {
-        let ignored = actions_after(&self.scenario, self.job.from).filter(|entry| {
+        let ignored = actions_after(&self.scenario, self.job.start_time).filter(|entry| {
             !matches!(
                 entry.action,
                 Action::Request { .. } | Action::RequestOnce { .. } | Action::Admin { .. }
@@ -197,7 +197,7 @@ impl CounterexampleSearch {
         let model = scenario::model_from(
             self.protocol.clone(),
             &self.scenario,
-            self.job.from,
+            self.job.start_time,
             self.job.budgets,
             Some(&pass.properties),
         );
@@ -225,14 +225,14 @@ impl CounterexampleSearch {
             .iter()
             .filter(|id| is_falsifiable(id.kind()));
         if falsifiable.all(|id| self.violated.contains(id)) {
-            return Some(StopReason::AllFound);
+            return Some(StopReason::AllPropertiesViolated);
         }
         if !stats.done {
             let over_limit = active.checker.peak_bytes() as u64 > self.job.max_bytes;
             return over_limit.then_some(StopReason::MemoryLimit);
         }
         Some(match active.checker.coverage() {
-            Some(SearchCoverage::Exhaustive) => StopReason::Exhausted,
+            Some(SearchCoverage::Exhaustive) => StopReason::AllStatesVisited,
             Some(SearchCoverage::Sampled) => StopReason::SamplingFinished,
             _ => StopReason::StateLimit,
         })
@@ -257,13 +257,16 @@ impl CounterexampleSearch {
             .properties
             .contains(&PropertyId::SomeValueCommitted)
         {
-            let unreached = active.checker.unreached();
+            let unreached = active.checker.unreached_properties();
             let decided = !unreached.contains(&PropertyId::SomeValueCommitted);
             self.decided = Some(decided || self.decided == Some(true));
         }
         // If this pass visited every state or found every counterexample, the remaining passes for
         // the same properties are redundant.
-        if matches!(reason, StopReason::Exhausted | StopReason::AllFound) {
+        if matches!(
+            reason,
+            StopReason::AllStatesVisited | StopReason::AllPropertiesViolated
+        ) {
             let before = self.pending_passes.len();
             self.pending_passes
                 .retain(|pass| pass.group != active.pass.group);

@@ -35,7 +35,8 @@ pub struct SearchJob {
     /// The scenario, including the user's actions, encoded as a permalink.
     pub link: String,
     /// The search starts from the state after all events up to this time.
-    pub from: Micros,
+    #[serde(rename = "from")]
+    pub start_time: Micros,
     pub budgets: Budgets,
     /// Requests per client in addition to those in the schedule.
     pub extra_requests: u8,
@@ -58,9 +59,12 @@ pub struct SinglePass {
 }
 
 impl SearchJob {
-    /// Creates the default job for a run at `from`. Its budgets cover the faults of one node, plus
+    /// Creates the default job for `start_time`. Its budgets cover the faults of one node, plus
     /// whatever is needed to expose the scenario's disabled rules.
-    pub fn for_scenario(scenario: &Scenario, from: Micros) -> Result<SearchJob, LocalizedMsg> {
+    pub fn for_scenario(
+        scenario: &Scenario,
+        start_time: Micros,
+    ) -> Result<SearchJob, LocalizedMsg> {
         let protocol = build_protocol(scenario)?;
         let link = permalink::encode(scenario);
         if link.len() > MAX_LINK_BYTES {
@@ -68,7 +72,7 @@ impl SearchJob {
         }
         let mut job = SearchJob {
             link,
-            from,
+            start_time,
             budgets: Budgets::NONE,
             extra_requests: 0,
             check_liveness: true,
@@ -92,7 +96,7 @@ impl SearchJob {
             }
         }
         let scheduled_requests =
-            actions_after(scenario, from).filter(|entry| entry.action.as_request().is_some());
+            actions_after(scenario, start_time).filter(|entry| entry.action.as_request().is_some());
         let missing = MIN_REQUESTS.saturating_sub(scheduled_requests.count());
         job.extra_requests = missing.div_ceil(usize::from(scenario.clients.count)) as u8;
         Ok(job)
@@ -106,7 +110,7 @@ impl SearchJob {
         protocol: &AnyProtocol,
     ) -> bool {
         match kind {
-            BudgetKind::Admin => actions_after(scenario, self.from)
+            BudgetKind::Admin => actions_after(scenario, self.start_time)
                 .any(|entry| matches!(entry.action, Action::Admin { .. })),
             BudgetKind::Tick | BudgetKind::Skew => protocol.capabilities().time_unit.is_some(),
             _ => true,
@@ -143,10 +147,13 @@ impl SearchJob {
             .unwrap_or(0);
         let split_index = scenario
             .schedule
-            .partition_point(|entry| entry.at <= self.from);
+            .partition_point(|entry| entry.at <= self.start_time);
         // Append the first extra request of every client, then the second, and so on. The model
         // checker uses only the order of the requests, not their times.
-        let at = scenario.schedule.last().map_or(self.from, |last| last.at);
+        let at = scenario
+            .schedule
+            .last()
+            .map_or(self.start_time, |last| last.at);
         let mut future_actions = scenario.schedule.split_off(split_index);
         for round in 0..self.extra_requests {
             for client in (0..scenario.clients.count).map(ClientId) {
@@ -164,7 +171,7 @@ impl SearchJob {
                     node: None,
                     command,
                 };
-                let at = at.max(self.from.saturating_add(Micros(1)));
+                let at = at.max(self.start_time.saturating_add(Micros(1)));
                 future_actions.push(TimedAction { at, action });
             }
         }
@@ -173,15 +180,15 @@ impl SearchJob {
     }
 }
 
-/// Returns the actions that are scheduled after `from`.
+/// Returns the actions that are scheduled after `start_time`.
 pub(super) fn actions_after(
     scenario: &Scenario,
-    from: Micros,
+    start_time: Micros,
 ) -> impl Iterator<Item = &TimedAction> {
     scenario
         .schedule
         .iter()
-        .filter(move |entry| entry.at > from)
+        .filter(move |entry| entry.at > start_time)
 }
 
 fn written_value(entry: &TimedAction) -> Option<u32> {

@@ -225,7 +225,7 @@ fn base_job(scenario: &Scenario, workload: &Workload, budgets: Budgets) -> Searc
     };
     SearchJob {
         link: permalink::encode(&scenario),
-        from: Micros::ZERO,
+        start_time: Micros::ZERO,
         budgets,
         extra_requests: 0,
         check_liveness: false,

@@ -193,7 +193,9 @@ impl Run {
                 _ if end <= at && message.status != DeliveryStatus::InFlight => continue,
                 _ => None,
             };
-            let queued = message.queued_at.is_some_and(|queued_at| queued_at <= at);
+            let queued = message
+                .deferred_at
+                .is_some_and(|deferred_at| deferred_at <= at);
             if message.status == DeliveryStatus::InFlight && message.due < at && !queued {
                 continue;
             }

@@ -62,7 +62,7 @@ impl Run {
                     timer = self.protocol.timer_label(timer)
                 )
             }
-            SimEvent::ClientRequest(client) => msg!("event.request", client = client),
+            SimEvent::ClientTimerFired(client) => msg!("event.request", client = client),
             SimEvent::Action(action) => timeline::describe_action(&action),
         };
         EventSummary {
@@ -168,7 +168,7 @@ impl Run {
                 let (color, background) = self.message_color(message);
                 let lost = matches!(message.status, DeliveryStatus::Lost(..));
                 let end = match message.status {
-                    DeliveryStatus::Deferred => message.queued_at.unwrap_or(message.due),
+                    DeliveryStatus::Deferred => message.deferred_at.unwrap_or(message.due),
                     _ => message.end(),
                 };
                 Arrow {
@@ -233,7 +233,12 @@ fn status_at(message: &RecordedMessage, at: Micros) -> DeliveryStatus {
         {
             message.status
         }
-        _ if message.queued_at.is_some_and(|queued_at| queued_at <= at) => DeliveryStatus::Deferred,
+        _ if message
+            .deferred_at
+            .is_some_and(|deferred_at| deferred_at <= at) =>
+        {
+            DeliveryStatus::Deferred
+        }
         _ => DeliveryStatus::InFlight,
     }
 }

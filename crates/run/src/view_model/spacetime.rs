@@ -129,7 +129,7 @@ fn endpoint_of(event: &RecordedEvent, trace: &Trace) -> Option<Endpoint> {
             received.then_some(message.key.to)
         }
         SimEvent::TimerFired(node, _) => Some(Endpoint::Node(node)),
-        SimEvent::ClientRequest(client) => Some(Endpoint::Client(client)),
+        SimEvent::ClientTimerFired(client) => Some(Endpoint::Client(client)),
         SimEvent::Action(action) => match action {
             Action::Kill(node)
             | Action::LoseDisk(node)
@@ -221,7 +221,7 @@ impl Run {
                     DiagramEventKind::Received(MessageId(number))
                 }
                 SimEvent::TimerFired(..) => DiagramEventKind::TimerFired,
-                SimEvent::ClientRequest(_) => DiagramEventKind::Requested,
+                SimEvent::ClientTimerFired(_) => DiagramEventKind::Requested,
                 _ => DiagramEventKind::Action,
             };
             let at = event.at;

@@ -153,7 +153,7 @@ impl Run {
             }
             last = earlier;
         }
-        if !last.yes.difference(component).is_empty() || self.has_voter_crashed(last) {
+        if !last.yes_voters.difference(component).is_empty() || self.has_voter_crashed(last) {
             return None;
         }
         let state = if decides {
@@ -169,16 +169,16 @@ impl Run {
         let start = markers.partition_point(|marker| marker.step < vote.step);
         let steps = self.cursor.world.steps();
         markers.range(start..).take_while(|marker| marker.step < steps).any(|marker| {
-            matches!(marker.event, MarkerEvent::Action(Action::Kill(node) | Action::LoseDisk(node)) if vote.yes.contains(node))
+            matches!(marker.event, MarkerEvent::Action(Action::Kill(node) | Action::LoseDisk(node)) if vote.yes_voters.contains(node))
         })
     }
 
     fn completed_vote_count(&self, vote: &Vote, state: QuorumState) -> QuorumVoteCount {
         QuorumVoteCount {
             collector: vote.collector,
-            members: vote.yes,
-            recent_votes: self.recent_voters(vote.collector, vote.yes),
-            votes: vote.votes,
+            members: vote.yes_voters,
+            recent_votes: self.recent_voters(vote.collector, vote.yes_voters),
+            votes: vote.yes_weight,
             quorum_size: vote.quorum_size,
             total: vote.total,
             state,

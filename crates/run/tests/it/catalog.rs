@@ -169,7 +169,7 @@ fn caption_shows_concurrent_versions() {
 }
 
 /// A scenario marked as a known failure violates a property or stalls a request. No other scenario
-/// violates a guaranteed property.
+/// violates a property that the protocol claims to satisfy.
 #[test]
 fn known_failure_flag_matches_behavior() {
     for entry in EMBEDDED_SCENARIOS {

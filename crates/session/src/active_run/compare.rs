@@ -28,9 +28,9 @@ pub struct Comparison {
 }
 
 pub struct SecondRun {
-    pub active: ActiveRun,
+    pub active_run: ActiveRun,
     /// Set if the second run is another branch of the first run.
-    pub fork: Option<ComparedBranch>,
+    pub compared_branch: Option<ComparedBranch>,
     /// The first run's change counter when its actions were last copied.
     synced_revision: u64,
     /// Whether the second run has yet to reach the simulated time of the first run.
@@ -57,7 +57,7 @@ pub(crate) fn with_setup(setup: &Scenario, environment: &Scenario) -> Scenario {
 
 /// Returns `setup` with one more node if the protocol allows it, so that the two runs differ from
 /// the start.
-pub(crate) fn default_setup(setup: Scenario, nodes: usize) -> Scenario {
+pub(crate) fn with_extra_node_if_valid(setup: Scenario, nodes: usize) -> Scenario {
     let mut larger = setup.clone();
     let nodes = ParamValue::Number(nodes as u32 + 1);
     larger.params.insert("nodes".to_owned(), nodes);
@@ -83,8 +83,10 @@ impl Comparison {
 
     /// Returns the scenario of the second run, unless that run is a branch of the first.
     pub(crate) fn setup(&self) -> Option<Rc<Scenario>> {
-        let second = self.second().filter(|second| second.fork.is_none())?;
-        Some(second.active.base.clone())
+        let second = self
+            .second()
+            .filter(|second| second.compared_branch.is_none())?;
+        Some(second.active_run.initial_scenario.clone())
     }
 
     /// Encodes the second run's setup for a link. Links cannot express a comparison of branches.
@@ -100,7 +102,10 @@ impl Comparison {
     }
 
     pub(crate) fn close_if_branch(&mut self) {
-        if self.second().is_some_and(|second| second.fork.is_some()) {
+        if self
+            .second()
+            .is_some_and(|second| second.compared_branch.is_some())
+        {
             self.close();
         }
     }
@@ -130,8 +135,8 @@ impl Comparison {
         }
         let fork_point =
             last_common_position(&first.branch_summaries(), branch, first.current_branch_id());
-        let fork = Some(ComparedBranch { branch, fork_point });
-        self.open(tree.scenario(index), fork, first, clock)?;
+        let compared_branch = Some(ComparedBranch { branch, fork_point });
+        self.open(tree.scenario(index), compared_branch, first, clock)?;
         self.side = Side::First;
         Ok(true)
     }
@@ -139,14 +144,14 @@ impl Comparison {
     fn open(
         &mut self,
         scenario: Scenario,
-        fork: Option<ComparedBranch>,
+        compared_branch: Option<ComparedBranch>,
         first: &Run,
         clock: Clock,
     ) -> Result<(), LocalizedMsg> {
         let run = quorate_run::open(&scenario)?;
         self.second = Some(Box::new(SecondRun {
-            active: ActiveRun::new(Rc::new(scenario), run, CoursePosition::default()),
-            fork,
+            active_run: ActiveRun::new(Rc::new(scenario), run, CoursePosition::default()),
+            compared_branch,
             synced_revision: 0,
             is_behind: false,
         }));
@@ -158,7 +163,7 @@ impl Comparison {
     pub(crate) fn refresh(&mut self, first: &Run, clock: Clock) -> bool {
         self.sync(first, clock);
         let second = self.second.as_mut();
-        second.is_some_and(|second| second.active.refresh(clock).is_some())
+        second.is_some_and(|second| second.active_run.refresh(clock).is_some())
     }
 
     /// Copies the actions of `first` to the second run, and moves the second run to the same time.
@@ -166,18 +171,21 @@ impl Comparison {
         let Some(second) = &mut self.second else {
             return;
         };
-        if second.fork.is_none() && second.synced_revision != first.revision() {
+        if second.compared_branch.is_none() && second.synced_revision != first.revision() {
             second.synced_revision = first.revision();
-            let scenario = with_setup(&second.active.base, &first.scenario());
-            if scenario != *second.active.base
+            let scenario = with_setup(&second.active_run.initial_scenario, &first.scenario());
+            if scenario != *second.active_run.initial_scenario
                 && let Ok(run) = quorate_run::open(&scenario)
             {
-                second.active = ActiveRun::new(Rc::new(scenario), run, CoursePosition::default());
+                second.active_run =
+                    ActiveRun::new(Rc::new(scenario), run, CoursePosition::default());
             }
         }
         let mut replay = Replay::to_time(first.position().at);
         let deadline = Deadline::after(SYNC_SLICE_MS, clock);
-        second.is_behind = replay.resume(&mut second.active.run, deadline).is_none();
+        second.is_behind = replay
+            .resume(&mut second.active_run.run, deadline)
+            .is_none();
     }
 
     /// Returns `true` while the second run needs more frames to catch up with the first.
@@ -187,10 +195,13 @@ impl Comparison {
 
     /// Returns the nodes and clients whose state differs between two compared branches.
     pub fn differences(&self, first: &ClusterView) -> (NodeSet, Vec<ClientId>) {
-        let Some(second) = self.second().filter(|second| second.fork.is_some()) else {
+        let Some(second) = self
+            .second()
+            .filter(|second| second.compared_branch.is_some())
+        else {
             return (NodeSet::EMPTY, Vec::new());
         };
-        let second = &second.active.panels.cluster;
+        let second = &second.active_run.panels.cluster;
         let pairs = first.nodes.iter().zip(&second.nodes);
         let nodes = pairs.filter(|(a, b)| a.status != b.status || a.view != b.view);
         let nodes = nodes.map(|(node, _)| node.id).collect();

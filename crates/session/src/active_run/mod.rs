@@ -61,7 +61,7 @@ pub struct ActiveRun {
     pub(crate) id: RunId,
     pub(crate) run: Run,
     /// The scenario the run was opened from, without the user's later actions.
-    pub base: Rc<Scenario>,
+    pub initial_scenario: Rc<Scenario>,
     /// The user's position in the course.
     pub position: CoursePosition,
     /// The file the run was opened from.
@@ -99,14 +99,18 @@ pub struct ActiveRun {
 }
 
 impl ActiveRun {
-    pub(crate) fn new(base: Rc<Scenario>, run: Run, position: CoursePosition) -> ActiveRun {
+    pub(crate) fn new(
+        initial_scenario: Rc<Scenario>,
+        run: Run,
+        position: CoursePosition,
+    ) -> ActiveRun {
         let panels = PanelData::capture(&run, None);
         let mut in_flight = Vec::new();
         run.in_flight_messages(&mut in_flight);
         ActiveRun {
             id: RunId::unique(),
             run,
-            base,
+            initial_scenario,
             position,
             source_file: None,
             mode: RunMode::Normal,
@@ -144,7 +148,7 @@ impl ActiveRun {
                 description: quorate_run::describe_action(action),
                 started_at: cursor.at,
             }),
-            ..ActiveRun::new(self.base.clone(), run, self.position.clone())
+            ..ActiveRun::new(self.initial_scenario.clone(), run, self.position.clone())
         }
     }
 
@@ -154,7 +158,7 @@ impl ActiveRun {
             self.layout = old.layout;
         }
         self.inherit_selection(old.selection);
-        if self.base == old.base {
+        if self.initial_scenario == old.initial_scenario {
             self.source_file = old.source_file.clone();
         }
     }
@@ -198,7 +202,7 @@ impl ActiveRun {
     /// comparison.
     pub fn focused(&self) -> &ActiveRun {
         match (self.comparison.second(), self.comparison.side()) {
-            (Some(second), Side::Second) => &second.active,
+            (Some(second), Side::Second) => &second.active_run,
             _ => self,
         }
     }
@@ -233,7 +237,7 @@ impl ActiveRun {
 
     /// Returns `true` if the user has added or removed actions.
     pub fn is_modified(&self) -> bool {
-        self.run.schedule().len() != self.base.schedule.len()
+        self.run.schedule().len() != self.initial_scenario.schedule.len()
     }
 
     /// Returns one more than the largest value any client has tried to write.

@@ -40,10 +40,10 @@ pub(crate) fn capture_slide(lesson: LessonState, presets: &Presets) -> Slide {
         });
     }
     let title = active.file().and_then(|file| file.title.as_ref());
-    let title = title.or_else(|| Some(&presets.find_by_scenario(&active.base)?.name));
+    let title = title.or_else(|| Some(&presets.find_by_scenario(&active.initial_scenario)?.name));
     let title = title.or_else(|| {
         let step = position.lesson_step()?;
-        (step.scenario == *active.base).then_some(&position.lesson.title)
+        (step.scenario == *active.initial_scenario).then_some(&position.lesson.title)
     });
     let title = title.cloned().unwrap_or_default();
     let captions = Narration::new(lesson, presets).captions();

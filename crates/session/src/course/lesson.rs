@@ -83,8 +83,9 @@ impl<'a> LessonState<'a> {
 
     /// Returns `true` unless the user has changed or replaced the step's run.
     pub fn is_run_unchanged(self) -> bool {
-        self.step()
-            .is_none_or(|step| !self.active.is_modified() && *self.active.base == step.scenario)
+        self.step().is_none_or(|step| {
+            !self.active.is_modified() && *self.active.initial_scenario == step.scenario
+        })
     }
 
     /// Returns the current step if it is on screen with its run unchanged.
@@ -97,7 +98,7 @@ impl<'a> LessonState<'a> {
     pub fn is_free_run(self) -> bool {
         let is_replaced = self
             .step()
-            .is_some_and(|step| *self.active.base != step.scenario);
+            .is_some_and(|step| *self.active.initial_scenario != step.scenario);
         self.view == View::Explore
             || (is_replaced && self.active.position.lecture_position.is_none())
     }
@@ -197,7 +198,7 @@ impl<'a> LessonState<'a> {
         let active = self.active;
         let title = active.file().and_then(|file| file.title.as_ref());
         let title = title.or_else(|| self.title());
-        match title.or_else(|| Some(&presets.find_by_scenario(&active.base)?.name)) {
+        match title.or_else(|| Some(&presets.find_by_scenario(&active.initial_scenario)?.name)) {
             Some(title) => with_fallback(lang, &title.en, &title.zh).0.to_owned(),
             None => t(lang, active.panels.protocol.name).to_owned(),
         }

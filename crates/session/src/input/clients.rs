@@ -2,7 +2,6 @@
 
 use quorate_core::ids::{ClientId, MAX_CLIENTS, NodeId, NodeSet};
 use quorate_core::op::Command;
-use quorate_protocols::view_model::SemanticColor;
 use quorate_run::view_model::{ClientDetail, ClusterView};
 use quorate_sim::action::Action;
 
@@ -37,7 +36,11 @@ pub(crate) fn request(
         _ => None,
     };
     let is_leader = |node: &NodeId| {
-        cluster.has_leader && cluster.nodes[node.index()].view.color == SemanticColor::Accent
+        cluster.has_leader
+            && cluster.nodes[node.index()]
+                .view
+                .color
+                .is_leader_or_coordinator()
     };
     // A deposed leader may still believe that it leads, so prefer the leader that the status line
     // reports.

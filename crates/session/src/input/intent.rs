@@ -181,7 +181,7 @@ pub enum Tool {
     /// The dialog for embedding the run in slides.
     Slides,
     /// Toggles the large space-time diagram.
-    Diagram,
+    SpacetimeDiagram,
     /// The import and export dialog.
     Files,
     Branches,

@@ -98,7 +98,7 @@ pub(crate) fn default_binding(
         "b" => Intent::OpenTool(Tool::Search),
         "c" => Intent::OpenTool(Tool::Compare),
         "v" => Intent::OpenTool(Tool::Branches),
-        "d" => Intent::OpenTool(Tool::Diagram),
+        "d" => Intent::OpenTool(Tool::SpacetimeDiagram),
         "e" => Intent::OpenTool(Tool::Files),
         "o" => Intent::Intersection(IntersectionIntent::OpenForRun(0)),
         "f" if lesson.view() == View::Present => Intent::View(View::Learn),
@@ -119,7 +119,7 @@ pub(crate) fn escape_binding(
     Some(match active.pointer {
         PointerMode::Partition => Intent::PartitionMode(false),
         PointerMode::Armed(_) => Intent::DisarmTool,
-        PointerMode::Select if has_diagram => Intent::OpenTool(Tool::Diagram),
+        PointerMode::Select if has_diagram => Intent::OpenTool(Tool::SpacetimeDiagram),
         PointerMode::Select if has_panel => Intent::Panel(None),
         PointerMode::Select if active.selection == Selection::Nothing => return None,
         PointerMode::Select => Intent::Select(Selection::Nothing),

@@ -153,7 +153,7 @@ impl Playback {
         });
         // Skip the slow motion if clients send requests continuously, because decisions are then
         // frequent.
-        let is_under_load = active.base.clients.request_interval.is_some();
+        let is_under_load = active.initial_scenario.clients.request_interval.is_some();
         if (decided || status_changed) && !is_under_load && self.speed_control.speed <= Speed::One {
             self.speed_control.start_slow_motion();
         }

@@ -246,7 +246,11 @@ impl<'a> Narration<'a> {
         let scenario = active.run().scenario();
         let expect = active.file().and_then(|file| file.expect.as_ref());
         let until = expect.map(|expect| expect.until);
-        let until = until.or_else(|| self.presets.find_by_scenario(&active.base)?.narration_end);
+        let until = until.or_else(|| {
+            self.presets
+                .find_by_scenario(&active.initial_scenario)?
+                .narration_end
+        });
         let last_action = scenario
             .schedule
             .last()
@@ -273,7 +277,7 @@ impl<'a> Narration<'a> {
         let description = match active.file() {
             Some(file) => file.description.as_ref(),
             None => {
-                let preset = self.presets.find_by_scenario(&active.base);
+                let preset = self.presets.find_by_scenario(&active.initial_scenario);
                 Some(
                     &preset
                         .filter(|preset| preset.narration_end.is_some())?

@@ -66,8 +66,8 @@ pub fn strategy_label(strategy: PassStrategy) -> TextKey {
 
 pub(crate) fn stop_reason_label(reason: StopReason) -> TextKey {
     match reason {
-        StopReason::Exhausted => key!("search.ended.exhausted"),
-        StopReason::AllFound => key!("search.ended.found"),
+        StopReason::AllStatesVisited => key!("search.ended.exhausted"),
+        StopReason::AllPropertiesViolated => key!("search.ended.found"),
         StopReason::StateLimit => key!("search.ended.state_limit"),
         StopReason::MemoryLimit => key!("search.ended.memory_limit"),
         StopReason::SamplingFinished => key!("search.ended.sampled"),

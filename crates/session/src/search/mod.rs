@@ -108,7 +108,7 @@ impl SearchController {
         let target = self.state.target.as_ref();
         target.is_some_and(|target| {
             run.scenario()
-                .is_same_until(target.job.from, &target.scenario)
+                .is_same_until(target.job.start_time, &target.scenario)
         })
     }
 

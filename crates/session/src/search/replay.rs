@@ -45,7 +45,7 @@ impl CounterexampleReplay {
         let property = labels::property_name(&target.protocol, counterexample.property);
         let branch_name = render(&msg!("search.branch", property = property), lang);
         run.graft(
-            (target.job.from, schedule.until),
+            (target.job.start_time, schedule.until),
             &schedule.actions,
             branch_name,
         )?;

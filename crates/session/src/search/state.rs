@@ -68,7 +68,7 @@ impl SearchTarget {
             *branch < tree.branches.len()
                 && tree
                     .scenario(*branch)
-                    .is_same_until(self.job.from, &self.scenario)
+                    .is_same_until(self.job.start_time, &self.scenario)
         });
         found.map(|branch| BranchId(branch as u32))
     }
@@ -123,7 +123,7 @@ impl SearchState {
         if let Some(previous) = previous.filter(|previous| previous.protocol.id == protocol.id) {
             job = SearchJob {
                 link: job.link,
-                from,
+                start_time: from,
                 ..previous.job
             };
         }
@@ -324,7 +324,7 @@ mod tests {
                 .configure(scenario, Micros(500_000), BranchId(0))
                 .expect("the scenario is valid");
             let job = &state.target.as_ref().expect("the search is configured").job;
-            (job.from, job.budgets.get(BudgetKind::Kill))
+            (job.start_time, job.budgets.get(BudgetKind::Kill))
         };
         assert_eq!(
             reconfigure(catalog::default_scenario()),

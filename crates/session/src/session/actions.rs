@@ -132,7 +132,7 @@ impl Session {
         let active = &mut self.active_run;
         active.playing |= starts_playback && !is_asking;
         // Under continuous load, there is no single result to wait for.
-        if active.base.clients.request_interval.is_none() {
+        if active.initial_scenario.clients.request_interval.is_none() {
             let forecast = active
                 .run
                 .forecast(Deadline::after(FORECAST_BUDGET_MS, self.clock));

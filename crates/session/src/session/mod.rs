@@ -139,7 +139,7 @@ impl Session {
     /// Returns `true` while a run's availability is being diagnosed by simulating ahead.
     fn is_probing(&self) -> bool {
         let second = self.active_run.comparison.second();
-        self.active_run.is_probing() || second.is_some_and(|second| second.active.is_probing())
+        self.active_run.is_probing() || second.is_some_and(|second| second.active_run.is_probing())
     }
 
     /// Advances the intro's demonstration. Returns `true` if its prompt changes.

@@ -172,7 +172,7 @@ impl Session {
     fn restore(&mut self, saved: &SavedState, question: Option<CoursePosition>, query: &Query) {
         self.enter_view(saved.view());
         self.active_run.position = saved.position(question, &*self.storage);
-        self.active_run.base = self.lesson().base_of(&self.active_run.base);
+        self.active_run.initial_scenario = self.lesson().base_of(&self.active_run.initial_scenario);
         saved.restore(&mut self.active_run, &mut self.playback);
         self.side_panel.follow_selection(true);
         if let Some(draft) = saved.draft() {

@@ -16,7 +16,7 @@ use quorate_sim::scenario::file::ScenarioFile;
 use quorate_sim::scenario::{Scenario, catalog};
 
 use super::Session;
-use crate::active_run::compare::{default_setup, with_setup};
+use crate::active_run::compare::{with_extra_node_if_valid, with_setup};
 use crate::files::OpenedScenario;
 use crate::search::state::SearchTarget;
 use crate::search::{CounterexampleReplay, SearchEvent, SearchIntent};
@@ -75,8 +75,9 @@ impl Session {
     /// Replaces the run with a new run of `scenario`, unless the scenario's parameters are invalid.
     pub(super) fn reopen(&mut self, scenario: Rc<Scenario>) {
         if let Err(error) = quorate_run::protocol_info(&scenario) {
-            self.active_run.param_error =
-                Some(error.after_change(&self.active_run.base.params, &scenario.params));
+            self.active_run.param_error = Some(
+                error.after_change(&self.active_run.initial_scenario.params, &scenario.params),
+            );
             return;
         }
         let run = match quorate_run::open(&scenario) {
@@ -158,7 +159,7 @@ impl Session {
                 self.active_run.comparison.focus(Side::Second);
             }
             (Side::Second, Intent::DisableRule(id, disabled)) => {
-                let scenario = (*self.active_run.focused().base).clone();
+                let scenario = (*self.active_run.focused().initial_scenario).clone();
                 self.compare_with(&with_rule(scenario, id, disabled));
             }
             (_, intent) => self.apply(intent),
@@ -170,7 +171,8 @@ impl Session {
         if active.comparison.second().is_some() {
             return active.comparison.close();
         }
-        let setup = default_setup(active.run.scenario(), active.panels.cluster.nodes.len());
+        let setup =
+            with_extra_node_if_valid(active.run.scenario(), active.panels.cluster.nodes.len());
         self.compare_with(&setup);
         self.active_run.comparison.focus(Side::Second);
     }
@@ -179,7 +181,7 @@ impl Session {
         let active = &mut self.active_run;
         if let Err(error) = quorate_run::protocol_info(setup) {
             active.param_error =
-                Some(error.after_change(&active.focused().base.params, &setup.params));
+                Some(error.after_change(&active.focused().initial_scenario.params, &setup.params));
             return;
         }
         match active.comparison.open_setup(setup, &active.run, self.clock) {
@@ -211,7 +213,7 @@ impl Session {
             Some(attempt) => attempt.task.scenario.clone(),
             // Drop the actions of a counterexample to the old program, since the user did not
             // schedule them.
-            None if active.counterexample().is_some() => (*active.base).clone(),
+            None if active.counterexample().is_some() => (*active.initial_scenario).clone(),
             None => active.run.scenario(),
         };
         if let Some((scenario, run)) = active.editor.commit(scenario, attempt, &*self.storage) {
@@ -298,7 +300,7 @@ impl Session {
             self.run_draft();
         }
         let jobs = match self.active_run.mode.task_attempt() {
-            None => verification_jobs(&self.active_run.base)?,
+            None => verification_jobs(&self.active_run.initial_scenario)?,
             Some(attempt) => {
                 let (task, program) =
                     (&attempt.task, self.active_run.program().unwrap_or_default());
@@ -362,12 +364,12 @@ impl Session {
         if let Some(branch) = target.find_branch(&self.active_run.run) {
             self.seek(|run| {
                 run.switch_branch(branch);
-                run.seek_or_simulate(target.job.from);
+                run.seek_or_simulate(target.job.start_time);
             });
             return Ok(());
         }
         let mut run = quorate_run::open(&target.scenario)?;
-        run.advance_bounded(target.job.from);
+        run.advance_bounded(target.job.start_time);
         let base = self.lesson().base_of(&target.scenario);
         let mut next = ActiveRun::new(base, run, self.active_run.position.without_challenge());
         if self.search.verification().is_running() {

@@ -12,7 +12,7 @@ impl Session {
     /// Returns `true` if the run started as an idle cluster, without prepared actions or captions.
     pub(super) fn is_sandbox(&self) -> bool {
         let active = &self.active_run;
-        self.is_sandbox_scenario(&active.base)
+        self.is_sandbox_scenario(&active.initial_scenario)
             && active.source_file.is_none()
             && active.position.challenge.is_none()
             && active.mode.task_attempt().is_none()
@@ -34,8 +34,8 @@ impl Session {
         let offers_previous_run =
             self.modal == Modal::Library || self.active_run.is_modified() || !self.is_sandbox();
         self.reopen(Rc::clone(&scenario));
-        let was_accepted =
-            Rc::ptr_eq(&self.active_run.base, &scenario) && self.active_run.param_error.is_none();
+        let was_accepted = Rc::ptr_eq(&self.active_run.initial_scenario, &scenario)
+            && self.active_run.param_error.is_none();
         if was_accepted && self.is_sandbox() {
             sandbox::advance_until_ready(&mut self.active_run.run);
             // If the replaced run was an unmodified sandbox, there is no need to offer a way back
@@ -52,7 +52,7 @@ impl Session {
     }
 
     pub(super) fn set_param(&mut self, id: &str, value: u32) {
-        let scenario = sandbox::with_param((*self.active_run.base).clone(), id, value);
+        let scenario = sandbox::with_param((*self.active_run.initial_scenario).clone(), id, value);
         self.open_scenario(Rc::new(scenario));
     }
 
@@ -60,10 +60,10 @@ impl Session {
         let active = &self.active_run;
         if let Some(index) = active.position.challenge {
             self.start_challenge(index);
-        } else if self.is_lesson_scenario(&active.base) {
+        } else if self.is_lesson_scenario(&active.initial_scenario) {
             self.open_sandbox(active.panels.protocol.id);
         } else {
-            self.open_scenario(Rc::clone(&active.base));
+            self.open_scenario(Rc::clone(&active.initial_scenario));
         }
     }
 

@@ -281,7 +281,7 @@ impl Session {
             Tool::Library => self.modal = Modal::Library,
             Tool::Help => self.modal = Modal::Help,
             Tool::Branches => self.modal = Modal::Branches(BranchDialogState::default()),
-            Tool::Diagram => self.is_diagram_open = !self.is_diagram_open,
+            Tool::SpacetimeDiagram => self.is_diagram_open = !self.is_diagram_open,
             Tool::Compare => self.toggle_comparison(),
             Tool::Share => self.open_share(false),
             Tool::Slides => self.open_share(true),

@@ -231,7 +231,7 @@ impl Client {
     /// Turns a rejection into an unknown outcome if another copy of the request may have succeeded.
     /// This is needed for protocols in which one node may reject a request that another node
     /// executes.
-    pub fn qualify_rejection(&self, response: Response) -> Response {
+    pub fn rejection_to_indeterminate_if_duplicated(&self, response: Response) -> Response {
         match self.pending {
             Some(pending) if pending.maybe_duplicated && response == Response::Failed => {
                 Response::Indeterminate

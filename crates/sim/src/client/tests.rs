@@ -58,20 +58,26 @@ fn rejection_of_repeated_request_is_unknown_outcome() {
     let mut client = Client::new(ClientId(0), NodeId(0));
     client.enqueue(WRITE, None);
     client.start_next();
-    assert_eq!(client.qualify_rejection(Response::Failed), Response::Failed);
+    assert_eq!(
+        client.rejection_to_indeterminate_if_duplicated(Response::Failed),
+        Response::Failed
+    );
     client.retry(NodeSet::all(5));
     assert_eq!(
-        client.qualify_rejection(Response::Failed),
+        client.rejection_to_indeterminate_if_duplicated(Response::Failed),
         Response::Indeterminate
     );
-    assert_eq!(client.qualify_rejection(Response::Busy), Response::Busy);
+    assert_eq!(
+        client.rejection_to_indeterminate_if_duplicated(Response::Busy),
+        Response::Busy
+    );
 
     let mut client = Client::new(ClientId(0), NodeId(0));
     client.enqueue(WRITE, None);
     client.start_next();
     client.mark_duplicated(client.pending.expect("a request is pending").id);
     assert_eq!(
-        client.qualify_rejection(Response::Failed),
+        client.rejection_to_indeterminate_if_duplicated(Response::Failed),
         Response::Indeterminate
     );
 }

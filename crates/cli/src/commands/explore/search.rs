@@ -78,7 +78,7 @@ pub fn check<M: Model>(
         // Breadth-first search finishes each level before it starts the next.
         exhaustive_depth: is_partial_bfs.then(|| stats.depth.saturating_sub(1)),
         violations,
-        unreached: checker.unreached(),
+        unreached: checker.unreached_properties(),
         budgets: None,
         seconds,
         memory,

@@ -77,7 +77,7 @@ impl RowBuilder {
         let group = MessageGroup {
             is_reply,
             tally: vote.map(|vote| RunningTally {
-                votes: vote.votes,
+                votes: vote.yes_weight,
                 total: vote.total,
             }),
             ..single_message(context.run, awaited.id(), message)
@@ -211,7 +211,7 @@ fn is_reply(context: EventContext<'_>, group: &MessageGroup) -> bool {
         let (received_color, _) = context.run.message_color(received);
         let mut arrows = group.arrows.iter();
         arrows.all(|arrow| arrow.to == received.key.from)
-            && group.color != SemanticColor::Accent
+            && !group.color.is_leader_or_coordinator()
             && received_color != SemanticColor::Success
     })
 }

@@ -7,7 +7,6 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Command;
 use quorate_protocols::inspect::Inspect;
-use quorate_protocols::view_model::SemanticColor;
 use quorate_protocols::{Protocol, ProtocolEvent};
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
@@ -34,7 +33,7 @@ impl RowBuilder {
                 _ => None,
             };
             if let Some((node, value)) = decided_value {
-                let verb = context.run.protocol.info().decided_name;
+                let verb = context.run.protocol.info().decision_verb;
                 let text = match quorum {
                     Some(_) => msg!("sequence.quorum_decided", value = value, decided = verb),
                     // Other nodes learn of the decision through messages that the diagram shows.
@@ -49,7 +48,11 @@ impl RowBuilder {
             }
         }
         if let Some(vote) = quorum.filter(|_| !is_quorum_noted) {
-            let text = msg!("sequence.quorum", count = vote.votes, total = vote.total);
+            let text = msg!(
+                "sequence.quorum",
+                count = vote.yes_weight,
+                total = vote.total
+            );
             self.add_note(context, NoteKind::Quorum, over_node(vote.collector), text);
         }
     }
@@ -64,17 +67,14 @@ impl RowBuilder {
         let (anchor, text) = match context.event.kind {
             // A client event without a marker is a retry. Starting a request or giving up on one
             // would have left a marker.
-            SimEvent::ClientRequest(client) if markers_of(context).next().is_none() => {
+            SimEvent::ClientTimerFired(client) if markers_of(context).next().is_none() => {
                 (NoteAnchor::Client(client), msg!("sequence.client_retry"))
             }
             SimEvent::TimerFired(node, timer) => {
                 let is_election = context.run.protocol.max_election_timeout(timer).is_some();
                 if is_election {
                     (over_node(node), msg!("sequence.election_timeout"))
-                } else if sent
-                    .iter()
-                    .any(|group| group.color == SemanticColor::Pending)
-                {
+                } else if sent.iter().any(|group| group.color.is_round_in_progress()) {
                     (over_node(node), msg!("sequence.timeout"))
                 } else {
                     return;
@@ -161,7 +161,7 @@ fn marker_note(context: EventContext<'_>, marker: &TraceMarker) -> Option<Note> 
             return Some(restart_note(NodeSet::EMPTY.with(node)));
         }
         // The request ended without a response arriving.
-        (MarkerEvent::Completed(request), SimEvent::ClientRequest(_)) => {
+        (MarkerEvent::Completed(request), SimEvent::ClientTimerFired(_)) => {
             return Some(Note {
                 kind: NoteKind::Timeout,
                 anchor: NoteAnchor::Client(request.client),
@@ -221,7 +221,7 @@ fn was_decided_before(context: EventContext<'_>, index: usize) -> bool {
 
 /// Returns whether `vote` is the one that makes a quorum, and not a surplus vote.
 fn completes_quorum(context: EventContext<'_>, vote: &Vote) -> bool {
-    if vote.votes <= vote.quorum_size {
+    if vote.yes_weight <= vote.quorum_size {
         return vote.reaches_quorum();
     }
     // A weighted vote can take the tally from below the quorum size to above it.
@@ -229,9 +229,10 @@ fn completes_quorum(context: EventContext<'_>, vote: &Vote) -> bool {
     let index = votes.partition_point(|earlier| earlier.step < vote.step);
     let mut earlier = votes.range(..index).rev().take(MAX_ENTRIES_SEARCHED);
     let previous = earlier.find(|earlier| {
-        earlier.collector == vote.collector && earlier.yes == vote.yes.without(vote.voter)
+        earlier.collector == vote.collector
+            && earlier.yes_voters == vote.yes_voters.without(vote.voter)
     });
-    previous.map_or(vote.votes > vote.yes.len(), |previous| {
+    previous.map_or(vote.yes_weight > vote.yes_voters.len(), |previous| {
         !previous.reaches_quorum()
     })
 }

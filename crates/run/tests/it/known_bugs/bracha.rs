@@ -10,7 +10,7 @@ fn equivocating_sender() -> CheckCase {
 #[test]
 fn quorums_sharing_only_a_byzantine_node_violate_agreement() {
     let correct = equivocating_sender().properties(&["agreement"]);
-    let buggy = correct.clone().disable_rule("too_few_nodes");
+    let buggy = correct.clone().inject_defect("too_few_nodes");
     buggy.assert_counterexample_length("agreement", 6, &correct);
 }
 
@@ -28,6 +28,6 @@ fn skipping_ready_phase_violates_totality() {
     let correct = equivocating_sender()
         .properties(&["converges"])
         .check_liveness();
-    let buggy = correct.clone().disable_rule("skip_ready");
+    let buggy = correct.clone().inject_defect("skip_ready");
     buggy.assert_liveness_violation("converges", 3, &correct);
 }

@@ -13,6 +13,6 @@ fn store_without_fencing_accepts_stale_holder() {
         .write(ClientId(1), NodeId(1), 7)
         .properties(&["fenced"])
         .budget(BudgetKind::Timeout, 3);
-    let buggy = correct.clone().disable_rule("no_fencing");
+    let buggy = correct.clone().inject_defect("no_fencing");
     buggy.assert_counterexample_length("fenced", 11, &correct);
 }

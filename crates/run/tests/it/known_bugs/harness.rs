@@ -91,8 +91,9 @@ impl CheckCase {
         self
     }
 
-    pub fn disable_rule(mut self, rule: &str) -> CheckCase {
-        self.scenario.disabled_rules = vec![rule.to_owned()];
+    /// Makes the protocol run with the named defect, such as `"no_fencing"`.
+    pub fn inject_defect(mut self, defect: &str) -> CheckCase {
+        self.scenario.disabled_rules = vec![defect.to_owned()];
         self
     }
 

@@ -13,7 +13,7 @@ fn unclean_election_loses_committed_write() {
         .write(ClientId(0), NodeId(0), 4)
         .properties(&["survival"])
         .budget(BudgetKind::Timeout, 4);
-    let buggy = correct.clone().disable_rule("unclean_election");
+    let buggy = correct.clone().inject_defect("unclean_election");
     buggy.assert_counterexample_length("survival", 9, &correct);
 }
 
@@ -39,6 +39,6 @@ fn truncating_to_high_watermark_violates_agreement() {
         .start_at_ms(99)
         .properties(&["agreement"])
         .budget(BudgetKind::Timeout, 2);
-    let buggy = correct.clone().disable_rule("truncate_to_high_watermark");
+    let buggy = correct.clone().inject_defect("truncate_to_high_watermark");
     buggy.assert_counterexample_length("agreement", 10, &correct);
 }

@@ -12,7 +12,7 @@ fn unvalidated_payment_is_spent_twice() {
         .write(ClientId(0), NodeId(0), 4)
         .properties(&["spent_once"])
         .budget(BudgetKind::Timeout, 3);
-    let buggy = correct.clone().disable_rule("skip_validation");
+    let buggy = correct.clone().inject_defect("skip_validation");
     buggy.assert_counterexample_length("spent_once", 3, &correct);
 }
 

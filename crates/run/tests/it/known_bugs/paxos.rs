@@ -21,14 +21,14 @@ fn forgetful_acceptor_loses_chosen_value() {
     let correct = two_writers(3, &[])
         .budget(BudgetKind::Kill, 1)
         .budget(BudgetKind::Restart, 1);
-    let buggy = correct.clone().disable_rule("forget_promise");
+    let buggy = correct.clone().inject_defect("forget_promise");
     buggy.assert_counterexample_length("survival", 7, &correct);
 }
 
 #[test]
 fn ignoring_accepted_values_loses_chosen_value() {
     let correct = two_writers(3, &[]);
-    let buggy = correct.clone().disable_rule("ignore_accepted_values");
+    let buggy = correct.clone().inject_defect("ignore_accepted_values");
     buggy.assert_counterexample_length("survival", 8, &correct);
 }
 
@@ -36,7 +36,7 @@ fn ignoring_accepted_values_loses_chosen_value() {
 #[test]
 fn disjoint_quorums_lose_chosen_value() {
     let sizes = |q1, q2| two_writers(4, &[("quorums", "flexible"), ("q1", q1), ("q2", q2)]);
-    let buggy = sizes("2", "2").disable_rule("disjoint_quorums");
+    let buggy = sizes("2", "2").inject_defect("disjoint_quorums");
     buggy.assert_counterexample_length("survival", 5, &sizes("3", "2"));
 }
 

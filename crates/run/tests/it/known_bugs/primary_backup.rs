@@ -11,7 +11,7 @@ fn voting_twice_elects_two_leaders() {
     let correct = small_cluster("primary_backup", 3, &[])
         .properties(&["one_leader"])
         .budget(BudgetKind::Timeout, 4);
-    let buggy = correct.clone().disable_rule("vote_twice");
+    let buggy = correct.clone().inject_defect("vote_twice");
     buggy.assert_counterexample_length("one_leader", 10, &correct);
 }
 
@@ -23,7 +23,7 @@ fn voting_for_stale_replica_loses_write() {
         .properties(&["survival"])
         .start_at_ms(99)
         .budget(BudgetKind::Timeout, 3);
-    let buggy = correct.clone().disable_rule("vote_for_anyone");
+    let buggy = correct.clone().inject_defect("vote_for_anyone");
     buggy.assert_counterexample_length("survival", 12, &correct);
 }
 

@@ -12,6 +12,6 @@ fn redelivery_without_deduplication_runs_job_twice() {
         .write(ClientId(0), NodeId(2), 4)
         .properties(&["once"])
         .budget(BudgetKind::Timeout, 3);
-    let buggy = correct.clone().disable_rule("no_deduplication");
+    let buggy = correct.clone().inject_defect("no_deduplication");
     buggy.assert_counterexample_length("once", 6, &correct);
 }

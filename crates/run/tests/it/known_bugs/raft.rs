@@ -27,7 +27,7 @@ fn forgetting_vote_elects_two_leaders() {
         .budget(BudgetKind::Timeout, 2)
         .budget(BudgetKind::Kill, 1)
         .budget(BudgetKind::Restart, 1);
-    let buggy = correct.clone().disable_rule("forget_vote");
+    let buggy = correct.clone().inject_defect("forget_vote");
     buggy.assert_counterexample_length("one_leader", 8, &correct);
 }
 
@@ -36,7 +36,7 @@ fn voting_without_log_check_loses_committed_entry() {
     let correct = one_writer(&[])
         .properties(&["survival"])
         .budget(BudgetKind::Timeout, 2);
-    let buggy = correct.clone().disable_rule("no_log_check");
+    let buggy = correct.clone().inject_defect("no_log_check");
     buggy.assert_counterexample_length("survival", 12, &correct);
 }
 

@@ -37,7 +37,7 @@ fn partial_write_reported_as_failed_becomes_visible() {
         .read(ClientId(0), NodeId(1))
         .budget(BudgetKind::Timeout, 4)
         .properties(LINEARIZABLE);
-    let buggy = correct.clone().disable_rule("partial_write_fails");
+    let buggy = correct.clone().inject_defect("partial_write_fails");
     buggy.assert_counterexample_length("linearizable", 14, &correct);
 }
 
@@ -70,21 +70,21 @@ fn sloppy_quorum_allows_stale_read() {
 #[test]
 fn acknowledging_write_early_allows_stale_read() {
     let correct = write_then_read(3, &[]);
-    let buggy = correct.clone().disable_rule("write_quorum_minus_one");
+    let buggy = correct.clone().inject_defect("write_quorum_minus_one");
     buggy.assert_counterexample_length("linearizable", 10, &correct);
 }
 
 #[test]
 fn returning_first_reply_allows_stale_read() {
     let correct = write_then_read(3, &[]).max_states(1_000_000);
-    let buggy = correct.clone().disable_rule("first_reply");
+    let buggy = correct.clone().inject_defect("first_reply");
     buggy.assert_counterexample_length("linearizable", 10, &correct);
 }
 
 #[test]
 fn ignoring_versions_on_read_allows_stale_read() {
     let correct = write_then_read(3, &[]);
-    let buggy = correct.clone().disable_rule("no_version_comparison");
+    let buggy = correct.clone().inject_defect("no_version_comparison");
     buggy.assert_counterexample_length("linearizable", 12, &correct);
 }
 
@@ -100,6 +100,6 @@ fn missing_version_check_lets_old_write_win() {
     .read(ClientId(0), NodeId(1))
     .budget(BudgetKind::Duplicate, 1)
     .properties(LINEARIZABLE);
-    let buggy = correct.clone().disable_rule("no_version_check");
+    let buggy = correct.clone().inject_defect("no_version_check");
     buggy.assert_counterexample_length("linearizable", 17, &correct);
 }

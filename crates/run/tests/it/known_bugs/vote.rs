@@ -17,7 +17,7 @@ fn two_writers(nodes: u32, mode: &str) -> CheckCase {
 #[test]
 fn majority_of_replies_violates_safety() {
     let correct = two_writers(4, "leaderless").budget(BudgetKind::Timeout, 2);
-    let buggy = correct.clone().disable_rule("count_replies_only");
+    let buggy = correct.clone().inject_defect("count_replies_only");
     buggy.assert_counterexample_length("survival", 2, &correct);
     let (correct, buggy) = (
         correct.properties(&["agreement"]),
@@ -29,7 +29,7 @@ fn majority_of_replies_violates_safety() {
 #[test]
 fn self_declared_leaders_lose_committed_value() {
     let correct = two_writers(3, "coordinator").budget(BudgetKind::Timeout, 2);
-    let buggy = correct.clone().disable_rule("unelected_leader");
+    let buggy = correct.clone().inject_defect("unelected_leader");
     buggy.assert_counterexample_length("survival", 5, &correct);
 }
 
@@ -38,7 +38,7 @@ fn forgetting_vote_loses_committed_value() {
     let correct = two_writers(3, "leaderless")
         .budget(BudgetKind::Kill, 1)
         .budget(BudgetKind::Restart, 1);
-    let buggy = correct.clone().disable_rule("forget_on_restart");
+    let buggy = correct.clone().inject_defect("forget_on_restart");
     buggy.assert_counterexample_length("survival", 5, &correct);
 }
 
@@ -48,7 +48,7 @@ fn forgetting_vote_loses_committed_value() {
 fn insufficient_budget_is_reported() {
     let case = two_writers(3, "leaderless")
         .budget(BudgetKind::Kill, 1)
-        .disable_rule("forget_on_restart");
+        .inject_defect("forget_on_restart");
     let mut result = case.search();
     assert_eq!(
         (result.violations().len(), result.coverage),

@@ -146,7 +146,7 @@ fn unreachability_is_reported_only_by_exhaustive_search() {
     };
     let mut truncated = ModelChecker::new(model(), SearchStrategy::BreadthFirst, one_state);
     truncated.run(u64::MAX);
-    assert!(truncated.violations().is_empty() && truncated.unreached().len() == 1);
+    assert!(truncated.violations().is_empty() && truncated.unreached_properties().len() == 1);
 }
 
 /// No trace exceeds a budget, and exhausted budgets are reported.

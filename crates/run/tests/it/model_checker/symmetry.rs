@@ -110,6 +110,6 @@ fn reduced_search_visits_one_state_per_orbit() {
             "reduction preserves the depth"
         );
         assert_eq!(reduced.violations(), full.violations());
-        assert_eq!(reduced.unreached(), full.unreached());
+        assert_eq!(reduced.unreached_properties(), full.unreached_properties());
     }
 }

@@ -110,7 +110,7 @@ fn empty_query_lists_every_lesson_and_no_features() {
 #[test]
 fn sandbox_opens_an_idle_majority_vote() {
     let user = open_feature("sandbox");
-    let scenario = &user.session.active_run().base;
+    let scenario = &user.session.active_run().initial_scenario;
     assert_eq!(scenario.protocol, "vote");
     assert!(scenario.schedule.is_empty());
     assert_eq!(user.session.view(), View::Explore);

@@ -342,7 +342,7 @@ fn two_phase_preset_opens_with_comparison() {
     let assert_comparing = |user: &TestUser| {
         let active = &user.session.active_run();
         let second = active.comparison.second().expect("a comparison is open");
-        assert_ne!(second.active.program(), active.program());
+        assert_ne!(second.active_run.program(), active.program());
         assert!(user.session.narration().caption().is_some());
     };
     let mut user = open_with_query(&[("view", "explore")]);
@@ -371,7 +371,7 @@ fn fixed_sleep_fails_under_longer_message_delay() {
     let status = verification_status(&user);
     assert_eq!(status.key, key!("exercise.slow_network"));
     assert_eq!(user.session.active_run().program(), Some(&*program));
-    let delay = |user: &TestUser| user.session.active_run().base.network.delay;
+    let delay = |user: &TestUser| user.session.active_run().initial_scenario.network.delay;
     assert_ne!(delay(&user), task.scenario.network.delay);
 
     type_program(&mut user, &task_solution(&task.id));

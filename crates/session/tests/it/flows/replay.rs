@@ -156,7 +156,7 @@ fn compared_run_catches_up_over_several_frames() {
         let second = session.active_run().comparison.second();
         second
             .expect("a comparison is open")
-            .active
+            .active_run
             .run()
             .position()
             .at

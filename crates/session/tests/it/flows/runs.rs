@@ -85,7 +85,7 @@ fn compared_runs_share_faults() {
     let mut user = open_with_query(&[("view", "explore")]);
     user.press_keys(&["c"]);
     assert_eq!(user.session.active_run().comparison.side(), Side::Second);
-    let mut second_setup = (*user.session.active_run().focused().base.clone()).clone();
+    let mut second_setup = (*user.session.active_run().focused().initial_scenario.clone()).clone();
     second_setup.disabled_rules = vec![
         user.session.active_run().panels.protocol.rules[0]
             .id
@@ -103,9 +103,9 @@ fn compared_runs_share_faults() {
         .comparison
         .second()
         .expect("a comparison is open");
-    let status = second.active.panels.cluster.nodes[3].status;
+    let status = second.active_run.panels.cluster.nodes[3].status;
     assert_eq!(status, NodeStatus::Down);
-    assert_eq!(second.active.run().position().at, user.now());
+    assert_eq!(second.active_run.run().position().at, user.now());
     // The link includes the second run, which also stays open when the first run's settings change.
     let link = user.link();
     user.dispatch(Intent::DisableRule(

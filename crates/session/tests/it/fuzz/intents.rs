@@ -126,7 +126,7 @@ impl Generator<'_> {
             2 => Compare,
             1 => Share,
             1 => Slides,
-            1 => Diagram,
+            1 => SpacetimeDiagram,
             1 => Files,
             1 => Branches,
             1 => Search,
