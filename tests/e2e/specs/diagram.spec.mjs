@@ -58,9 +58,9 @@ test("the mouse selects a message, filters kinds, zooms, pans and seeks", SOAK, 
 
   const total = await countMessages(page);
   await page.getByTestId("diagram-kinds").locator("summary").click();
-  await page.getByTestId("kind-message.commit").uncheck();
+  await page.getByTestId("kind-vote.message.commit").uncheck();
   await expectMessageCount(page).toBeLessThan(total);
-  await page.getByTestId("kind-message.commit").check();
+  await page.getByTestId("kind-vote.message.commit").check();
   await expectMessageCount(page).toBe(total);
   await page.getByTestId("diagram-kinds").locator("summary").click();
 
