@@ -4,7 +4,7 @@
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
   closeDialog, expectLinkFaults, expectNodeState, expectPartitions, expectVerdict, midpoint, nodeCenter, openApp,
-  openPaused, openTab, press, repeat, skipAnimation, waitForFrames,
+  openPaused, openTab, press, repeat, skipAnimation, waitForStableLayout,
 } from "../support/app.mjs";
 import { LAPTOP, PHONE } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
@@ -26,7 +26,7 @@ for (const { name, details, viewports, axe } of TIERS) {
     for (const viewport of viewports) {
       await page.setViewportSize(viewport);
       for (const lang of languages) {
-        await waitForFrames(page, 2);
+        await waitForStableLayout(page);
         const description = `${state} at ${viewport.width}x${viewport.height} in ${lang}`;
         expect.soft(await findUnreachableControls(page), description).toEqual([]);
         if (languages.length > 1) await press(page, "l");

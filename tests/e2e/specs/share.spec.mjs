@@ -113,7 +113,7 @@ test("a link contains all branches or only the current one", SOAK, async ({ page
 
   // Returning from another run restores the branches too.
   await openLibraryRun(page, "peer");
-  await page.getByTestId("notice-action").click();
+  await clickMenuItem(page, "menu-undo");
   await expectCurrentBranch(page, 2);
 });
 
