@@ -3,9 +3,9 @@
 import jsqr from "jsqr";
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  closeDialog, expectCurrentBranch, expectLanguage, expectLessonStep, expectNodeState, expectPaused, expectPressed,
-  expectRun, expectText, expectVerdict, openApp, openLibraryRun, openPaused, openScenario, pause, press, readRun, repeat,
-  setMaxSpeed, shareLink, waitForRun,
+  clickMenuItem, closeDialog, expectCurrentBranch, expectLanguage, expectLessonStep, expectNodeState, expectPaused,
+  expectPressed, expectRun, expectText, expectVerdict, openApp, openLibraryRun, openPaused, openScenario, pause, press,
+  readRun, repeat, setMaxSpeed, shareLink, waitForRun,
 } from "../support/app.mjs";
 import { CHINESE_PHONE, CLIPBOARD_PERMISSIONS, PHONE, QUIZ_SCENARIO } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
