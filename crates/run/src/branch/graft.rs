@@ -48,6 +48,8 @@ impl Run {
         // actions.
         self.seek_to_step(step);
         self.cursor.at = self.cursor.at.max(from);
+        // Inapplicable actions take no step, so the seek may have stopped short of some.
+        self.cursor.next_action_index = self.cursor.next_action_index.max(start);
         Ok(())
     }
 }

@@ -62,3 +62,30 @@ fn position_just_before_an_action_is_restored() {
     Replay::to_position(position).resume(&mut restored, Deadline::NEVER);
     assert_eq!(restored.position(), position);
 }
+
+#[test]
+fn action_after_a_graft_follows_skipped_actions() {
+    let action_at = |millis, action| TimedAction {
+        at: Micros::from_millis(millis),
+        action,
+    };
+    let mut scenario = catalog::default_for_protocol("paxos");
+    // The second kill is skipped, because the node is already down.
+    scenario.schedule = vec![
+        action_at(0, Action::Kill(NodeId(1))),
+        action_at(1, Action::Kill(NodeId(1))),
+    ];
+    let mut run = open(&scenario).expect("the scenario is valid");
+    let grafted = action_at(9, Action::Kill(NodeId(2)));
+    run.graft(
+        (Micros::from_millis(5), grafted.at),
+        &[grafted],
+        "crash".to_owned(),
+    )
+    .expect("there is room for a branch");
+    run.act(Action::Restart(NodeId(1)))
+        .expect("the node is down");
+
+    let schedule = run.scenario().schedule;
+    assert!(schedule.is_sorted_by_key(|entry| entry.at), "{schedule:?}");
+}
