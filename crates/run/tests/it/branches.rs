@@ -264,7 +264,7 @@ fn invalid_tree_errors_name_the_field() {
             fork_point(tree).position.step = u64::MAX;
         }),
         ("/branches/shared", |tree| {
-            fork_point(tree).shared_action_count = 77
+            fork_point(tree).shared_action_count = 77;
         }),
         ("/branches/made", |tree| {
             fork_point(tree).position.at = millis(5_000);
