@@ -297,7 +297,7 @@ fn action_highlight(action: &Action) -> Option<Highlight> {
     })
 }
 
-/// What has been narrated so far, used to avoid repeating it.
+/// Tracks the events already narrated, so that none is repeated.
 #[derive(Default)]
 struct NarrationState {
     /// The labels of the decisions narrated so far.

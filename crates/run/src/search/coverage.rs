@@ -38,7 +38,7 @@ pub struct PassReport {
     pub stop_reason: StopReason,
 }
 
-/// What a whole search covered.
+/// The combined coverage of all passes of a search.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Coverage {
     pub passes: Vec<PassReport>,

@@ -70,7 +70,7 @@ pub struct RunningTally {
     pub total: u8,
 }
 
-/// What has become of a message at some time.
+/// The delivery status of a message at a given time.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ArrowState {
     /// The message is in transit, or waits at a paused node.
