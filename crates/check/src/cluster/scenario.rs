@@ -105,11 +105,9 @@ fn build_model<P: Inspect>(
     from: Option<Micros>,
 ) -> Cluster<P, ScriptedClients> {
     let nodes = protocol.size();
-    let client_count = from.map_or(scenario.clients.count, |from| {
-        scenario.client_count_at(from, nodes)
-    });
+    // A search of the whole scenario includes the clients that its schedule adds.
+    let client_count = scenario.client_count_at(from.unwrap_or(Micros(u64::MAX)), nodes);
     // Skip actions that precede `from` or refer to a node or client that does not exist.
-
     let schedule = scenario.schedule.iter().filter(|timed_action| {
         from.is_none_or(|from| timed_action.at > from)
             && timed_action

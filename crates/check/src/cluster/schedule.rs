@@ -86,6 +86,7 @@ pub fn schedule_trace_with<P: Protocol, T>(
             reorder: true,
         },
         clients: ClientSettings {
+            count: scenario.client_count_at(Micros(u64::MAX), protocol.size()),
             timeout: CLIENT_TIMEOUT_RANGE.1,
             request_interval: None,
             ..scenario.clients

@@ -8,11 +8,12 @@ use quorate_check::cluster::{Cluster, Step};
 use quorate_check::model_checker::search::{
     Limits, ModelChecker, PropertyViolation, SearchStrategy,
 };
-use quorate_core::ids::Micros;
+use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_protocols::PropertyId;
 use quorate_protocols::any::AnyProtocol;
 use quorate_run::view_model::PropertyStatus;
 use quorate_run::{build_protocol, open};
-use quorate_sim::action::Action;
+use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
 
 use crate::model_checker::disabled_rules::vote_scenario;
@@ -171,4 +172,34 @@ fn random_walk_counterexamples_are_shrunk() {
         saved += original.len() - shrunk.len();
     }
     assert!(saved > 0, "shrinking removed no step");
+}
+
+#[test]
+fn requests_of_a_client_added_by_the_schedule_are_checked() {
+    let mut scenario = vote_scenario("peer", 3, 2, &["forget_on_restart"]);
+    scenario.clients.count = 1;
+    let action = Action::PlaceClient {
+        client: ClientId(1),
+        node: NodeId(1),
+    };
+    scenario.schedule.insert(
+        0,
+        TimedAction {
+            at: Micros::ZERO,
+            action,
+        },
+    );
+    let limits = Limits {
+        depth: DEPTH,
+        ..Limits::NONE
+    };
+    let mut checker = run_checker(&scenario, SearchStrategy::BreadthFirst, limits);
+    // Two decisions can only conflict if both clients write.
+    let mut violations = checker.violations().iter().copied();
+    let conflict = violations.find(|violation| violation.property == PropertyId::Agreement);
+    assert!(replay_violates(
+        &mut checker,
+        &scenario,
+        conflict.expect("the writes conflict")
+    ));
 }
