@@ -233,15 +233,6 @@ macro_rules! any_protocol {
                 }
             }
 
-            fn commit_quorum(&self, leader: &AnyDurable) -> Option<(NodeSet, u8)> {
-                match (self, leader) {
-                    $((Self::$name(protocol), AnyDurable::$name(durable)) => {
-                        protocol.commit_quorum(durable)
-                    })*
-                    _ => unreachable!("{SAME_PROTOCOL}"),
-                }
-            }
-
             fn term(&self, durable: &AnyDurable) -> Option<u64> {
                 match (self, durable) {
                     $((Self::$name(protocol), AnyDurable::$name(durable)) => protocol.term(durable),)*

@@ -41,11 +41,6 @@ pub trait Inspect: Protocol {
         volatile: &Self::Volatile,
     ) -> NodeReport<Self::VoteSubject>;
 
-    /// Returns the nodes that store decisions and how many of them must store each one, according
-    /// to the leader's state. Overrides [`ProtocolInfo::commit_quorum_size`].
-    fn commit_quorum(&self, _leader: &Self::Durable) -> Option<(NodeSet, u8)> {
-        None
-    }
     /// Returns the latest term that the node has seen, if the protocol has one leader per term.
     fn term(&self, _durable: &Self::Durable) -> Option<u64> {
         None

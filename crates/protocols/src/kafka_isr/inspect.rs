@@ -127,11 +127,6 @@ impl Inspect for KafkaIsr {
         }
     }
 
-    fn commit_quorum(&self, leader: &Durable) -> Option<(NodeSet, u8)> {
-        let isr = leader.leader_and_isr.isr;
-        Some((isr, isr.len()))
-    }
-
     fn log_view(&self, durable: &Durable, volatile: &Volatile) -> Option<LogView> {
         (!matches!(volatile.role, Role::Controller { .. })).then(|| {
             durable.log.to_view(volatile.high_watermark, |epoch| {

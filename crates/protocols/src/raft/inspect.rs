@@ -162,16 +162,6 @@ impl Inspect for Raft {
         }
     }
 
-    fn commit_quorum(&self, leader: &Durable) -> Option<(NodeSet, u8)> {
-        let members = leader.log.members();
-        let voters = if members.is_joint() {
-            members.new_voters
-        } else {
-            members.voters
-        };
-        Some((voters, majority(voters.len())))
-    }
-
     fn term(&self, durable: &Durable) -> Option<u64> {
         Some(durable.current_term.into())
     }

@@ -33,10 +33,7 @@ pub(super) fn idle_summary<P: Inspect>(
         }
         Some(decision) => {
             let command = decision.log_command.command;
-            let leader_state = leader.map(|leader| cluster.nodes[leader.index()].durable);
-            let commit_quorum = leader_state.and_then(|durable| protocol.commit_quorum(durable));
-            let required = commit_quorum.map_or(info.commit_quorum_size, |(_, size)| size);
-            let late = late_voters(protocol, decision, required, cluster);
+            let late = late_voters(protocol, decision, info.commit_quorum_size, cluster);
             let may_lose_commits = info.may_lose_commits();
             let body = match decision.holders {
                 NodeSet::EMPTY if info.has_opaque_storage => {

@@ -190,11 +190,6 @@ impl Inspect for Zab {
         }
     }
 
-    fn commit_quorum(&self, _: &Durable) -> Option<(NodeSet, u8)> {
-        let voters = self.voters();
-        Some((voters, majority(voters.len())))
-    }
-
     fn term(&self, durable: &Durable) -> Option<u64> {
         Some(durable.accepted_epoch.into())
     }
