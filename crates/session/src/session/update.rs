@@ -87,7 +87,11 @@ impl Session {
         if let Intent::Download(intent) = intent {
             return self.on_download(intent);
         }
-        if !matches!(intent, Intent::CloseToast(_)) {
+        let is_background = matches!(
+            intent,
+            Intent::UpdateAvailable | Intent::Search(SearchIntent::WorkerMessage(..))
+        );
+        if !is_background && !matches!(intent, Intent::CloseToast(_)) {
             self.menu = None;
         }
         if self.download.must_wait(&intent) {

@@ -8,8 +8,10 @@ use std::rc::Rc;
 use quorate_core::ids::NodeId;
 use quorate_course::lecture;
 use quorate_protocols::view_model::NodeStatus;
+use quorate_run::worker_protocol::FromWorker;
 use quorate_session::files::FilesIntent;
-use quorate_session::{Intent, Modal, PendingTool, PointerMode, Selection, Tool};
+use quorate_session::search::SearchIntent;
+use quorate_session::{Intent, Menu, Modal, PendingTool, PointerMode, Selection, Tool};
 
 use super::user::open_with_query;
 
@@ -54,4 +56,16 @@ fn intro_resumes_after_intersection_overlay() {
     user.press_keys(&["Escape"]);
     let active = user.session.active_run();
     assert!(active.mode.intro().is_some() && active.intersection.is_none() && active.playing);
+}
+
+#[test]
+fn background_events_leave_a_menu_open() {
+    let mut user = super::user::open_with_query(&[("view", "explore")]);
+    user.dispatch(Intent::Menu(Some(Menu::Main)));
+    user.dispatch(Intent::Search(SearchIntent::WorkerMessage(
+        0,
+        FromWorker::Ready,
+    )));
+    user.dispatch(Intent::UpdateAvailable);
+    assert_eq!(user.session.menu(), Some(Menu::Main));
 }
