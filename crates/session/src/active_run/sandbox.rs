@@ -12,11 +12,11 @@ use quorate_run::Run;
 use quorate_sim::scenario::{Scenario, catalog};
 
 use crate::ActiveRun;
+use crate::cluster_controls::NODES_PARAM;
 use crate::course::position::CoursePosition;
 
 /// The protocol of the sandbox that the Explore view starts with.
 pub(crate) const DEFAULT_PROTOCOL: &str = "vote";
-const NODES_PARAM: &str = "nodes";
 /// The interval at which a starting cluster is checked for readiness.
 const READY_POLL_INTERVAL: Micros = Micros::from_millis(20);
 /// Limits on the wait for a leader, since some settings never elect one. If either limit is
