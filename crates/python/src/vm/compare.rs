@@ -171,7 +171,10 @@ impl Vm<'_> {
         for (index, method) in methods.into_iter().enumerate() {
             let (is_swapped, is_negated) = (index % 2 == 1, index >= 2);
             let (receiver, other) = if is_swapped { (b, a) } else { (a, b) };
-            if let Some(code) = self.helper_method(receiver, method) {
+            // Special methods compare instances, not the classes that define them.
+            if !matches!(receiver, Val::Class(_))
+                && let Some(code) = self.helper_method(receiver, method)
+            {
                 let result =
                     self.call_sync(&Val::Function(code), vec![receiver.clone(), other.clone()])?;
                 return Ok(Some(is_truthy(&self.heap, &result) != is_negated));

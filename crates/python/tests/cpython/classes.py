@@ -103,3 +103,4 @@ role = Role.CANDIDATE
 print(role, role.name, role.value, role is Role.CANDIDATE, role == Role.LEADER, role == 2, role in (Role.FOLLOWER, Role.CANDIDATE))
 print(isinstance(True, int), isinstance(1, (str, float)), isinstance(entry, tuple), type(3) is int, type([]) == list)
 print(tally.votes.count(False), tally.single().id)
+print(type(low) == Ballot, type(low) != type(high), Ballot == Tally)
