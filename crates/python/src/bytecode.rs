@@ -25,6 +25,9 @@ pub enum Instruction {
     LoadConst(u16),
     Load(u16),
     Store(u16),
+    /// Pushes a slot for a closure to capture. Unlike `Load`, it accepts an unassigned variable.
+    Capture(u16),
+
     /// Moves a local variable into a cell on the heap, so that nested functions can share it.
     MakeCell(u16),
     /// Pushes the contents of the cell that a local slot refers to.
@@ -189,6 +192,7 @@ impl CodeObject {
         let next = self.live_slots[pc + 1];
         match self.ops[pc] {
             Instruction::Load(slot)
+            | Instruction::Capture(slot)
             | Instruction::MakeCell(slot)
             | Instruction::LoadCell(slot)
             | Instruction::StoreCell(slot) => next | bit(slot),

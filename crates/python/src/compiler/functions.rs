@@ -77,7 +77,7 @@ impl Compiler {
                 && !own_names.contains(&name)
                 && !global_names.contains(&name)
             {
-                self.builder.emit(def.offset, Instruction::Load(slot));
+                self.builder.emit(def.offset, Instruction::Capture(slot));
                 captures.push(Capture {
                     name,
                     is_cell: self.builder.cells.contains(&slot),

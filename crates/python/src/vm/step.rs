@@ -18,6 +18,7 @@ impl<'a> Vm<'a> {
             }
             Instruction::Load(slot) => frame.push(read_variable(&frame.vals[usize::from(slot)])?),
             Instruction::Store(slot) => frame.vals[usize::from(slot)] = frame.pop(),
+            Instruction::Capture(slot) => frame.push(frame.vals[usize::from(slot)].clone()),
             Instruction::MakeCell(slot) => {
                 let variable = &mut frame.vals[usize::from(slot)];
                 *variable = self.allocate(Obj::Cell(variable.clone()));

@@ -70,3 +70,9 @@ print(first, rest, init, end, middle, [*rest, 0, *init], (*rest,), {*rest}, {**{
 print(*rest, sep="-")
 print(max(0, *rest), 1 << 4, -9 >> 1, .5, "a" f"{first}" "b")
 print("%s of %d (%r) 100%%" % (1, 2, "x"), "%s" % rest, "{} and {:.1f}".format("a", 2), "{1}{0}".format("a", "b"))
+
+def largest(rows):
+    best = max(rows, key=lambda row: sum(v for v in row))
+    for v in best:
+        print(v)
+largest([[1, 2], [4]])
