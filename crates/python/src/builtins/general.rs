@@ -66,7 +66,7 @@ pub(crate) fn all(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
 pub(crate) fn bool(vm: &mut Vm<'_>, args: &CallArgs) -> RuntimeResult<Val> {
     let value = args.positional.first();
     Ok(Val::Bool(
-        value.is_some_and(|item| is_truthy(&vm.heap, item)),
+        value.map_or(Ok(false), |item| vm.test_truth(item))?,
     ))
 }
 

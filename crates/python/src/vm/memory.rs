@@ -160,6 +160,12 @@ impl Vm<'_> {
         })
     }
 
+    /// Evaluates `val` as a condition.
+    pub(crate) fn test_truth(&self, val: &Val) -> RuntimeResult<bool> {
+        reject_random(val)?;
+        Ok(value::is_truthy(&self.heap, val))
+    }
+
     pub(crate) fn expect_number(&self, val: &Val) -> RuntimeResult<f64> {
         reject_random(val)?;
         value::as_float(val).ok_or_else(|| {

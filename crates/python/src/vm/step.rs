@@ -8,7 +8,7 @@ use crate::ast::Symbol;
 use crate::builtins::{format, index, nodes, operators, sets};
 use crate::bytecode::{Instruction, SPREAD_KEYWORD};
 use crate::error::vm_error;
-use crate::value::{DictKind, Obj, Val, as_object, is_truthy};
+use crate::value::{DictKind, Obj, Val, as_object};
 
 impl<'a> Vm<'a> {
     pub(super) fn step(&mut self, op: Instruction, frame: &mut CallFrame) -> RuntimeResult<Flow> {
@@ -52,12 +52,12 @@ impl<'a> Vm<'a> {
             Instruction::LoadMajority => frame.push(Val::Int(i64::from(self.node_count / 2 + 1))),
             Instruction::Jump(target) => frame.pc = target,
             Instruction::JumpIfFalse(target) => {
-                if !is_truthy(&self.heap, &frame.pop()) {
+                if !self.test_truth(&frame.pop())? {
                     frame.pc = target;
                 }
             }
             Instruction::JumpOrPop { jump_if, target } => {
-                if is_truthy(&self.heap, &frame.top(1)[0]) == jump_if {
+                if self.test_truth(&frame.top(1)[0])? == jump_if {
                     frame.pc = target;
                 } else {
                     frame.pop();
@@ -141,7 +141,7 @@ impl<'a> Vm<'a> {
                 let b = frame.pop();
                 Val::Bool(operators::compare(self, comparison, &frame.pop(), &b)?)
             }
-            Instruction::Not => Val::Bool(!is_truthy(&self.heap, &frame.pop())),
+            Instruction::Not => Val::Bool(!self.test_truth(&frame.pop())?),
             Instruction::Negate => operators::negate(self, &frame.pop())?,
             Instruction::BuildList(count) => self.new_list(frame.pop_many(count))?,
             Instruction::BuildTuple(count) => self.new_tuple(frame.pop_many(count))?,

@@ -213,6 +213,7 @@ const UNSUPPORTED_CASES: &[(&str, usize, &str)] = &[
     ("a = f'{3:x}'", 1, "format"),
     ("a = 9999999999 * 9999999999", 1, "number"),
     ("if random.randint(0, 1) == 1: pass", 1, "use_random"),
+    ("if random.randint(0, 1): pass", 1, "use_random"),
     ("a = nodes[random.randint(0, 1)]", 1, "use_random"),
     (
         "max([1], key=lambda _: others[0].start())",
