@@ -3,7 +3,7 @@
 import jsqr from "jsqr";
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  clickMenuItem, closeDialog, expectCurrentBranch, expectLanguage, expectLessonStep, expectNodeState, expectPaused,
+  closeDialog, expectCurrentBranch, expectLanguage, expectLessonStep, expectNodeState, expectPaused,
   expectPressed, expectRun, expectText, expectVerdict, openApp, openLibraryRun, openPaused, openScenario, pause, press,
   readRun, repeat, setMaxSpeed, shareLink, waitForRun,
 } from "../support/app.mjs";
@@ -113,7 +113,7 @@ test("a link contains all branches or only the current one", SOAK, async ({ page
 
   // Returning from another run restores the branches too.
   await openLibraryRun(page, "peer");
-  await clickMenuItem(page, "menu-undo");
+  await page.getByTestId("notice-action").click();
   await expectCurrentBranch(page, 2);
 });
 

@@ -74,6 +74,7 @@ impl Session {
 
     /// Replaces the run with a new run of `scenario`, unless the scenario's parameters are invalid.
     pub(super) fn reopen(&mut self, scenario: Rc<Scenario>) {
+        let had_actions = self.active_run.run.has_action_to_undo();
         if let Err(error) = quorate_run::protocol_info(&scenario) {
             self.active_run.param_error = Some(
                 error.after_change(&self.active_run.initial_scenario.params, &scenario.params),
@@ -119,6 +120,9 @@ impl Session {
         }
         if !is_from_library {
             self.toasts.offer_previous_run(msg!("toast.restarted"));
+        } else if had_actions {
+            self.toasts
+                .offer_previous_run(msg!("toast.previous_run_kept"));
         }
     }
 
