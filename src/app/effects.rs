@@ -11,8 +11,8 @@ use yew::prelude::*;
 
 use super::{App, Msg, focus, listen};
 use crate::browser::{clipboard, crash, download, file_io, prefs, url};
-use crate::search::worker_handle::WorkerHandle;
 use crate::speaker;
+use crate::worker::handle::WorkerHandle;
 
 impl App {
     pub(super) fn perform(&mut self, effects: Vec<BrowserEffect>) {

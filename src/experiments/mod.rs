@@ -21,8 +21,8 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use crate::context::AppContext;
-use crate::search::worker_handle::WorkerHandle;
 use crate::widgets::selected_index;
+use crate::worker::handle::WorkerHandle;
 
 /// Runs per x value.
 const RUNS_PER_POINT: u32 = 1_000;

@@ -1,6 +1,8 @@
 //! The web worker that runs counterexample searches and parameter sweeps. Work is time-sliced so
 //! that pause and stop messages are handled promptly.
 
+pub(crate) mod handle;
+
 use std::cell::RefCell;
 use std::panic;
 
