@@ -19,6 +19,8 @@ impl App {
         for effect in effects {
             self.perform_one(effect);
         }
+        // Schedule last, so that no worker is started for a job that the same update cancels.
+        self.jobs.schedule();
     }
 
     fn perform_one(&mut self, effect: BrowserEffect) {
@@ -92,6 +94,8 @@ impl App {
                 self.workers.retain(|(id, _)| *id != worker_id);
             }
             BrowserEffect::TerminateAllWorkers => self.workers.clear(),
+            BrowserEffect::StartJob(id, job) => self.jobs.enqueue(id, job),
+            BrowserEffect::CancelJob(id) => self.jobs.cancel(id),
             BrowserEffect::ForwardKey(key) => self.forward_key(&key),
         }
     }

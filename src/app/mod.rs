@@ -41,6 +41,7 @@ use crate::shell;
 use crate::speaker::SpeakerMessage;
 use crate::stage::StageHandle;
 use crate::worker::handle::WorkerHandle;
+use crate::worker::pool::{JobPool, PoolEvent};
 use embedded::ParentWindow;
 use focus::FocusTracker;
 pub(crate) use frame::performance_now;
@@ -55,6 +56,7 @@ pub enum Msg {
     /// An animation frame, with its timestamp in milliseconds.
     Frame(f64),
     DownloadEnded(Result<(), JsValue>),
+    JobPool(PoolEvent),
     /// The browser has moved to another history entry.
     HistoryChanged(HistoryEntry),
     /// The system's color scheme, the reduced-motion preference or the screen size changed.
@@ -116,6 +118,7 @@ pub struct App {
     parent: Option<ParentWindow>,
     /// Search workers and their ids.
     workers: Vec<(usize, WorkerHandle)>,
+    jobs: JobPool,
     /// Keeps the listener of the open file picker alive.
     file_picker: Option<FilePicker>,
     exporter: Exporter,
@@ -180,6 +183,10 @@ impl Component for App {
             parent,
             is_url_change_waiting: false,
             workers: Vec::new(),
+            jobs: JobPool::new(
+                scope.callback(Msg::JobPool),
+                scope.callback(|(id, result)| Msg::Intent(Intent::JobEnded(id, Box::new(result)))),
+            ),
             file_picker: None,
             exporter: Exporter::default(),
             on_export_options: scope.callback(Msg::ExportOptionsChanged),
@@ -272,6 +279,10 @@ impl App {
                 let run = self.session.active_run().focused().run();
                 let text = self.sequence.mermaid(run, self.session.lang());
                 clipboard::copy(&text, move |copied| on_done.emit(copied));
+                false
+            }
+            Msg::JobPool(event) => {
+                self.jobs.on_event(event);
                 false
             }
             Msg::Repaint => false,

@@ -8,6 +8,8 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{MessageEvent, Url, Worker, WorkerOptions, WorkerType};
 use yew::Callback;
 
+use super::{Reply, Request};
+
 /// A running worker. Dropping the handle terminates it.
 pub(crate) struct WorkerHandle {
     worker: Worker,
@@ -15,8 +17,16 @@ pub(crate) struct WorkerHandle {
 }
 
 impl WorkerHandle {
-    /// Starts a worker. Errors are delivered as [`FromWorker::Failed`].
-    pub(crate) fn spawn(on_message: Callback<FromWorker>) -> Result<WorkerHandle, JsValue> {
+    /// Starts a worker for a search or a sweep. Errors are delivered as [`FromWorker::Failed`].
+    pub(crate) fn spawn(on_report: Callback<FromWorker>) -> Result<WorkerHandle, JsValue> {
+        WorkerHandle::connect(Callback::from(move |reply| {
+            if let Reply::Report(report) = reply {
+                on_report.emit(*report);
+            }
+        }))
+    }
+
+    pub(super) fn connect(on_message: Callback<Reply>) -> Result<WorkerHandle, JsValue> {
         let options = WorkerOptions::new();
         options.set_type(WorkerType::Module);
         // The worker's name carries the URLs of the page's own JavaScript and WebAssembly modules.
@@ -36,7 +46,7 @@ impl WorkerHandle {
             EventListener::new(&worker, name, move |event| {
                 let error = Reflect::get(event, &"message".into());
                 let error = error.ok().and_then(|error| error.as_string());
-                on_message.emit(FromWorker::Failed(error.unwrap_or_default()));
+                on_message.emit(FromWorker::Failed(error.unwrap_or_default()).into());
             })
         };
         Ok(WorkerHandle {
@@ -50,7 +60,11 @@ impl WorkerHandle {
     }
 
     pub(crate) fn send(&self, message: &ToWorker) {
-        let bytes = Uint8Array::from(&*to_bytes(message));
+        self.request(&Request::Command(message.clone()));
+    }
+
+    pub(super) fn request(&self, request: &Request) {
+        let bytes = Uint8Array::from(&*to_bytes(request));
         // A failed send shows up only as a missing reply.
         self.worker.post_message(&bytes).unwrap_or_default();
     }
@@ -72,8 +86,8 @@ fn resolve_url(selector: &str, attribute: &str) -> String {
 }
 
 /// Decodes a message. Anything but valid bytes is a failure, and a string is its description.
-fn decode_message(data: &JsValue) -> FromWorker {
+fn decode_message(data: &JsValue) -> Reply {
     let bytes = data.dyn_ref::<Uint8Array>().map(Uint8Array::to_vec);
     let message = bytes.and_then(|bytes| from_bytes(&bytes));
-    message.unwrap_or_else(|| FromWorker::Failed(data.as_string().unwrap_or_default()))
+    message.unwrap_or_else(|| FromWorker::Failed(data.as_string().unwrap_or_default()).into())
 }

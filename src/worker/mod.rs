@@ -1,7 +1,9 @@
-//! The web worker that runs counterexample searches and parameter sweeps. Work is time-sliced so
-//! that pause and stop messages are handled promptly.
+//! The web worker that runs counterexample searches, parameter sweeps and the session's background
+//! jobs. Searches and sweeps are time-sliced so that pause and stop messages are handled promptly. A
+//! job blocks its worker, and is canceled by terminating the worker.
 
 pub(crate) mod handle;
+pub(crate) mod pool;
 
 use std::cell::RefCell;
 use std::panic;
@@ -10,9 +12,12 @@ use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
 use js_sys::{Date, Uint8Array};
 use quorate_core::i18n::{Lang, render};
+use quorate_course::bundle;
 use quorate_run::search::{CounterexampleSearch, STATES_PER_BATCH, StopReason};
 use quorate_run::sweep::{EncodedSweep, SweepBatch};
 use quorate_run::worker_protocol::{FromWorker, ToWorker, from_bytes, to_bytes};
+use quorate_session::jobs::{Job, JobOutput};
+use serde::{Deserialize, Serialize};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
@@ -20,6 +25,30 @@ use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 const SLICE_MS: f64 = 40.0;
 /// Minimum interval between routine progress reports.
 const PROGRESS_INTERVAL_MS: f64 = 250.0;
+
+/// A message from the page to a worker.
+#[derive(Serialize, Deserialize)]
+enum Request {
+    /// Controls a search or a sweep.
+    Command(ToWorker),
+    /// Provides the course content that the page has downloaded.
+    InstallBundle(String),
+    RunJob(Box<Job>),
+}
+
+/// A message from a worker to the page.
+#[derive(Serialize, Deserialize)]
+pub enum Reply {
+    /// The state of the worker, or of its search or sweep.
+    Report(Box<FromWorker>),
+    JobDone(Box<JobOutput>),
+}
+
+impl From<FromWorker> for Reply {
+    fn from(report: FromWorker) -> Reply {
+        Reply::Report(Box::new(report))
+    }
+}
 
 #[derive(Default)]
 struct WorkerState {
@@ -47,7 +76,7 @@ fn scope() -> Option<DedicatedWorkerGlobalScope> {
 /// Installs the worker's message handler and reports that the worker is ready.
 pub fn start() {
     panic::set_hook(Box::new(|info| {
-        post_message(&FromWorker::Failed(info.to_string()));
+        post_message(FromWorker::Failed(info.to_string()));
     }));
     let Some(scope) = scope() else {
         return;
@@ -55,17 +84,28 @@ pub fn start() {
     let listener = EventListener::new(&scope, "message", |event| {
         let data = event.unchecked_ref::<MessageEvent>().data();
         let bytes = data.dyn_ref::<Uint8Array>().map(Uint8Array::to_vec);
-        if let Some(message) = bytes.and_then(|bytes| from_bytes(&bytes)) {
-            STATE.with_borrow_mut(|state| state.on_message(message));
+        match bytes.and_then(|bytes| from_bytes(&bytes)) {
+            Some(request) => on_request(request),
+            None => post_message(FromWorker::Failed("malformed request".to_owned())),
         }
     });
     listener.forget();
-    post_message(&FromWorker::Ready);
+    post_message(FromWorker::Ready);
 }
 
-fn post_message(message: &FromWorker) {
+fn on_request(request: Request) {
+    match request {
+        Request::Command(command) => STATE.with_borrow_mut(|state| state.on_message(command)),
+        Request::InstallBundle(text) => {
+            bundle::install(text).expect("the page has validated the bundle");
+        }
+        Request::RunJob(job) => post_message(Reply::JobDone(Box::new(job.run()))),
+    }
+}
+
+fn post_message(reply: impl Into<Reply>) {
     if let Some(scope) = scope() {
-        let bytes: JsValue = Uint8Array::from(&*to_bytes(message)).into();
+        let bytes: JsValue = Uint8Array::from(&*to_bytes(&reply.into())).into();
         scope.post_message(&bytes).unwrap_or_default();
     }
 }
@@ -81,7 +121,7 @@ impl WorkerState {
                 }
                 // The job was built from a valid run, so this is an internal error and is not
                 // translated.
-                Err(error) => post_message(&FromWorker::Failed(render(&error, Lang::En))),
+                Err(error) => post_message(FromWorker::Failed(render(&error, Lang::En))),
             },
             ToWorker::Sweep(sweeps, seeds) => {
                 let sweeps = sweeps.iter().map(EncodedSweep::decode).collect();
@@ -91,7 +131,7 @@ impl WorkerState {
                         self.paused = false;
                         self.schedule_slice();
                     }
-                    Err(error) => post_message(&FromWorker::Failed(render(&error, Lang::En))),
+                    Err(error) => post_message(FromWorker::Failed(render(&error, Lang::En))),
                 }
             }
             ToWorker::Pause => {
@@ -151,7 +191,7 @@ impl WorkerState {
             self.report_progress();
         }
         for counterexample in counterexamples {
-            post_message(&FromWorker::Found(counterexample));
+            post_message(FromWorker::Found(counterexample));
         }
         if done {
             self.finish();
@@ -171,13 +211,13 @@ impl WorkerState {
         while Date::now() - start_ms < SLICE_MS && !sweep_runner.is_done() {
             if let Err(error) = sweep_runner.step() {
                 self.sweep_runner = None;
-                return post_message(&FromWorker::Failed(render(&error, Lang::En)));
+                return post_message(FromWorker::Failed(render(&error, Lang::En)));
             }
         }
         let done = sweep_runner.is_done();
         if done || Date::now() - self.last_report_ms > PROGRESS_INTERVAL_MS {
             self.last_report_ms = Date::now();
-            post_message(&FromWorker::SweepProgress(
+            post_message(FromWorker::SweepProgress(
                 sweep_runner.summaries(),
                 sweep_runner.runs(),
             ));
@@ -196,14 +236,14 @@ impl WorkerState {
             .as_ref()
             .and_then(CounterexampleSearch::progress)
         {
-            post_message(&FromWorker::Progress(progress, memory()));
+            post_message(FromWorker::Progress(progress, memory()));
         }
     }
 
     fn finish(&mut self) {
         self.next_slice = None;
         if let Some(search) = self.search.take() {
-            post_message(&FromWorker::Done(search.coverage()));
+            post_message(FromWorker::Done(search.coverage()));
         }
     }
 }

@@ -40,6 +40,11 @@ pub fn install(bundle: String) -> Result<(), InvalidBundleError> {
     Ok(())
 }
 
+/// Returns the bundle that was installed, if any.
+pub fn downloaded() -> Option<&'static str> {
+    DOWNLOADED.get().map(String::as_str)
+}
+
 /// Rejects a truncated file, or a page that a host or proxy sent in its place.
 fn validate(bundle: &str) -> Result<(), InvalidBundleError> {
     let is_valid = bundle.starts_with(EMBEDDED) && bundle.matches('\n').count() == FILE_COUNT;
@@ -48,7 +53,7 @@ fn validate(bundle: &str) -> Result<(), InvalidBundleError> {
 
 /// Parses the available files whose path, such as `lessons/01-copies`, starts with `prefix`.
 pub(crate) fn parse_files<T: DeserializeOwned>(prefix: &str) -> impl Iterator<Item = T> {
-    let bundle = DOWNLOADED.get().map_or(EMBEDDED, String::as_str);
+    let bundle = downloaded().unwrap_or(EMBEDDED);
     let files = bundle.lines().filter_map(|line| line.split_once(' '));
     files
         .filter(move |(path, _)| path.starts_with(prefix))

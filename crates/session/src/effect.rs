@@ -3,6 +3,7 @@
 use quorate_core::i18n::TextKey;
 use quorate_run::worker_protocol::ToWorker;
 
+use crate::jobs::{Job, JobId};
 use crate::navigation::HistoryEffect;
 
 /// A side effect, returned by the session and executed by the UI.
@@ -53,7 +54,14 @@ pub enum BrowserEffect {
     PostToWorker(usize, ToWorker),
     /// Terminates a worker, which frees its memory.
     TerminateWorker(usize),
+    /// Terminates all search workers. Background jobs continue.
     TerminateAllWorkers,
+    /// Runs a job in the background. The result is reported with [`Intent::JobEnded`].
+    ///
+    /// [`Intent::JobEnded`]: crate::Intent::JobEnded
+    StartJob(JobId, Box<Job>),
+    /// Abandons a job that is queued or running.
+    CancelJob(JobId),
     /// Forwards an unbound key to the embedding page.
     ForwardKey(String),
 }

@@ -19,6 +19,7 @@ pub mod files;
 pub mod input;
 pub mod intersection;
 pub mod intro;
+pub mod jobs;
 pub mod library;
 mod modal;
 pub mod navigation;

@@ -25,6 +25,7 @@ use crate::course::task::TaskIntent;
 use crate::download::DownloadIntent;
 use crate::files::FilesIntent;
 use crate::intersection::IntersectionIntent;
+use crate::jobs::{JobId, JobResult};
 use crate::playback::speed::Speed;
 use crate::search::SearchIntent;
 use crate::share::ShareIntent;
@@ -287,6 +288,8 @@ pub enum Intent {
     /// Reloads into the new version.
     InstallUpdate,
     Download(DownloadIntent),
+    /// Reports the result of a background job.
+    JobEnded(JobId, Box<JobResult>),
     /// Closes the toast with this id.
     CloseToast(u32),
     /// Shows an error toast.

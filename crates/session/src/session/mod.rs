@@ -9,6 +9,7 @@
 mod actions;
 mod course;
 mod download;
+mod jobs;
 mod navigation;
 mod open;
 mod replay;
@@ -31,6 +32,7 @@ use crate::download::ContentDownload;
 use crate::files::FileState;
 use crate::input::keys;
 use crate::intersection::IntersectionOverlay;
+use crate::jobs::JobIds;
 use crate::navigation::history::History;
 use crate::navigation::location::ContentNames;
 use crate::playback::narration::Narration;
@@ -66,6 +68,7 @@ pub struct Session {
     presentation: Presentation,
     preferences: Preferences,
     search: SearchController,
+    job_ids: JobIds,
     files: FileState,
     download: ContentDownload,
     urls: PageUrls,

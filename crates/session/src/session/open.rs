@@ -18,6 +18,7 @@ use crate::course::progress::{self, CompletedSet};
 use crate::course::task::TaskAttempt;
 use crate::download::ContentDownload;
 use crate::files::{self, Document, FileState, FilesIntent, OpenedScenario};
+use crate::jobs::JobIds;
 use crate::navigation::location::ContentNames;
 use crate::playback::Playback;
 use crate::playback::presentation::Presentation;
@@ -51,6 +52,7 @@ impl Session {
             presentation: Presentation::default(),
             preferences: Preferences::new(params.lang, params.theme, params.reduced_motion),
             search: SearchController::new(params.cores),
+            job_ids: JobIds::default(),
             files: FileState::default(),
             download: ContentDownload::default(),
             urls: PageUrls::new(&params.page, &*storage),

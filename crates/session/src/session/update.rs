@@ -82,10 +82,15 @@ impl Session {
     }
 
     pub(super) fn apply(&mut self, intent: Intent) {
-        // Download progress is not user input, so it must not close a menu or end the intro's
-        // demonstration.
+        // Download progress and job results are not user input, so they must not close a menu or end
+        // the intro's demonstration.
         if let Intent::Download(intent) = intent {
             return self.on_download(intent);
+        }
+        if let Intent::JobEnded(id, result) = intent {
+            self.on_job_ended(id, *result);
+            self.refresh();
+            return;
         }
         let is_background = matches!(
             intent,
@@ -237,6 +242,7 @@ impl Session {
             Intent::Branches(intent) => self.on_branches(intent)?,
             Intent::Intersection(intent) => self.on_intersection(intent),
             Intent::Download(intent) => self.on_download(intent),
+            Intent::JobEnded(id, result) => self.on_job_ended(id, *result),
             Intent::Files(intent) => self.on_files(intent),
             Intent::Share(intent) => self.on_share(intent),
             Intent::Task(intent) => self.on_task(intent),

@@ -7,6 +7,8 @@ use std::rc::Rc;
 use quorate_core::i18n::{Lang, TextKey};
 use quorate_core::ids::Micros;
 use quorate_protocols::view_model::NodeStatus;
+use quorate_run::worker_protocol::{from_bytes, to_bytes};
+use quorate_session::jobs::{Job, JobId, JobOutput};
 use quorate_session::navigation::parse_query;
 use quorate_session::share::embed::EmbedConfig;
 use quorate_session::share::url::UrlFragment;
@@ -147,7 +149,39 @@ pub fn open_example_run() -> TestUser {
     .open()
 }
 
+/// Runs a job as a worker does, with the request and the reply encoded.
+pub fn run_job(job: &Job) -> JobOutput {
+    let job: Job = from_bytes(&to_bytes(job)).expect("a job can be decoded");
+    from_bytes(&to_bytes(&job.run())).expect("a job's output can be decoded")
+}
+
 impl TestUser {
+    /// Returns the jobs that were started since the last call and have not been canceled.
+    pub fn take_jobs(&mut self) -> Vec<(JobId, Job)> {
+        let mut jobs = Vec::new();
+        for effect in std::mem::take(&mut self.effects) {
+            match effect {
+                BrowserEffect::StartJob(id, job) => jobs.push((id, *job)),
+                BrowserEffect::CancelJob(id) => jobs.retain(|(started, _)| *started != id),
+                effect => self.effects.push(effect),
+            }
+        }
+        jobs
+    }
+
+    /// Runs background jobs until none is left.
+    pub fn run_jobs(&mut self) {
+        let mut jobs = self.take_jobs();
+        while !jobs.is_empty() {
+            for (id, job) in jobs {
+                if !self.effects.contains(&BrowserEffect::CancelJob(id)) {
+                    self.dispatch(Intent::JobEnded(id, Box::new(Ok(run_job(&job)))));
+                }
+            }
+            jobs = self.take_jobs();
+        }
+    }
+
     pub fn dispatch(&mut self, intent: Intent) {
         let effects = self.session.update(intent);
         self.perform(effects);

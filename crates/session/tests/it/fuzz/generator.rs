@@ -3,6 +3,7 @@
 use quorate_core::i18n::Lang;
 use quorate_course::lesson::{self, StepIndex};
 use quorate_course::task;
+use quorate_session::jobs::{Job, JobId};
 use quorate_session::playback::speed::Speed;
 use quorate_session::search::SearchIntent;
 use quorate_session::share::embed::{EmbedCommand, EmbedConfig};
@@ -47,6 +48,7 @@ const KEYS: &[&str] = &[
 pub struct Generator<'a> {
     pub corpus: &'a Corpus,
     pub workers: Workers,
+    pub pending_jobs: Vec<(JobId, Job)>,
     rng: KeyedRng,
     /// The file that the session has asked the browser to fetch.
     pending_fetch: Option<String>,
@@ -59,6 +61,7 @@ impl<'a> Generator<'a> {
         Generator {
             corpus,
             workers: Workers::default(),
+            pending_jobs: Vec::new(),
             rng: KeyedRng::new(seed, RngPurpose::Command, 0, 0),
             pending_fetch: None,
             last_link: None,
@@ -97,6 +100,11 @@ impl<'a> Generator<'a> {
             match effect {
                 BrowserEffect::Fetch(path) => self.pending_fetch = Some(path),
                 BrowserEffect::CopyToClipboard { link, .. } => self.last_link = Some(link),
+                BrowserEffect::StartJob(id, job) => self.pending_jobs.push((id, *job)),
+                // The result of a canceled job may already be on its way.
+                BrowserEffect::CancelJob(id) if !self.one_in(10) => {
+                    self.pending_jobs.retain(|(pending, _)| *pending != id);
+                }
                 effect => self.workers.apply(effect),
             }
         }
@@ -149,6 +157,10 @@ impl<'a> Generator<'a> {
         if !self.workers.active().is_empty() && self.bool() {
             let (id, message) = self.worker_reply();
             return Step::Intent(Intent::Search(SearchIntent::WorkerMessage(id, message)));
+        }
+        if !self.pending_jobs.is_empty() && self.bool() {
+            let (id, result) = self.job_result();
+            return Step::Intent(Intent::JobEnded(id, result));
         }
         if let Some((_, intent)) = session
             .toasts()

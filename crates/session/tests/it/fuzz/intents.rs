@@ -37,6 +37,7 @@ impl Generator<'_> {
         if *session.modal() == Modal::Search && self.one_in(4) {
             return Intent::Search(self.search_intent(session));
         }
+        let job;
         any_variant!(self, Intent {
             12 => Select(self.selection(session)),
             16 => ApplyAction(self.action(session)),
@@ -95,6 +96,7 @@ impl Generator<'_> {
             1 => UpdateAvailable,
             1 => InstallUpdate,
             2 => Download(any_variant!(self, DownloadIntent { 1 => Start, 12 => Finished, 1 => Failed, })),
+            1 => JobEnded({ job = self.job_result(); job.0 }, job.1),
             3 => CloseToast(session.toasts().latest().map_or(0, |toast| toast.id)),
             1 => ShowError(msg!("toast.choose_node")),
             24 => Learn(self.learn_intent(session)),

@@ -10,6 +10,7 @@ mod corpus;
 mod driver;
 mod generator;
 mod intents;
+mod jobs;
 mod shrink;
 mod values;
 mod workers;
