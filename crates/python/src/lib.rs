@@ -22,6 +22,7 @@ pub mod compiler;
 pub mod error;
 pub mod introspect;
 mod lexer;
+pub mod mutation;
 mod parser;
 pub mod quorum_inference;
 pub mod value;
