@@ -8,6 +8,7 @@
 //! - `lecture`: a sequence of slides for presenting.
 //! - `exercise`: the challenges, parameter choices and classifications that end a lesson.
 //! - `task`: programming tasks, in which the learner writes a protocol that is then graded.
+//! - `program_file` and `progress`: the files in which students keep and hand in their work.
 //! - `formulas` and `experiments`: closed-form results, and Monte Carlo runs to compare with
 //!   them.
 //! - `real_systems`: quorum rules of production systems, and fact checks of published articles.
@@ -20,6 +21,8 @@ mod file_kind;
 pub mod formulas;
 pub mod lecture;
 pub mod lesson;
+pub mod program_file;
+pub mod progress;
 pub mod real_systems;
 pub mod task;
 

@@ -1,0 +1,131 @@
+use quorate_core::i18n::{Lang, render};
+
+use super::*;
+
+const RULE: &str = "raft.log_up_to_date";
+
+/// A file as written by the first version of the format. It must always load.
+const VERSION_1: &str = r#"{
+  "format": "quorate-progress",
+  "version": 1,
+  "student": "张三",
+  "lessons": ["copies", "split"],
+  "resume_at": "even/2",
+  "solved_tasks": ["nap"],
+  "programs": {"nap": "x = 1\n"},
+  "own_program": "y = 2\n",
+  "practice": [{"round": 7, "rule": "raft.log_up_to_date", "right": 1, "wrong": 1}]
+}"#;
+
+fn example() -> Progress {
+    Progress::parse(VERSION_1.as_bytes()).unwrap()
+}
+
+fn with_program(task: &str, program: &str) -> Progress {
+    Progress {
+        programs: BTreeMap::from([(task.to_owned(), program.to_owned())]),
+        ..Progress::default()
+    }
+}
+
+fn error_text(file: &str) -> String {
+    render(&Progress::parse(file.as_bytes()).unwrap_err(), Lang::En)
+}
+
+#[test]
+fn version_1_is_read_and_written_unchanged() {
+    let as_value = |text: &str| serde_json::from_str::<serde_json::Value>(text).unwrap();
+    assert_eq!(as_value(&example().to_json()), as_value(VERSION_1));
+}
+
+#[test]
+fn byte_order_mark_is_ignored() {
+    let file = format!("\u{feff}{VERSION_1}");
+    assert!(is_progress_file(file.as_bytes()));
+    assert_eq!(Progress::parse(file.as_bytes()), Ok(example()));
+}
+
+#[test]
+fn truncated_file_is_recognized_and_reported_as_damaged() {
+    let (truncated, _) = VERSION_1.split_once("\"split\"").unwrap();
+    assert!(is_progress_file(truncated.as_bytes()));
+    assert!(error_text(truncated).contains("damaged at line 5"));
+    assert!(!is_progress_file(br#"{"version": 2, "protocol": "vote"}"#));
+}
+
+#[test]
+fn newer_version_is_reported_before_its_fields() {
+    let file = r#"{"format": "quorate-progress", "lessons": 3, "version": 2}"#;
+    assert!(error_text(file).starts_with("Unsupported version"));
+}
+
+#[test]
+fn invalid_ids_and_oversized_files_are_rejected() {
+    assert!(error_text(&with_program("a b", "").to_json()).starts_with("/programs: "));
+    let many_lessons = Progress {
+        lessons: (0..=MAX_IDS).map(|id| id.to_string()).collect(),
+        ..Progress::default()
+    };
+    assert!(error_text(&many_lessons.to_json()).starts_with("/lessons: "));
+    let oversized = with_program("nap", &"x".repeat(MAX_FILE_BYTES));
+    assert!(error_text(&oversized.to_json()).contains("larger than 4 MB"));
+}
+
+#[test]
+fn merging_into_a_new_device_copies_everything_once() {
+    let mut progress = Progress::default();
+    for _ in 0..2 {
+        assert_eq!(progress.merge(example()), []);
+        assert_eq!(progress, example());
+    }
+}
+
+#[test]
+fn merge_keeps_lessons_of_both_sides_and_the_later_step() {
+    let other = Progress {
+        lessons: BTreeSet::from(["even".to_owned()]),
+        resume_at: Some("copies/1".to_owned()),
+        ..Progress::default()
+    };
+    for (mut progress, imported) in [(example(), other.clone()), (other, example())] {
+        progress.merge(imported);
+        assert_eq!(progress.lessons.len(), 3);
+        assert_eq!(progress.resume_at.as_deref(), Some("even/2"));
+    }
+}
+
+#[test]
+fn different_program_is_returned_as_a_conflict() {
+    let mut progress = example();
+    let conflict = ProgramConflict {
+        task: Some("nap".to_owned()),
+        imported: "x = 2\n".to_owned(),
+    };
+    assert_eq!(progress.merge(with_program("nap", "x = 2\n")), [conflict]);
+    assert_eq!(progress, example());
+}
+
+#[test]
+fn starter_program_gives_way_to_work_on_either_side() {
+    let starter = with_program("nap", &task::find("nap").unwrap().starter.program);
+    for (mut progress, imported) in [(example(), starter.clone()), (starter, example())] {
+        assert_eq!(progress.merge(imported), []);
+        assert_eq!(progress, example());
+    }
+}
+
+#[test]
+fn practice_on_two_devices_adds_up() {
+    let (mut laptop, mut phone) = (example().practice, example().practice);
+    assert!(laptop.by_rule()[RULE].needs_review);
+    laptop.record(8, RULE, Answer::Wrong);
+    phone.record(9, RULE, Answer::Right);
+    phone.record(9, RULE, Answer::Right);
+    laptop.merge(phone);
+    let expected = RuleRecord {
+        right: 3,
+        wrong: 2,
+        needs_review: false,
+    };
+    assert_eq!(laptop.by_rule()[RULE], expected);
+}
