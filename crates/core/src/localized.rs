@@ -1,6 +1,7 @@
 //! Language-independent messages. `i18n` renders them in English or Chinese.
 
-use serde::{Deserialize, Serialize};
+use serde::de::Error as _;
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::i18n::TextKey;
 use crate::ids::{ClientId, Micros, NodeId, NodeSet};
@@ -13,8 +14,31 @@ pub struct LocalizedMsg {
     pub args: Vec<(&'static str, MsgArg)>,
 }
 
+/// Serializes the key by name. Keys change between versions, so this is meant for messages between
+/// threads, not for storage.
+impl Serialize for LocalizedMsg {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        (self.key.name(), &self.args).serialize(serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for LocalizedMsg {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        let (key, args) = <(String, Vec<(String, MsgArg)>)>::deserialize(deserializer)?;
+        let resolve = || {
+            let key = TextKey::from_name(&key)?;
+            let args = args
+                .into_iter()
+                .map(|(name, value)| Some((key.placeholder(&name)?, value)))
+                .collect::<Option<_>>()?;
+            Some(LocalizedMsg { key, args })
+        };
+        resolve().ok_or_else(|| D::Error::custom("the message is not in the catalog"))
+    }
+}
+
 /// The value of a placeholder in a message.
-#[derive(Clone, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 pub enum MsgArg {
     Number(i64),
     Node(NodeId),
@@ -122,5 +146,28 @@ pub struct LocalizedString {
 impl LocalizedString {
     pub fn is_empty(&self) -> bool {
         self.en.is_empty() && self.zh.is_empty()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::op::Key;
+
+    #[test]
+    fn nested_message_survives_serialization() {
+        let (key, value) = (Key(1), 7);
+        let reason = msg!("op.write", command = Command::Write { key, value });
+        let message = msg!("error.param", field = NodeSet::all(3), reason = reason);
+        let bytes = postcard::to_allocvec(&message).unwrap();
+        assert_eq!(postcard::from_bytes(&bytes), Ok(message));
+    }
+
+    #[test]
+    fn unknown_key_or_placeholder_is_rejected() {
+        let parse = serde_json::from_str::<LocalizedMsg>;
+        assert!(parse(r#"["op.read", [["key", {"Number": 1}]]]"#).is_ok());
+        assert!(parse(r#"["op.reed", [["key", {"Number": 1}]]]"#).is_err());
+        assert!(parse(r#"["op.read", [["kee", {"Number": 1}]]]"#).is_err());
     }
 }

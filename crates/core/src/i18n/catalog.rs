@@ -103,6 +103,12 @@ impl TextKey {
         arguments.len() == placeholders.len()
     }
 
+    /// Returns the catalog's copy of a placeholder name, if the message has that placeholder.
+    pub(crate) fn placeholder(self, name: &str) -> Option<&'static str> {
+        let mut placeholders = self.entry().placeholders.iter().copied();
+        placeholders.find(|placeholder| *placeholder == name)
+    }
+
     pub(super) fn template(self, lang: Lang) -> &'static str {
         let entry = self.entry();
         let downloaded = || Some(DOWNLOADED_CHINESE.get()?[usize::from(self.0)].as_str());
