@@ -15,6 +15,7 @@ use crate::course::{LectureEditor, LessonCard, SlideList, challenge_banner};
 use crate::diagram::DiagramView;
 use crate::dialogs::branches::{BranchTree, BranchesDialog};
 use crate::dialogs::help::HelpDialog;
+use crate::dialogs::progress::ProgressDialog;
 use crate::dialogs::share::ShareDialog;
 use crate::intersection::IntersectionView;
 use crate::library::Library;
@@ -82,13 +83,14 @@ impl App {
                 <HelpDialog open={*session.modal() == Modal::Help} />
                 <ShareDialog state={session.modal().share_state().cloned()} />
                 <BranchesDialog {tree} />
+                <ProgressDialog progress={(*session.modal() == Modal::Progress).then(|| session.progress())} error={session.files().error().cloned()} />
                 { self.files_dialog() }
                 { self.search_dialog() }
                 <SlideList open={*session.modal() == Modal::SlideList} position={session.active_run().position.clone()} />
                 <LectureEditor open={is_editing} lecture={lectures.selected().filter(|_| is_editing).cloned()} slide={lectures.selected_slide()}
-                    can_undo={lectures.can_undo()} unsaved={lectures.is_unsaved()}
+                    can_undo={lectures.can_undo()} unsaved={lectures.is_unsaved()} conflict={lectures.conflict_notice()}
                     error={session.files().error().cloned().filter(|_| is_editing)} />
-                <Library open={*session.modal() == Modal::Library} {user_lectures} progress={session.completed_lessons().clone()}
+                <Library open={*session.modal() == Modal::Library} {user_lectures} progress={session.completed_lessons().clone()} solved_tasks={session.solved_tasks().clone()}
                     current_lesson={session.active_run().position.lesson.built_in_index()} presets={session.presets().clone()} />
             </>
         }

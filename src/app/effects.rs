@@ -39,7 +39,7 @@ impl App {
                 }
             }
             BrowserEffect::SaveFile { name, text } => {
-                let saved = file_io::save_text(&name, "application/json", &text).is_ok();
+                let saved = file_io::save_text(&name, file_io::mime_type(&name), &text).is_ok();
                 self.intent_callback(Intent::Files)
                     .emit(FilesIntent::Saved(name, saved));
             }

@@ -81,7 +81,9 @@ pub(super) fn global_listeners(scope: &Scope<App>, focus: &FocusTracker) -> Vec<
         media_queries.map(|query| forward(&query, "change", || Msg::MediaQueryChanged));
     // In full screen the browser consumes Escape, so this event is the only signal.
     let fullscreen_change = forward(&document(), "fullscreenchange", || Msg::FullscreenChanged);
+    let storage_change = forward(&window(), "storage", || Msg::StorageChanged);
     let listeners = [
+        storage_change,
         key,
         pointer_move,
         url_change,

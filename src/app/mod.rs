@@ -32,7 +32,7 @@ use wasm_bindgen::JsValue;
 use yew::html::Scope;
 use yew::prelude::*;
 
-use crate::browser::file_io::FilePicker;
+use crate::browser::file_io::{self, FilePicker};
 use crate::browser::{clipboard, crash, download, prefs, url};
 use crate::diagram::DiagramHandle;
 use crate::files::export::Exporter;
@@ -61,6 +61,8 @@ pub enum Msg {
     HistoryChanged(HistoryEntry),
     /// The system's color scheme, the reduced-motion preference or the screen size changed.
     MediaQueryChanged,
+    /// Another tab has changed `localStorage`.
+    StorageChanged,
     /// A command from the parent window, when embedded.
     EmbedCommand(JsValue),
     Speaker(SpeakerMessage),
@@ -156,6 +158,7 @@ impl Component for App {
             reduced_motion: prefs::media_matches(prefs::REDUCED_MOTION_QUERY),
             cores: gloo::utils::window().navigator().hardware_concurrency() as usize,
             storage: prefs::storage(),
+            decode_gbk: file_io::decode_gbk,
             clock: performance_now,
         });
         let focus = FocusTracker::default();
@@ -284,6 +287,10 @@ impl App {
             Msg::JobPool(event) => {
                 self.jobs.on_event(event);
                 false
+            }
+            Msg::StorageChanged => {
+                self.session.on_storage_change();
+                true
             }
             Msg::Repaint => false,
             Msg::PointerActivity(active) => return self.on_pointer_activity(active),

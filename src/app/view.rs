@@ -241,9 +241,11 @@ impl App {
     fn editor(&self) -> Option<Html> {
         let session = &self.session;
         let active = session.active_run();
-        let source = active.program().filter(|_| session.view() != View::Learn)?;
+        let text = active
+            .editor_text()
+            .filter(|_| session.view() != View::Learn)?
+            .to_owned();
         let draft = active.editor.draft();
-        let text = draft.map_or(source, |draft| &draft.text).to_owned();
         let nodes = active.panels.cluster.nodes.iter();
         let active_lines = nodes.flat_map(|node| {
             node.source_lines
@@ -260,7 +262,8 @@ impl App {
         let description = description
             .map(|preset| localized_text(session.lang(), &preset.description).to_owned());
         Some(html! {
-            <ProgramPanel {text} attempt={active.mode.task_attempt().cloned()} solved={session.solved_tasks().clone()} description={description.map(AttrValue::from)} verification_status={session.search().verification().status(session.active_run())} verifying={session.search().verification().is_running()} replaying={session.active_run().counterexample().is_some()} faulty_line={session.search().verification().faulty_line(session.active_run())} error={draft.and_then(|draft| draft.error.clone())} active_lines={active_lines.collect::<Vec<_>>()}
+            <ProgramPanel {text} other_versions={session.other_program_versions().len()} unsaved={session.programs().is_unsaved()}
+                attempt={active.mode.task_attempt().cloned()} solved={session.solved_tasks().clone()} description={description.map(AttrValue::from)} verification_status={session.search().verification().status(session.active_run())} verifying={session.search().verification().is_running()} replaying={session.active_run().counterexample().is_some()} faulty_line={session.search().verification().faulty_line(session.active_run())} error={draft.and_then(|draft| draft.error.clone())} active_lines={active_lines.collect::<Vec<_>>()}
                 examples={group.map(|group| group.scenarios.clone()).unwrap_or_default()} />
         })
     }

@@ -84,8 +84,7 @@ async fn read_text(request: JsFuture) -> Result<String, JsValue> {
 }
 
 fn has_saved_data(storage: &Storage) -> bool {
-    let indices = 0..storage.length().unwrap_or_default();
-    let mut keys = indices.filter_map(|index| storage.key(index).ok().flatten());
+    let mut keys = prefs::storage_keys(storage).into_iter();
     keys.any(|key| key.starts_with(STORAGE_KEY_PREFIX))
 }
 

@@ -8,6 +8,7 @@ use quorate_core::msg;
 use quorate_session::files::FilesIntent;
 use quorate_sim::scenario::parse::MAX_FILE_BYTES;
 use wasm_bindgen::closure::Closure;
+use wasm_bindgen::prelude::wasm_bindgen;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{
@@ -18,6 +19,16 @@ use yew::Callback;
 
 /// How long an object URL stays valid for the browser to start the download.
 const OBJECT_URL_LIFETIME_MS: u32 = 60_000;
+
+/// Returns the MIME type of a file that the session saves. Some browsers change an extension that does
+/// not match it.
+pub(crate) fn mime_type(name: &str) -> &'static str {
+    match name.rsplit('.').next() {
+        Some("py") => "text/x-python",
+        Some("csv") => "text/csv",
+        _ => "application/json",
+    }
+}
 
 /// Downloads `text` as a file.
 pub(crate) fn save_text(name: &str, mime_type: &str, text: &str) -> Result<(), JsValue> {
@@ -76,7 +87,7 @@ pub(crate) struct FilePicker {
 pub(crate) fn pick_file(on_files: Callback<FilesIntent>) -> Result<FilePicker, JsValue> {
     let input: HtmlInputElement = document().create_element("input")?.dyn_into()?;
     input.set_type("file");
-    input.set_accept(".json,application/json");
+    input.set_accept(".json,application/json,.py,text/x-python");
     let listener = {
         let input = input.clone();
         EventListener::new(&input.clone(), "change", move |_| {
@@ -124,11 +135,30 @@ pub(crate) fn read_file(file: File, on_files: Callback<FilesIntent>) {
         let reason = msg!("file.too_large", max = (MAX_FILE_BYTES >> 20) as u32);
         return on_files.emit(FilesIntent::Failed(reason));
     }
+    let is_program = file.name().to_ascii_lowercase().ends_with(".py");
     spawn_local(async move {
         let intent = match read_as_bytes(&gloo::file::File::from(file)).await {
+            Ok(bytes) if is_program => FilesIntent::ReadProgram(bytes.into()),
             Ok(bytes) => FilesIntent::Read(bytes.into()),
             Err(_) => FilesIntent::Failed(msg!("file.unreadable")),
         };
         on_files.emit(intent);
     });
+}
+
+#[wasm_bindgen]
+extern "C" {
+    type TextDecoder;
+
+    #[wasm_bindgen(constructor, catch)]
+    fn new(encoding: &str) -> Result<TextDecoder, JsValue>;
+
+    #[wasm_bindgen(method)]
+    fn decode(this: &TextDecoder, bytes: &[u8]) -> String;
+}
+
+/// Decodes GBK with the browser's tables. Returns `None` for invalid input.
+pub(crate) fn decode_gbk(bytes: &[u8]) -> Option<String> {
+    let text = TextDecoder::new("gbk").ok()?.decode(bytes);
+    (!text.contains(char::REPLACEMENT_CHARACTER)).then_some(text)
 }

@@ -20,6 +20,17 @@ impl Storage for LocalStorage {
         let storage = window().local_storage().ok().flatten();
         storage.is_some_and(|storage| storage.set_item(name, text).is_ok())
     }
+
+    fn keys(&self) -> Vec<String> {
+        let storage = window().local_storage().ok().flatten();
+        storage.as_ref().map(storage_keys).unwrap_or_default()
+    }
+}
+
+pub(super) fn storage_keys(storage: &web_sys::Storage) -> Vec<String> {
+    let indices = 0..storage.length().unwrap_or_default();
+    let keys = indices.filter_map(|index| storage.key(index).ok().flatten());
+    keys.collect()
 }
 
 pub(crate) fn storage() -> Rc<dyn Storage> {

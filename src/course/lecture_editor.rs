@@ -28,6 +28,8 @@ pub(crate) struct LectureEditorProps {
     pub can_undo: bool,
     /// The lecture could not be saved to browser storage.
     pub unsaved: bool,
+    /// The notice about an edit that conflicted with a change in another tab.
+    pub conflict: Option<TextKey>,
     /// Why the last file failed to load.
     pub error: Option<LocalizedMsg>,
 }
@@ -53,6 +55,9 @@ pub(crate) fn LectureEditor(props: &LectureEditorProps) -> Html {
                     { props.error.as_ref().map(|reason| html! {
                         <p class="files-error" role="alert" data-testid="lecture-error">{ render(&msg!("file.rejected", reason = reason.clone()), context.lang) }</p>
                     }) }
+                    if let Some(notice) = props.conflict {
+                        <p class="files-error" role="alert" data-testid="lecture-conflict">{ context.t(notice) }</p>
+                    }
                     <footer>
                         if props.can_undo {
                             { button(context, "lecture-undo", key!("playback.undo"), LectureIntent::Edit(LectureEdit::Undo), "") }

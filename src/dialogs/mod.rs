@@ -2,4 +2,5 @@
 
 pub(crate) mod branches;
 pub(crate) mod help;
+pub(crate) mod progress;
 pub(crate) mod share;

@@ -1,5 +1,6 @@
 //! The editor panel for scripted protocols, which users write in a subset of Python.
 
+mod files;
 mod highlight;
 mod indent;
 mod task_card;
@@ -31,6 +32,10 @@ pub(crate) struct ProgramPanelProps {
     pub error: Option<(u32, LocalizedMsg)>,
     /// For each node, the line that it is executing and whether it is blocked there.
     pub active_lines: Vec<(NodeId, u32, bool)>,
+    /// The number of saved versions that differ from `text`.
+    pub other_versions: usize,
+    /// The program could not be saved to browser storage.
+    pub unsaved: bool,
     pub examples: Vec<Preset>,
     pub attempt: Option<TaskAttempt>,
     /// The solved programming tasks.
@@ -153,12 +158,18 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
                 { tab(false, key!("editor.stage"), "tab-stage") }
             </div>
             <div class="examples">
-                { example_picker(&props.examples, &context) }
+                if props.attempt.is_none() { { example_picker(&props.examples, &context) } }
                 { task_picker(&props.solved, &context) }
+                { files::buttons(&context) }
                 <Button id="program-verify" class={classes!((!props.verifying).then_some("primary"))} disabled={props.error.is_some()}
                     intent={Intent::Search(intent)}>{ context.t(label) }</Button>
             </div>
             { props.attempt.as_ref().map(|attempt| task_card::card(attempt, &context)) }
+            if props.unsaved {
+                { files::unsaved_notice(&context) }
+            } else if props.other_versions > 0 {
+                { files::versions_notice(props.other_versions, &context) }
+            }
             <Editor text={props.text.clone()} label={context.t(key!("scripted.param.program"))}
                 error_line={props.error.as_ref().map(|(line, _)| *line)} active_lines={props.active_lines.clone()} {on_input} {on_word} />
             <div role="status">{ status }</div>

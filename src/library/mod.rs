@@ -1,7 +1,8 @@
-//! The searchable library of lessons, real systems, protocols, known failures and fact checks of
+//! The searchable library of lessons, tasks, real systems, protocols, known failures and fact checks of
 //! published articles on quorums.
 
 mod systems;
+mod tasks;
 
 use std::rc::Rc;
 
@@ -27,6 +28,7 @@ pub(crate) struct LibraryProps {
     pub open: bool,
     /// The completed lessons.
     pub progress: CompletedSet,
+    pub solved_tasks: CompletedSet,
     /// Index of the current lesson.
     pub current_lesson: Option<usize>,
     pub presets: Rc<Presets>,
@@ -142,7 +144,9 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
         .iter()
         .map(|(index, lesson)| lesson_item(*index, lesson, props, &context))
         .collect();
-    let no_results = lessons.is_empty() && sections.iter().all(|(.., items)| items.is_empty());
+    let no_results = lessons.is_empty()
+        && results.tasks.is_empty()
+        && sections.iter().all(|(.., items)| items.is_empty());
     html! {
         <Dialog id="library-dialog" open={props.open} title={context.t(key!("bar.library"))} close_intent={Intent::CloseLibrary}>
             <div class="library">
@@ -179,6 +183,7 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
                         <span>{ render(&msg!("library.done", count = props.progress.count() as u32, total = lesson_count()), context.lang) }</span>
                     </div>
                     <ol>{ for lessons }</ol>
+                    { tasks::task_list(&results.tasks, &props.solved_tasks, &context) }
                 </section>
                 <div class="library-results">
                     <div class="segmented-control library-tabs" role="group" aria-label={context.t(key!("library.sections"))} hidden={is_searching}>

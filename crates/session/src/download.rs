@@ -43,9 +43,11 @@ impl ContentDownload {
                 Intent::Language(_)
                     | Intent::OverrideLanguage(_)
                     | Intent::View(View::Learn | View::Present)
-                    | Intent::OpenTool(Tool::Library | Tool::Files | Tool::Slides)
+                    | Intent::OpenTool(Tool::Library | Tool::Files | Tool::Slides | Tool::Progress)
                     | Intent::OpenProgramEditor
-                    | Intent::Files(FilesIntent::Read(_) | FilesIntent::Export(_))
+                    | Intent::Files(
+                        FilesIntent::Read(_) | FilesIntent::ReadProgram(_) | FilesIntent::Export(_)
+                    )
                     | Intent::Learn(_)
                     | Intent::Lecture(_)
                     | Intent::Task(_)

@@ -1,4 +1,4 @@
-//! Opening and saving scenario, lesson, lecture and task files.
+//! Opening and saving scenario, lesson, lecture, task and progress files.
 
 use std::rc::Rc;
 
@@ -7,6 +7,7 @@ use quorate_course::Content;
 use quorate_course::lecture::{self, Lecture};
 use quorate_course::lesson::verify::verify_steps;
 use quorate_course::lesson::{self, FileKind, Lesson};
+use quorate_course::progress::{self, Progress};
 use quorate_course::task::{self, Task};
 use quorate_render::export::options::{ExportKind, scenario_text};
 use quorate_run::Deadline;
@@ -31,11 +32,13 @@ pub enum FilesIntent {
     Browse,
     /// The contents of a file that was picked, dropped or fetched.
     Read(Rc<[u8]>),
+    /// The contents of a `.py` file that was picked or dropped.
+    ReadProgram(Rc<[u8]>),
     /// A file could not be read or written.
     Failed(LocalizedMsg),
     /// Reports that a file drag has entered (`true`) or left the page.
     Dragging(bool),
-    /// Saves the scenario without opening the dialog.
+    /// Saves the program of the current task, or else the scenario, without opening the dialog.
     Save,
     /// Reports whether the file with this name was saved.
     Saved(String, bool),
@@ -116,6 +119,7 @@ pub(crate) enum Document {
         slide: usize,
     },
     Task(Content<Task>),
+    Progress(Progress),
 }
 
 /// A file named in the page's URL that is being fetched.
@@ -180,6 +184,10 @@ impl FileState {
     pub(crate) fn read(&mut self, bytes: &[u8], clock: Clock) -> Result<Document, LocalizedMsg> {
         let deadline = Deadline::after(CHECK_TIME_MS, clock);
         self.is_dragging = false;
+        // A link must not be able to change the user's progress, so a fetched file never counts as one.
+        if !self.is_fetching() && progress::is_progress_file(bytes) {
+            return Progress::parse(bytes).map(Document::Progress);
+        }
         match lesson::detect_kind(bytes) {
             FileKind::Lesson => self.read_lesson(bytes, deadline),
             FileKind::Lecture => self.read_lecture(bytes, deadline),

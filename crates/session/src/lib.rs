@@ -51,3 +51,6 @@ use toast::ToastKind;
 
 /// A monotonic clock, in milliseconds.
 pub type Clock = fn() -> f64;
+
+/// Decodes text in GBK, or returns `None` if it is invalid. The browser has the tables for this.
+pub type DecodeGbk = fn(&[u8]) -> Option<String>;

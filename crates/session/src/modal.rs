@@ -17,6 +17,7 @@ pub enum Modal {
     Branches(BranchDialogState),
     Search,
     LectureEditor,
+    Progress,
 }
 
 impl Modal {

@@ -5,6 +5,7 @@ pub trait Storage {
     fn get(&self, key: &str) -> Option<String>;
     /// Stores a value. Returns `false` if it could not be written.
     fn set(&self, key: &str, value: &str) -> bool;
+    fn keys(&self) -> Vec<String>;
 }
 
 pub const LANGUAGE_KEY: &str = "quorate-lang";
@@ -12,4 +13,8 @@ pub const LANGUAGE_KEY: &str = "quorate-lang";
 pub(crate) const COURSE_POSITION_KEY: &str = "quorate-place";
 /// Key of the public URL to use in links when other devices cannot reach the page's own URL.
 pub(crate) const PUBLIC_URL_KEY: &str = "quorate-address";
+/// Key of the name that downloaded programs and progress files carry.
+pub(crate) const STUDENT_KEY: &str = "quorate-student";
+/// Key of the results of practice rounds, as JSON.
+pub(crate) const PRACTICE_KEY: &str = "quorate-practice";
 pub const THEME_KEY: &str = "quorate-theme";

@@ -27,13 +27,14 @@ use quorate_sim::scenario::file::{LayoutName, ScenarioFile};
 
 use crate::course::challenge::Grader;
 use crate::course::position::CoursePosition;
+use crate::course::task::TaskAttempt;
 use crate::files::OpenedScenario;
 use crate::intersection::IntersectionOverlay;
 use crate::playback::Segment;
 use crate::playback::narration::CaptionCache;
 use crate::playback::pacing::Pacing;
 use crate::playback::probe_driver::ProbeDriver;
-use crate::program::ProgramEditor;
+use crate::program::{ProgramEditor, ProgramSlot};
 use crate::search::CounterexampleReplay;
 use crate::{Clock, Selection, Side};
 use compare::Comparison;
@@ -221,6 +222,18 @@ impl ActiveRun {
             ParamValue::Text(text) => Some(text),
             ParamValue::Number(_) => None,
         }
+    }
+
+    /// Returns the text in the editor, which may not be running yet.
+    pub fn editor_text(&self) -> Option<&str> {
+        let program = self.program()?;
+        Some(self.editor.draft().map_or(program, |draft| &draft.text))
+    }
+
+    /// Returns where the text in the editor is saved.
+    pub(crate) fn program_slot(&self) -> ProgramSlot {
+        let attempt = self.mode.task_attempt();
+        attempt.map_or(ProgramSlot::Own, TaskAttempt::slot)
     }
 
     /// Returns the counterexample being replayed, if its branch is the current one.

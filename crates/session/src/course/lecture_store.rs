@@ -2,13 +2,14 @@
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, t};
+use quorate_core::i18n::{Lang, TextKey, t};
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::{key, msg};
 use quorate_course::lecture::{self, Lecture, MAX_SLIDES, MAX_TAKEAWAYS, Slide};
 use quorate_course::lesson::validate::MAX_LINE_LEN;
 use serde_json::Value;
 
+use super::lecture_conflict::{self, Conflict};
 use crate::{BrowserEffect, Storage};
 
 const STORAGE_KEY: &str = "quorate-lectures";
@@ -65,6 +66,8 @@ pub struct LectureStore {
     unparsed: Vec<Value>,
     /// The last write failed because storage is disabled or full.
     write_failed: bool,
+    /// How the latest conflict with another tab was resolved.
+    conflict: Option<Conflict>,
 }
 
 impl LectureStore {
@@ -77,6 +80,7 @@ impl LectureStore {
             last_stored: None,
             unparsed: Vec::new(),
             write_failed: false,
+            conflict: None,
         };
         lectures.sync_from_storage();
         lectures
@@ -99,6 +103,15 @@ impl LectureStore {
     /// Returns `true` if the last change could not be written to storage.
     pub fn is_unsaved(&self) -> bool {
         self.write_failed
+    }
+
+    /// Returns the notice about an edit that conflicted with a change in another tab.
+    pub fn conflict_notice(&self) -> Option<TextKey> {
+        self.conflict.map(Conflict::notice)
+    }
+
+    pub(crate) fn dismiss_conflict(&mut self) {
+        self.conflict = None;
     }
 
     /// Returns the effect that saves the current lecture as a file.
@@ -169,8 +182,21 @@ impl LectureStore {
     }
 
     pub(crate) fn edit(&mut self, change: LectureEdit) -> Result<(), LocalizedMsg> {
+        let shown = self.selected().cloned();
         self.sync_from_storage();
         let before = self.lectures.clone();
+        if let Some(shown) = shown
+            && let Some(conflict) = lecture_conflict::detect(&change, &shown, self.selected())
+        {
+            self.conflict = Some(conflict);
+            match conflict {
+                Conflict::EditCopy => {
+                    let copy = lecture_conflict::copy_of(&shown, &self.lectures);
+                    self.lectures.insert(0, Rc::new(copy));
+                }
+                Conflict::Reject => return Ok(()),
+            }
+        }
         match change {
             LectureEdit::SelectLecture(index) => {
                 if index < self.lectures.len() {

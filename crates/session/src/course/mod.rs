@@ -2,6 +2,7 @@
 
 pub mod challenge;
 pub(crate) mod lecture;
+mod lecture_conflict;
 pub mod lecture_store;
 pub mod lesson;
 pub mod position;

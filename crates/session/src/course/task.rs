@@ -1,13 +1,12 @@
 //! Programming tasks, in which the user implements a protocol.
 
-use std::rc::Rc;
-
 use quorate_course::Content;
 use quorate_course::task::{self, Task};
 use serde::{Deserialize, Serialize};
 
 use super::position::CoursePosition;
-use crate::{ActiveRun, RunMode, Storage};
+use crate::program::{self, ProgramSlot};
+use crate::{ActiveRun, RunMode};
 
 /// The programming task in progress.
 #[derive(Clone, PartialEq, Debug)]
@@ -37,26 +36,16 @@ impl TaskAttempt {
         task::built_in(index).map(TaskAttempt::new)
     }
 
-    /// Returns the storage key of the user's solution.
-    pub(crate) fn storage_key(&self) -> String {
-        format!("quorate-program-{}", self.task.id)
+    pub(crate) fn slot(&self) -> ProgramSlot {
+        ProgramSlot::Task(self.task.id.clone())
     }
 
-    /// Opens the task's run with the user's saved solution, or else with the starter code.
-    pub(crate) fn open(self, position: CoursePosition, storage: &dyn Storage) -> ActiveRun {
-        let open = |program: &str| {
-            let scenario = self.task.scenario(program);
-            Some((quorate_run::open(&scenario).ok()?, scenario))
-        };
-        // A solution saved by an older version may no longer compile.
-        let saved = storage.get(&self.storage_key());
-        let (run, scenario) = saved
-            .and_then(|program| open(&program))
-            .or_else(|| open(&self.task.starter.program))
-            .expect("starter code is validated when a task is loaded");
-        let mut active = ActiveRun::new(Rc::new(scenario), run, position);
+    /// Opens the task's run with `text` in the editor.
+    pub(crate) fn open(self, text: &str, position: CoursePosition) -> ActiveRun {
+        // The starter program is validated when a task is loaded.
+        let scenario = self.task.scenario(&self.task.starter.program);
+        let mut active = program::open(scenario, text, position);
         active.mode = RunMode::Task(self);
-        active.playing = true;
         active
     }
 

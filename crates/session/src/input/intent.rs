@@ -21,12 +21,14 @@ use quorate_sim::scenario::file::LayoutName;
 use serde::{Deserialize, Serialize};
 
 use crate::course::lecture_store::LectureIntent;
+use crate::course::progress::ProgressIntent;
 use crate::course::task::TaskIntent;
 use crate::download::DownloadIntent;
 use crate::files::FilesIntent;
 use crate::intersection::IntersectionIntent;
 use crate::jobs::{JobId, JobResult};
 use crate::playback::speed::Speed;
+use crate::program::ProgramIntent;
 use crate::search::SearchIntent;
 use crate::share::ShareIntent;
 use crate::startup::Query;
@@ -185,6 +187,8 @@ pub enum Tool {
     SpacetimeDiagram,
     /// The import and export dialog.
     Files,
+    /// The dialog that saves and opens progress files.
+    Progress,
     Branches,
     /// The counterexample search.
     Search,
@@ -264,6 +268,8 @@ pub enum Intent {
     OpenProgramEditor,
     /// Reports the current contents of the program editor.
     EditProgram(Rc<str>),
+    Program(ProgramIntent),
+    Progress(ProgressIntent),
     Task(TaskIntent),
     /// Starts a new run from this scenario. Rejected if its parameters are invalid.
     OpenScenario(Rc<Scenario>),

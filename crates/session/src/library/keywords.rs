@@ -47,6 +47,12 @@ pub(super) fn features() -> Vec<Feature> {
             intent: Intent::OpenProgramEditor,
         },
         Feature {
+            id: "progress",
+            name: key!("progress.title"),
+            keywords: "hand in submit export import backup device 交作业 导出 导入 备份",
+            intent: Intent::OpenTool(Tool::Progress),
+        },
+        Feature {
             id: "model-checker",
             name: key!("search.title"),
             keywords: "model checking counterexample verification 反例 验证",

@@ -1,4 +1,4 @@
-//! Searches the library: features, lessons, real systems, built-in scenarios and fact checks of
+//! Searches the library: features, lessons, tasks, real systems, built-in scenarios and fact checks of
 //! published articles on quorums. Every entry is matched in both languages, whichever the interface
 //! uses.
 
@@ -9,6 +9,7 @@ use quorate_core::i18n::{Lang, TextKey, t};
 use quorate_core::localized::LocalizedString;
 use quorate_course::lesson::{self, Lesson};
 use quorate_course::real_systems::{CLAIMS, Claim, RealSystem, SYSTEMS, USE_CASES};
+use quorate_course::task::{self, Task};
 
 use crate::active_run::presets::{Preset, PresetGroup, Presets};
 pub use keywords::Feature;
@@ -23,6 +24,8 @@ pub struct LibraryResults<'a> {
     pub features: Vec<Feature>,
     /// Each lesson with its index among the built-in ones.
     pub lessons: Vec<(usize, &'static Lesson)>,
+    /// Each task with its index among the built-in ones.
+    pub tasks: Vec<(usize, &'static Task)>,
     pub systems: Vec<&'static RealSystem>,
     pub use_cases: Vec<&'static RealSystem>,
     /// The fault-free runs of each protocol.
@@ -52,6 +55,9 @@ pub fn search<'a>(presets: &'a Presets, query: &str) -> LibraryResults<'a> {
     let lessons = query.select(lesson::all().iter().enumerate(), |(_, lesson)| {
         (both_languages(&lesson.title), lesson.search_text())
     });
+    let tasks = query.select(task::all().iter().enumerate(), |(_, task)| {
+        (both_languages(&task.title), both_languages(&task.text))
+    });
     let default_runs = query.select(runs(|group| &group.defaults), |entry| {
         let (title, text) = describe_run(entry);
         let keywords = keywords::protocol_keywords(entry.0.protocol);
@@ -64,6 +70,7 @@ pub fn search<'a>(presets: &'a Presets, query: &str) -> LibraryResults<'a> {
     LibraryResults {
         features,
         lessons,
+        tasks,
         systems: systems(&SYSTEMS),
         use_cases: systems(&USE_CASES),
         default_runs,

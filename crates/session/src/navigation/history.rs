@@ -47,6 +47,7 @@ pub(crate) enum Dialog {
     Search,
     LectureEditor,
     Intersection,
+    Progress,
 }
 
 impl Dialog {
@@ -60,6 +61,7 @@ impl Dialog {
             Modal::Share(_) => Dialog::Share,
             Modal::Files => Dialog::Files,
             Modal::Branches(_) => Dialog::Branches,
+            Modal::Progress => Dialog::Progress,
             Modal::Search => Dialog::Search,
             Modal::LectureEditor => Dialog::LectureEditor,
         })
@@ -74,6 +76,7 @@ impl Dialog {
             Dialog::EmbedInSlides => Intent::OpenTool(Tool::Slides),
             Dialog::Files => Intent::OpenTool(Tool::Files),
             Dialog::Branches => Intent::OpenTool(Tool::Branches),
+            Dialog::Progress => Intent::OpenTool(Tool::Progress),
             Dialog::Search => Intent::OpenTool(Tool::Search),
             Dialog::LectureEditor => Intent::Lecture(LectureIntent::Open(true)),
             Dialog::Intersection => Intent::Intersection(IntersectionIntent::OpenTutorial),

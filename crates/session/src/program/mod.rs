@@ -1,6 +1,8 @@
 //! The editor for protocols that the user writes in Python. The edited program starts running once
 //! it compiles and the user stops typing.
 
+mod store;
+
 use std::rc::Rc;
 
 use quorate_core::i18n::TextKey;
@@ -10,19 +12,30 @@ use quorate_protocols::params::ParamValue;
 use quorate_python::bytecode::line_column;
 use quorate_python::compiler::compile;
 use quorate_run::Run;
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_sim::scenario::Scenario;
 
-use crate::Storage;
-use crate::course::task::TaskAttempt;
+use crate::ActiveRun;
+use crate::course::position::CoursePosition;
+pub use store::{ProgramSlot, ProgramStore};
 
 /// The name of the parameter that holds the source code.
 pub(crate) const PROGRAM_PARAM: &str = "program";
 
-/// Storage key of the last program written outside a task.
-const STORAGE_KEY: &str = "quorate-program";
-
 /// How long typing must pause before the edited program runs.
 const DEBOUNCE_MS: f64 = 400.0;
+
+/// A user command for the program in the editor. See [`ProgramStore`] for its saved versions.
+#[derive(Clone, PartialEq, Debug)]
+pub enum ProgramIntent {
+    /// Saves the program as a `.py` file.
+    Download,
+    /// Shows the next saved version.
+    SwitchVersion,
+    /// Deletes all saved versions except the one in the editor.
+    KeepVersion,
+    /// Brings back the versions that `KeepVersion` deleted.
+    RestoreVersions(ProgramSlot, Vec<String>),
+}
 
 /// Editor contents that differ from the running program.
 pub struct Draft {
@@ -36,6 +49,8 @@ pub struct Draft {
 #[derive(Default)]
 pub struct ProgramEditor {
     draft: Option<Draft>,
+    /// The text was opened from a file and has not been edited.
+    pub(crate) is_from_file: bool,
 }
 
 impl ProgramEditor {
@@ -73,17 +88,10 @@ impl ProgramEditor {
         draft.remaining_ms <= 0.0
     }
 
-    /// Saves the draft and opens `scenario` with the draft as its program. If the run cannot be
+    /// Opens `scenario` with the draft as its program. If the run cannot be
     /// opened, the draft stays in the editor and the error is shown.
-    pub(crate) fn commit(
-        &mut self,
-        mut scenario: Scenario,
-        attempt: Option<&TaskAttempt>,
-        storage: &dyn Storage,
-    ) -> Option<(Scenario, Run)> {
-        let draft = self.draft.take()?;
-        let key = attempt.map_or(STORAGE_KEY.to_owned(), TaskAttempt::storage_key);
-        storage.set(&key, &draft.text);
+    pub(crate) fn commit(&mut self, mut scenario: Scenario) -> Option<(Scenario, Run)> {
+        let draft = self.draft.take_if(|draft| draft.error.is_none())?;
         let text = ParamValue::Text(draft.text.to_string());
         scenario.params.insert(PROGRAM_PARAM.to_owned(), text);
         match quorate_run::open(&scenario) {
@@ -98,19 +106,19 @@ impl ProgramEditor {
     }
 }
 
-/// Returns a scenario with the user's last program, or with the default program.
-pub(crate) fn saved_scenario(storage: &dyn Storage) -> Scenario {
-    let mut scenario = catalog::default_for_protocol("python");
-    if let Some(text) = storage.get(STORAGE_KEY) {
-        let text = ParamValue::Text(text);
-        scenario.params.insert(PROGRAM_PARAM.to_owned(), text);
-    }
-    // A program saved by an older version may no longer compile.
-    if quorate_run::open(&scenario).is_ok() {
-        scenario
-    } else {
-        catalog::default_for_protocol("python")
-    }
+/// Opens the valid `scenario` with `text` in the editor. If `text` cannot run, it becomes a draft, and
+/// the scenario's own program runs.
+pub(crate) fn open(scenario: Scenario, text: &str, position: CoursePosition) -> ActiveRun {
+    let mut editor = ProgramEditor::default();
+    editor.edit(text.into());
+    let (scenario, run) = editor.commit(scenario.clone()).unwrap_or_else(|| {
+        let run = quorate_run::open(&scenario).expect("the scenario is valid");
+        (scenario, run)
+    });
+    let mut active = ActiveRun::new(Rc::new(scenario), run, position);
+    active.editor = editor;
+    active.playing = true;
+    active
 }
 
 /// Returns a warning if the program lacks a method that client requests need.

@@ -318,13 +318,11 @@ impl Session {
         }
     }
 
+    /// Opens a task with the user's saved solution, or else with the starter program.
     pub(super) fn start_task(&mut self, attempt: TaskAttempt) {
-        self.load(attempt.open(self.active_run.position.clone(), &*self.storage));
-        self.modal.close(Modal::Library);
-        self.side_panel.reset();
-        if self.view != View::Explore {
-            self.enter_view(View::Explore);
-        }
+        let saved = self.programs.current(&attempt.slot());
+        let text = saved.unwrap_or_else(|| attempt.task.starter.program.clone());
+        self.open_program(Some(attempt), &text);
     }
 
     pub(super) fn on_lecture(&mut self, intent: LectureIntent) -> Result<(), LocalizedMsg> {
@@ -356,6 +354,7 @@ impl Session {
 
     pub(super) fn open_lecture_editor(&mut self) {
         self.lectures.sync_from_storage();
+        self.lectures.dismiss_conflict();
         self.active_run.playing = false;
         self.files.set_error(None);
         self.modal = Modal::LectureEditor;

@@ -12,6 +12,8 @@ mod download;
 mod jobs;
 mod navigation;
 mod open;
+mod program;
+mod progress;
 mod replay;
 mod runs;
 mod sandbox;
@@ -40,6 +42,7 @@ use crate::playback::presentation::Presentation;
 use crate::playback::speed::SpeedControl;
 use crate::playback::{self, Playback};
 use crate::preferences::Preferences;
+use crate::program::ProgramStore;
 use crate::search::SearchController;
 use crate::share::embed::{self, EmbedConfig};
 use crate::share::links::{self, PageUrls};
@@ -47,8 +50,8 @@ use crate::share::url::UrlFragment;
 use crate::side_panel::{PanelView, SidePanel};
 use crate::toast::{ToastKind, Toasts};
 use crate::{
-    ActiveRun, BrowserEffect, Clock, Intent, Menu, Modal, Panel, RunMode, SavedState, Storage,
-    Theme, View, intro,
+    ActiveRun, BrowserEffect, Clock, DecodeGbk, Intent, Menu, Modal, Panel, RunMode, SavedState,
+    Storage, Theme, View, intro,
 };
 
 /// The state of the application.
@@ -78,6 +81,7 @@ pub struct Session {
     opening_url: Option<String>,
     content_names: ContentNames,
     lectures: LectureStore,
+    programs: ProgramStore,
     completed_lessons: CompletedSet,
     solved_tasks: CompletedSet,
 
@@ -85,6 +89,7 @@ pub struct Session {
     /// Set if the page is embedded in another.
     embedded: Option<EmbedConfig>,
     storage: Rc<dyn Storage>,
+    decode_gbk: DecodeGbk,
     clock: Clock,
     effects: Vec<BrowserEffect>,
 }
@@ -399,6 +404,10 @@ impl Session {
 
     pub fn lectures(&self) -> &LectureStore {
         &self.lectures
+    }
+
+    pub fn programs(&self) -> &ProgramStore {
+        &self.programs
     }
 
     pub fn completed_lessons(&self) -> &CompletedSet {

@@ -23,6 +23,7 @@ use crate::navigation::location::ContentNames;
 use crate::playback::Playback;
 use crate::playback::presentation::Presentation;
 use crate::preferences::Preferences;
+use crate::program::{ProgramIntent, ProgramStore};
 use crate::search::SearchController;
 use crate::share::links::PageUrls;
 use crate::share::url::UrlFragment;
@@ -60,11 +61,13 @@ impl Session {
             opening_url: Some(opening_url),
             content_names: ContentNames::default(),
             lectures: LectureStore::load(storage.clone()),
+            programs: ProgramStore::new(storage.clone()),
             completed_lessons: CompletedSet::load(progress::LESSONS_KEY, &*storage),
             solved_tasks: CompletedSet::load(progress::TASKS_KEY, &*storage),
             presets: Rc::new(Presets::all()),
             embedded: params.embedded,
             storage,
+            decode_gbk: params.decode_gbk,
             clock: params.clock,
             effects: Vec::new(),
         };
@@ -178,7 +181,7 @@ impl Session {
         saved.restore(&mut self.active_run, &mut self.playback);
         self.side_panel.follow_selection(true);
         if let Some(draft) = saved.draft() {
-            self.edit_program(draft.into());
+            self.active_run.editor.edit(draft.into());
         }
         // The link holds only one question of a lesson file. The query may name the whole file.
         if saved.step_in_file().is_some() && startup::names_lesson_file(query) {
@@ -205,8 +208,9 @@ impl Session {
         self.start_lecture(lecture, slide);
     }
 
-    pub(super) fn open_files(&mut self) {
-        self.modal = Modal::Files;
+    /// Opens a dialog that can open files and shows their errors.
+    pub(super) fn open_file_dialog(&mut self, dialog: Modal) {
+        self.modal = dialog;
         self.files.set_error(None);
         self.active_run.playing = false;
     }
@@ -223,15 +227,23 @@ impl Session {
                 {
                     self.active_run.simulate_ahead(last.at);
                 }
-                self.open_files();
+                self.open_file_dialog(Modal::Files);
             }
             FilesIntent::Browse => self.effects.push(BrowserEffect::OpenFilePicker),
             FilesIntent::Read(bytes) => match self.files.read(&bytes, self.clock) {
                 Ok(document) => self.open_document(document),
                 Err(error) => self.report_file_error(error),
             },
+            FilesIntent::ReadProgram(bytes) => {
+                if let Err(error) = self.open_program_file(&bytes) {
+                    self.report_file_error(error);
+                }
+            }
             FilesIntent::Failed(error) => self.report_file_error(error),
             FilesIntent::Dragging(is_dragging) => self.files.set_dragging(is_dragging),
+            FilesIntent::Save if self.active_run.mode.task_attempt().is_some() => {
+                self.on_program(ProgramIntent::Download);
+            }
             FilesIntent::Save => self.effects.push(files::save_scenario(&self.active_run)),
             FilesIntent::Saved(name, true) => {
                 let text = msg!("export.saved", name = name);
@@ -254,7 +266,7 @@ impl Session {
             self.modal = Modal::Files;
         }
         self.files.set_error(Some(error.clone()));
-        if self.modal != Modal::Files {
+        if !matches!(self.modal, Modal::Files | Modal::Progress) {
             self.toasts
                 .add_persistent(msg!("file.rejected", reason = error));
         }
@@ -263,6 +275,7 @@ impl Session {
     fn open_document(&mut self, document: Document) {
         self.files.cancel_fetch();
         self.modal.close(Modal::Files);
+        self.modal.close(Modal::Progress);
         match document {
             Document::Scenario { opened, question } => {
                 if let Some(question) = question {
@@ -293,6 +306,11 @@ impl Session {
             }
             Document::FetchedLecture { lecture, slide } => self.present_from_url(lecture, slide),
             Document::Task(task) => self.start_task(TaskAttempt::new(task)),
+            Document::Progress(progress) => {
+                if let Err(error) = self.import_progress(progress) {
+                    self.report_file_error(error);
+                }
+            }
         }
     }
 

@@ -1,5 +1,5 @@
 //! Operations that replace the active run: changing its settings, undoing, comparing it with a
-//! second run, editing its program and replaying a counterexample.
+//! second run and replaying a counterexample.
 //!
 //! A *setup* is the part of a scenario in which two compared runs differ: the protocol, its
 //! parameters and its disabled rules. A *preset* is a built-in scenario from the library.
@@ -10,7 +10,6 @@ use std::rc::Rc;
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_run::Run;
 use quorate_run::search::verification_jobs;
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_sim::scenario::{Scenario, catalog};
@@ -34,6 +33,7 @@ impl Session {
         self.history
             .park(std::mem::replace(&mut self.active_run, next));
         self.search.reset_verification(&mut self.effects);
+        self.select_program_version();
         self.toasts.clear();
         self.effects.push(BrowserEffect::RunReplaced);
         self.resume_replay();
@@ -199,48 +199,6 @@ impl Session {
         if let Some(setup) = file.compare_with.as_deref().and_then(catalog::by_id) {
             self.compare_with(&setup);
         }
-    }
-
-    pub(super) fn edit_program(&mut self, text: Rc<str>) {
-        if self.active_run.program() == Some(&text) {
-            return self.active_run.editor.discard();
-        }
-        self.search.reset_verification(&mut self.effects);
-        self.active_run.editor.edit(text);
-    }
-
-    /// Restarts the run with the program in the editor.
-    pub(super) fn run_draft(&mut self) {
-        let active = &mut self.active_run;
-        let attempt = active.mode.task_attempt();
-        let scenario = match attempt {
-            Some(attempt) => attempt.task.scenario.clone(),
-            // Drop the actions of a counterexample to the old program, since the user did not
-            // schedule them.
-            None if active.counterexample().is_some() => (*active.initial_scenario).clone(),
-            None => active.run.scenario(),
-        };
-        if let Some((scenario, run)) = active.editor.commit(scenario, attempt, &*self.storage) {
-            self.replace_program_run(scenario, run);
-        }
-    }
-
-    /// Replaces the run after its program was edited, keeping the layout and selection. This adds
-    /// no undo step.
-    fn replace_program_run(&mut self, scenario: Scenario, run: Run) {
-        let next = ActiveRun::new(Rc::new(scenario), run, self.active_run.position.clone());
-        let old = std::mem::replace(&mut self.active_run, next);
-        self.active_run.id = old.id;
-        self.active_run.layout = old.layout;
-        self.active_run.source_file = old.source_file;
-        self.active_run.mode = old.mode.continue_task();
-        self.active_run.playing = true;
-        self.active_run.inherit_selection(old.selection);
-        if let Some(setup) = old.comparison.setup() {
-            self.compare_with(&setup);
-        }
-        self.toasts.clear();
-        self.effects.push(BrowserEffect::RunReplaced);
     }
 
     pub(super) fn on_search(&mut self, intent: SearchIntent) -> Result<(), LocalizedMsg> {

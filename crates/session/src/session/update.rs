@@ -3,8 +3,6 @@
 //! A run's *cursor* is its current playback position. The *intro* is the interactive page shown on
 //! a first visit.
 
-use std::rc::Rc;
-
 use quorate_core::i18n::Lang;
 use quorate_core::ids::ClientId;
 use quorate_core::localized::LocalizedMsg;
@@ -21,7 +19,7 @@ use crate::search::SearchIntent;
 use crate::share::embed::{self, EmbedCommand};
 use crate::{
     Announcement, BranchDialogState, BranchIntent, BrowserEffect, Intent, LearnIntent, Modal,
-    RunMode, Selection, ToastKind, Tool, View, course, program,
+    RunMode, Selection, ToastKind, Tool, View, course,
 };
 
 impl Session {
@@ -232,9 +230,7 @@ impl Session {
             Intent::ResetRun => self.reset_run(),
             Intent::RestorePreviousRun => self.restore_previous_run(),
             Intent::Configure(side, intent) => self.change_setup(side, *intent),
-            Intent::OpenProgramEditor => {
-                self.reopen(Rc::new(program::saved_scenario(&*self.storage)));
-            }
+            Intent::OpenProgramEditor => self.open_program_editor(),
             Intent::EditProgram(text) => self.edit_program(text),
             Intent::ShowIntro => self.show_intro(),
 
@@ -245,6 +241,8 @@ impl Session {
             Intent::JobEnded(id, result) => self.on_job_ended(id, *result),
             Intent::Files(intent) => self.on_files(intent),
             Intent::Share(intent) => self.on_share(intent),
+            Intent::Program(intent) => self.on_program(intent),
+            Intent::Progress(intent) => self.on_progress(intent),
             Intent::Task(intent) => self.on_task(intent),
             Intent::Learn(intent) => self.on_learn(intent),
             Intent::Lecture(intent) => self.on_lecture(intent)?,
@@ -295,7 +293,8 @@ impl Session {
             Tool::Compare => self.toggle_comparison(),
             Tool::Share => self.open_share(false),
             Tool::Slides => self.open_share(true),
-            Tool::Files => self.open_files(),
+            Tool::Files => self.open_file_dialog(Modal::Files),
+            Tool::Progress => self.open_file_dialog(Modal::Progress),
             Tool::Search => self.on_search(SearchIntent::Open)?,
         }
         Ok(())

@@ -25,7 +25,7 @@ use crate::navigation::HistoryEntry;
 use crate::navigation::history::History;
 use crate::share::embed::EmbedConfig;
 use crate::share::url::UrlFragment;
-use crate::{ActiveRun, Clock, SavedState, Storage, Theme, View, intro};
+use crate::{ActiveRun, Clock, DecodeGbk, SavedState, Storage, Theme, View, intro};
 
 /// The environment in which a session starts.
 pub struct StartupParams {
@@ -47,6 +47,7 @@ pub struct StartupParams {
     /// The number of searches that may run in parallel.
     pub cores: usize,
     pub storage: Rc<dyn Storage>,
+    pub decode_gbk: DecodeGbk,
     pub clock: Clock,
 }
 

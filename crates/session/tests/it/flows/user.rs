@@ -50,6 +50,10 @@ impl Storage for MemoryStorage {
         self.entries.borrow_mut().insert(key.to_owned(), value);
         true
     }
+
+    fn keys(&self) -> Vec<String> {
+        self.entries.borrow().keys().cloned().collect()
+    }
 }
 
 pub struct TestUser {
@@ -57,7 +61,7 @@ pub struct TestUser {
     /// The effects returned by the session that the test has not consumed yet.
     pub effects: Vec<BrowserEffect>,
     pub history: BrowserHistory,
-    storage: Rc<MemoryStorage>,
+    pub storage: Rc<MemoryStorage>,
 }
 
 /// The conditions under which the page is opened.
@@ -107,6 +111,7 @@ impl Launch<'_> {
             reduced_motion: false,
             cores: 2,
             storage: self.storage.clone(),
+            decode_gbk,
             clock: || NOW_MS.replace(NOW_MS.get() + MS_PER_CLOCK_READING.get()),
         });
         let effects = history.perform(effects);
@@ -119,6 +124,12 @@ impl Launch<'_> {
         user.perform(Vec::new());
         user
     }
+}
+
+/// Decodes GBK, but knows only the character 中.
+pub fn decode_gbk(bytes: &[u8]) -> Option<String> {
+    let latin1: String = bytes.iter().copied().map(char::from).collect();
+    Some(latin1.replace("\u{d6}\u{d0}", "中")).filter(|text| text.contains('中'))
 }
 
 pub fn parse_fragment(link: &str) -> Option<UrlFragment> {
@@ -156,6 +167,37 @@ pub fn run_job(job: &Job) -> JobOutput {
 }
 
 impl TestUser {
+    /// Opens another tab of the same browser profile.
+    pub fn open_tab(&self, query: &[(&str, &str)]) -> TestUser {
+        Launch {
+            query,
+            storage: self.storage.clone(),
+            ..Launch::default()
+        }
+        .open()
+    }
+
+    pub fn editor_text(&self) -> &str {
+        let text = self.session.active_run().editor_text();
+        text.expect("the editor is open")
+    }
+
+    /// Appends a line to the program in the editor, and returns the new text.
+    pub fn type_line(&mut self, line: &str) -> String {
+        let text = format!("{}{line}\n", self.editor_text());
+        self.dispatch(Intent::EditProgram(text.as_str().into()));
+        text
+    }
+
+    /// Dispatches an intent, and returns the name and the text of the file that it saves.
+    pub fn download(&mut self, intent: Intent) -> (String, String) {
+        self.dispatch(intent);
+        match self.effects.pop() {
+            Some(BrowserEffect::SaveFile { name, text }) => (name, text),
+            effect => panic!("no file was saved: {effect:?}"),
+        }
+    }
+
     /// Returns the jobs that were started since the last call and have not been canceled.
     pub fn take_jobs(&mut self) -> Vec<(JobId, Job)> {
         let mut jobs = Vec::new();

@@ -80,6 +80,7 @@ fn run_queries(session: &Session) {
         session.lesson().option_count(),
         session.lesson().is_answer_hidden(),
         session.is_busy(),
+        session.other_program_versions(),
         active.position.failed_assertions(),
         session.closing_lecture(),
         active.comparison.differences(&active.panels.cluster),
@@ -113,6 +114,9 @@ fn run_queries(session: &Session) {
             session.narration().can_go_forward(),
             session.narration().can_go_back(),
         ));
+    }
+    if *session.modal() == Modal::Progress {
+        black_box(session.progress());
     }
     if *session.modal() == Modal::Files {
         black_box(session.narration().animation_captions());

@@ -13,7 +13,7 @@ use quorate_session::{BrowserEffect, Intent, SavedState, Session, StartupParams,
 
 use super::checks;
 use crate::flows::browser_history::BrowserHistory;
-use crate::flows::user::{MemoryStorage, PAGE, parse_fragment};
+use crate::flows::user::{MemoryStorage, PAGE, decode_gbk, parse_fragment};
 
 const FRAME_MS: f64 = 50.0;
 // How far the fake clock advances with each reading, so that work with a time budget ends
@@ -235,6 +235,7 @@ fn start_session(
         reduced_motion: start.reduced_motion,
         cores: 2,
         storage: storage.clone(),
+        decode_gbk,
         clock: read_clock,
     })
 }

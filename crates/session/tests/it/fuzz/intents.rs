@@ -12,11 +12,13 @@ use quorate_course::real_systems::SYSTEMS;
 use quorate_course::task;
 use quorate_render::export::options::ExportKind;
 use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};
+use quorate_session::course::progress::ProgressIntent;
 use quorate_session::course::task::TaskIntent;
 use quorate_session::download::DownloadIntent;
 use quorate_session::files::FilesIntent;
 use quorate_session::intersection::{IntersectionIntent, QuorumSystemKind, TutorialStep};
 use quorate_session::playback::speed::Speed;
+use quorate_session::program::{ProgramIntent, ProgramSlot};
 use quorate_session::search::SearchIntent;
 use quorate_session::share::ShareIntent;
 use quorate_session::{
@@ -83,6 +85,13 @@ impl Generator<'_> {
             12 => Share(self.share_intent(session)),
             1 => OpenProgramEditor,
             2 => EditProgram(self.program()),
+            2 => Program(any_variant!(self, ProgramIntent {
+                1 => Download,
+                2 => SwitchVersion,
+                1 => KeepVersion,
+                1 => RestoreVersions(ProgramSlot::Own, vec![self.text()]),
+            })),
+            2 => Progress(any_variant!(self, ProgressIntent { 2 => Close, 1 => SetStudent(self.text()), 1 => Download, })),
             3 => Task(self.task_intent()),
             2 => OpenScenario(self.scenario(session)),
             1 => OpenRealSystem(self.pick(&SYSTEMS)),
@@ -130,6 +139,7 @@ impl Generator<'_> {
             1 => Slides,
             1 => SpacetimeDiagram,
             1 => Files,
+            1 => Progress,
             1 => Branches,
             1 => Search,
             1 => Help,
@@ -163,6 +173,7 @@ impl Generator<'_> {
             // Generate only invalid files here. Valid files have their own kind of step, so that a
             // failure report shows their path instead of their bytes.
             1 => Read(self.truncated_file()),
+            1 => ReadProgram(self.program().as_bytes().into()),
             1 => Failed(msg!("file.save_failed")),
             1 => Dragging(self.bool()),
             1 => Save,

@@ -33,6 +33,10 @@ impl Storage for NullStorage {
     fn set(&self, _: &str, _: &str) -> bool {
         false
     }
+
+    fn keys(&self) -> Vec<String> {
+        Vec::new()
+    }
 }
 
 /// A session paused for inspection, with a name for failure messages.
@@ -60,6 +64,7 @@ pub fn open_with_query(query: &[(&str, &str)]) -> Session {
         reduced_motion: false,
         cores: 1,
         storage: Rc::new(NullStorage),
+        decode_gbk: |_| None,
         clock: || NOW_MS.get(),
     };
     Session::start(params).0
