@@ -19,6 +19,7 @@ use crate::primary_backup::PrimaryBackup;
 use crate::queue::WorkQueue;
 use crate::raft::Raft;
 use crate::register::Register;
+use crate::rules::DecisionPoint;
 use crate::scripted::ScriptedProtocol;
 use crate::view_model::ProtocolInfo;
 use crate::view_model::input::LastDecision;
@@ -82,6 +83,10 @@ macro_rules! any_protocol {
                 match self { $(Self::$name(protocol) => protocol.capabilities()),* }
             }
 
+            fn decision_points(&self) -> &'static [DecisionPoint] {
+                match self { $(Self::$name(protocol) => protocol.decision_points()),* }
+            }
+
             fn initial_durable(&self) -> AnyDurable {
                 match self { $(Self::$name(protocol) => AnyDurable::$name(protocol.initial_durable())),* }
             }
@@ -127,8 +132,9 @@ macro_rules! any_protocol {
                             Input::Admin(command) => Input::Admin(command),
                             _ => unreachable!("{SAME_PROTOCOL}"),
                         };
-                        let mut inner = Outbox::default();
+                        let mut inner = Outbox { outputs: Vec::new(), recorder: out.recorder.take() };
                         protocol.step(me, State { durable, volatile, clock }, input, &mut inner);
+                        out.recorder = inner.recorder.take();
                         forward_outputs(inner, out, AnyMessage::$name, AnyTimer::$name);
                     })*
                     _ => unreachable!("{SAME_PROTOCOL}"),

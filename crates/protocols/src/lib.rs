@@ -9,6 +9,7 @@
 //!   using the building blocks in `common`.
 //! - `registry` constructs a protocol from the `params` of a scenario, as an
 //!   `any::AnyProtocol`.
+//! - `rules` names the conditions that handlers check, so that a run can show and override them.
 //! - `inspect`, `fields` and `view_model` describe protocol state for the UI.
 //!
 //! # Terms
@@ -63,6 +64,7 @@ pub mod queue;
 pub mod raft;
 pub mod register;
 pub mod registry;
+pub mod rules;
 pub mod scripted;
 pub mod view_model;
 pub mod vote;
@@ -77,6 +79,7 @@ use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId, Respon
 
 pub use capabilities::Capabilities;
 pub use property::{PropertyId, PropertyKind, UnknownPropertyError};
+use rules::{DecisionPoint, RuleRecorder};
 
 /// A protocol together with its configuration. All nodes of a cluster run the same value.
 pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
@@ -94,6 +97,11 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
     /// Returns the constant characteristics of this configuration.
     fn capabilities(&self) -> Capabilities {
         Capabilities::default()
+    }
+
+    /// Returns the decision points in this protocol's handlers.
+    fn decision_points(&self) -> &'static [DecisionPoint] {
+        &[]
     }
 
     /// Returns a node's durable state before its first start.
@@ -319,6 +327,8 @@ pub enum ProtocolEvent {
 #[derive(Debug)]
 pub struct Outbox<P: Protocol> {
     pub outputs: Vec<Output<P>>,
+    /// Present only in a step whose rules are recorded or overridden.
+    pub(crate) recorder: Option<Box<RuleRecorder>>,
 }
 
 impl<P: Protocol> Clone for Outbox<P> {
@@ -332,6 +342,7 @@ impl<P: Protocol> Default for Outbox<P> {
     fn default() -> Self {
         Outbox {
             outputs: Vec::new(),
+            recorder: None,
         }
     }
 }

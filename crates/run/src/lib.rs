@@ -21,6 +21,7 @@ mod deadline;
 pub mod expect;
 mod forecast;
 mod lint_no_ops;
+mod lookahead;
 mod narration;
 pub mod open;
 pub mod probe;

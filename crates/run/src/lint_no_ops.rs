@@ -8,11 +8,14 @@ use std::rc::Rc;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_protocols::any::AnyProtocol;
+use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::observer::NoopObserver;
 use quorate_sim::scenario::file::{Caption, ScenarioFile};
 use quorate_sim::world::World;
 
 use crate::Deadline;
+use crate::lookahead::Lookahead;
 use crate::open::{build_protocol, protocol_info};
 
 const MAX_WARNINGS: usize = 8;
@@ -65,7 +68,8 @@ fn find_unused_settings(file: &ScenarioFile) -> Vec<LocalizedMsg> {
     warnings.collect()
 }
 
-/// Simulates the schedule and reports the actions that are rejected or match no link.
+/// Simulates the schedule and reports the actions that are rejected, match no link or override
+/// a rule that is not checked.
 fn find_skipped_actions(file: &ScenarioFile, deadline: Deadline) -> Vec<LocalizedMsg> {
     let scenario = file.scenario();
     let Ok(protocol) = build_protocol(&scenario) else {
@@ -89,12 +93,40 @@ fn find_skipped_actions(file: &ScenarioFile, deadline: Deadline) -> Vec<Localize
             .and_then(|()| world.check_changes_links(&entry.action));
         // A run executes an action even if it affects no link, so execute it here too.
         let _ = world.apply_action(entry.action, &mut NoopObserver);
+        let later_actions = &scenario.schedule[index + 1..];
+        let result = result
+            .and_then(|()| check_override_applies(&world, entry.action, later_actions, deadline));
         if let Err(reason) = result {
             let path = format!("/plan/{index}");
             warnings.push(no_effect(&path, reason));
         }
     }
     warnings
+}
+
+/// Returns an error if `action`, which `world` has just executed, overrides a rule that the
+/// message's receiver does not check.
+fn check_override_applies(
+    world: &World<AnyProtocol>,
+    action: Action,
+    later_actions: &[TimedAction],
+    deadline: Deadline,
+) -> Result<(), LocalizedMsg> {
+    if let Action::OverrideRule { message, rule, .. } = action
+        && !deadline.has_passed()
+    {
+        let mut lookahead = Lookahead {
+            world: world.clone(),
+            schedule: later_actions,
+        };
+        if !lookahead
+            .find_delivery(message)
+            .is_some_and(|event| event.trace.checks(rule))
+        {
+            return Err(msg!("rejected.override_unused"));
+        }
+    }
+    Ok(())
 }
 
 #[cfg(test)]

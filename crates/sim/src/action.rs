@@ -4,6 +4,7 @@
 
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, MAX_CLIENTS, Micros, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command};
+use quorate_protocols::rules::Rule;
 use serde::{Deserialize, Serialize};
 
 #[cfg(feature = "schema")]
@@ -133,6 +134,14 @@ pub enum Action {
     /// Places a client next to a node, so that it is on that node's side of any partition. Naming the
     /// first client that does not exist yet adds it.
     PlaceClient { client: ClientId, node: NodeId },
+    /// Forces the outcome of a rule in the step that handles this message, which must be in flight to
+    /// a node. With `holds`, the node acts as if the rule's condition were true, and otherwise as if it
+    /// were false.
+    OverrideRule {
+        message: MessageKey,
+        rule: Rule,
+        holds: bool,
+    },
 }
 
 impl Action {
@@ -194,7 +203,9 @@ impl Action {
             Action::Drop(key) | Action::Duplicate(key) | Action::DeliverNow(key) => {
                 exists(key.from) && exists(key.to)
             }
-            Action::Delay { message, .. } => exists(message.from) && exists(message.to),
+            Action::Delay { message, .. } | Action::OverrideRule { message, .. } => {
+                exists(message.from) && exists(message.to)
+            }
             Action::HealAll => true,
             Action::Equivocate { node, to } => {
                 exists(node.into()) && to.iter().all(|peer| exists(peer) && peer != node.into())

@@ -6,6 +6,7 @@
 use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_protocols::rules::{Rule, RuleOverride};
 use quorate_protocols::view_model::NodeStatus;
 use quorate_protocols::{Input, Outbox, Protocol};
 
@@ -74,10 +75,14 @@ impl<P: Protocol> World<P> {
             Action::Partition(group) if group.is_empty() || group.len() == self.protocol.size() => {
                 Err(msg!("rejected.partition"))
             }
+            Action::OverrideRule { message, rule, .. } if !self.can_override(message, rule) => {
+                Err(msg!("rejected.override"))
+            }
             Action::Drop(key)
             | Action::Duplicate(key)
             | Action::DeliverNow(key)
             | Action::Delay { message: key, .. }
+            | Action::OverrideRule { message: key, .. }
                 if self.find_in_flight(key).is_none() =>
             {
                 Err(msg!("rejected.message_gone"))
@@ -102,6 +107,13 @@ impl<P: Protocol> World<P> {
             return Err(msg!("rejected.already_cut"));
         }
         Ok(())
+    }
+
+    fn can_override(&self, message: MessageKey, rule: Rule) -> bool {
+        let points = self.protocol.decision_points();
+        message.to.node().is_some()
+            && rule.can_override()
+            && points.contains(&rule.decision_point())
     }
 
     fn check_targets(&self, action: &Action) -> Result<(), LocalizedMsg> {
@@ -181,6 +193,18 @@ impl<P: Protocol> World<P> {
                 self.step_all_twins(node, &Input::Admin(command), observer);
             }
             Action::LoseDisk(node) => self.lose_disk(node, observer),
+            Action::OverrideRule {
+                message,
+                rule,
+                holds,
+            } => {
+                let index = self
+                    .find_in_flight(message)
+                    .expect("the action was validated");
+                let message = self.in_flight[index as usize].as_mut();
+                let message = message.expect("the message is in flight");
+                message.overrides.push(RuleOverride { rule, holds });
+            }
         }
         self.drop_separated_client_messages(observer);
         self.discard_or_requeue_stale_events();

@@ -6,7 +6,9 @@
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
 use quorate_protocols::host::Host;
 use quorate_protocols::view_model::NodeStatus;
-use quorate_protocols::{Input, MessageBody, Protocol, ProtocolEvent, State, TimerDuration};
+use quorate_protocols::{
+    Input, MessageBody, Outbox, Protocol, ProtocolEvent, State, TimerDuration,
+};
 
 use crate::action::MessageKey;
 use crate::client::ClientAction;
@@ -53,12 +55,17 @@ impl<P: Protocol> World<P> {
             (Endpoint::Node(node), from) => {
                 observer.on_delivery_status(message.id, DeliveryStatus::Delivered(self.now));
                 let twin_index = self.nodes[node.index()].twin_for(from);
-                self.step_node(
-                    node,
-                    twin_index,
-                    Input::from_delivery(from, message.body),
-                    observer,
-                );
+                if observer.wants_trace(node) {
+                    observer.on_trace(self.trace_delivery(node, &message, self.now));
+                }
+                if !message.overrides.is_empty() {
+                    self.outbox = Outbox::recording(&message.overrides);
+                }
+                let input = Input::from_delivery(from, message.body);
+                self.run_step(node, twin_index, input, observer);
+                if !message.overrides.is_empty() {
+                    self.outbox = Outbox::default();
+                }
             }
             (Endpoint::Client(client), Endpoint::Node(from)) => {
                 observer.on_delivery_status(message.id, DeliveryStatus::Delivered(self.now));
@@ -81,8 +88,22 @@ impl<P: Protocol> World<P> {
         }
     }
 
-    /// Feeds one input to a node or twin and applies its outputs.
+    /// Feeds a timeout or an admin command to a node or twin.
     pub(crate) fn step_node(
+        &mut self,
+        node: NodeId,
+        twin_index: usize,
+        input: Input<P>,
+        observer: &mut impl Observer<P>,
+    ) {
+        if observer.wants_trace(node) {
+            observer.on_trace(self.trace_step(node, twin_index, input.clone(), self.now, &[]));
+        }
+        self.run_step(node, twin_index, input, observer);
+    }
+
+    /// Feeds one input to a node or twin and applies its outputs.
+    fn run_step(
         &mut self,
         node: NodeId,
         twin_index: usize,
@@ -251,8 +272,10 @@ impl<P: Protocol> World<P> {
             id,
             key,
             body,
+            sent_at: self.now,
             due,
             deferred: false,
+            overrides: Vec::new(),
         };
         let index = match self.free_indices.pop() {
             Some(index) => {

@@ -49,5 +49,6 @@ pub mod observer;
 mod probe_hooks;
 mod queue;
 pub mod rng;
+pub mod rule_trace;
 pub mod scenario;
 pub mod world;

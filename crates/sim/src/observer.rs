@@ -5,6 +5,7 @@ use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocols::{Input, MessageBody, Protocol, ProtocolEvent};
 
 use crate::action::{Action, MessageKey};
+use crate::rule_trace::StepTrace;
 
 /// The reason a message was lost.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
@@ -87,6 +88,12 @@ pub trait Observer<P: Protocol> {
         _input: &Input<P>,
     ) {
     }
+    /// Returns whether to trace the step that `node` is about to take, which executes it twice.
+    fn wants_trace(&self, _node: NodeId) -> bool {
+        false
+    }
+    /// Reports the rules that a traced step checks.
+    fn on_trace(&mut self, _trace: StepTrace<P>) {}
     fn on_protocol_event(&mut self, _node: NodeId, _event: ProtocolEvent) {}
     /// Reports that a node restarted, which may have changed its durable state.
     fn on_restart(&mut self, _node: NodeId) {}

@@ -7,6 +7,7 @@ use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
+use quorate_protocols::rules::RuleOverride;
 use quorate_protocols::view_model::NodeStatus;
 use quorate_protocols::{Input, MessageBody, Outbox, Protocol};
 use smallvec::SmallVec;
@@ -77,10 +78,13 @@ pub struct InFlight<P: Protocol> {
     pub id: u32,
     pub key: MessageKey,
     pub body: MessageBody<P>,
+    pub sent_at: Micros,
     /// The time at which the message arrives.
     pub due: Micros,
     /// The message has reached a paused node and waits for it to resume.
     pub deferred: bool,
+    /// The rules to force in the step that handles the message.
+    pub overrides: Vec<RuleOverride>,
 }
 
 /// A client together with its simulator state.

@@ -140,6 +140,6 @@ fn category_of(action: Action) -> Option<ActionCategory> {
         }
         Action::Skew { .. } | Action::FireTimer { .. } => ActionCategory::Clocks,
         Action::Admin { .. } => ActionCategory::Admin,
-        Action::Equivocate { .. } => ActionCategory::Byzantine,
+        Action::Equivocate { .. } | Action::OverrideRule { .. } => ActionCategory::Byzantine,
     })
 }

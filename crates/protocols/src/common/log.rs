@@ -37,7 +37,8 @@ pub struct Snapshot<Extra = ()> {
     pub extra: Extra,
 }
 
-/// One node's log. Terms never decrease from one slot to the next.
+/// One node's log. Terms never decrease from one slot to the next, unless a rule was overridden or
+/// disabled.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Log<Extra = ()> {
     snapshot: Snapshot<Extra>,
@@ -135,7 +136,6 @@ impl<Extra: Clone + PartialEq + Default> Log<Extra> {
     }
 
     pub(crate) fn push(&mut self, entry: Entry<Extra>) {
-        debug_assert!(entry.term >= self.last_term(), "log terms never decrease");
         self.entries.push_back(entry);
     }
 

@@ -113,11 +113,7 @@ impl<Ballot: Copy + Ord> SlotLog<Ballot> {
         while self.entries.len() <= index {
             self.entries.push_back(None);
         }
-        let previous = self.entries[index].replace(entry);
-        debug_assert!(
-            previous.is_none_or(|previous| previous.ballot <= entry.ballot || entry.decided),
-            "the accepted ballot never decreases"
-        );
+        self.entries[index] = Some(entry);
         debug_assert!(
             self.entries.len() <= (RETAINED_SLOTS + MAX_SLOTS_AHEAD) as usize,
             "the log size is bounded"

@@ -12,7 +12,7 @@
 //!   accepted it in the same ballot.
 //!
 //! `single` decides each key once. `multi` runs phase 1 once for a whole log, which makes the
-//! proposer a stable leader.
+//! proposer a stable leader. `rules` has the conditions that both check.
 //!
 //! # Quorum rule
 //!
@@ -32,6 +32,7 @@
 mod inspect;
 pub mod multi;
 pub mod quorums;
+mod rules;
 pub mod single;
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};

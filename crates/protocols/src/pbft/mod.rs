@@ -23,6 +23,7 @@
 mod fields;
 mod inspect;
 mod normal_case;
+mod rules;
 mod view_change;
 
 use std::collections::BTreeMap;
@@ -31,6 +32,7 @@ use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId};
 
 use crate::common::slots::{SlotLog, Snapshot};
+use crate::rules::DecisionPoint;
 use crate::{
     Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext,
     TimerDuration,
@@ -211,6 +213,10 @@ impl Protocol for Pbft {
             },
             ..Capabilities::default()
         }
+    }
+
+    fn decision_points(&self) -> &'static [DecisionPoint] {
+        rules::DECISION_POINTS
     }
 
     fn initial_durable(&self) -> Durable {

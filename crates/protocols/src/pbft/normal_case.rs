@@ -16,8 +16,11 @@ impl StepContext<'_, Pbft> {
                 slot,
                 log_command,
             } => {
-                let in_window = slot < self.durable.log.applied_end() + WATERMARK_WINDOW;
-                if in_window && view == self.durable.view && from == self.config.primary(view) {
+                if self.is_in_view(view)
+                    & self.is_from_primary(from, view)
+                    & self.is_sequence_number_unused(slot)
+                    & self.is_below_high_water_mark(slot)
+                {
                     self.accept_pre_prepare(slot, log_command);
                 }
             }
@@ -197,7 +200,7 @@ impl StepContext<'_, Pbft> {
             .certificate
             .is_some_and(|certificate| certificate.view == view);
         let is_current_view = view == self.durable.view && !self.durable.in_view_change;
-        if !is_current_view || already_prepared || signers.len() < self.config.quorum() {
+        if !is_current_view || already_prepared || !self.has_prepare_quorum(slot, signers) {
             return;
         }
         let certificate = Certificate {
@@ -205,6 +208,7 @@ impl StepContext<'_, Pbft> {
             log_command,
             signers,
         };
+        let votes = self.durable.slot_votes.entry(slot).or_default();
         votes.certificate = Some(certificate);
         record_vote(&mut votes.commits, self.me, (view, log_command));
         let message = Message::Commit {
@@ -227,7 +231,7 @@ impl StepContext<'_, Pbft> {
             log_command,
             signers,
         };
-        if self.config.is_valid_certificate(&certificate) {
+        if self.has_commit_quorum(slot, signers) {
             self.decide(slot, certificate);
         }
     }

@@ -110,16 +110,11 @@ impl StepContext<'_, Pbft> {
         self.volatile.view_changes.insert(from, view_change);
         // If more than f replicas are in later views, at least one is honest, so join the earliest
         // of those views.
-        let later_views = self
-            .volatile
-            .view_changes
-            .values()
-            .map(|received| received.view);
-        let later_views: Vec<u32> = later_views
-            .filter(|later_view| *later_view > view)
-            .collect();
-        if let Some(&next) = later_views.iter().min()
-            && later_views.len() > usize::from(self.config.f)
+        let received = self.volatile.view_changes.iter();
+        let later = received.filter(|(_, received)| received.view > view);
+        let ahead = later.clone().map(|(node, _)| *node).collect();
+        if let Some(next) = later.map(|(_, received)| received.view).min()
+            && self.includes_honest_replica(ahead)
         {
             return self.start_view_change(next);
         }
@@ -145,7 +140,8 @@ impl StepContext<'_, Pbft> {
         let view_changes: Vec<_> = for_this_view
             .map(|(node, received)| (*node, received.clone()))
             .collect();
-        let ready = view_changes.len() >= quorum && !self.is_behind(&view_changes);
+        let ready = view_changes.len() >= quorum
+            && latest_checkpoint(&view_changes) <= self.durable.log.applied_end();
         if self.config.primary(view) == self.me && ready {
             let new_view = Message::NewView {
                 view,
@@ -161,30 +157,20 @@ impl StepContext<'_, Pbft> {
         }
     }
 
-    /// Returns whether this replica must catch up to a checkpoint in `view_changes` before it can
-    /// enter the view.
-    fn is_behind(&self, view_changes: &[(NodeId, ViewChange)]) -> bool {
-        let latest_checkpoint = view_changes
-            .iter()
-            .map(|(_, view_change)| view_change.checkpoint)
-            .max();
-        latest_checkpoint > Some(self.durable.log.applied_end())
-    }
-
     /// Enters a view. The view-change messages authenticate the NewView, so any replica may relay
     /// it.
     pub(super) fn on_new_view(&mut self, view: u32, view_changes: Vec<(NodeId, ViewChange)>) {
-        let is_stale =
-            view < self.durable.view || view == self.durable.view && !self.durable.in_view_change;
         let signers: NodeSet = view_changes.iter().map(|(node, _)| *node).collect();
         let is_valid = |view_change: &ViewChange| {
             view_change.view == view && self.is_valid_view_change(view_change)
         };
-        let has_valid_quorum = signers.len() >= self.config.quorum()
-            && view_changes
-                .iter()
-                .all(|(_, view_change)| is_valid(view_change));
-        if is_stale || !has_valid_quorum || self.is_behind(&view_changes) {
+        let all_valid = view_changes
+            .iter()
+            .all(|(_, view_change)| is_valid(view_change));
+        let enters_view = self.has_not_entered(view)
+            & self.has_view_change_quorum(signers, all_valid)
+            & self.has_reached(latest_checkpoint(&view_changes));
+        if !enters_view {
             return;
         }
         let reproposals = compute_reproposals(&view_changes);
@@ -346,6 +332,15 @@ impl StepContext<'_, Pbft> {
         self.execute_committed();
         self.try_start_view();
     }
+}
+
+/// Returns the checkpoint that a replica must reach before it can enter the view that
+/// `view_changes` ask for.
+fn latest_checkpoint(view_changes: &[(NodeId, ViewChange)]) -> Slot {
+    let checkpoints = view_changes
+        .iter()
+        .map(|(_, view_change)| view_change.checkpoint);
+    checkpoints.max().unwrap_or(0)
 }
 
 /// Returns the proposals that a new view starts with: for each slot, the value certified in the

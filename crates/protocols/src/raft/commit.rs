@@ -19,18 +19,17 @@ impl StepContext<'_, Raft> {
             let matching: NodeSet = matching.map(|(i, _)| NodeId(i as u8)).collect();
             matching.with(self.me)
         };
-        let mut new_commit = log.end();
-        while new_commit > self.volatile.commit_index
-            && !log.members().is_quorum(replicas(new_commit))
-        {
-            new_commit -= 1;
+        if self.volatile.commit_index == log.end() {
+            return;
         }
-        // An entry from an earlier term can be overwritten even if a quorum stores it (Figure 8).
-        let is_current_term = log.term_before(new_commit) == Some(self.durable.current_term);
-        if new_commit > self.volatile.commit_index
-            && (is_current_term || self.config.0.defects.commit_old_terms)
-        {
-            self.commit_up_to(new_commit);
+        // The paper's N is the highest index that a quorum stores. If there is none, the rules fail
+        // for the last entry.
+        let mut uncommitted = self.volatile.commit_index + 1..=log.end();
+        let on_quorum = uncommitted.rfind(|&index| log.members().is_quorum(replicas(index)));
+        let index = on_quorum.unwrap_or(log.end());
+        let replicas = replicas(index);
+        if self.is_stored_on_quorum(index, replicas) & self.is_entry_from_current_term(index) {
+            self.commit_up_to(index);
             self.step_down_if_removed();
             self.advance_membership_change();
             self.respond_to_ready_reads();
@@ -85,7 +84,24 @@ impl StepContext<'_, Raft> {
 
     /// Handles a snapshot. The leader sends one when this node needs entries that the leader has
     /// already compacted.
-    pub(super) fn on_install_snapshot(&mut self, leader: NodeId, snapshot: &Snapshot, round: u32) {
+    pub(super) fn on_install_snapshot(
+        &mut self,
+        leader: NodeId,
+        term: u32,
+        snapshot: &Snapshot,
+        round: u32,
+    ) {
+        let is_later_term = self.is_later_term(term);
+        let is_term_current = self.is_leader_term_current(term);
+        if is_later_term {
+            self.advance_term(term);
+        }
+        if !is_term_current {
+            return self.reject_append(leader, snapshot.end, snapshot.end, round);
+        }
+        if !self.try_follow(leader, term) {
+            return;
+        }
         if snapshot.end > self.volatile.commit_index {
             let log = &mut self.durable.log;
             log.install_snapshot(snapshot);
@@ -100,7 +116,7 @@ impl StepContext<'_, Raft> {
             self.reset_election_timer();
         }
         let response = Message::AppendAccepted {
-            term: self.durable.current_term,
+            term,
             match_index: snapshot.end,
             round,
         };

@@ -54,6 +54,16 @@ pub struct Defects {
     pub early_reconfig: bool,
     /// Leases make no allowance for clock drift.
     pub ignore_clock_drift: bool,
+    /// A follower deletes everything after the entries of an `AppendEntries`, even without a
+    /// conflict.
+    pub always_truncate: bool,
+    /// A follower skips the consistency check of `AppendEntries` (§5.3).
+    pub no_prev_log_check: bool,
+    /// On a successful reply, the leader sets the follower's match index to the current end of its
+    /// own log.
+    pub match_index_from_log_length: bool,
+    /// A candidate counts votes that were granted in an earlier term.
+    pub count_old_term_votes: bool,
 }
 
 /// The parameters of a Raft cluster.
@@ -131,6 +141,12 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
             &[PropertyId::Linearizable],
             uses_leases,
         ),
+        always_truncate: reader.rule_disabled(rule!(raft, always_truncate), LOG_SAFETY),
+        no_prev_log_check: reader.rule_disabled(rule!(raft, no_prev_log_check), LOG_SAFETY),
+        match_index_from_log_length: reader
+            .rule_disabled(rule!(raft, match_index_from_log_length), LOG_SAFETY),
+        count_old_term_votes: reader
+            .rule_disabled(rule!(raft, count_old_term_votes), LOG_AND_ELECTION_SAFETY),
     };
     let config = Config {
         nodes,

@@ -5,12 +5,13 @@ use std::collections::VecDeque;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
 
+use super::log::LogPosition;
 use super::replication::AppendReason;
 use super::{
     FollowerProgress, Leader, MIN_ELECTION_PERCENT, Message, Raft, ReadMode, Role, StepContext,
     Timer, VoteReason, VoteTally,
 };
-use crate::{ProtocolEvent, Slot};
+use crate::ProtocolEvent;
 
 impl StepContext<'_, Raft> {
     pub(super) fn is_leader(&self) -> bool {
@@ -107,49 +108,52 @@ impl StepContext<'_, Raft> {
         self.count_votes();
     }
 
-    /// Handles a vote request. `candidate_log` is the last term and last index of the candidate's
-    /// log, which compare lexicographically (§5.4.1).
+    /// Returns whether this node is the leader or has recently heard from one.
+    pub(super) fn has_live_leader(&self) -> bool {
+        self.volatile.has_recent_leader || self.is_leader()
+    }
+
+    /// The receiver side of RequestVote (Figure 2).
     pub(super) fn on_request_vote(
         &mut self,
-        from: NodeId,
+        candidate: NodeId,
         term: u32,
-        candidate_log: (u32, Slot),
+        last_entry: LogPosition,
         reason: VoteReason,
     ) {
         let is_pre_vote = reason == VoteReason::PreVote;
         // Leader stickiness: a node that is merely cut off from a live leader must not depose it.
-        let has_live_leader = reason != VoteReason::LeadershipTransfer
-            && (self.volatile.has_recent_leader || self.is_leader())
+        let protects_leader = reason != VoteReason::LeadershipTransfer
             && (is_pre_vote || self.config.0.has_leader_stickiness());
-        if !has_live_leader && !is_pre_vote && term > self.durable.current_term {
+        let keeps_term = is_pre_vote || protects_leader && self.has_live_leader();
+        let adopts_term = !keeps_term && self.is_later_term(term);
+
+        let vote_granted = self.is_candidate_term_current(term, reason)
+            & (is_pre_vote || self.has_not_voted_for_another(candidate, term))
+            & self.is_log_up_to_date(last_entry)
+            & (!protects_leader || self.has_no_live_leader());
+
+        let casts_vote = vote_granted && !is_pre_vote;
+        if adopts_term || casts_vote && term > self.durable.current_term {
             self.advance_term(term);
         }
-        let log = &self.durable.log;
-        let up_to_date =
-            candidate_log >= (log.last_term(), log.end()) || self.config.0.defects.no_log_check;
-        let can_vote = if is_pre_vote {
-            term > self.durable.current_term
-        } else {
-            term == self.durable.current_term
-                && self
-                    .durable
-                    .voted_for
-                    .is_none_or(|candidate| candidate == from)
-        };
-        let vote_granted = !has_live_leader && can_vote && up_to_date;
-        if vote_granted && !is_pre_vote {
-            debug_assert!(!self.is_leader(), "a leader has already voted for itself");
-            self.durable.voted_for = Some(from);
+        if casts_vote && term == self.durable.current_term {
+            self.durable.voted_for = Some(candidate);
             self.out.persist();
             self.reset_election_timer();
         }
         let response = Message::RequestVoteResponse {
-            term: self.durable.current_term,
+            // A vote counts in the candidate's term, even if an override grants it in an old one.
+            term: if casts_vote {
+                term
+            } else {
+                self.durable.current_term
+            },
             request_term: term,
             pre_vote: is_pre_vote,
             vote_granted,
         };
-        self.out.send(from, response);
+        self.out.send(candidate, response);
     }
 
     pub(super) fn on_request_vote_response(
@@ -160,36 +164,36 @@ impl StepContext<'_, Raft> {
         pre_vote: bool,
         granted: bool,
     ) {
-        if term > self.durable.current_term {
+        if self.is_later_term(term) {
             return self.advance_term(term);
         }
-        let tally = match &mut self.volatile.role {
-            Role::PreCandidate(tally)
-                if pre_vote && request_term == self.durable.current_term + 1 =>
-            {
-                tally
-            }
-            Role::Candidate(tally) if !pre_vote && request_term == self.durable.current_term => {
-                tally
+        let election_term = self.durable.current_term + u32::from(pre_vote);
+        let is_vote = match self.volatile.role {
+            Role::PreCandidate(_) if pre_vote => granted && request_term == election_term,
+            Role::Candidate(_) if !pre_vote => {
+                self.is_vote_term_current(term) & self.is_vote_granted(granted)
             }
             _ => return,
         };
-        if granted {
-            tally.granted.insert(from);
-        } else {
-            tally.rejected.insert(from);
+        if let Role::PreCandidate(tally) | Role::Candidate(tally) = &mut self.volatile.role {
+            if is_vote {
+                tally.granted.insert(from);
+            } else if !granted && request_term == election_term {
+                tally.rejected.insert(from);
+            }
         }
         self.count_votes();
     }
 
     fn count_votes(&mut self) {
-        let members = self.durable.log.members();
-        match self.volatile.role {
-            Role::PreCandidate(tally) if members.is_quorum(tally.granted) => {
-                self.campaign(VoteReason::ElectionTimeout);
-            }
-            Role::Candidate(tally) if members.is_quorum(tally.granted) => self.become_leader(),
-            _ => {}
+        if let Role::PreCandidate(tally) = self.volatile.role
+            && self.durable.log.members().is_quorum(tally.granted)
+        {
+            self.campaign(VoteReason::ElectionTimeout);
+        } else if let Role::Candidate(tally) = self.volatile.role
+            && self.has_vote_quorum(tally.granted)
+        {
+            self.become_leader();
         }
     }
 
@@ -239,40 +243,15 @@ impl StepContext<'_, Raft> {
         }
         self.send_heartbeats();
         self.advance_commit_index();
-        debug_assert_eq!(
-            self.durable.voted_for,
-            Some(self.me),
-            "a leader has voted for itself"
-        );
     }
 
-    /// Handles a message from a leader by becoming that leader's follower, and returns whether to
-    /// process the message. A leader with a stale term is sent a rejection with the current term
-    /// instead.
-    pub(super) fn try_follow(
-        &mut self,
-        leader: NodeId,
-        term: u32,
-        prev_log_index: Slot,
-        round: u32,
-    ) -> bool {
-        if term < self.durable.current_term {
-            let rejection = Message::AppendRejected {
-                term: self.durable.current_term,
-                prev_log_index,
-                conflict_index: prev_log_index,
-                round,
-            };
-            self.out.send(leader, rejection);
+    /// Becomes the follower of the leader of `term`. Returns `false` if this node leads the same
+    /// term, which is possible only after a safety rule was broken.
+    pub(super) fn try_follow(&mut self, leader: NodeId, term: u32) -> bool {
+        if self.is_leader() && term == self.durable.current_term {
             return false;
         }
-        if term > self.durable.current_term {
-            self.advance_term(term);
-        }
-        if self.is_leader() {
-            return false; // two leaders in one term, possible only with a safety rule disabled
-        }
-        self.volatile.role = Role::Follower;
+        self.become_follower();
         self.volatile.leader = Some(leader);
         self.reset_election_timer();
         if self.config.0.pre_vote || self.config.0.has_leader_stickiness() {

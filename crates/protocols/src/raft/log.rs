@@ -14,6 +14,15 @@ type ConfigChange = Option<Box<Membership>>;
 pub type Entry = log::Entry<ConfigChange>;
 pub type Snapshot = log::Snapshot<ConfigChange>;
 
+/// Identifies a log entry. Positions are ordered by how up to date a log that ends there is
+/// (§5.4.1).
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct LogPosition {
+    pub term: u32,
+    /// The paper's index, which starts at 1. Index 0 is the position before the first entry.
+    pub index: Slot,
+}
+
 /// One node's log.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Log {

@@ -13,6 +13,8 @@
 //!   stores it. Entries of earlier terms are only committed indirectly (Figure 8), so a new leader
 //!   starts by appending a no-op.
 //!
+//! The handlers follow Figure 2, and `rules` has the conditions that they check.
+//!
 //! [`Config`] selects these extensions from the dissertation: PreVote (§9.6), CheckQuorum (§6.2),
 //! leader stickiness (§4.2.3), ReadIndex and lease reads (§6.4), and single-server (§4.1) or joint
 //! consensus (§4.3) membership changes. Leadership transfer (§3.10), snapshots (chapter 5) and
@@ -48,15 +50,17 @@ pub mod log;
 pub mod membership;
 pub mod reads;
 mod replication;
+mod rules;
 pub mod state;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, Key, RequestId};
 
+use crate::rules::DecisionPoint;
 use crate::{Capabilities, Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
 pub use config::{Config, Defects, ElectionTimers, ReadMode, ReconfigMode, build};
 use config::{HEARTBEAT_PERCENT, MIN_ELECTION_PERCENT};
-use log::{Entry, Log, Snapshot};
+use log::{Entry, Log, LogPosition, Snapshot};
 use membership::Membership;
 pub use state::{Durable, FollowerProgress, Leader, PendingRead, Role, Volatile, VoteTally};
 
@@ -156,6 +160,10 @@ impl Protocol for Raft {
         }
     }
 
+    fn decision_points(&self) -> &'static [DecisionPoint] {
+        rules::DECISION_POINTS
+    }
+
     fn initial_durable(&self) -> Durable {
         Durable {
             current_term: 0,
@@ -244,7 +252,13 @@ impl StepContext<'_, Raft> {
                 last_log_index,
                 last_log_term,
                 reason,
-            } => self.on_request_vote(from, term, (last_log_term, last_log_index), reason),
+            } => {
+                let last_entry = LogPosition {
+                    term: last_log_term,
+                    index: last_log_index,
+                };
+                self.on_request_vote(from, term, last_entry, reason);
+            }
             Message::RequestVoteResponse {
                 term,
                 request_term,
@@ -259,25 +273,17 @@ impl StepContext<'_, Raft> {
                 leader_commit,
                 round,
             } => {
-                if self.try_follow(from, term, prev_log_index, round) {
-                    self.on_append_entries(
-                        from,
-                        (prev_log_index, prev_log_term),
-                        entries,
-                        leader_commit,
-                        round,
-                    );
-                }
+                let prev = LogPosition {
+                    term: prev_log_term,
+                    index: prev_log_index,
+                };
+                self.on_append_entries(from, term, prev, entries, leader_commit, round);
             }
             Message::InstallSnapshot {
                 term,
                 snapshot,
                 round,
-            } => {
-                if self.try_follow(from, term, snapshot.end, round) {
-                    self.on_install_snapshot(from, &snapshot, round);
-                }
-            }
+            } => self.on_install_snapshot(from, term, &snapshot, round),
             Message::AppendAccepted {
                 term,
                 match_index,
@@ -316,8 +322,10 @@ impl StepContext<'_, Raft> {
         if self.volatile.state_machine.is_superseded(id) {
             return; // the client has moved on to a later request
         }
+        if !self.may_serve_requests() {
+            return self.redirect_to_leader(id);
+        }
         match (command, self.config.0.read_mode) {
-            _ if !self.is_leader() => self.redirect_to_leader(id),
             (Command::Read { key }, ReadMode::ReadIndex | ReadMode::Lease) => self.read(id, key),
             _ => self.propose(id, command),
         }

@@ -3,9 +3,11 @@
 use quorate_core::ids::NodeId;
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
 
-use super::log::Entry;
+use super::log::{Entry, LogPosition};
 use super::membership::Membership;
-use super::{HEARTBEAT_PERCENT, Message, Raft, ReadMode, Role, StepContext, Timer};
+use super::{
+    FollowerProgress, HEARTBEAT_PERCENT, Message, Raft, ReadMode, Role, StepContext, Timer,
+};
 use crate::{ProtocolEvent, Slot};
 
 /// The maximum number of entries per message.
@@ -167,70 +169,108 @@ impl StepContext<'_, Raft> {
         self.out.send(to, message);
     }
 
-    /// The receiver side of AppendEntries (Figure 2). The caller has already checked the term.
+    /// The receiver side of AppendEntries (Figure 2).
     pub(super) fn on_append_entries(
         &mut self,
         leader: NodeId,
-        (prev_log_index, prev_log_term): (Slot, u32),
+        term: u32,
+        prev: LogPosition,
         entries: Vec<Entry>,
         leader_commit: Slot,
         round: u32,
     ) {
-        let term = self.durable.current_term;
+        let is_later_term = self.is_later_term(term);
+        let is_term_current = self.is_leader_term_current(term);
+        let is_consistent = self.log_contains(prev);
+        if is_later_term {
+            self.advance_term(term);
+        }
+        if !is_term_current {
+            return self.reject_append(leader, prev.index, prev.index, round);
+        }
+        if !self.try_follow(leader, term) {
+            return;
+        }
         let log = &self.durable.log;
-        let snapshot_end = log.snapshot().end;
-        let is_consistent =
-            prev_log_index < snapshot_end || log.term_before(prev_log_index) == Some(prev_log_term);
         if !is_consistent {
             // Let the leader skip the whole conflicting term, or back up to the end of this log.
-            let conflict_index = match log.term_before(prev_log_index) {
-                Some(_) => log.term_start(prev_log_index),
+            let conflict_index = match log.term_before(prev.index) {
+                Some(_) => log.term_start(prev.index),
                 None => log.end(),
             };
-            let rejection = Message::AppendRejected {
-                term,
-                prev_log_index,
-                conflict_index,
-                round,
-            };
-            return self.out.send(leader, rejection);
+            return self.reject_append(leader, prev.index, conflict_index, round);
         }
         let members_before = log.members_end();
-        let mut slot = prev_log_index;
-        let mut appended = false;
-        for entry in entries {
-            let existing = self.durable.log.get(slot).map(|existing| existing.term);
-            if slot >= snapshot_end && existing != Some(entry.term) {
-                if existing.is_some() {
-                    self.truncate_conflicting(slot);
-                }
-                self.push_entry(entry);
-                appended = true;
-            }
-            slot += 1;
+        let count = entries.len() as Slot;
+        // A node that skips the consistency check may have a shorter log, and appends at its end.
+        let first_slot = prev.index.min(log.end());
+        self.delete_conflicting(first_slot, &entries);
+        self.append_missing(first_slot, entries);
+        if self.is_leader_commit_ahead(leader_commit) {
+            self.commit_up_to(leader_commit.min(first_slot + count));
         }
-        if appended {
-            self.out.persist();
-        }
-        self.commit_up_to(leader_commit.min(slot));
         if self.durable.log.members_end() != members_before || !self.can_campaign() {
             self.reset_election_timer(); // this node may have gained or lost its vote
         }
         let response = Message::AppendAccepted {
             term,
-            match_index: slot,
+            match_index: prev.index + count,
             round,
         };
         self.out.send(leader, response);
     }
 
-    /// Removes entries that conflict with the leader's log.
+    pub(super) fn reject_append(
+        &mut self,
+        leader: NodeId,
+        prev_log_index: Slot,
+        conflict_index: Slot,
+        round: u32,
+    ) {
+        let rejection = Message::AppendRejected {
+            term: self.durable.current_term,
+            prev_log_index,
+            conflict_index,
+            round,
+        };
+        self.out.send(leader, rejection);
+    }
+
+    /// Deletes the first entry that conflicts with `entries`, and all that follow it. A node that
+    /// deletes without a conflict loses everything after the last of `entries`.
+    fn delete_conflicting(&mut self, first_slot: Slot, entries: &[Entry]) {
+        let log = &self.durable.log;
+        let conflict = (first_slot..).zip(entries).find_map(|(slot, entry)| {
+            log.get(slot)
+                .is_some_and(|own| own.term != entry.term)
+                .then_some(slot)
+        });
+        let after_entries = (first_slot + entries.len() as Slot).max(log.snapshot().end);
+        let delete_from = conflict.unwrap_or(after_entries);
+        if delete_from < log.end() && self.has_conflict(conflict, first_slot, entries) {
+            self.truncate_log(delete_from);
+        }
+    }
+
+    /// Appends those of `entries` that lie beyond the end of the log.
+    fn append_missing(&mut self, first_slot: Slot, entries: Vec<Entry>) {
+        let present = (self.durable.log.end() - first_slot) as usize;
+        if present < entries.len() {
+            for entry in entries.into_iter().skip(present) {
+                self.push_entry(entry);
+            }
+            self.out.persist();
+        }
+    }
+
+    /// Removes the entries at or after `from`.
     ///
-    /// With a safety rule disabled, these can include committed entries. The state machine is then
-    /// rebuilt from the remaining log.
-    fn truncate_conflicting(&mut self, from: Slot) {
+    /// After a safety rule was broken, these can include committed entries. The state machine is
+    /// then rebuilt from the remaining log.
+    fn truncate_log(&mut self, from: Slot) {
         let is_uncommitted = from >= self.volatile.commit_index;
         self.durable.log.truncate(from, self.out);
+        self.out.persist();
         if !is_uncommitted {
             self.volatile.commit_index = from;
             self.volatile.state_machine = self.durable.log.snapshot().state_machine.clone();
@@ -248,17 +288,23 @@ impl StepContext<'_, Raft> {
         match_index: Slot,
         round: u32,
     ) {
-        if !self.record_response(from, term, round) {
+        if self.is_later_term(term) {
+            return self.advance_term(term);
+        }
+        if !self.is_leader() || !self.is_ack_term_current(term) {
             return;
         }
-        let Role::Leader(leader) = &mut self.volatile.role else {
-            return;
-        };
         let end = self.durable.log.end();
-        let progress = &mut leader.progress[from.index()];
+        let was_complete = self.record_response(from, round).match_index == end;
+        let match_index = if was_complete || self.ack_covers_log(match_index) {
+            end
+        } else {
+            match_index.min(end - 1)
+        };
+        let progress = self.progress_mut(from);
         progress.is_replicating = true;
         progress.ack_overdue &= match_index <= progress.match_index;
-        progress.match_index = progress.match_index.max(match_index.min(end));
+        progress.match_index = progress.match_index.max(match_index);
         progress.next_index = progress.next_index.max(progress.match_index);
         let has_more = progress.next_index < end;
         self.advance_commit_index();
@@ -278,13 +324,13 @@ impl StepContext<'_, Raft> {
         conflict_index: Slot,
         round: u32,
     ) {
-        if !self.record_response(from, term, round) {
+        if self.is_later_term(term) {
+            return self.advance_term(term);
+        }
+        if !self.is_leader() || term != self.durable.current_term {
             return;
         }
-        let Role::Leader(leader) = &mut self.volatile.role else {
-            return;
-        };
-        let progress = &mut leader.progress[from.index()];
+        let progress = self.record_response(from, round);
         if conflict_index == 0 {
             progress.match_index = 0; // the follower may have lost its disk
         }
@@ -298,21 +344,18 @@ impl StepContext<'_, Raft> {
         self.respond_to_ready_reads();
     }
 
-    /// Handles the part common to all responses: steps down on a later term, and otherwise records
-    /// the follower as active. Returns whether this node leads the response's term.
-    fn record_response(&mut self, from: NodeId, term: u32, round: u32) -> bool {
-        if term > self.durable.current_term {
-            self.advance_term(term);
-        }
-        let is_current_term = term == self.durable.current_term;
+    /// Records on the leader that a follower has responded, and returns the follower's progress.
+    fn record_response(&mut self, follower: NodeId, round: u32) -> &mut FollowerProgress {
+        let progress = self.progress_mut(follower);
+        progress.recently_active = true;
+        progress.acked_round = progress.acked_round.max(round);
+        progress
+    }
+
+    fn progress_mut(&mut self, follower: NodeId) -> &mut FollowerProgress {
         let Role::Leader(leader) = &mut self.volatile.role else {
-            return false;
+            unreachable!("only a leader tracks its followers")
         };
-        if is_current_term {
-            let progress = &mut leader.progress[from.index()];
-            progress.recently_active = true;
-            progress.acked_round = progress.acked_round.max(round);
-        }
-        is_current_term
+        &mut leader.progress[follower.index()]
     }
 }

@@ -3,6 +3,7 @@
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
 
+use super::rules::StoreId;
 use super::version::{Version, VersionedValue};
 use super::{
     Message, OpPhase, Operation, Register, ReplicaSelection, StepContext, Timer, Versioning,
@@ -104,11 +105,13 @@ impl StepContext<'_, Register> {
         id: RequestId,
         versioned: Option<VersionedValue>,
     ) {
-        let Some(mut op) =
-            self.take_operation(from, id, |phase| !matches!(phase, OpPhase::Store(_)))
-        else {
+        let Some(op) = self.volatile.operations.get(&id.client) else {
             return;
         };
+        if matches!(op.phase, OpPhase::Store(_)) || !self.is_reply_current(id, op.id) {
+            return;
+        }
+        let mut op = self.take_operation(id.client, from);
         let previous_newest = op.newest();
         op.record_reply(from, versioned);
         if op.phase == OpPhase::Query {
@@ -130,36 +133,48 @@ impl StepContext<'_, Register> {
     }
 
     pub(super) fn on_store_ack(&mut self, from: NodeId, id: RequestId, version: Version) {
-        let is_storing_version =
-            |phase| matches!(phase, OpPhase::Store(versioned) if versioned.version == version);
-        if let Some(mut op) = self.take_operation(from, id, is_storing_version) {
+        let Some(op) = self.volatile.operations.get(&id.client) else {
+            return;
+        };
+        let OpPhase::Store(storing) = op.phase else {
+            return;
+        };
+        let own = StoreId {
+            request: op.id,
+            version: storing.version,
+        };
+        if self.is_ack_current(
+            StoreId {
+                request: id,
+                version,
+            },
+            own,
+        ) {
+            let mut op = self.take_operation(id.client, from);
             op.replied.insert(from);
             self.advance(op);
         }
     }
 
-    /// Removes and returns the operation that a reply belongs to, or `None` if the reply is stale.
-    /// The first other node to reply in a phase is also recorded as the nearest replica.
-    fn take_operation(
-        &mut self,
-        from: NodeId,
-        id: RequestId,
-        expects_reply: impl Fn(OpPhase) -> bool,
-    ) -> Option<Operation> {
-        let op = self.volatile.operations.get(&id.client)?;
-        if op.id != id || !expects_reply(op.phase) {
-            return None;
-        }
+    /// Removes and returns a client's operation, to which `responder` has replied. The first other
+    /// node to reply in a phase is also recorded as the nearest replica.
+    fn take_operation(&mut self, client: ClientId, responder: NodeId) -> Operation {
+        let op = self.volatile.operations.remove(&client);
+        let op = op.expect("the client has an operation in progress");
         if op.replied.without(self.me).is_empty() {
-            self.promote_responder(from);
+            self.promote_responder(responder);
         }
-        self.volatile.operations.remove(&id.client)
+        op
     }
 
     /// Ends the current phase if it has a quorum. Otherwise, stores the operation to await more
     /// replies.
     fn advance(&mut self, op: Operation) {
-        if op.replied.len() < op.quorum(self.config) {
+        let has_quorum = match op.phase {
+            OpPhase::Store(_) => self.has_write_quorum(&op),
+            OpPhase::Query | OpPhase::Answered => self.has_read_quorum(&op),
+        };
+        if !has_quorum {
             self.volatile.operations.insert(op.id.client, op);
             return;
         }
@@ -204,7 +219,7 @@ impl StepContext<'_, Register> {
         let chosen = if self.config.defects.ignore_versions {
             op.replies.first().and_then(|(_, versioned)| *versioned)
         } else {
-            op.newest()
+            self.choose_newest(&op)
         };
         let Some(versioned) = chosen else {
             return self.finish(op, None);
@@ -214,10 +229,27 @@ impl StepContext<'_, Register> {
             *highest_read = versioned.version.timestamp.max(*highest_read);
         }
         let holders = op.holders(versioned);
-        if self.config.write_back && holders.len() < self.config.acks_needed() {
+        if self.config.write_back && !self.is_on_write_quorum(&op, versioned, holders) {
             self.start_store_phase(op, versioned, holders);
         } else {
             self.finish(op, Some(versioned));
+        }
+    }
+
+    /// Returns the newest of a read's replies. If the coordinator's own copy differs from the newest
+    /// of the others, that is a choice between the two.
+    fn choose_newest(&mut self, op: &Operation) -> Option<VersionedValue> {
+        let own = op.replies.iter().find(|(node, _)| *node == self.me);
+        let others = op.replies.iter().filter(|(node, _)| *node != self.me);
+        match (own, others.map(|(_, reply)| *reply).max()) {
+            (Some(&(_, own)), Some(others)) if own != others => {
+                if self.is_own_value_newest(op, own, others) {
+                    own
+                } else {
+                    others
+                }
+            }
+            _ => op.newest(),
         }
     }
 

@@ -30,6 +30,7 @@ mod inspect;
 mod operation;
 mod replica;
 mod replica_selection;
+mod rules;
 pub mod version;
 
 use std::collections::BTreeMap;
@@ -38,6 +39,7 @@ use std::ops::Range;
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId};
 
+use crate::rules::DecisionPoint;
 use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
 pub use config::{Defects, Register, ReplicaSelection, Versioning, build};
 pub use operation::{OpPhase, Operation};
@@ -148,6 +150,10 @@ impl Protocol for Register {
 
     fn size(&self) -> u8 {
         self.nodes
+    }
+
+    fn decision_points(&self) -> &'static [DecisionPoint] {
+        rules::DECISION_POINTS
     }
 
     fn initial_durable(&self) -> Durable {

@@ -29,12 +29,18 @@ impl StepContext<'_, Register> {
         versioned: VersionedValue,
         intended_for: Option<NodeId>,
     ) {
-        self.store_or_hint(key, versioned, intended_for);
-        debug_assert!(
-            self.newest(key).map(|stored| stored.version) >= Some(versioned.version)
-                || self.config.defects.skip_version_check,
-            "an acknowledged version must be stored"
-        );
+        if intended_for.is_some() {
+            self.store_or_hint(key, versioned, intended_for);
+        } else {
+            let is_newer = self.is_version_newer(key, versioned);
+            let siblings = &mut self.durable.values[key_index(key)];
+            if is_newer {
+                siblings.replace_newest(versioned);
+            } else {
+                siblings.keep_if_concurrent(versioned);
+            }
+            self.out.persist();
+        }
         let version = versioned.version;
         self.out.send(from, Message::StoreAck { id, version });
     }
@@ -43,7 +49,7 @@ impl StepContext<'_, Register> {
     pub(super) fn store_local(&mut self, key: Key, versioned: VersionedValue) {
         let siblings = &mut self.durable.values[key_index(key)];
         if self.config.defects.skip_version_check {
-            siblings.overwrite(versioned);
+            siblings.replace_newest(versioned);
         } else {
             siblings.merge(versioned);
         }

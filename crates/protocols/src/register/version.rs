@@ -1,6 +1,6 @@
 //! Versions, versioned values and the sibling set stored for each key.
 
-use std::cmp::{Ordering, Reverse};
+use std::cmp::Reverse;
 
 use quorate_core::ids::NodeId;
 
@@ -17,6 +17,13 @@ pub struct Version {
 pub struct VersionedValue {
     pub version: Version,
     pub value: u32,
+}
+
+impl VersionedValue {
+    /// Returns whether this value is concurrent with `newest` and loses the tie-break.
+    fn is_sibling_of(self, newest: VersionedValue) -> bool {
+        self.version.timestamp == newest.version.timestamp && self.version < newest.version
+    }
 }
 
 /// The maximum number of concurrent values kept per key, including the newest.
@@ -46,16 +53,10 @@ impl SiblingSet {
     /// Merges a value: ignores an older timestamp, replaces on a newer one, and adds a sibling on a
     /// tie.
     pub(crate) fn merge(&mut self, versioned: VersionedValue) {
-        let stored = self.version().map(|version| version.timestamp);
-        match stored.cmp(&Some(versioned.version.timestamp)) {
-            Ordering::Greater => {}
-            Ordering::Less => self.overwrite(versioned),
-            Ordering::Equal if self.0.contains(&versioned) => {}
-            Ordering::Equal => {
-                self.0.push(versioned);
-                self.0.sort_by_key(|stored| Reverse(stored.version));
-                self.0.truncate(MAX_SIBLINGS);
-            }
+        if self.is_older_than(versioned) {
+            self.replace_newest(versioned);
+        } else {
+            self.keep_if_concurrent(versioned);
         }
         debug_assert!(
             self.version() >= Some(versioned.version),
@@ -63,9 +64,27 @@ impl SiblingSet {
         );
     }
 
-    /// Replaces all stored values without comparing versions.
-    pub(crate) fn overwrite(&mut self, versioned: VersionedValue) {
-        self.0 = vec![versioned];
+    pub(crate) fn is_older_than(&self, versioned: VersionedValue) -> bool {
+        self.version() < Some(versioned.version)
+    }
+
+    /// Makes `versioned` the value that reads see, even if a newer one is stored.
+    pub(crate) fn replace_newest(&mut self, versioned: VersionedValue) {
+        self.0.retain(|stored| stored.is_sibling_of(versioned));
+        self.0.insert(0, versioned);
+        self.0.truncate(MAX_SIBLINGS);
+    }
+
+    /// Adds `versioned` if it is a sibling of the newest value, and otherwise ignores it.
+    pub(crate) fn keep_if_concurrent(&mut self, versioned: VersionedValue) {
+        let is_sibling = self
+            .newest()
+            .is_some_and(|newest| versioned.is_sibling_of(newest));
+        if is_sibling && !self.0.contains(&versioned) {
+            self.0.push(versioned);
+            self.0.sort_by_key(|stored| Reverse(stored.version));
+            self.0.truncate(MAX_SIBLINGS);
+        }
     }
 }
 
@@ -122,10 +141,10 @@ mod tests {
     }
 
     #[test]
-    fn overwrite_ignores_versions() {
+    fn replace_newest_ignores_versions() {
         let mut siblings = SiblingSet::default();
         siblings.merge(versioned(2, 0, 8));
-        siblings.overwrite(versioned(1, 0, 7));
+        siblings.replace_newest(versioned(1, 0, 7));
         assert_eq!(siblings.newest(), Some(versioned(1, 0, 7)));
     }
 }

@@ -30,6 +30,7 @@
 pub mod ballotless;
 pub mod coordinator;
 mod inspect;
+mod rules;
 
 use quorate_core::ids::Micros;
 

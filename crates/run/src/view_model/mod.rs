@@ -13,6 +13,7 @@ mod fault_intervals;
 mod history;
 pub(crate) mod property_status;
 mod received_values;
+pub mod rules;
 pub mod sequence;
 pub mod spacetime;
 pub mod status_line;

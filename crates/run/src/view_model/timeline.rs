@@ -116,6 +116,18 @@ pub fn describe_action(action: &Action) -> LocalizedMsg {
             command = self::describe_command(command)
         ),
         Action::LoseDisk(node) => msg!("action.lose_disk", node = node),
+        Action::OverrideRule {
+            message,
+            rule,
+            holds,
+        } => {
+            let (node, question) = (endpoint_label(message.to), rule.decision_point().title());
+            if holds {
+                msg!("action.override_rule.yes", node = node, question = question)
+            } else {
+                msg!("action.override_rule.no", node = node, question = question)
+            }
+        }
     }
 }
 
@@ -158,6 +170,7 @@ pub(crate) fn timeline_marker(
                 Action::PlaceClient { .. } => return None,
                 Action::FireTimer { node, .. } => (at_node(node), MarkerKind::Fault),
                 Action::Admin { node, .. } => (at_node(node), MarkerKind::AdminCommand),
+                Action::OverrideRule { message, .. } => (Some(message.to), MarkerKind::Fault),
                 _ => (None, MarkerKind::Fault),
             };
             (endpoint, kind, describe_action(&action))

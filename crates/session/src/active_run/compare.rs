@@ -11,6 +11,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_protocols::params::ParamValue;
 use quorate_run::view_model::{BranchId, ClusterView, RunPosition};
 use quorate_run::{Deadline, Replay, Run, last_common_position};
+use quorate_sim::action::Action;
 use quorate_sim::scenario::{Scenario, permalink};
 
 use crate::course::position::CoursePosition;
@@ -45,14 +46,20 @@ pub struct ComparedBranch {
 }
 
 /// Returns a scenario with the protocol, parameters and disabled rules of `setup`, and all other
-/// fields of `environment`.
+/// fields of `environment`. Overrides of another protocol's rules are left out.
 pub(crate) fn with_setup(setup: &Scenario, environment: &Scenario) -> Scenario {
-    Scenario {
+    let mut scenario = Scenario {
         protocol: setup.protocol.clone(),
         params: setup.params.clone(),
         disabled_rules: setup.disabled_rules.clone(),
         ..environment.clone()
+    };
+    if setup.protocol != environment.protocol {
+        scenario
+            .schedule
+            .retain(|entry| !matches!(entry.action, Action::OverrideRule { .. }));
     }
+    scenario
 }
 
 /// Returns `setup` with one more node if the protocol allows it, so that the two runs differ from

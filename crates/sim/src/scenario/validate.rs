@@ -6,9 +6,10 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key};
 use quorate_protocols::params::ParamValue;
+use quorate_protocols::rules::Rule;
 
 use super::{Scenario, VERSION};
-use crate::action::{Action, TimedAction};
+use crate::action::{Action, MessageKey, TimedAction};
 use crate::delay::{Delay, MAX_DELAY};
 
 /// The maximum number of actions in a scenario.
@@ -81,7 +82,8 @@ impl Scenario {
                 .is_sorted_by_key(|timed_action| timed_action.at),
             || msg!("error.not_sorted"),
         )?;
-        self.schedule.iter().try_for_each(validate_timed_action)
+        let mut schedule = self.schedule.iter();
+        schedule.try_for_each(|timed_action| validate_timed_action(timed_action, &self.protocol))
     }
 
     /// Checks the ids of the protocol, parameters and rules. Error messages quote unknown ids, so
@@ -152,7 +154,10 @@ pub fn validate_version(version: u16) -> Result<(), LocalizedMsg> {
 
 /// Validates the parts of an action that do not depend on the cluster. The simulator checks the
 /// rest when it applies the action.
-pub(super) fn validate_timed_action(timed_action: &TimedAction) -> Result<(), LocalizedMsg> {
+pub(super) fn validate_timed_action(
+    timed_action: &TimedAction,
+    protocol: &str,
+) -> Result<(), LocalizedMsg> {
     ensure_time_in_range("/plan/at", timed_action.at, Micros::ZERO, MAX_TIME)?;
     match timed_action.action {
         Action::Request { command, .. } => {
@@ -180,8 +185,25 @@ pub(super) fn validate_timed_action(timed_action: &TimedAction) -> Result<(), Lo
                 MAX_PERMILLE,
             )
         }
+        Action::OverrideRule { message, rule, .. } => validate_override(message, rule, protocol),
         _ => Ok(()),
     }
+}
+
+fn validate_override(message: MessageKey, rule: Rule, protocol: &str) -> Result<(), LocalizedMsg> {
+    let rule_path = "/plan/action/override_rule/rule";
+    let owner = rule.decision_point().protocol_id();
+    ensure_field(rule_path, owner == protocol, || {
+        msg!("override.other_protocol", protocol = owner)
+    })?;
+    ensure_field(rule_path, rule.can_override(), || {
+        msg!("override.shown_only")
+    })?;
+    ensure_field(
+        "/plan/action/override_rule/message/to",
+        message.to.node().is_some(),
+        || msg!("override.to_client"),
+    )
 }
 
 fn validate_command(path: &str, command: Command) -> Result<(), LocalizedMsg> {

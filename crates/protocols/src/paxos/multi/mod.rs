@@ -26,8 +26,9 @@ use std::collections::BTreeMap;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Key, LogCommand};
 
-use super::{AcceptedValue, Ballot, Config};
+use super::{AcceptedValue, Ballot, Config, rules};
 use crate::common::slots::{Entry, SlotLog, Snapshot};
+use crate::rules::DecisionPoint;
 use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
 
 /// The Multi-Paxos protocol.
@@ -41,7 +42,8 @@ pub struct Durable {
     pub max_round: u32,
     /// The node rejects lower ballots in every slot.
     pub promised: Ballot,
-    /// Accepted and decided values. No value is accepted in a ballot above `promised`.
+    /// Accepted and decided values. No value is accepted in a ballot above `promised`, unless an
+    /// override has lowered the promise.
     pub log: SlotLog<Ballot>,
 }
 
@@ -126,6 +128,10 @@ impl Protocol for MultiPaxos {
 
     fn size(&self) -> u8 {
         self.0.nodes()
+    }
+
+    fn decision_points(&self) -> &'static [DecisionPoint] {
+        rules::MULTI_DECISION_POINTS
     }
 
     fn initial_durable(&self) -> Durable {

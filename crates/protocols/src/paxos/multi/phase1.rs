@@ -7,7 +7,7 @@ use quorate_core::op::LogCommand;
 
 use super::{Message, MultiPaxos, StepContext, Timer, Volatile};
 use crate::common::slots::{Entry, Snapshot};
-use crate::paxos::{Ballot, MAX_ELECTION_PERCENT, MIN_ELECTION_PERCENT, highest_accepted};
+use crate::paxos::{Ballot, MAX_ELECTION_PERCENT, MIN_ELECTION_PERCENT, highest_accepted, rules};
 use crate::{ProtocolEvent, Slot, TimerDuration};
 
 impl StepContext<'_, MultiPaxos> {
@@ -23,8 +23,11 @@ impl StepContext<'_, MultiPaxos> {
             round: self.durable.max_round + 1,
             node: self.me,
         };
-        let promised = self.try_promise(ballot);
-        assert!(promised, "a new ballot exceeds every promised ballot");
+        assert!(
+            ballot > self.durable.promised,
+            "a new ballot exceeds every promised ballot"
+        );
+        self.promise(ballot);
         let from_slot = self.durable.log.applied_end();
         let entries = self.durable.log.entries_from(from_slot);
         let reported = entries.map(|(slot, entry)| (slot, (entry.ballot, entry.log_command)));
@@ -44,13 +47,14 @@ impl StepContext<'_, MultiPaxos> {
 
     /// Phase 1b: replies with a promise, unless a higher ballot has been promised.
     pub(super) fn on_prepare(&mut self, from: NodeId, ballot: Ballot, from_slot: Slot) {
-        let previous_promise = self.durable.promised;
-        if !self.try_promise(ballot) {
+        if !rules::may_promise(self.out, ballot, self.durable.promised) {
             return self.reject(from, ballot);
         }
+        let is_new_promise = ballot != self.durable.promised;
+        self.promise(ballot);
         let was_proposer = !matches!(self.volatile, Volatile::Follower { .. });
-        if ballot > previous_promise {
-            // The new promise deposes any leader with a lower ballot.
+        if is_new_promise {
+            // The new promise deposes any leader with another ballot.
             self.become_follower();
         }
         let log = &self.durable.log;
@@ -60,7 +64,7 @@ impl StepContext<'_, MultiPaxos> {
             entries: log.entries_from(from_slot).collect(),
         };
         self.out.send(from, message);
-        if ballot > previous_promise && was_proposer && !self.config.0.back_off {
+        if is_new_promise && was_proposer && !self.config.0.back_off {
             self.prepare();
         }
     }
@@ -82,13 +86,20 @@ impl StepContext<'_, MultiPaxos> {
         else {
             return;
         };
-        if *ballot != reply_ballot || !promised_by.insert(from) {
+        if !rules::is_promise_current(self.out, reply_ballot, *ballot) || !promised_by.insert(from)
+        {
             return;
         }
         for &(slot, entry) in entries {
             let current = reported.get(&slot).copied();
-            let highest = highest_accepted(current, Some((entry.ballot, entry.log_command)));
-            reported.extend(highest.map(|highest| (slot, highest)));
+            let value = (entry.ballot, entry.log_command);
+            if entry.decided {
+                // The decision is learned below. Its slot only marks how far gaps must be filled.
+                reported
+                    .extend(highest_accepted(current, Some(value)).map(|highest| (slot, highest)));
+            } else if rules::replaces_highest(self.out, value, current) {
+                reported.insert(slot, value);
+            }
         }
         self.learn(snapshot, entries);
         self.maybe_become_leader();
@@ -104,13 +115,10 @@ impl StepContext<'_, MultiPaxos> {
         else {
             return;
         };
-        if !self.config.0.is_phase1_quorum(*promised_by) {
+        if !rules::has_promise_quorum(self.out, &self.config.0, *promised_by) {
             return;
         }
-        let (ballot, mut reported) = (*ballot, std::mem::take(highest_accepted));
-        if self.config.0.defects.ignore_accepted {
-            reported.clear();
-        }
+        let (ballot, reported) = (*ballot, std::mem::take(highest_accepted));
         let applied = self.durable.log.applied_end();
         *self.volatile = Volatile::Leader {
             ballot,
@@ -121,9 +129,12 @@ impl StepContext<'_, MultiPaxos> {
         let term = ballot.round;
         self.out.emit(ProtocolEvent::BecameLeader { term });
         self.send_heartbeat();
+        if rules::are_slots_free(self.out, &self.config.0, reported.range(applied..)) {
+            return;
+        }
         // Propose again every value that may have been chosen, and fill gaps with no-ops.
-        let end = reported.keys().next_back().map_or(applied, |last| last + 1);
-        for slot in applied..end {
+        let last_reported = reported.range(applied..).next_back();
+        for slot in applied..=last_reported.map_or(applied, |(slot, _)| *slot) {
             let log = &self.durable.log;
             assert!(
                 log.is_open(slot) || log.is_decided(slot),
@@ -136,24 +147,18 @@ impl StepContext<'_, MultiPaxos> {
         }
     }
 
-    /// Promises `ballot` durably. Returns `false` if a higher ballot has been promised.
-    pub(super) fn try_promise(&mut self, ballot: Ballot) -> bool {
+    /// Promises `ballot` durably.
+    fn promise(&mut self, ballot: Ballot) {
         debug_assert!(ballot > Ballot::NONE, "ballot rounds start at 1");
         self.durable.max_round = self.durable.max_round.max(ballot.round);
-        if ballot < self.durable.promised {
-            return false;
-        }
-        if ballot > self.durable.promised {
+        if ballot != self.durable.promised {
             self.durable.promised = ballot;
             self.out.persist();
         }
-        debug_assert_eq!(self.durable.promised, ballot);
-        true
     }
 
     pub(super) fn reject(&mut self, to: NodeId, ballot: Ballot) {
         let promised = self.durable.promised;
-        debug_assert!(promised > ballot, "a rejection requires a higher promise");
         self.out.send(to, Message::Rejected { ballot, promised });
     }
 
@@ -184,13 +189,9 @@ impl StepContext<'_, MultiPaxos> {
         }
     }
 
-    /// Handles a message from a leader by becoming that leader's follower. If this node has
-    /// promised a higher ballot, sends a rejection instead and returns `false`.
-    pub(super) fn try_follow(&mut self, leader: NodeId, ballot: Ballot) -> bool {
-        if !self.try_promise(ballot) {
-            self.reject(leader, ballot);
-            return false;
-        }
+    /// Promises a leader's ballot and becomes its follower.
+    pub(super) fn follow(&mut self, leader: NodeId, ballot: Ballot) {
+        self.promise(ballot);
         debug_assert_ne!(leader, self.me, "a node does not follow itself");
         let leader = Some(leader);
         if *self.volatile != (Volatile::Follower { leader }) {
@@ -199,7 +200,6 @@ impl StepContext<'_, MultiPaxos> {
         } else {
             self.reset_election_timer();
         }
-        true
     }
 
     fn become_follower(&mut self) {

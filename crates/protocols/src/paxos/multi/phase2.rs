@@ -5,7 +5,7 @@ use quorate_core::op::{Command, LogCommand, RequestId, Response};
 
 use super::{Message, MultiPaxos, Proposal, StepContext, Timer, Volatile};
 use crate::common::slots::{Entry, RETAINED_SLOTS, Snapshot};
-use crate::paxos::{Ballot, HEARTBEAT_PERCENT};
+use crate::paxos::{Ballot, HEARTBEAT_PERCENT, rules};
 use crate::{ProtocolEvent, Slot, TimerDuration};
 
 impl StepContext<'_, MultiPaxos> {
@@ -80,7 +80,7 @@ impl StepContext<'_, MultiPaxos> {
         self.out.broadcast(self.me, self.config.0.nodes(), &message);
         let timeout = TimerDuration::Exactly(self.config.0.timeout);
         self.out.set_timer(Timer::Retransmit, timeout);
-        self.on_accepted(self.me, ballot, slot);
+        self.count_acceptance(self.me, slot);
     }
 
     /// Persists an accepted value. This must precede any message that reports it.
@@ -107,9 +107,10 @@ impl StepContext<'_, MultiPaxos> {
         slot: Slot,
         log_command: LogCommand,
     ) {
-        if !self.try_follow(from, ballot) {
-            return;
+        if !rules::may_accept(self.out, ballot, self.durable.promised) {
+            return self.reject(from, ballot);
         }
+        self.follow(from, ballot);
         let log = &self.durable.log;
         if log.is_open(slot) {
             self.accept(ballot, slot, log_command);
@@ -121,20 +122,29 @@ impl StepContext<'_, MultiPaxos> {
         self.out.send(from, Message::Accepted { ballot, slot });
     }
 
-    /// Counts an acceptance, and announces the value as chosen once there is a quorum.
     pub(super) fn on_accepted(&mut self, from: NodeId, reply_ballot: Ballot, slot: Slot) {
+        if let Volatile::Leader {
+            ballot, proposals, ..
+        } = &*self.volatile
+            && proposals.contains_key(&slot)
+            && rules::is_acceptance_current(self.out, reply_ballot, *ballot)
+        {
+            self.count_acceptance(from, slot);
+        }
+    }
+
+    /// Counts an acceptance, and announces the value as chosen once there is a quorum.
+    fn count_acceptance(&mut self, acceptor: NodeId, slot: Slot) {
         let Volatile::Leader {
             ballot, proposals, ..
         } = &mut *self.volatile
         else {
-            return;
+            unreachable!("only a leader counts acceptances")
         };
         let ballot = *ballot;
-        let Some(proposal) = proposals.get_mut(&slot).filter(|_| ballot == reply_ballot) else {
-            return;
-        };
-        proposal.accepted_by.insert(from);
-        if !self.config.0.is_phase2_quorum(proposal.accepted_by) {
+        let proposal = proposals.get_mut(&slot).expect("the slot is in phase 2");
+        proposal.accepted_by.insert(acceptor);
+        if !rules::has_accept_quorum(self.out, &self.config.0, proposal.accepted_by) {
             return;
         }
         proposals.remove(&slot);
@@ -201,15 +211,19 @@ impl StepContext<'_, MultiPaxos> {
     }
 
     pub(super) fn on_chosen(&mut self, from: NodeId, ballot: Ballot, slot: Slot) {
-        if self.try_follow(from, ballot) {
-            self.mark_decided(from, ballot, slot, slot + 1);
+        if !rules::may_follow(self.out, ballot, self.durable.promised) {
+            return self.reject(from, ballot);
         }
+        self.follow(from, ballot);
+        self.mark_decided(from, ballot, slot, slot + 1);
     }
 
     pub(super) fn on_heartbeat(&mut self, from: NodeId, ballot: Ballot, applied: Slot) {
-        if self.try_follow(from, ballot) {
-            self.mark_decided(from, ballot, self.durable.log.applied_end(), applied);
+        if !rules::may_follow(self.out, ballot, self.durable.promised) {
+            return self.reject(from, ballot);
         }
+        self.follow(from, ballot);
+        self.mark_decided(from, ballot, self.durable.log.applied_end(), applied);
     }
 
     /// Handles the leader's announcement that slots `from..to` are decided. An entry accepted in

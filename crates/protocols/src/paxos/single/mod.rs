@@ -21,7 +21,8 @@ use std::collections::BTreeMap;
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 
-use super::{AcceptedValue, Ballot, Config};
+use super::{AcceptedValue, Ballot, Config, rules};
+use crate::rules::DecisionPoint;
 use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext, TimerDuration};
 
 /// The single-decree Paxos protocol.
@@ -42,7 +43,8 @@ pub struct Instance {
     pub max_round: u32,
     /// The node rejects lower ballots.
     pub promised: Ballot,
-    /// The most recently accepted value. Its ballot is at most `promised`.
+    /// The most recently accepted value. Its ballot is at most `promised`, unless an override has
+    /// lowered the promise.
     pub accepted: Option<AcceptedValue>,
     pub chosen: Option<LogCommand>,
 }
@@ -130,6 +132,10 @@ impl Protocol for SinglePaxos {
 
     fn size(&self) -> u8 {
         self.0.nodes()
+    }
+
+    fn decision_points(&self) -> &'static [DecisionPoint] {
+        rules::SINGLE_DECISION_POINTS
     }
 
     fn initial_durable(&self) -> Durable {

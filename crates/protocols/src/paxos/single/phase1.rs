@@ -4,7 +4,7 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, Response};
 
 use super::{Message, ProposerPhase, SinglePaxos, StepContext, Timer};
-use crate::paxos::{AcceptedValue, Ballot, highest_accepted};
+use crate::paxos::{AcceptedValue, Ballot, rules};
 
 impl StepContext<'_, SinglePaxos> {
     /// Phase 1a: starts a ballot above all ballots seen so far.
@@ -13,8 +13,11 @@ impl StepContext<'_, SinglePaxos> {
             round: self.instance(key).max_round + 1,
             node: self.me,
         };
-        let promised = self.try_promise(key, ballot);
-        assert!(promised, "a new ballot exceeds every promised ballot");
+        assert!(
+            ballot > self.instance(key).promised,
+            "a new ballot exceeds every promised ballot"
+        );
+        self.promise(key, ballot);
         let highest_accepted = self.instance(key).accepted;
         let proposal = self.volatile.proposals.get_mut(&key);
         let proposal = proposal.expect("the key has an active proposal");
@@ -35,9 +38,11 @@ impl StepContext<'_, SinglePaxos> {
         if self.reply_if_chosen(from, key) {
             return;
         }
-        if !self.try_promise(key, ballot) {
+        let promised = self.instance(key).promised;
+        if !rules::may_promise(self.out, ballot, promised) {
             return self.reject(from, key, ballot);
         }
+        self.promise(key, ballot);
         let accepted = self.instance(key).accepted;
         let promise = Message::Promise {
             key,
@@ -53,23 +58,13 @@ impl StepContext<'_, SinglePaxos> {
         }
     }
 
-    /// Promises `ballot` durably. Returns `false` if a higher ballot has been promised.
-    pub(super) fn try_promise(&mut self, key: Key, ballot: Ballot) -> bool {
+    /// Promises `ballot` durably.
+    pub(super) fn promise(&mut self, key: Key, ballot: Ballot) {
         debug_assert!(ballot > Ballot::NONE, "ballot rounds start at 1");
         let instance = self.instance(key);
         instance.max_round = instance.max_round.max(ballot.round);
-        if ballot < instance.promised {
-            return false;
-        }
         instance.promised = ballot;
-        debug_assert!(
-            instance
-                .accepted
-                .is_none_or(|(accepted_ballot, _)| accepted_ballot <= ballot),
-            "the accepted ballot never exceeds the promised ballot"
-        );
         self.out.persist();
-        true
     }
 
     pub(super) fn on_promise(
@@ -79,16 +74,20 @@ impl StepContext<'_, SinglePaxos> {
         ballot: Ballot,
         accepted: Option<AcceptedValue>,
     ) {
-        let Some(proposal) = self.proposal(key, ballot) else {
+        let Some(proposal) = self.volatile.proposals.get_mut(&key) else {
             return;
         };
-        let ProposerPhase::Prepare {
-            highest_accepted: best,
-        } = &mut proposal.phase
-        else {
+        let ProposerPhase::Prepare { highest_accepted } = &mut proposal.phase else {
             return;
         };
-        *best = highest_accepted(*best, accepted);
+        if !rules::is_promise_current(self.out, ballot, proposal.ballot) {
+            return;
+        }
+        if let Some(reported) = accepted
+            && rules::replaces_highest(self.out, reported, *highest_accepted)
+        {
+            *highest_accepted = Some(reported);
+        }
         proposal.acks.insert(from);
         self.maybe_start_phase2(key);
     }
@@ -100,24 +99,26 @@ impl StepContext<'_, SinglePaxos> {
         let ProposerPhase::Prepare { highest_accepted } = proposal.phase else {
             return;
         };
-        if !self.config.0.is_phase1_quorum(proposal.acks) {
+        let config = &self.config.0;
+        if !rules::has_promise_quorum(self.out, config, proposal.acks) {
             return;
         }
-        let reported = highest_accepted.map(|(_, log_command)| log_command);
         let mut requests = proposal.pending.iter();
         let own_value = requests.find(|pending| matches!(pending.command, Command::Write { .. }));
         let own_value = own_value.map(|pending| LogCommand {
             request: Some(pending.id),
             command: pending.command,
         });
-        let log_command = if self.config.0.defects.ignore_accepted {
-            own_value.or(reported)
-        } else {
-            reported.or(own_value)
-        };
-        match log_command {
-            Some(log_command) => self.propose(key, log_command),
-            None => self.respond_unset(key),
+        match (own_value, highest_accepted) {
+            (Some(own_value), _)
+                if rules::is_key_free(self.out, config, highest_accepted, own_value) =>
+            {
+                self.propose(key, own_value);
+            }
+            (_, Some((_, reported))) => self.propose(key, reported),
+            // An override has withheld the only value that there is to propose.
+            (Some(_), None) => self.retry(key),
+            (None, None) => self.respond_unset(key),
         }
     }
 

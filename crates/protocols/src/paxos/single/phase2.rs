@@ -5,7 +5,7 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 
 use super::{Message, PendingRequest, ProposerPhase, SinglePaxos, StepContext, Timer};
-use crate::paxos::Ballot;
+use crate::paxos::{Ballot, rules};
 use crate::{ProtocolEvent, TimerDuration};
 
 /// The shortest backoff, as a percentage of the base timeout.
@@ -25,10 +25,11 @@ impl StepContext<'_, SinglePaxos> {
         (proposal.acks, proposal.rejections) = (NodeSet::EMPTY, NodeSet::EMPTY);
         self.send_phase_requests(key);
         // The proposer is also an acceptor, and may have promised a higher ballot since phase 1.
-        if self.try_accept(key, ballot, log_command) {
-            self.on_accepted(self.me, key, ballot);
+        let promised = self.instance(key).promised;
+        if ballot >= promised {
+            self.accept(key, ballot, log_command);
+            self.count_acceptance(self.me, key, log_command);
         } else {
-            let promised = self.instance(key).promised;
             self.on_rejected(self.me, key, ballot, promised);
         }
     }
@@ -44,34 +45,37 @@ impl StepContext<'_, SinglePaxos> {
         if self.reply_if_chosen(from, key) {
             return;
         }
-        if !self.try_accept(key, ballot, log_command) {
+        let promised = self.instance(key).promised;
+        if !rules::may_accept(self.out, ballot, promised) {
             return self.reject(from, key, ballot);
         }
+        self.accept(key, ballot, log_command);
         self.out.send(from, Message::Accepted { key, ballot });
     }
 
-    /// Accepts a value durably, which also promises its ballot. Returns `false` if a higher ballot
-    /// has been promised.
-    fn try_accept(&mut self, key: Key, ballot: Ballot, log_command: LogCommand) -> bool {
-        if !self.try_promise(key, ballot) {
-            return false;
-        }
+    /// Accepts a value durably, which also promises its ballot.
+    fn accept(&mut self, key: Key, ballot: Ballot, log_command: LogCommand) {
+        self.promise(key, ballot);
         self.instance(key).accepted = Some((ballot, log_command));
         let slot = key.0.into();
         self.out.emit(ProtocolEvent::Stored { slot, log_command });
-        true
     }
 
     pub(super) fn on_accepted(&mut self, from: NodeId, key: Key, ballot: Ballot) {
-        let Some(proposal) = self.proposal(key, ballot) else {
-            return;
-        };
-        let ProposerPhase::Accept { log_command } = proposal.phase else {
-            return;
-        };
-        proposal.acks.insert(from);
-        let acks = proposal.acks;
-        if self.config.0.is_phase2_quorum(acks) {
+        if let Some(proposal) = self.volatile.proposals.get(&key)
+            && let ProposerPhase::Accept { log_command } = proposal.phase
+            && rules::is_acceptance_current(self.out, ballot, proposal.ballot)
+        {
+            self.count_acceptance(from, key, log_command);
+        }
+    }
+
+    /// Counts an acceptance, and announces the value as chosen once there is a quorum.
+    fn count_acceptance(&mut self, acceptor: NodeId, key: Key, log_command: LogCommand) {
+        let proposal = self.volatile.proposals.get_mut(&key);
+        let proposal = proposal.expect("the key has an active proposal");
+        proposal.acks.insert(acceptor);
+        if rules::has_accept_quorum(self.out, &self.config.0, proposal.acks) {
             let message = Message::Chosen { key, log_command };
             self.out.broadcast(self.me, self.config.0.nodes(), &message);
             self.learn(key, log_command);
@@ -115,16 +119,15 @@ impl StepContext<'_, SinglePaxos> {
 
     /// Sends the chosen value to `from` if the key is decided. Returns whether it is.
     pub(super) fn reply_if_chosen(&mut self, from: NodeId, key: Key) -> bool {
-        let Some(log_command) = self.instance(key).chosen else {
-            return false;
-        };
-        self.out.send(from, Message::Chosen { key, log_command });
-        true
+        let chosen = self.instance(key).chosen;
+        if let Some(log_command) = chosen {
+            self.out.send(from, Message::Chosen { key, log_command });
+        }
+        rules::is_already_chosen(self.out, chosen)
     }
 
     pub(super) fn reject(&mut self, to: NodeId, key: Key, ballot: Ballot) {
         let promised = self.instance(key).promised;
-        debug_assert!(promised > ballot, "a rejection requires a higher promise");
         let rejected = Message::Rejected {
             key,
             ballot,

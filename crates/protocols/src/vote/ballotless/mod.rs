@@ -27,7 +27,8 @@ mod vote_log;
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Key, LogCommand};
 
-use super::{Config, Mode};
+use super::{Config, Mode, rules};
+use crate::rules::DecisionPoint;
 use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
 use vote_log::{DecisionSet, VoteLog};
 
@@ -127,6 +128,10 @@ impl Protocol for BallotlessVote {
 
     fn size(&self) -> u8 {
         self.0.nodes
+    }
+
+    fn decision_points(&self) -> &'static [DecisionPoint] {
+        rules::BALLOTLESS_DECISION_POINTS
     }
 
     fn initial_durable(&self) -> Durable {

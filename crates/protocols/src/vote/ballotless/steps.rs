@@ -3,9 +3,9 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
 
-use super::vote_log::{DecisionSet, Entry};
+use super::vote_log::DecisionSet;
 use super::{BallotlessVote, Message, Proposal, SlotTally, Timer};
-use crate::vote::RETRANSMIT_PERCENT;
+use crate::vote::{RETRANSMIT_PERCENT, rules};
 use crate::{ProtocolEvent, Slot, StepContext};
 
 /// The number of retransmissions after which a proposal with opposing votes moves to a later slot.
@@ -52,7 +52,7 @@ impl StepContext<'_, BallotlessVote> {
         if !self.durable.is_open(slot) {
             return;
         }
-        self.vote(slot, log_command);
+        self.store(slot, log_command);
         self.volatile.proposals.push(Proposal {
             slot,
             log_command,
@@ -66,19 +66,10 @@ impl StepContext<'_, BallotlessVote> {
             Timer::Retransmit,
             self.config.0.fixed_timeout(RETRANSMIT_PERCENT),
         );
-        self.count_broadcast_vote(self.me, slot, log_command);
-        self.maybe_decide_own(slot, self.config.0.quorum_size());
+        self.maybe_decide(self.me, slot, log_command);
     }
 
-    /// Persists a vote. This must precede any message that reports it.
-    fn vote(&mut self, slot: Slot, log_command: LogCommand) {
-        debug_assert!(
-            self.durable.get(slot).is_none(),
-            "a node votes at most once per slot"
-        );
-        self.store(slot, log_command);
-    }
-
+    /// Persists a vote or a decided value. This must precede any message that reports it.
     fn store(&mut self, slot: Slot, log_command: LogCommand) {
         self.durable.insert(slot, log_command);
         self.out.persist();
@@ -89,14 +80,19 @@ impl StepContext<'_, BallotlessVote> {
         if slot < self.durable.first_slot() {
             return self.out.send(from, Message::SlotCompacted { slot });
         }
-        if let Some(&Entry { log_command, .. }) = self.durable.get(slot) {
-            // Votes never change. Repeating this one covers a lost `Vote` message.
-            return self.out.send(from, Message::Vote { slot, log_command });
+        let own_vote = self.durable.get(slot).map(|entry| entry.log_command);
+        let is_open = self.durable.is_open(slot);
+        let is_new_proposal = is_open && own_vote != Some(log_command);
+        if !is_new_proposal || !rules::is_slot_unused(self.out, slot, own_vote, log_command) {
+            if let Some(log_command) = own_vote {
+                // Votes never change. Repeating this one covers a lost `Vote` message.
+                self.out.send(from, Message::Vote { slot, log_command });
+            } else if !is_open {
+                self.sync_with(from); // the slot is beyond this node's window
+            }
+            return;
         }
-        if !self.durable.is_open(slot) {
-            return self.sync_with(from); // the slot is beyond this node's window
-        }
-        self.vote(slot, log_command);
+        self.store(slot, log_command);
         let vote = Message::Vote { slot, log_command };
         if self.config.broadcasts_votes() {
             self.out.broadcast(self.me, self.config.0.nodes, &vote);
@@ -120,13 +116,21 @@ impl StepContext<'_, BallotlessVote> {
             Some(_) => self.count_opposing_vote(from, slot),
             None => {}
         }
-        self.count_broadcast_vote(from, slot, log_command);
-        self.maybe_decide_own(slot, self.config.0.quorum_size());
+        self.maybe_decide(from, slot, log_command);
+    }
+
+    /// Decides a slot if this vote completes a quorum.
+    fn maybe_decide(&mut self, voter: NodeId, slot: Slot, log_command: LogCommand) {
+        if self.config.broadcasts_votes() {
+            self.count_broadcast_vote(voter, slot, log_command);
+        } else {
+            self.maybe_decide_own(slot, self.config.0.quorum_size());
+        }
     }
 
     /// In all-to-all mode, counts a vote and decides the slot once the value has a quorum.
     fn count_broadcast_vote(&mut self, voter: NodeId, slot: Slot, log_command: LogCommand) {
-        if !self.config.broadcasts_votes() || !self.durable.is_open(slot) {
+        if !self.durable.is_open(slot) {
             return;
         }
         let tallies = &mut self.volatile.tallies;
@@ -140,7 +144,8 @@ impl StepContext<'_, BallotlessVote> {
             tallies.len() - 1
         });
         tallies[index].voters.insert(voter);
-        if tallies[index].voters.len() >= self.config.0.quorum_size() {
+        let (config, votes) = (&self.config.0, tallies[index].voters);
+        if rules::has_commit_quorum(self.out, config, votes, config.quorum_size()) {
             self.decide(slot, log_command);
         }
     }
@@ -148,11 +153,17 @@ impl StepContext<'_, BallotlessVote> {
     /// Decides this node's proposal for `slot` if it has at least `quorum_size` votes.
     fn maybe_decide_own(&mut self, slot: Slot, quorum_size: u8) {
         let mut proposals = self.volatile.proposals.iter();
-        let has_quorum =
-            |proposal: &&Proposal| proposal.slot == slot && proposal.votes_for.len() >= quorum_size;
-        let Some(&Proposal { log_command, .. }) = proposals.find(has_quorum) else {
+        let Some(&Proposal {
+            log_command,
+            votes_for,
+            ..
+        }) = proposals.find(|proposal| proposal.slot == slot)
+        else {
             return;
         };
+        if !rules::has_commit_quorum(self.out, &self.config.0, votes_for, quorum_size) {
+            return;
+        }
         self.decide(slot, log_command);
         if !self.config.broadcasts_votes() {
             let decided = Message::Decided { slot, log_command };

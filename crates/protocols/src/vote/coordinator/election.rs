@@ -4,19 +4,13 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
 
 use super::{CoordinatorVote, Message, Timer, Volatile};
-use crate::common::quorum::majority;
 use crate::common::slots::{Entry, Snapshot};
-use crate::vote::{MAX_ELECTION_PERCENT, MIN_ELECTION_PERCENT, RETRANSMIT_PERCENT};
+use crate::vote::{MAX_ELECTION_PERCENT, MIN_ELECTION_PERCENT, RETRANSMIT_PERCENT, rules};
 use crate::{ProtocolEvent, Slot, StepContext};
 
 impl StepContext<'_, CoordinatorVote> {
-    /// Follows the sender of a coordinator's message. If its term is stale, sends a rejection
-    /// instead and returns `false`.
-    pub(super) fn try_follow(&mut self, coordinator: NodeId, term: u32) -> bool {
-        if term < self.durable.current_term {
-            self.reject(coordinator);
-            return false;
-        }
+    /// Becomes a backup of the coordinator of `term`.
+    pub(super) fn follow(&mut self, coordinator: NodeId, term: u32) {
         if term > self.durable.current_term {
             self.advance_term(term);
         }
@@ -26,10 +20,9 @@ impl StepContext<'_, CoordinatorVote> {
         } else {
             self.become_backup(coordinator);
         }
-        true
     }
 
-    fn reject(&mut self, to: NodeId) {
+    pub(super) fn reject(&mut self, to: NodeId) {
         let term = self.durable.current_term;
         self.out.send(to, Message::Reject { term });
     }
@@ -84,19 +77,23 @@ impl StepContext<'_, CoordinatorVote> {
     }
 
     pub(super) fn on_request_vote(&mut self, from: NodeId, term: u32, from_slot: Slot) {
+        let grants_vote =
+            rules::is_candidate_term_current(self.out, term, self.durable.current_term)
+                & rules::has_not_voted_for_another(self.out, self.durable, from, term);
         if term > self.durable.current_term {
             self.advance_term(term);
         }
-        let can_vote = self
-            .durable
-            .voted_for
-            .is_none_or(|candidate| candidate == from);
-        if term < self.durable.current_term || !can_vote {
+        if !grants_vote {
             return self.reject(from);
         }
-        self.durable.voted_for = Some(from);
-        self.out.persist();
-        self.reset_election_timer();
+        // An override can grant a vote in an earlier term, or make a coordinator grant one.
+        if term == self.durable.current_term {
+            self.durable.voted_for = Some(from);
+            self.out.persist();
+        }
+        if !matches!(self.volatile, Volatile::Coordinator { .. }) {
+            self.reset_election_timer();
+        }
         let log = &self.durable.log;
         let vote_granted = Message::VoteGranted {
             term,
@@ -121,7 +118,9 @@ impl StepContext<'_, CoordinatorVote> {
         else {
             return;
         };
-        if term != self.durable.current_term || !votes_granted.insert(from) {
+        if !rules::is_support_term_current(self.out, term, self.durable.current_term)
+            || !votes_granted.insert(from)
+        {
             return;
         }
         reported.extend(entries.iter().filter(|(_, entry)| !entry.decided));
@@ -144,10 +143,18 @@ impl StepContext<'_, CoordinatorVote> {
             reported,
             ..
         } = self.volatile
-            && votes_granted.len() >= majority(self.config.0.nodes)
+            && rules::has_election_quorum(self.out, &self.config.0, *votes_granted)
         {
-            let reported = std::mem::take(reported);
+            let mut reported = std::mem::take(reported);
+            reported.retain(|(slot, _)| !self.durable.log.is_decided(*slot));
+            if rules::are_slots_free(self.out, &reported) {
+                return self.become_coordinator(&[]);
+            }
             self.become_coordinator(&reported);
+            if reported.is_empty() {
+                // After an override, the node recovers a slot in which nothing was reported.
+                self.propose(self.durable.log.end(), LogCommand::NOOP);
+            }
         }
     }
 

@@ -78,7 +78,7 @@ impl ListFields for CoordinatorVote {
     }
 }
 
-fn vote_items(entries: &[(Slot, Entry<u32>)]) -> Vec<LocalizedMsg> {
+pub(crate) fn vote_items(entries: &[(Slot, Entry<u32>)]) -> Vec<LocalizedMsg> {
     let items = entries.iter().map(|(slot, entry)| {
         entry_item(
             slot + 1,

@@ -19,16 +19,17 @@
 //! There are no membership changes, leases or batches.
 
 mod election;
-mod fields;
+pub(super) mod fields;
 mod inspect;
 mod normal;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Key, LogCommand};
 
-use super::{Config, HEARTBEAT_PERCENT, MAX_ELECTION_PERCENT, MIN_ELECTION_PERCENT};
+use super::{Config, HEARTBEAT_PERCENT, MAX_ELECTION_PERCENT, MIN_ELECTION_PERCENT, rules};
 use crate::common::quorum::majority;
 use crate::common::slots::{Entry, SlotLog, Snapshot};
+use crate::rules::DecisionPoint;
 use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
 
 /// The coordinator voting protocol.
@@ -147,6 +148,10 @@ impl Protocol for CoordinatorVote {
 
     fn size(&self) -> u8 {
         self.0.nodes
+    }
+
+    fn decision_points(&self) -> &'static [DecisionPoint] {
+        rules::COORDINATOR_DECISION_POINTS
     }
 
     /// A cluster starts with `NodeId(0)` as the coordinator of term 1, without an election.

@@ -5,7 +5,7 @@ use quorate_core::op::{Command, LogCommand, RequestId, Response};
 
 use super::{CoordinatorVote, Message, Proposal, Timer, Volatile};
 use crate::common::slots::{Entry, RETAINED_SLOTS, Snapshot};
-use crate::vote::{HEARTBEAT_PERCENT, RETRANSMIT_PERCENT};
+use crate::vote::{HEARTBEAT_PERCENT, RETRANSMIT_PERCENT, rules};
 use crate::{ProtocolEvent, Slot, StepContext};
 
 impl StepContext<'_, CoordinatorVote> {
@@ -41,8 +41,8 @@ impl StepContext<'_, CoordinatorVote> {
         }
         let voters = NodeSet::EMPTY.with(self.me);
         proposals.push(Proposal { slot, voters });
-        self.vote(slot, log_command);
         let term = self.durable.current_term;
+        self.vote(term, slot, log_command);
         let message = Message::Propose {
             term,
             slot,
@@ -57,9 +57,9 @@ impl StepContext<'_, CoordinatorVote> {
     }
 
     /// Persists a vote. This must precede any message that reports it.
-    fn vote(&mut self, slot: Slot, log_command: LogCommand) {
+    fn vote(&mut self, term: u32, slot: Slot, log_command: LogCommand) {
         let entry = Entry {
-            ballot: self.durable.current_term,
+            ballot: term,
             log_command,
             decided: false,
         };
@@ -75,11 +75,12 @@ impl StepContext<'_, CoordinatorVote> {
         slot: Slot,
         log_command: LogCommand,
     ) {
-        if !self.try_follow(from, term) {
-            return;
+        if !rules::is_proposal_term_current(self.out, term, self.durable.current_term) {
+            return self.reject(from);
         }
+        self.follow(from, term);
         if self.durable.log.is_open(slot) {
-            self.vote(slot, log_command);
+            self.vote(term, slot, log_command);
         } else if !self.durable.log.is_decided(slot) {
             return self.request_catch_up(from); // the slot is beyond this node's window
         }
@@ -87,11 +88,9 @@ impl StepContext<'_, CoordinatorVote> {
     }
 
     pub(super) fn on_vote(&mut self, from: NodeId, term: u32, slot: Slot) {
-        if term != self.durable.current_term {
-            return;
-        }
         if let Volatile::Coordinator { proposals } = self.volatile
             && let Some(proposal) = proposals.iter_mut().find(|proposal| proposal.slot == slot)
+            && rules::is_vote_term_current(self.out, term, self.durable.current_term)
         {
             proposal.voters.insert(from);
             self.maybe_commit(slot, self.config.0.quorum_size());
@@ -102,11 +101,13 @@ impl StepContext<'_, CoordinatorVote> {
         let Volatile::Coordinator { proposals } = self.volatile else {
             return;
         };
-        let has_quorum =
-            |proposal: &Proposal| proposal.slot == slot && proposal.voters.len() >= quorum_size;
-        let Some(index) = proposals.iter().position(has_quorum) else {
+        let Some(index) = proposals.iter().position(|proposal| proposal.slot == slot) else {
             return;
         };
+        let votes = proposals[index].voters;
+        if !rules::has_commit_quorum(self.out, &self.config.0, votes, quorum_size) {
+            return;
+        }
         proposals.remove(index);
         if proposals.is_empty() {
             self.out.cancel_timer(Timer::Retransmit);
@@ -180,9 +181,11 @@ impl StepContext<'_, CoordinatorVote> {
     }
 
     pub(super) fn on_commit(&mut self, from: NodeId, term: u32, slot: Slot) {
-        if self.try_follow(from, term) {
-            self.mark_decided(from, slot, slot + 1);
+        if !rules::is_coordinator_term_current(self.out, term, self.durable.current_term) {
+            return self.reject(from);
         }
+        self.follow(from, term);
+        self.mark_decided(from, slot, slot + 1);
     }
 
     pub(super) fn send_heartbeat(&mut self) {
@@ -198,9 +201,11 @@ impl StepContext<'_, CoordinatorVote> {
     }
 
     pub(super) fn on_heartbeat(&mut self, from: NodeId, term: u32, applied: Slot) {
-        if self.try_follow(from, term) {
-            self.mark_decided(from, self.durable.log.applied_end(), applied);
+        if !rules::is_coordinator_term_current(self.out, term, self.durable.current_term) {
+            return self.reject(from);
         }
+        self.follow(from, term);
+        self.mark_decided(from, self.durable.log.applied_end(), applied);
     }
 
     /// Handles the coordinator's announcement that slots `from..to` are decided. A vote cast in the

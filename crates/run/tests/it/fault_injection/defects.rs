@@ -98,6 +98,10 @@ fn defects() -> Vec<Defect> {
         raft("no_log_check", &[5], unstable_leader_or_removed_nodes, 100, &[0]),
         raft("early_membership_change", &[4], early_membership_change, 300, &[2, 13, 16]),
         raft("ignore_clock_drift", &[3], slow_leader_clock, 300, &[53]),
+        raft("always_truncate", &[3], unstable_leader, 100, &[0]),
+        raft("no_prev_log_check", &[3], unstable_leader, 100, &[0]),
+        raft("match_index_from_log_length", &[3], unstable_leader, 100, &[0]),
+        raft("count_old_term_votes", &[3], competing_candidates, 300, &[0]),
 
         // The rules of PBFT and Bracha's broadcast, and `rejoin_at_high_watermark`, are not listed
         // because random faults do not expose them. The `known_bugs` tests cover them with the
@@ -333,6 +337,10 @@ fn raft(
         no_log_check: rule == "no_log_check",
         early_reconfig: rule == "early_membership_change",
         ignore_clock_drift: rule == "ignore_clock_drift",
+        always_truncate: rule == "always_truncate",
+        no_prev_log_check: rule == "no_prev_log_check",
+        match_index_from_log_length: rule == "match_index_from_log_length",
+        count_old_term_votes: rule == "count_old_term_votes",
     };
     let read_mode = if disabled_rules.ignore_clock_drift {
         ReadMode::Lease

@@ -7,6 +7,7 @@ use quorate_core::localized::LocalizedString;
 use quorate_core::op::{AdminCommand, Command, Key};
 use quorate_course::lecture::{self, Slide, SlideContent};
 use quorate_protocols::params::{ParamKind, ParamValue};
+use quorate_protocols::rules::Rule;
 use quorate_run::view_model::{BranchId, MessageId};
 use quorate_run::worker_protocol::FromWorker;
 use quorate_session::{Selection, Session};
@@ -138,6 +139,7 @@ impl<'a> Generator<'a> {
             1 => Duplicate(self.message_key(session)),
             1 => Delay { message: self.message_key(session), by: Micros::from_millis(100) },
             1 => DeliverNow(self.message_key(session)),
+            1 => OverrideRule { message: self.message_key(session), rule: *self.pick(Rule::ALL), holds: self.bool() },
             3 => Request {
                 client: self.client(session),
                 node: self.bool().then(|| self.node(session)),

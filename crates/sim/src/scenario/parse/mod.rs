@@ -30,7 +30,8 @@ pub fn scenario_file(bytes: &[u8]) -> Result<ScenarioFile, LocalizedMsg> {
     let file: ScenarioFile = deserialize(bytes)?;
     file.validate()?;
     for (index, timed_action) in file.schedule.iter().enumerate() {
-        validate_timed_action(timed_action).map_err(|error| with_action_index(error, index))?;
+        validate_timed_action(timed_action, &file.protocol)
+            .map_err(|error| with_action_index(error, index))?;
     }
     file.scenario().validate()?;
     Ok(file)
@@ -79,6 +80,33 @@ mod tests {
     fn error_text(text: &str) -> String {
         let error = scenario_file(text.as_bytes()).expect_err("the file is invalid");
         render(&error, Lang::En)
+    }
+
+    #[test]
+    fn invalid_override_is_rejected_with_its_path() {
+        let error = |protocol: &str, to: &str, rule: &str| {
+            error_text(&format!(
+                r#"{{"version": 2, "protocol": "{protocol}", "plan": [{{"at": 5, "action": {{"override_rule":
+                {{"message": {{"from": 1, "to": {to}, "number": 0}}, "rule": "{rule}", "holds": true}}}}}}]}}"#
+            ))
+        };
+        for (text, expected) in [
+            (
+                error("paxos", "2", "raft_log_up_to_date"),
+                "belongs to the protocol “raft”",
+            ),
+            (error("pbft", "2", "pbft_in_view"), "can't be overridden"),
+            (
+                error("raft", "\"A\"", "raft_log_up_to_date"),
+                "addressed to a node",
+            ),
+            (error("raft", "2", "raft_no_such_rule"), "raft_no_such_rule"),
+        ] {
+            assert!(
+                text.contains("/plan/0/action/override_rule") && text.contains(expected),
+                "{text}"
+            );
+        }
     }
 
     #[test]

@@ -1,0 +1,218 @@
+//! The conditions that Raft's handlers check, one method per [`Rule`](crate::rules::Rule).
+//!
+//! Handlers check a message against the node's state before they change that state, and combine
+//! rules with `&`, which evaluates all of them.
+
+use quorate_core::ids::{NodeId, NodeSet};
+
+use super::inspect::membership_label;
+use super::log::{Entry, LogPosition};
+use super::{Raft, StepContext, VoteReason};
+use crate::Slot;
+use crate::fields::{entry_items, term_label};
+use crate::rules::{DecisionPoint, check, nodes_label};
+
+/// The questions that Raft's handlers answer.
+pub(super) const DECISION_POINTS: &[DecisionPoint] = &[
+    DecisionPoint::RaftAdvanceTerm,
+    DecisionPoint::RaftGrantVote,
+    DecisionPoint::RaftCountVote,
+    DecisionPoint::RaftBecomeLeader,
+    DecisionPoint::RaftServeRequest,
+    DecisionPoint::RaftAcceptEntries,
+    DecisionPoint::RaftTruncateLog,
+    DecisionPoint::RaftFollowCommit,
+    DecisionPoint::RaftCountAck,
+    DecisionPoint::RaftMatchLastEntry,
+    DecisionPoint::RaftCommit,
+];
+
+/// The rules for all servers.
+impl StepContext<'_, Raft> {
+    pub(super) fn is_later_term(&mut self, term: u32) -> bool {
+        let current_term = self.durable.current_term;
+        check!(self.out, RaftLaterTerm, term > current_term,
+            state { "currentTerm" => current_term },
+            message { "term" => term },
+        )
+    }
+
+    pub(super) fn may_serve_requests(&mut self) -> bool {
+        check!(self.out, RaftIsLeader, self.is_leader(),
+            state { "leaderId" => self.volatile.leader },
+        )
+    }
+}
+
+/// The rules for the receiver of `RequestVote`.
+impl StepContext<'_, Raft> {
+    pub(super) fn is_candidate_term_current(&mut self, term: u32, reason: VoteReason) -> bool {
+        let current_term = self.durable.current_term;
+        if reason == VoteReason::PreVote {
+            // The request names the term that the sender would start, which is one above its own.
+            return check!(self.out, RaftCandidateTermCurrent, term > current_term,
+                state { "currentTerm" => current_term },
+                message { "term - 1" => term - 1 },
+            );
+        }
+        check!(self.out, RaftCandidateTermCurrent, term >= current_term,
+            state { "currentTerm" => current_term },
+            message { "term" => term },
+        )
+    }
+
+    pub(super) fn has_not_voted_for_another(&mut self, candidate: NodeId, term: u32) -> bool {
+        let (current_term, voted_for) = (self.durable.current_term, self.durable.voted_for);
+        let is_free = term > current_term || voted_for.is_none_or(|voted| voted == candidate);
+        check!(self.out, RaftNotVotedYet, is_free,
+            state { "currentTerm" => current_term, "votedFor" => voted_for },
+            message { "term" => term, "candidateId" => candidate },
+        )
+    }
+
+    pub(super) fn is_log_up_to_date(&mut self, candidate_last: LogPosition) -> bool {
+        let own_last = LogPosition {
+            term: self.durable.log.last_term(),
+            index: self.durable.log.end(),
+        };
+        check!(self.out, RaftLogUpToDate, candidate_last >= own_last,
+            disabled: self.config.0.defects.no_log_check,
+            state { "lastLogTerm" => own_last.term, "lastLogIndex" => own_last.index },
+            message { "lastLogTerm" => candidate_last.term, "lastLogIndex" => candidate_last.index },
+        )
+    }
+
+    pub(super) fn has_no_live_leader(&mut self) -> bool {
+        let has_live_leader = self.has_live_leader();
+        check!(self.out, RaftNoLiveLeader, !has_live_leader,
+            state { "hasLiveLeader" => has_live_leader },
+        )
+    }
+}
+
+/// The rules for candidates.
+impl StepContext<'_, Raft> {
+    pub(super) fn is_vote_term_current(&mut self, term: u32) -> bool {
+        let current_term = self.durable.current_term;
+        check!(self.out, RaftVoteTermCurrent, term == current_term,
+            disabled: self.config.0.defects.count_old_term_votes,
+            state { "currentTerm" => current_term },
+            message { "term" => term },
+        )
+    }
+
+    pub(super) fn is_vote_granted(&mut self, vote_granted: bool) -> bool {
+        check!(self.out, RaftVoteGranted, vote_granted,
+            state {},
+            message { "voteGranted" => vote_granted },
+        )
+    }
+
+    pub(super) fn has_vote_quorum(&mut self, votes: NodeSet) -> bool {
+        let members = self.durable.log.members();
+        check!(self.out, RaftVoteQuorum, members.is_quorum(votes),
+            state { "votesGranted" => nodes_label(votes), "configuration" => membership_label(members) },
+        )
+    }
+}
+
+/// The rules for the receiver of `AppendEntries`.
+impl StepContext<'_, Raft> {
+    pub(super) fn is_leader_term_current(&mut self, term: u32) -> bool {
+        let current_term = self.durable.current_term;
+        check!(self.out, RaftLeaderTermCurrent, term >= current_term,
+            state { "currentTerm" => current_term },
+            message { "term" => term },
+        )
+    }
+
+    pub(super) fn log_contains(&mut self, prev: LogPosition) -> bool {
+        let log = &self.durable.log;
+        let own_term = log.term_before(prev.index);
+        // Compacted entries are committed, so every leader has them.
+        if prev.index < log.snapshot().end {
+            return check!(self.out, RaftPrevLogMatches, true,
+                state { "lastIncludedIndex" => log.snapshot().end },
+                message { "prevLogIndex" => prev.index, "prevLogTerm" => prev.term },
+            );
+        }
+        check!(self.out, RaftPrevLogMatches, own_term == Some(prev.term),
+            disabled: self.config.0.defects.no_prev_log_check,
+            state { "lastLogIndex" => log.end(), "log[prevLogIndex].term" => own_term },
+            message { "prevLogIndex" => prev.index, "prevLogTerm" => prev.term },
+        )
+    }
+
+    /// `conflict` is the first slot in which the log differs from `entries`, which start at
+    /// `first_slot`.
+    pub(super) fn has_conflict(
+        &mut self,
+        conflict: Option<Slot>,
+        first_slot: Slot,
+        entries: &[Entry],
+    ) -> bool {
+        let log = &self.durable.log;
+        // Show the log from the entry at `prevLogIndex` to just past the message's entries.
+        let shown_from = first_slot.saturating_sub(1).max(log.snapshot().end);
+        let shown = log.entries_from(shown_from).take(entries.len() + 2);
+        check!(self.out, RaftEntryConflicts, conflict.is_some(),
+            disabled: self.config.0.defects.always_truncate,
+            state {
+                "log[]" => entry_items(shown_from + 1, shown, term_label),
+                "lastLogIndex" => log.end(),
+            },
+            message {
+                "prevLogIndex" => first_slot,
+                "entries[]" => entry_items(first_slot + 1, entries, term_label),
+            },
+        )
+    }
+
+    pub(super) fn is_leader_commit_ahead(&mut self, leader_commit: Slot) -> bool {
+        let commit_index = self.volatile.commit_index;
+        check!(self.out, RaftLeaderCommitAhead, leader_commit > commit_index,
+            state { "commitIndex" => commit_index },
+            message { "leaderCommit" => leader_commit },
+        )
+    }
+}
+
+/// The rules for leaders.
+impl StepContext<'_, Raft> {
+    pub(super) fn is_ack_term_current(&mut self, term: u32) -> bool {
+        let current_term = self.durable.current_term;
+        check!(self.out, RaftAckTermCurrent, term == current_term,
+            state { "currentTerm" => current_term },
+            message { "term" => term },
+        )
+    }
+
+    pub(super) fn ack_covers_log(&mut self, match_index: Slot) -> bool {
+        let last_index = self.durable.log.end();
+        check!(self.out, RaftAckCoversLog, match_index >= last_index,
+            disabled: self.config.0.defects.match_index_from_log_length,
+            state { "lastLogIndex" => last_index },
+            message { "matchIndex" => match_index },
+        )
+    }
+
+    pub(super) fn is_stored_on_quorum(&mut self, index: Slot, replicas: NodeSet) -> bool {
+        let members = self.durable.log.members();
+        check!(self.out, RaftStoredOnQuorum, members.is_quorum(replicas),
+            state {
+                "N" => index,
+                "storedOn" => nodes_label(replicas),
+                "configuration" => membership_label(members),
+            },
+        )
+    }
+
+    pub(super) fn is_entry_from_current_term(&mut self, index: Slot) -> bool {
+        let current_term = self.durable.current_term;
+        let entry_term = self.durable.log.term_before(index);
+        check!(self.out, RaftEntryFromCurrentTerm, entry_term == Some(current_term),
+            disabled: self.config.0.defects.commit_old_terms,
+            state { "log[N].term" => entry_term, "currentTerm" => current_term },
+        )
+    }
+}

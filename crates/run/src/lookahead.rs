@@ -1,0 +1,113 @@
+//! Simulates a copy of a world to trace the rules of a step. Nothing is recorded or monitored.
+
+use quorate_core::ids::{Micros, NodeId};
+use quorate_protocols::any::AnyProtocol;
+use quorate_sim::action::{MessageKey, TimedAction};
+use quorate_sim::observer::{Observer, SimEvent};
+use quorate_sim::rule_trace::StepTrace;
+use quorate_sim::world::World;
+
+/// Limit on the events simulated in search of a future step.
+pub(crate) const MAX_LOOKAHEAD_EVENTS: u64 = 20_000;
+
+/// A copy of a world, with the scheduled actions that it has not executed yet.
+pub(crate) struct Lookahead<'a> {
+    pub world: World<AnyProtocol>,
+    pub schedule: &'a [TimedAction],
+}
+
+/// A traced step and the event in which it happened.
+pub(crate) struct TracedEvent {
+    /// The zero-based number of the event.
+    pub step: u64,
+    /// The number of the message that the event delivered.
+    pub message_id: Option<u32>,
+    pub trace: StepTrace<AnyProtocol>,
+}
+
+/// Which steps to trace.
+#[derive(Clone, Copy)]
+pub(crate) enum Tracing {
+    Off,
+    AnyNode,
+    Node(NodeId),
+}
+
+struct Tracer {
+    tracing: Tracing,
+    message_id: Option<u32>,
+    trace: Option<StepTrace<AnyProtocol>>,
+}
+
+impl Observer<AnyProtocol> for Tracer {
+    fn on_event(&mut self, _: Micros, event: SimEvent<AnyProtocol>) {
+        if let SimEvent::Arrived(id) = event {
+            self.message_id = Some(id);
+        }
+    }
+
+    fn wants_trace(&self, node: NodeId) -> bool {
+        match self.tracing {
+            Tracing::Off => false,
+            Tracing::AnyNode => true,
+            Tracing::Node(traced) => node == traced,
+        }
+    }
+
+    /// Keeps the first trace. Every copy of a Byzantine node handles an admin command.
+    fn on_trace(&mut self, trace: StepTrace<AnyProtocol>) {
+        self.trace.get_or_insert(trace);
+    }
+}
+
+impl Lookahead<'_> {
+    /// Returns whether any event or scheduled action remains.
+    pub(crate) fn has_next(&self) -> bool {
+        self.world.next_event_time().is_some() || !self.schedule.is_empty()
+    }
+
+    /// Executes the next event, if there is one. Returns its trace if a traced node took a step.
+    pub(crate) fn execute_next(&mut self, tracing: Tracing) -> Option<TracedEvent> {
+        let step = self.world.steps();
+        let mut tracer = Tracer {
+            tracing,
+            message_id: None,
+            trace: None,
+        };
+        // Inapplicable actions and arrivals at a paused node do not count as events.
+        while self.world.steps() == step && self.has_next() {
+            let due = self.world.next_event_time();
+            match self.schedule.split_first() {
+                Some((next, rest)) if due.is_none_or(|due| next.at < due) => {
+                    self.schedule = rest;
+                    self.world.advance_to(next.at);
+                    let _ = self.world.apply_action(next.action, &mut tracer);
+                }
+                _ => {
+                    self.world.step(&mut tracer);
+                }
+            }
+        }
+        Some(TracedEvent {
+            step,
+            message_id: tracer.message_id,
+            trace: tracer.trace?,
+        })
+    }
+
+    /// Simulates until a node handles the message in flight with this key. Returns `None` if it is
+    /// lost or does not arrive within the limit.
+    pub(crate) fn find_delivery(&mut self, key: MessageKey) -> Option<TracedEvent> {
+        let tracing = Tracing::Node(key.to.node()?);
+        for _ in 0..MAX_LOOKAHEAD_EVENTS {
+            if !self.has_next() || self.world.in_flight().all(|message| message.key != key) {
+                break;
+            }
+            let event = self.execute_next(tracing);
+            if let Some(event) = event.filter(|event| event.trace.message == Some(key)) {
+                return Some(event);
+            }
+        }
+        None
+    }
+}
