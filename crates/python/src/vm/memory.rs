@@ -15,10 +15,10 @@ const MAX_WORK: u32 = 2_000_000;
 /// Work units per instruction.
 const INSTRUCTION_COST: u32 = 40;
 /// Work units per value or byte copied.
-const COPY_COST: u32 = 10;
+pub(super) const COPY_COST: u32 = 10;
 
 /// The maximum number of values in a node's state.
-const MAX_VALUES: usize = 30_000;
+pub(super) const MAX_VALUES: usize = 30_000;
 
 /// The limit on the [`nested_size`] of an immutable value.
 const MAX_NESTED_SIZE: usize = 1_000;
@@ -196,8 +196,8 @@ impl Vm<'_> {
         self.outputs.push(VmOutput::Print(line));
     }
 
-    /// Returns whether the node's state has reached [`MAX_VALUES`].
-    pub(super) fn is_out_of_memory(&mut self) -> bool {
+    /// Returns the number of values in the node's state, counting up to [`MAX_VALUES`].
+    pub(super) fn memory_use(&mut self) -> usize {
         let mut remaining = MAX_VALUES;
         let mut count =
             |val: &mut Val| remaining = remaining.saturating_sub(nested_size(val, MAX_NESTED_SIZE));
@@ -205,7 +205,7 @@ impl Vm<'_> {
             .iter_mut()
             .for_each(|obj| obj.for_each_mut(&mut count));
         self.volatile.for_each_root(&mut count);
-        remaining.saturating_sub(self.heap.len()) == 0
+        MAX_VALUES - remaining.saturating_sub(self.heap.len())
     }
 
     /// Stops the node with an out-of-memory error and drops its state, which would otherwise be too

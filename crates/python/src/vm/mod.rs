@@ -204,7 +204,10 @@ impl<'a> Vm<'a> {
     /// and the outputs.
     pub fn finish(mut self, durable: &mut DurableState) -> (VolatileState, Vec<VmOutput>) {
         self.collect_garbage();
-        if self.is_out_of_memory() {
+        let live_values = self.memory_use();
+        let collection_cost = live_values as u32 * memory::COPY_COST;
+        self.volatile.last_input_cost = self.work_done.get().saturating_add(collection_cost);
+        if live_values == memory::MAX_VALUES {
             self.abort_out_of_memory();
         }
         if self.durable.stopped {

@@ -31,7 +31,7 @@ pub struct DurableState {
     pub start_count: u32,
 }
 
-/// Volatile state, lost in a crash. Equality and hashing ignore `messages_sent`, `last_printed` and `last_output_offset`.
+/// Volatile state, lost in a crash. Equality and hashing ignore the fields after `call_count`.
 #[derive(Clone, Debug, Default)]
 pub struct VolatileState {
     /// The volatile objects. Their addresses follow those of the durable ones.
@@ -47,6 +47,9 @@ pub struct VolatileState {
     /// The number of requests sent since the last client request or timeout. Only used to enforce a
     /// limit.
     pub messages_sent: u32,
+    /// The work units spent on the last input, including garbage collection. An instruction costs
+    /// 40 units on every platform.
+    pub last_input_cost: u32,
     /// The last line printed, for display.
     pub last_printed: Option<Rc<str>>,
     /// The source position of the last client response, `decide` or `lead`, for display.
