@@ -22,6 +22,8 @@ pub enum RngPurpose {
     Command = 6,
     /// Whether a node is up, in statistics over many seeds that crash nodes at random.
     NodeAvailability = 7,
+    /// The requests and faults of a run that grades a program.
+    Grading = 8,
 }
 
 /// A generator for one random decision.

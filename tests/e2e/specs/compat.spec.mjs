@@ -89,7 +89,7 @@ test.describe("local storage", () => {
     const editor = await openEditor(page);
     await expect(editor).toHaveValue(stored["quorate-program"]);
     const tasks = page.getByTestId("program-tasks");
-    await expect(tasks.locator("option", { hasText: "✓" })).toHaveText([/The nap/]);
+    await expect(tasks.locator("option", { hasText: "✓" })).toHaveText([/Durability/]);
     await tasks.selectOption({ index: 1 });
     await expect(editor).toHaveValue(stored["quorate-program-nap"]);
     await tasks.selectOption({ index: 2 });

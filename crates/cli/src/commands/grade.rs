@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
 use quorate_core::i18n::{Lang, render};
-use quorate_course::task::{self, Grade, Task};
+use quorate_course::task::{self, Report, Task, Verdict};
 use serde_json::{Value, json};
 
 use crate::args::{JobsOption, LangOption, unknown_name};
@@ -46,14 +46,16 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     let pool = args.jobs.thread_pool()?;
     interrupt::install_handler()?;
     let grades = progress::map_until_interrupted(&pool, &submissions, "programs", |submission| {
-        task.grade(&submission.source)
+        task.grade_until_failure(&submission.source, task::DEFAULT_SEED)
     });
 
     let names = submissions.iter().map(|submission| &submission.file_name);
     let width = names.clone().map(|name| name.chars().count()).max();
     let width = width.unwrap_or_default();
     for (name, grade) in names.zip(&grades) {
-        let reason = grade.reason().map(|reason| render(&reason, lang));
+        let reason = grade
+            .first_failure()
+            .map(|(_, failure)| render(&failure.reason, lang));
         if args.json {
             writeln!(out, "{}", to_json(name, grade, reason))?;
         } else {
@@ -67,7 +69,9 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
             "interrupted: graded {graded} of {total} programs"
         ));
     }
-    let all_solved = grades.iter().all(|grade| *grade == Grade::Solved);
+    let all_solved = grades
+        .iter()
+        .all(|grade| grade.verdict() == Verdict::Passed);
     Ok(Status::from_passed(all_solved))
 }
 
@@ -107,23 +111,13 @@ fn read_submissions(directory: &Path) -> Result<Vec<Submission>> {
         .collect()
 }
 
-fn to_json(file_name: &str, grade: &Grade, reason: Option<String>) -> Value {
-    let mut report = json!({ "file": file_name, "solved": *grade == Grade::Solved });
+fn to_json(file_name: &str, grade: &Report, reason: Option<String>) -> Value {
+    let mut report = json!({ "file": file_name, "solved": grade.verdict() == Verdict::Passed });
     if let Some(reason) = reason {
         report["explanation"] = reason.into();
     }
-    match grade {
-        Grade::Solved => {}
-        Grade::Invalid { line, .. } => report["line"] = json!(line),
-        Grade::ScenarioFailed { property, .. } => report["property"] = json!(property),
-        Grade::CounterexampleFound {
-            search,
-            counterexample,
-            ..
-        } => {
-            report["search"] = json!(search + 1);
-            report["property"] = json!(counterexample.property);
-        }
+    if let Some(line) = grade.first_failure().and_then(|(_, failure)| failure.line) {
+        report["line"] = json!(line);
     }
     report
 }

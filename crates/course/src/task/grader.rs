@@ -1,354 +1,214 @@
-//! Grades a program against a programming task: compiles it, simulates it, then model checks it.
+//! Runs a task's checks on a program.
 
-use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_protocols::PropertyId;
-use quorate_protocols::params::ParamValue;
+use quorate_protocols::any::AnyProtocol;
+use quorate_protocols::scripted::ScriptedProtocol;
 use quorate_python::bytecode::line_column;
 use quorate_python::compiler::compile;
-use quorate_run::expect::check_expectations;
-use quorate_run::search::{Counterexample, CounterexampleSearch, MEGABYTE, SearchJob, SinglePass};
-use quorate_run::{first_new_violation, open};
-use quorate_sim::delay::Delay;
-use quorate_sim::scenario::validate::CLIENT_TIMEOUT_RANGE;
-use quorate_sim::scenario::{Scenario, permalink};
+use quorate_python::error::ErrorCategory;
+use quorate_run::build_protocol;
+use quorate_sim::action::Action;
+use quorate_sim::scenario::Scenario;
 
-use super::{FailingProgram, Task, TaskSearch};
+use super::Task;
+use super::check::{Method, RandomRuns};
+use super::report::{Bounds, CheckResult, Failure, FailureKind, Replay, Report};
+use super::scenario_checks::{run_example, run_slow_network};
+use super::trial::{self, Dice, EVENT_COST, Omissions, Trial, Violation};
 
-/// The state limit per search, which takes a few seconds to reach.
-const MAX_STATES: u32 = 300_000;
-/// The memory limit per search.
-const MAX_BYTES: u64 = 300 * MEGABYTE;
+/// The seed of the checks in the app, and on the command line unless another is given.
+pub const DEFAULT_SEED: u64 = 1;
 
-/// The amount of search work done between checks for a counterexample.
-const WORK_PER_SLICE: u64 = 1_000;
+/// The work spent on simplifying a counterexample, in events.
+const MAX_SHRINK_EVENTS: u64 = 20_000;
 
-/// The interval at which pending timers are sampled.
-const SAMPLE_INTERVAL: Micros = Micros::from_millis(50);
-
-/// The scenario parameter that makes clients retry.
-const RETRY_PARAM: &str = "retry_writes";
-
-/// The result of grading a program.
-#[derive(Clone, PartialEq, Debug)]
-pub enum Grade {
-    /// The scenario met its expectations and no search found a counterexample.
-    Solved,
-    /// The program cannot be compiled or started.
-    Invalid { line: u32, reason: LocalizedMsg },
-    /// The scenario violated a property or, if `property` is `None`, missed the task's expectations.
-    ScenarioFailed {
-        property: Option<PropertyId>,
-        reason: LocalizedMsg,
-        /// The source line responsible for the failure.
-        line: Option<u32>,
-        /// The message delay, if the failure appears only on a slower network than the task's.
-        delay: Option<Micros>,
-    },
-    /// The search with this zero-based index found a counterexample.
-    CounterexampleFound {
-        search: usize,
-        counterexample: Counterexample,
-        reason: LocalizedMsg,
-    },
+/// Compiles a program without running it.
+#[expect(clippy::result_large_err, reason = "called once per program")]
+pub fn check_syntax(program: &str) -> Result<(), Failure> {
+    let Err(error) = compile(program) else {
+        return Ok(());
+    };
+    let line = line_column(program, error.offset.0).0 as u32;
+    Err(Failure {
+        kind: match error.category {
+            ErrorCategory::Unsupported => FailureKind::Unsupported,
+            ErrorCategory::Program | ErrorCategory::Assertion => FailureKind::DoesNotCompile,
+        },
+        reason: msg!("editor.runtime_error", line = line, reason = error.message),
+        line: Some(line),
+        replay: None,
+    })
 }
 
 impl Task {
-    /// Grades a program, which takes a few seconds. Callers that cannot block should call
-    /// `grade_scenario` and, if that passes, run the `search_jobs` incrementally.
-    pub fn grade(&self, program: &str) -> Grade {
-        if let Some(failure) = self.grade_scenario(program) {
-            return failure;
+    /// Runs every check.
+    pub fn grade(&self, program: &str, seed: u64) -> Report {
+        let results = (0..self.checks.len()).map(|index| self.run_check(index, program, seed));
+        Report {
+            results: results.collect(),
         }
-        for (search, job) in self.search_jobs(program).into_iter().enumerate() {
-            match find_counterexample(job) {
-                Ok(None) => {}
-                Ok(Some((counterexample, reason))) => {
-                    return Grade::CounterexampleFound {
-                        search,
-                        counterexample,
-                        reason,
-                    };
-                }
-                Err(reason) => return Grade::Invalid { line: 1, reason },
-            }
-        }
-        Grade::Solved
     }
 
-    /// Compiles and simulates a program without model checking it. Returns `None` if it passes.
-    pub fn grade_scenario(&self, program: &str) -> Option<Grade> {
-        let compiled = match compile(program) {
-            Ok(compiled) => compiled,
-            Err(error) => {
-                let (line, _) = line_column(program, error.offset.0);
-                let (line, reason) = (line as u32, error.message);
-                return Some(Grade::Invalid { line, reason });
-            }
-        };
-        let scenario_failed = |reason| Grade::ScenarioFailed {
-            property: None,
-            reason,
-            line: None,
-            delay: None,
-        };
-        // A program that never decides would satisfy agreement vacuously.
-        if self
-            .expect
-            .properties
-            .contains_key(PropertyId::Agreement.as_str())
-            && !compiled.uses_builtin("decide")
+    /// Runs the checks in order until one fails.
+    pub fn grade_until_failure(&self, program: &str, seed: u64) -> Report {
+        let mut results: Vec<CheckResult> = Vec::new();
+        while results.len() < self.checks.len() && results.last().is_none_or(CheckResult::is_passed)
         {
-            return Some(scenario_failed(msg!("exercise.undecided")));
+            results.push(self.run_check(results.len(), program, seed));
         }
-        let mut run = match open(&self.scenario(program)) {
-            Ok(run) => run,
-            Err(reason) => return Some(Grade::Invalid { line: 1, reason }),
+        Report { results }
+    }
+
+    /// Runs one check. The result depends only on the arguments, on every platform.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the task has no check with this index.
+    pub fn run_check(&self, index: usize, program: &str, seed: u64) -> CheckResult {
+        if let Err(failure) = check_syntax(program) {
+            return CheckResult::Failed(failure);
+        }
+        // A parameter without a line break would be validated as a name instead of a program.
+        let line_break = if program.contains('\n') { "" } else { "\n" };
+        let scenario = self.scenario(&format!("{program}{line_break}"));
+        let protocol = match build_protocol(&scenario) {
+            Ok(AnyProtocol::Scripted(protocol)) => protocol,
+            Ok(_) => unreachable!("a valid task uses the Python protocol"),
+            Err(reason) => return CheckResult::rejected(FailureKind::DoesNotCompile, reason),
         };
-        if !run.advance_bounded(self.expect.until) {
-            return Some(scenario_failed(msg!("exercise.too_many_messages")));
+        let seeds = Dice::new(seed, index as u64, 0);
+        match &self.checks[index].method {
+            Method::Example(expect) => run_example(&protocol, scenario, expect),
+            Method::Random(check) => run_random(&protocol, &scenario, check, seeds),
+            Method::SlowNetwork => run_slow_network(&protocol, &scenario, seeds),
         }
-        let unmet_expectation = check_expectations(&mut run, &self.expect)
-            .into_iter()
-            .next();
-        let properties = run.properties();
-        if let Some(status) = first_new_violation(&[], &properties) {
-            return Some(Grade::ScenarioFailed {
-                property: Some(status.property.id),
-                reason: status.reason.clone(),
-                line: status
-                    .violated_at
-                    .and_then(|position| run.blame_line(position)),
-                delay: None,
-            });
-        }
-        // Randomized protocols are exempt from the slow network check, because they may need many
-        // rounds.
-        if unmet_expectation.is_some() || !self.tolerates_slow_network || compiled.uses_randomness()
-        {
-            return unmet_expectation.map(scenario_failed);
-        }
-        self.grade_slow_network(program)
     }
 
-    /// Reruns the scenario with a message delay longer than any of the program's timeouts. A
-    /// program that relies on timing for liveness then answers no request.
-    fn grade_slow_network(&self, program: &str) -> Option<Grade> {
-        let timeout = longest_timeout(&self.scenario(program), self.expect.until)?;
-        let delay = timeout.saturating_add(SAMPLE_INTERVAL);
-        let mut run = open(&self.scenario_with_delay(program, delay)).ok()?;
-        run.advance_bounded(CLIENT_TIMEOUT_RANGE.1);
-        let is_answered = run
-            .history(usize::MAX)
-            .iter()
-            .any(|op| op.answered.is_some());
-        (!is_answered).then(|| Grade::ScenarioFailed {
-            property: None,
-            reason: msg!("exercise.slow_network", delay = delay),
-            line: None,
-            delay: Some(delay),
-        })
-    }
-
-    /// Returns the task's scenario with a fixed message delay and the maximum client timeout.
-    pub fn scenario_with_delay(&self, program: &str, delay: Micros) -> Scenario {
-        let mut scenario = self.scenario(program);
-        scenario.network.delay = Delay::Fixed(delay);
-        scenario.clients.timeout = CLIENT_TIMEOUT_RANGE.1;
-        scenario
-    }
-
-    /// Returns the counterexample searches for a program.
-    pub fn search_jobs(&self, program: &str) -> Vec<SearchJob> {
-        let searches = self.searches.iter();
-        searches
-            .map(|search| search.job(self.scenario(program)))
-            .collect()
-    }
-
-    /// Grades the task's own programs and returns a message for each whose grade differs from what
-    /// the file declares.
+    /// Grades the task's own programs, and returns a message for each whose result differs from
+    /// what the file declares.
     pub fn verify(&self) -> Vec<LocalizedMsg> {
-        let mut programs = vec![
-            ("/solution".to_owned(), &self.solution, "solved".to_owned()),
-            (
-                "/starter".to_owned(),
-                &self.starter.program,
-                self.starter.summary(),
-            ),
-        ];
-        for (index, wrong) in self.wrong.iter().enumerate() {
-            programs.push((format!("/wrong/{index}"), &wrong.program, wrong.summary()));
-        }
+        let error = |path: &str, reason| msg!("error.param", field = path, reason = reason);
         let mut errors = Vec::new();
-        for (path, program, expected) in programs {
-            let grade = self.grade(program);
-            let actual = grade.summary();
-            if actual == expected {
-                continue;
-            }
-            let is_solution = expected == "solved";
-            errors.push(match grade.reason() {
-                None => msg!(
-                    "error.param",
-                    field = path,
-                    reason = msg!("exercise.already_solved")
-                ),
-                Some(reason) if is_solution || matches!(grade, Grade::Invalid { .. }) => {
-                    msg!("error.param", field = path, reason = reason)
+        let report = self.grade_until_failure(&self.solution, DEFAULT_SEED);
+        if let Some((_, failure)) = report.first_failure() {
+            errors.push(error("/solution", failure.reason.clone()));
+        }
+        for (path, failing) in self.failing_programs() {
+            let is_named = |id: &String| failing.check.as_ref().is_none_or(|named| named == id);
+            let mut results = (0..self.checks.len())
+                .filter(|index| is_named(&self.checks[*index].id))
+                .map(|index| self.run_check(index, &failing.program, DEFAULT_SEED));
+            match (results.find(|result| !result.is_passed()), &failing.check) {
+                (Some(CheckResult::Failed(failure)), _) if failure.kind != FailureKind::Wrong => {
+                    errors.push(error(&path, failure.reason));
                 }
-                Some(_) => msg!(
-                    "file.unmet.mismatch",
-                    field = path,
-                    expected = expected,
-                    found = actual
-                ),
-            });
+                (Some(_), _) => {}
+                (None, Some(check)) => {
+                    errors.push(error(
+                        &path,
+                        msg!("grader.passes_check", check = check.as_str()),
+                    ));
+                }
+                (None, None) => errors.push(error(&path, msg!("exercise.already_solved"))),
+            }
         }
         errors
     }
 }
 
-/// Returns the longest remaining time of any node's timer, or `None` if no timer is ever pending.
-/// Timers longer than the whole run are ignored.
-fn longest_timeout(scenario: &Scenario, until: Micros) -> Option<Micros> {
-    let mut run = open(scenario).ok()?;
-    let mut longest = None;
-    let mut now = Micros::ZERO;
-    while now < until {
-        now = now.saturating_add(SAMPLE_INTERVAL);
-        run.advance_to(now);
-        let nodes = run.cluster_view().nodes;
-        let remaining = nodes
-            .iter()
-            .flat_map(|node| &node.timers)
-            .map(|(_, deadline)| deadline.saturating_sub(now))
-            .filter(|remaining| *remaining < until);
-        longest = longest.max(remaining.max());
-    }
-    longest
-}
-
-impl FailingProgram {
-    fn summary(&self) -> String {
-        describe_failure(self.search, self.property.as_deref())
-    }
-}
-
-impl Grade {
-    /// Returns the source line responsible for the failure, if known.
-    pub fn line(&self) -> Option<u32> {
-        match self {
-            Grade::Invalid { line, .. } => Some(*line),
-            Grade::ScenarioFailed { line, .. } => *line,
-            Grade::Solved | Grade::CounterexampleFound { .. } => None,
+fn run_random(
+    protocol: &ScriptedProtocol,
+    scenario: &Scenario,
+    check: &RandomRuns,
+    mut seeds: Dice,
+) -> CheckResult {
+    let pass_percent = check.progress.map_or(100, |progress| progress.pass_percent);
+    let allowed_stalls = |runs: u32| runs * u32::from(100 - pass_percent) / 100;
+    let mut bounds = Bounds::default();
+    let mut work = 0;
+    let mut stalls = 0;
+    let mut first_stall = None;
+    while bounds.runs < check.runs && stalls <= allowed_stalls(check.runs) {
+        if work >= u64::from(check.max_events) * EVENT_COST {
+            bounds.hit_work_limit = true;
+            break;
         }
-    }
-
-    /// Returns the message delay needed to reproduce the failure, if it differs from the task's.
-    pub fn delay(&self) -> Option<Micros> {
-        match self {
-            Grade::ScenarioFailed { delay, .. } => *delay,
-            _ => None,
-        }
-    }
-
-    /// Returns a description of the failure, or `None` if the task is solved.
-    pub fn reason(&self) -> Option<LocalizedMsg> {
-        match self {
-            Grade::Solved => None,
-            Grade::Invalid { line, reason } => Some(msg!(
-                "editor.runtime_error",
-                line = *line,
-                reason = reason.clone()
-            )),
-            Grade::ScenarioFailed { reason, .. } | Grade::CounterexampleFound { reason, .. } => {
-                Some(reason.clone())
+        let turn = (bounds.runs as usize).checked_rem(check.nodes.len());
+        let nodes = turn.map_or(protocol.nodes, |turn| check.nodes[turn]);
+        let trial = Trial {
+            protocol,
+            scenario,
+            check,
+            nodes,
+            seed: seeds.seed(),
+        };
+        let outcome = trial.run(&Omissions::default());
+        bounds.add_run(nodes, outcome.events);
+        match &outcome.violation {
+            None => work += outcome.work,
+            // A stalled run is not charged, so that the work limit cannot distort the pass rate.
+            // The number of such runs is limited instead.
+            Some(violation) if violation.is_stall && pass_percent < 100 => {
+                stalls += 1;
+                first_stall.get_or_insert((trial, outcome));
             }
+            Some(_) => return CheckResult::Failed(shrink(&trial, outcome)),
         }
     }
-
-    fn summary(&self) -> String {
-        match self {
-            Grade::Solved => "solved".to_owned(),
-            Grade::Invalid { line, .. } => format!("line {line}"),
-            Grade::ScenarioFailed { property, .. } => {
-                describe_failure(None, property.map(PropertyId::as_str))
-            }
-            Grade::CounterexampleFound {
-                search,
-                counterexample,
-                ..
-            } => describe_failure(Some(search + 1), Some(counterexample.property.as_str())),
-        }
-    }
-}
-
-/// Describes how a program fails in the terms of the task file, so that expected and actual
-/// failures can be compared.
-fn describe_failure(search: Option<usize>, property: Option<&str>) -> String {
-    let property = property.unwrap_or("expect");
-    match search {
-        Some(search) => format!("search {search}, {property}"),
-        None => property.to_owned(),
-    }
-}
-
-/// Runs a search until its first counterexample, and returns that with a description of the
-/// violation.
-fn find_counterexample(
-    job: SearchJob,
-) -> Result<Option<(Counterexample, LocalizedMsg)>, LocalizedMsg> {
-    let scenario = job.scenario()?;
-    let mut search = CounterexampleSearch::new(job)?;
-    while !search.is_done() {
-        if let Some(counterexample) = search.run_for(WORK_PER_SLICE).into_iter().next() {
-            let violation = counterexample.replay(scenario);
-            let reason = violation.map_or_else(
-                || {
-                    msg!(
-                        "search.found.announce",
-                        property = counterexample.property.as_str()
-                    )
-                },
-                |violation| violation.reason,
+    let allowed = allowed_stalls(check.runs);
+    match first_stall {
+        Some((trial, outcome)) if stalls > allowed => {
+            let mut failure = shrink(&trial, outcome);
+            failure.reason = msg!(
+                "grader.pass_rate",
+                reason = failure.reason,
+                failures = stalls,
+                runs = bounds.runs,
+                allowed = allowed
             );
-            return Ok(Some((counterexample, reason)));
+            CheckResult::Failed(failure)
         }
+        _ => CheckResult::Passed(bounds),
     }
-    Ok(None)
 }
 
-impl TaskSearch {
-    fn job(&self, mut scenario: Scenario) -> SearchJob {
-        if let Some(schedule) = &self.schedule {
-            scenario.schedule.clone_from(schedule);
+/// Simplifies a failed run by leaving out the faults and delays that the failure does not need.
+fn shrink(trial: &Trial<'_>, mut failed: trial::Outcome) -> Failure {
+    let symptom = |outcome: &trial::Outcome| {
+        let violation: &Violation = outcome.violation.as_ref()?;
+        Some((violation.kind, violation.reason.key))
+    };
+    let mut omissions = Omissions::default();
+    let mut candidate = Omissions {
+        faults: true,
+        ..Omissions::default()
+    };
+    let mut tried = Vec::new();
+    let mut work = 0;
+    while work < MAX_SHRINK_EVENTS * EVENT_COST {
+        let outcome = trial.run(&candidate);
+        work += outcome.work;
+        if symptom(&outcome) == symptom(&failed) && outcome.schedule.len() < failed.schedule.len() {
+            (omissions, failed) = (candidate, outcome);
         }
-        // Unknown names are reported when the task is validated.
-        let properties: Vec<PropertyId> = self
-            .properties
+        let untried_delay = failed
+            .schedule
             .iter()
-            .filter_map(|name| name.parse().ok())
-            .collect();
-        // Liveness violations are visible only to clients that retry.
-        let check_liveness = properties.contains(&PropertyId::RequestsAnswered);
-        if check_liveness {
-            let enabled = ParamValue::switch(true);
-            scenario.params.insert(RETRY_PARAM.to_owned(), enabled);
-        }
-        SearchJob {
-            link: permalink::encode(&scenario),
-            start_time: Micros::ZERO,
-            budgets: self.budgets(),
-            extra_requests: 0,
-            check_liveness,
-            max_states: MAX_STATES,
-            max_bytes: MAX_BYTES,
-            single_pass: Some(SinglePass {
-                properties,
-                strategy: self.strategy,
-            }),
-        }
+            .rev()
+            .find_map(|entry| match entry.action {
+                Action::Delay { message, .. } if !tried.contains(&message) => Some(message),
+                _ => None,
+            });
+        let Some(message) = untried_delay else { break };
+        tried.push(message);
+        candidate = omissions.clone();
+        candidate.delays.push(message);
     }
+    let violation = failed.violation.expect("only a failed run is shrunk");
+    let scenario = trial.replay_scenario(failed.schedule);
+    violation.into_failure(Replay {
+        scenario,
+        at: failed.ended_at,
+    })
 }

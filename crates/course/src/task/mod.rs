@@ -1,21 +1,22 @@
 //! Programming tasks, in which the learner implements a protocol in Python.
 //!
-//! A submission is first simulated in the task's scenario and checked against its expectations. The
-//! model checker then searches for counterexamples. The file format is described in
-//! `docs/task-format.md`; the serde aliases accept the field names of older files.
+//! A task is a specification made of named *checks*. A typical check simulates hundreds of random
+//! runs, called *trials*, and judges what the clients observe in each. The file format is described
+//! in `docs/task-format.md`; the serde aliases accept the field names of older files.
 
+mod check;
 mod grader;
+mod legacy;
+mod report;
+mod scenario_checks;
+mod trial;
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use quorate_check::cluster::budgets::{BudgetKind, Budgets};
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::msg;
 use quorate_protocols::params::ParamValue;
 use quorate_run::protocol_info;
-use quorate_run::search::PassStrategy;
-use quorate_sim::action::TimedAction;
 use quorate_sim::scenario::file::{Expectations, ScenarioFile};
 use quorate_sim::scenario::validate::{ensure_field, validate_version};
 use quorate_sim::scenario::{Scenario, parse, permalink};
@@ -26,8 +27,16 @@ use crate::bundle::{self, Bundled};
 use crate::lesson::validate::{
     MAX_CARD_LEN, check_id, check_markup, check_plain_line, check_scenario, prefix_path,
 };
-pub use grader::Grade;
+pub use check::Check;
+use check::{Method, implied_name};
+pub use grader::{DEFAULT_SEED, check_syntax};
+pub use report::{Bounds, CheckResult, Failure, FailureKind, Replay, Report, Verdict};
 
+/// The maximum number of checks, and also of requirements.
+const MAX_CHECKS: usize = 32;
+
+/// The id of the protocol that runs programs.
+const PROTOCOL: &str = "python";
 /// The scenario parameter that holds the program's source.
 const PROGRAM_PARAM: &str = "program";
 
@@ -44,21 +53,30 @@ pub struct Task {
     pub story: LocalizedString,
     /// The assignment.
     pub text: LocalizedString,
+    /// The details of the assignment: its workload, faults, safety and progress.
+    #[serde(default)]
+    pub requirements: Vec<LocalizedString>,
     /// The insight that the task teaches. It gives away the solution, so it is shown afterwards.
     #[serde(rename = "idea")]
     pub takeaway: LocalizedString,
-    /// The scenario in which a submission is simulated first.
+    /// The scenario that plays while the learner edits. The checks use its protocol parameters.
     #[serde(rename = "run")]
     pub scenario: Scenario,
-    /// The expected outcome of that scenario.
-    pub expect: Expectations,
-    /// Also requires that some request is answered when messages take longer than the program's
-    /// timeouts.
+    /// The checks that a program must pass. After loading, they include those that the next three
+    /// fields imply.
+    #[serde(default)]
+    pub checks: Vec<Check>,
+    /// The expected outcome of the scenario.
+    #[serde(default)]
+    expect: Option<Expectations>,
+    /// Requires that some request in the scenario is answered when messages take longer than the
+    /// program's pauses.
     #[serde(default)]
     #[serde(alias = "slower")]
-    pub tolerates_slow_network: bool,
-    /// The counterexample searches to run, in order, once the scenario passes.
-    pub searches: Vec<TaskSearch>,
+    tolerates_slow_network: bool,
+    /// The checks of older files.
+    #[serde(default)]
+    searches: Vec<legacy::Search>,
     /// The starter program, which must fail.
     #[serde(alias = "begin")]
     pub starter: FailingProgram,
@@ -82,35 +100,18 @@ pub struct Task {
 pub struct FailingProgram {
     #[serde(deserialize_with = "deserialize_lines")]
     pub program: String,
-    /// The one-based index of the search that finds the bug, or `None` if the scenario itself
-    /// exposes it.
+    /// The id of a check that the program fails, or `None` if any will do.
     #[serde(default)]
-    pub search: Option<usize>,
-    /// The violated property, or `None` if the scenario merely misses its expectations.
+    pub check: Option<String>,
+    /// Part of older files, and ignored.
+    #[serde(default)]
+    search: Option<u32>,
+    /// Part of older files, and ignored.
     #[serde(default)]
     #[serde(alias = "promise")]
-    pub property: Option<String>,
+    property: Option<String>,
     #[serde(alias = "why")]
     pub explanation: LocalizedString,
-}
-
-/// A model checker search that a submission must pass.
-#[derive(Clone, PartialEq, Debug, Deserialize)]
-#[serde(deny_unknown_fields)]
-pub struct TaskSearch {
-    /// The ids of the properties to check.
-    #[serde(alias = "about")]
-    pub properties: Vec<String>,
-    /// The maximum number of faults of each kind, keyed by the names that `quorate explore` uses.
-    #[serde(default)]
-    pub budgets: BTreeMap<String, u8>,
-    #[serde(default)]
-    #[serde(alias = "way")]
-    pub strategy: PassStrategy,
-    /// Client requests that replace the scenario's schedule.
-    #[serde(default)]
-    #[serde(rename = "plan")]
-    pub schedule: Option<Vec<TimedAction>>,
 }
 
 /// Deserializes a program from a list of lines.
@@ -164,7 +165,8 @@ pub fn from_link(text: &str) -> Result<Content<Task>, LocalizedMsg> {
 
 static BUILT_IN: Bundled<Vec<Task>> = Bundled::new(|| {
     let tasks = bundle::parse_files("tasks/");
-    tasks.map(Task::with_inherited_version).collect()
+    let tasks = tasks.map(Task::with_inherited_version);
+    tasks.map(Task::with_implied_checks).collect()
 });
 
 /// Parses and validates an untrusted task file. Errors include the JSON path of the invalid field.
@@ -172,6 +174,8 @@ pub fn parse(file: &[u8]) -> Result<Task, LocalizedMsg> {
     let task: Task = parse::deserialize(file)?;
     let task = task.with_inherited_version();
     task.validate()?;
+    let task = task.with_implied_checks();
+    task.validate_check_ids()?;
     Ok(task)
 }
 
@@ -194,6 +198,39 @@ impl Task {
         self
     }
 
+    /// Adds the checks that `expect`, `tolerates_slow_network` and `searches` stand for.
+    fn with_implied_checks(mut self) -> Task {
+        if let Some(expect) = self.expect.take() {
+            let example = Check {
+                id: "example".to_owned(),
+                name: implied_name(&msg!("grader.check.example")),
+                method: Method::Example(expect),
+            };
+            self.checks.insert(0, example);
+        }
+        for (number, search) in (1..).zip(std::mem::take(&mut self.searches)) {
+            self.checks
+                .push(search.to_check(number, &self.scenario).into());
+        }
+        if self.tolerates_slow_network {
+            self.checks.push(Check {
+                id: "slow-network".to_owned(),
+                name: implied_name(&msg!("grader.check.slow_network")),
+                method: Method::SlowNetwork,
+            });
+        }
+        self
+    }
+
+    /// Returns the starter and the incorrect programs, each with its JSON path.
+    fn failing_programs(&self) -> impl Iterator<Item = (String, &FailingProgram)> {
+        let wrong = self.wrong.iter().enumerate();
+        let wrong = wrong.map(|(index, failing)| (format!("/wrong/{index}"), failing));
+        [("/starter".to_owned(), &self.starter)]
+            .into_iter()
+            .chain(wrong)
+    }
+
     /// Returns the task's scenario with `program` installed.
     pub fn scenario(&self, program: &str) -> Scenario {
         let mut scenario = self.scenario.clone();
@@ -208,13 +245,21 @@ impl Task {
         check_plain_line("/title", &self.title)?;
         check_markup("/story", &self.story, MAX_CARD_LEN)?;
         check_markup("/text", &self.text, MAX_CARD_LEN)?;
+        ensure_few("/requirements", self.requirements.len())?;
+        for (index, requirement) in self.requirements.iter().enumerate() {
+            check_markup(&format!("/requirements/{index}"), requirement, MAX_CARD_LEN)?;
+        }
         check_markup("/idea", &self.takeaway, MAX_CARD_LEN)?;
         for (index, hint) in self.hints.iter().enumerate() {
             check_markup(&format!("/hints/{index}"), hint, MAX_CARD_LEN)?;
         }
         check_scenario(&self.scenario)?;
+        if self.scenario.protocol != PROTOCOL {
+            let protocol = &self.scenario.protocol;
+            return Err(unknown_name("/run/protocol", protocol, &[PROTOCOL]));
+        }
         let scenario_file = ScenarioFile {
-            expect: Some(self.expect.clone()),
+            expect: self.expect.clone(),
             ..ScenarioFile::from_scenario(self.scenario.clone())
         };
         scenario_file.validate()?;
@@ -223,84 +268,59 @@ impl Task {
         } else {
             &self.solution
         };
-        let protocol =
-            protocol_info(&self.scenario(reference_program)).map_err(|error| match &*error.id {
-                PROGRAM_PARAM => msg!("error.param", field = "/solution", reason = error.reason),
-                _ => prefix_path(error.into_message(), "/run"),
-            })?;
-        let known: Vec<&str> = protocol
-            .properties
-            .iter()
-            .map(|property| property.id.as_str())
-            .collect();
+        protocol_info(&self.scenario(reference_program)).map_err(|error| match &*error.id {
+            PROGRAM_PARAM => msg!("error.param", field = "/solution", reason = error.reason),
+            _ => prefix_path(error.into_message(), "/run"),
+        })?;
+        ensure_few("/checks", self.checks.len() + self.searches.len())?;
+        for (index, check) in self.checks.iter().enumerate() {
+            if let Method::Random(runs) = &check.method {
+                let path = format!("/checks/{index}");
+                runs.validate().map_err(|error| prefix_path(error, &path))?;
+            }
+        }
         for (index, search) in self.searches.iter().enumerate() {
             let path = format!("/searches/{index}");
-            // Which properties apply to a program depends on the built-in functions that it calls,
-            // so only the solution gives the full list.
-            let known = (!self.solution.is_empty()).then_some(&known[..]);
             search
-                .validate(known)
+                .validate(&self.scenario)
                 .map_err(|error| prefix_path(error, &path))?;
         }
-        validate_failing_program(&self.starter, self.searches.len())
-            .map_err(|error| prefix_path(error, "/starter"))?;
-        for (index, failing) in self.wrong.iter().enumerate() {
-            let path = format!("/wrong/{index}");
-            validate_failing_program(failing, self.searches.len())
-                .map_err(|error| prefix_path(error, &path))?;
+        for (path, failing) in self.failing_programs() {
+            check_markup(
+                &format!("{path}/explanation"),
+                &failing.explanation,
+                MAX_CARD_LEN,
+            )?;
+        }
+        Ok(())
+    }
+
+    fn validate_check_ids(&self) -> Result<(), LocalizedMsg> {
+        let ids: Vec<&str> = self.checks.iter().map(|check| check.id.as_str()).collect();
+        ensure_field("/checks", !ids.is_empty(), || msg!("file.missing"))?;
+        for (index, id) in ids.iter().enumerate() {
+            ensure_field("/checks", !ids[..index].contains(id), || {
+                msg!("grader.duplicate_check", check = *id)
+            })?;
+        }
+        for (path, failing) in self.failing_programs() {
+            if let Some(id) = failing.check.as_deref().filter(|id| !ids.contains(id)) {
+                return Err(unknown_name(&format!("{path}/check"), id, &ids));
+            }
         }
         Ok(())
     }
 }
 
-impl TaskSearch {
-    fn budgets(&self) -> Budgets {
-        let limits = self.budgets.iter();
-        let limits =
-            limits.filter_map(|(name, limit)| Some((BudgetKind::from_name(name)?, *limit)));
-        limits.fold(Budgets::NONE, |budgets, (kind, limit)| {
-            budgets.with(kind, limit)
-        })
-    }
-
-    /// Checks the budget names and, if the available properties are known, the property ids.
-    fn validate(&self, known_properties: Option<&[&str]>) -> Result<(), LocalizedMsg> {
-        let budget_names = BudgetKind::ALL.map(BudgetKind::name);
-        // `from_name` also accepts former names, which the error message should not list.
-        let is_unknown = |name: &&String| BudgetKind::from_name(name).is_none();
-        let budgets: Vec<&String> = self.budgets.keys().filter(is_unknown).collect();
-        check_known_names("/budgets", &budgets, &budget_names)?;
-        ensure_field("/properties", !self.properties.is_empty(), || {
-            msg!("file.missing")
-        })?;
-        let properties: Vec<&String> = self.properties.iter().collect();
-        known_properties.map_or(Ok(()), |known| {
-            check_known_names("/properties", &properties, known)
-        })
-    }
-}
-
-/// Fails on the first name that is not in `known`.
-fn check_known_names(path: &str, names: &[&String], known: &[&str]) -> Result<(), LocalizedMsg> {
-    let unknown = names.iter().find(|name| !known.contains(&name.as_str()));
-    let Some(unknown) = unknown else {
-        return Ok(());
-    };
-    let (found, known) = (parse::sanitize(unknown), known.join(", "));
-    let error = msg!("file.unknown_variant", found = found, known = known);
-    Err(msg!("error.param", field = path, reason = error))
-}
-
-fn validate_failing_program(
-    failing: &FailingProgram,
-    search_count: usize,
-) -> Result<(), LocalizedMsg> {
-    check_markup("/explanation", &failing.explanation, MAX_CARD_LEN)?;
-    let in_range = failing
-        .search
-        .is_none_or(|search| (1..=search_count).contains(&search));
-    let max = search_count as u32;
-    ensure_field("/search", in_range, || {
-        msg!("field.range", min = 1_u32, max = max)
+fn ensure_few(path: &str, count: usize) -> Result<(), LocalizedMsg> {
+    ensure_field(path, count <= MAX_CHECKS, || {
+        msg!("error.too_many", max = MAX_CHECKS as u32)
     })
+}
+
+/// Returns the error for a name that is not in `known`.
+fn unknown_name(path: &str, name: &str, known: &[&str]) -> LocalizedMsg {
+    let (found, known) = (parse::sanitize(name), known.join(", "));
+    let error = msg!("file.unknown_variant", found = found, known = known);
+    msg!("error.param", field = path, reason = error)
 }

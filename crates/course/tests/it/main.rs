@@ -4,5 +4,6 @@ mod lectures;
 mod lessons;
 mod nakamoto;
 mod presentations;
+mod submissions;
 mod tasks;
 mod vote_counts;

@@ -3,7 +3,9 @@
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::LocalizedMsg;
-use quorate_course::task::{self, Grade, Task};
+use quorate_course::task::{self, CheckResult, DEFAULT_SEED, Report, Task, Verdict};
+use quorate_sim::scenario::assertions::PropertyStatus;
+use quorate_sim::scenario::permalink;
 use quorate_test_support::{list_repo_dir, par_map, tier};
 
 fn in_english(messages: &[LocalizedMsg]) -> Vec<String> {
@@ -13,9 +15,9 @@ fn in_english(messages: &[LocalizedMsg]) -> Vec<String> {
         .collect()
 }
 
-/// Reads the tasks from disk, so that editing one needs no rebuild.
-fn load_tasks() -> Vec<(String, Task)> {
-    let paths = list_repo_dir("static/tasks");
+/// Reads the tasks in a directory of the repository, so that editing one needs no rebuild.
+fn load_tasks_in(directory: &str) -> Vec<(String, Task)> {
+    let paths = list_repo_dir(directory);
     let tasks = paths.iter().map(|path| {
         let name = path
             .file_stem()
@@ -28,25 +30,126 @@ fn load_tasks() -> Vec<(String, Task)> {
     tasks.collect()
 }
 
-#[test]
-fn solutions_pass_the_sample_runs() {
-    for (name, task) in load_tasks() {
-        let failure = task.grade_scenario(&task.solution);
-        assert_eq!(failure.map(|grade| grade.reason()), None, "{name}");
-    }
+pub(crate) fn load_tasks() -> Vec<(String, Task)> {
+    load_tasks_in("static/tasks")
 }
 
-/// Grading a correct program is an exhaustive search, so only soak (long-running) test runs grade
-/// every task.
-#[test]
-fn grader_gives_each_program_its_documented_verdict() {
-    let tasks = load_tasks()
-        .into_iter()
-        .take(tier::quick_or_soak(3, usize::MAX));
+fn load_task(id: &str) -> Task {
+    let mut tasks = load_tasks().into_iter().map(|(_, task)| task);
+    tasks.find(|task| task.id == id).expect("the task exists")
+}
+
+fn assert_verified(tasks: impl IntoIterator<Item = (String, Task)>) {
     par_map(tasks, |(name, task)| {
         let mismatches = in_english(&task.verify());
         assert!(mismatches.is_empty(), "{name}: {mismatches:#?}");
     });
+}
+
+#[test]
+fn grader_gives_each_program_its_documented_verdict() {
+    assert_verified(
+        load_tasks()
+            .into_iter()
+            .take(tier::quick_or_soak(2, usize::MAX)),
+    );
+}
+
+#[test]
+#[ignore = "soak"]
+fn tasks_with_searches_keep_their_verdicts() {
+    assert_verified(load_tasks_in("tests/fixtures/compat/tasks"));
+}
+
+#[test]
+fn solutions_pass_their_first_check() {
+    for (name, task) in load_tasks() {
+        let result = task.run_check(0, &task.solution, tier::base_seed());
+        assert_eq!(result.failure(), None, "{name}");
+    }
+}
+
+#[test]
+fn counterexamples_replay_the_violation_from_a_link() {
+    for id in ["nap", "new-pier", "seen-is-seen", "old-key"] {
+        let task = load_task(id);
+        let mut checks = task.checks.iter();
+        let index = checks
+            .position(|check| Some(&check.id) == task.starter.check.as_ref())
+            .unwrap();
+        let result = task.run_check(index, &task.starter.program, DEFAULT_SEED);
+        let failure = result.failure().expect("the starter fails");
+        let replay = failure.replay.as_ref().expect("the program ran");
+        let scenario = permalink::decode(&permalink::encode(&replay.scenario)).unwrap();
+        let mut run = quorate_run::open(&scenario).unwrap();
+        run.advance_to(replay.at);
+        let mut properties = run.properties().into_iter();
+        let violated = properties.find(|state| state.status == PropertyStatus::Violated);
+        let violated_at = violated.and_then(|state| state.violated_at);
+        assert_eq!(
+            violated_at.map(|position| position.at),
+            Some(replay.at),
+            "{id}"
+        );
+    }
+}
+
+#[test]
+fn report_survives_a_worker_message() {
+    let task = load_task("nap");
+    let report = task.grade(&task.starter.program, DEFAULT_SEED);
+    assert_eq!((report.passed_count(), report.results.len()), (1, 2));
+    let bytes = quorate_run::worker_protocol::to_bytes(&report);
+    assert_eq!(
+        quorate_run::worker_protocol::from_bytes::<Report>(&bytes),
+        Some(report)
+    );
+}
+
+#[test]
+fn seed_determines_the_runs() {
+    let task = load_task("nap");
+    let check = |seed| task.run_check(1, &task.starter.program, seed);
+    assert_eq!(check(5), check(5));
+    assert_ne!(check(5), check(6));
+}
+
+#[test]
+fn verdict_distinguishes_unsupported_from_wrong() {
+    let task = load_task("nap");
+    for (statement, verdict, named) in [
+        ("with x: pass", Verdict::Unsupported, "with"),
+        (
+            "max([1, 2], key=lambda x: sleep(10))",
+            Verdict::Unsupported,
+            "Line 3",
+        ),
+        ("retrun True", Verdict::DoesNotCompile, "Line 3"),
+        ("1 // 0", Verdict::Wrong, "Line 3"),
+        ("assert key == 'x', 'only x'", Verdict::Wrong, "only x"),
+    ] {
+        let program =
+            task.solution
+                .replacen("self.disk[", &format!("{statement}\n        self.disk["), 1);
+        let report = task.grade_until_failure(&program, DEFAULT_SEED);
+        assert_eq!(report.verdict(), verdict, "{statement}");
+        let reason = render(&report.results[0].message(), Lang::En);
+        assert!(reason.contains(named), "{statement}: {reason}");
+    }
+}
+
+#[test]
+fn expensive_program_ends_a_check_at_the_work_limit() {
+    let task = load_task("nap");
+    let busy = "for i in range(3000): pass\n        self.disk[";
+    let program = task.solution.replacen("self.disk[", busy, 1);
+    let bounds = |program| match task.run_check(1, program, DEFAULT_SEED) {
+        CheckResult::Passed(bounds) => bounds,
+        CheckResult::Failed(failure) => panic!("{}", render(&failure.reason, Lang::En)),
+    };
+    let (full, limited) = (bounds(&task.solution), bounds(&program));
+    assert!(!full.hit_work_limit && limited.hit_work_limit);
+    assert!(limited.runs < full.runs);
 }
 
 #[test]
@@ -91,14 +194,15 @@ fn parse_errors_name_the_field() {
         ("\"first-come\"", "\"First come\"", "/id: "),
         ("\"story\"", "\"tale\"", "/tale: "),
         ("\"nodes\": 1", "\"nodes\": 0", "/run/params/nodes: "),
-        ("\"until\": \"2s\"", "\"until\": 2.5", "/expect/until: "),
+        ("\"consensus\"", "\"consent\"", "/checks/0/properties/0: "),
+        ("\"crashes\"", "\"deaths\"", "/checks/1/faults/deaths: "),
+        ("\"count\": 3", "\"count\": 0", "/checks/0/requests/count: "),
+        ("\"id\": \"restarts\"", "\"id\": \"basic\"", "/checks: "),
         (
-            "[\"agreement\",",
-            "[\"agrement\",",
-            "/searches/0/properties: ",
+            "\"check\": \"restarts\"",
+            "\"check\": \"other\"",
+            "/starter/check: ",
         ),
-        ("\"kills\"", "\"deaths\"", "/searches/0/budgets: "),
-        ("\"search\": 1", "\"search\": 2", "/starter/search: "),
         ("if key in self", "if key on self", "/solution: "),
     ] {
         let changed = documented_example().replacen(from, to, 1);
@@ -119,23 +223,27 @@ fn parse_errors_name_the_field() {
 #[test]
 fn incorrect_programs_get_an_explanation() {
     let task = task::parse(documented_example().as_bytes()).expect("the example is valid");
-    let feedback = |program: &str| {
-        let grade = task.grade(program);
-        grade.reason().map(|feedback| render(&feedback, Lang::En))
-    };
-    assert_eq!(task.grade(&task.solution), Grade::Solved);
     let write = "class Node:\n    def write(self, key, value):\n        ";
-    for (body, expected_prefix) in [
-        ("retrun True", "Line 3: "),
+    for (body, expected) in [
         ("return self.x", "Line 3: "),
-        ("return True", "The program must report its decision."),
-        ("decide(key, 4)", "At 2000 ms: A has never received “done”."),
+        ("return True", "no node had called `decide`"),
+        ("return False", "although it should have succeeded"),
+        ("decide(key, 1000)", "which no client had proposed"),
+        ("decide(key, value)", "returned no valid result"),
+        ("sleep(40000)", "got no answer within"),
         (
-            "decide(key, value)\n        return True",
-            "Node 1 decided 4 for “x”, but node 1 decided 7.",
+            "decide(value, value)\n        return True",
+            "had already been decided",
+        ),
+        (
+            "decide(key, value)\n        return False",
+            "but that value was decided",
         ),
     ] {
-        let feedback = feedback(&format!("{write}{body}\n")).unwrap_or_default();
-        assert!(feedback.starts_with(expected_prefix), "{body}: {feedback}");
+        let report = task.grade_until_failure(&format!("{write}{body}\n"), DEFAULT_SEED);
+        let (_, failure) = report.first_failure().expect("the program is wrong");
+        let feedback = render(&failure.reason, Lang::En);
+        assert!(feedback.contains(expected), "{body}: {feedback}");
+        assert_eq!(failure.line.map(|line| line >= 2), Some(true), "{body}");
     }
 }

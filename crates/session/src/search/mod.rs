@@ -13,7 +13,7 @@ use std::rc::Rc;
 
 use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::localized::LocalizedMsg;
-use quorate_course::task::Grade;
+use quorate_course::task::Failure;
 use quorate_run::Run;
 use quorate_run::search::{MEGABYTE, SearchJob, Symptom};
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
@@ -297,8 +297,8 @@ impl SearchController {
 
     /// Records that the program already fails in the programming task's scenario, so that no search
     /// is needed.
-    pub(crate) fn fail_verification(&mut self, grade: Grade) {
-        self.verification = Verification::failed_run(grade);
+    pub(crate) fn fail_verification(&mut self, failure: Failure) {
+        self.verification = Verification::failed_run(failure);
     }
 
     /// Discards verification results, because the program or the run has changed.

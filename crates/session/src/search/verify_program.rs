@@ -6,7 +6,7 @@
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_course::task::Grade;
+use quorate_course::task::Failure;
 use quorate_run::search::{Counterexample, SearchJob, Symptom};
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
 
@@ -39,7 +39,7 @@ enum Phase {
     #[default]
     Idle,
     /// The program fails in the programming task's scenario, before any search.
-    FailedRun(Grade),
+    FailedRun(Box<Failure>),
     Searching,
     /// A counterexample was found. Holds its symptom if it can be replayed.
     Refuted(Option<Symptom>),
@@ -74,8 +74,8 @@ impl Verification {
         }
     }
 
-    pub(super) fn failed_run(grade: Grade) -> Verification {
-        Verification::in_phase(Phase::FailedRun(grade))
+    pub(super) fn failed_run(failure: Failure) -> Verification {
+        Verification::in_phase(Phase::FailedRun(Box::new(failure)))
     }
 
     pub(super) fn refuted(symptom: Option<Symptom>) -> Verification {
@@ -149,7 +149,7 @@ impl Verification {
     /// Returns the program line that caused the failure.
     pub fn faulty_line(&self, active: &ActiveRun) -> Option<u32> {
         match &self.phase {
-            Phase::FailedRun(grade) => grade.line(),
+            Phase::FailedRun(failure) => failure.line,
             _ => self.symptom(active.panels.position.at)?.line,
         }
     }
@@ -160,7 +160,7 @@ impl Verification {
         let states = states.as_str();
         Some(match &self.phase {
             Phase::Idle => return None,
-            Phase::FailedRun(grade) => grade.reason()?,
+            Phase::FailedRun(failure) => failure.reason.clone(),
             Phase::Searching => msg!("editor.searching", states = states),
             Phase::Refuted(_) => match self.symptom(active.panels.position.at) {
                 Some(symptom) => symptom.reason.clone(),

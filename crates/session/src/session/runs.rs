@@ -266,21 +266,19 @@ impl Session {
             Some(attempt) => {
                 let (task, program) =
                     (&attempt.task, self.active_run.program().unwrap_or_default());
-                if let Some(grade) = task.grade_scenario(program) {
-                    // Some failures show only with a longer message delay.
-                    if let Some(slow_scenario) = grade
-                        .delay()
-                        .map(|delay| task.scenario_with_delay(program, delay))
-                        && let Ok(run) = quorate_run::open(&slow_scenario)
+                let report = task.grade_until_failure(program, quorate_course::task::DEFAULT_SEED);
+                if let Some((_, failure)) = report.first_failure() {
+                    if let Some(replay) = &failure.replay
+                        && let Ok(run) = quorate_run::open(&replay.scenario)
                     {
-                        self.replace_program_run(slow_scenario, run);
+                        self.replace_program_run(replay.scenario.clone(), run);
                     }
-                    self.search.fail_verification(grade);
+                    self.search.fail_verification(failure.clone());
                     self.seek(|run| run.seek_to_step(run.earliest_position().step));
                     self.active_run.playing = true;
                     return Ok(());
                 }
-                task.search_jobs(program)
+                Vec::new()
             }
         };
         self.active_run.playing = false;

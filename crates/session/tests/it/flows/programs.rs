@@ -369,7 +369,7 @@ fn fixed_sleep_fails_under_longer_message_delay() {
     type_program(&mut user, &program);
     user.dispatch(Intent::Search(SearchIntent::VerifyProgram));
     let status = verification_status(&user);
-    assert_eq!(status.key, key!("exercise.slow_network"));
+    assert_eq!(status.key, key!("grader.constant_backoff"));
     assert_eq!(user.session.active_run().program(), Some(&*program));
     let delay = |user: &TestUser| user.session.active_run().initial_scenario.network.delay;
     assert_ne!(delay(&user), task.scenario.network.delay);

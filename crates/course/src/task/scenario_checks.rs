@@ -1,0 +1,223 @@
+//! The checks that simulate the task's own scenario instead of generated runs.
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+
+use quorate_core::ids::{Micros, NodeId};
+use quorate_core::msg;
+use quorate_core::op::Response;
+use quorate_protocols::PropertyId;
+use quorate_protocols::scripted::{ScriptedProtocol, Volatile};
+use quorate_protocols::{Input, MessageBody};
+use quorate_python::error::ErrorCategory;
+use quorate_python::vm::{DurableState, Timer};
+use quorate_run::expect::check_expectations;
+use quorate_run::{first_new_violation, open};
+use quorate_sim::delay::{Delay, MAX_DELAY};
+use quorate_sim::observer::{Observer, SentMessage};
+use quorate_sim::scenario::Scenario;
+use quorate_sim::scenario::file::Expectations;
+use quorate_sim::scenario::validate::CLIENT_TIMEOUT_RANGE;
+use quorate_sim::world::World;
+
+use super::report::{Bounds, CheckResult, Failure, FailureKind, Replay};
+use super::trial::{Dice, EVENT_COST, cost_of_input};
+
+const SEEDS: u32 = 5;
+/// How much longer than the program's longest pause a message takes.
+const EXTRA_DELAY: Micros = Micros::from_millis(50);
+/// The length of a slow run, in message delays.
+const HORIZON_DELAYS: u64 = 60;
+/// The work limit of one run, in events.
+const MAX_EVENTS: u64 = 5_000;
+/// How many of a node's latest pauses must be equal for its backoff to count as constant. Earlier
+/// ones are ignored, because a random pause before the first attempt breaks only the first tie.
+const COMPARED_PAUSES: usize = 2;
+
+/// The duration of a `sleep`, or `None` if it is random.
+type Pause = Option<Micros>;
+
+#[derive(Default)]
+struct Recorder {
+    /// The pauses that have ended at each node, in order.
+    pauses: BTreeMap<NodeId, Vec<Pause>>,
+    /// Some node has sent a client a result.
+    has_answered: bool,
+    work: u64,
+}
+
+/// Simulates the scenario once and compares it with the expectations.
+pub(super) fn run_example(
+    protocol: &ScriptedProtocol,
+    scenario: Scenario,
+    expect: &Expectations,
+) -> CheckResult {
+    // A program that never decides would satisfy agreement vacuously.
+    let expects_agreement = expect
+        .properties
+        .contains_key(PropertyId::Agreement.as_str());
+    if expects_agreement && !protocol.program.uses_builtin("decide") {
+        return CheckResult::rejected(FailureKind::Wrong, msg!("exercise.undecided"));
+    }
+    let mut run = open(&scenario).expect("the scenario's protocol has been built");
+    let failed = |kind, reason, line, at: Micros| {
+        let replay = Some(Replay { scenario, at });
+        CheckResult::Failed(Failure {
+            kind,
+            reason,
+            line,
+            replay,
+        })
+    };
+    if !run.advance_bounded(expect.until) {
+        let reason = msg!("exercise.too_many_messages");
+        return failed(FailureKind::Wrong, reason, None, run.position().at);
+    }
+    let unmet = check_expectations(&mut run, expect).into_iter().next();
+    if let Some(status) = first_new_violation(&[], &run.properties()) {
+        let kind = if uses_unsupported_feature(protocol, &run.scenario(), expect.until) {
+            FailureKind::Unsupported
+        } else {
+            FailureKind::Wrong
+        };
+        let line = status
+            .violated_at
+            .and_then(|position| run.blame_line(position));
+        let at = status
+            .violated_at
+            .map_or(expect.until, |position| position.at);
+        return failed(kind, status.reason.clone(), line, at);
+    }
+    if let Some(reason) = unmet {
+        return failed(FailureKind::Wrong, reason, None, expect.until);
+    }
+    let mut bounds = Bounds::default();
+    bounds.add_run(protocol.nodes, run.position().step);
+    CheckResult::Passed(bounds)
+}
+
+/// Rejects a constant backoff, however long it is.
+///
+/// Competing nodes that all pause equally long before a retry get out of each other's way only if
+/// messages are faster than the pause. This check first measures the program's pauses, and then
+/// repeats the scenario with messages that take longer.
+pub(super) fn run_slow_network(
+    protocol: &ScriptedProtocol,
+    scenario: &Scenario,
+    mut seeds: Dice,
+) -> CheckResult {
+    let mut bounds = Bounds::default();
+    let mut scenario = scenario.clone();
+    scenario.clients.timeout = CLIENT_TIMEOUT_RANGE.1;
+    let usual_delay = scenario.network.delay;
+    for _ in 0..SEEDS {
+        scenario.seed = seeds.seed();
+        scenario.network.delay = usual_delay;
+        let (world, usual) = simulate(protocol, &scenario, CLIENT_TIMEOUT_RANGE.1);
+        bounds.add_run(protocol.nodes, world.steps());
+        let Some(longest) = usual.pauses.values().flatten().flatten().max() else {
+            continue;
+        };
+        let delay = longest.saturating_add(EXTRA_DELAY).min(MAX_DELAY);
+        scenario.network.delay = Delay::Fixed(delay);
+        let (world, slow) = simulate(protocol, &scenario, Micros(delay.0 * HORIZON_DELAYS));
+        bounds.add_run(protocol.nodes, world.steps());
+        if let Some(pause) = slow.constant_pause().filter(|_| !slow.has_answered) {
+            return CheckResult::Failed(Failure {
+                kind: FailureKind::Wrong,
+                reason: msg!("grader.constant_backoff", pause = pause, delay = delay),
+                line: None,
+                replay: Some(Replay {
+                    scenario,
+                    at: world.now(),
+                }),
+            });
+        }
+    }
+    CheckResult::Passed(bounds)
+}
+
+/// Returns whether a node reaches an unsupported Python feature in the scenario.
+fn uses_unsupported_feature(
+    protocol: &ScriptedProtocol,
+    scenario: &Scenario,
+    until: Micros,
+) -> bool {
+    let (world, _) = simulate(protocol, scenario, until);
+    let mut errors = world
+        .nodes
+        .iter()
+        .filter_map(|node| node.durable.error.as_ref());
+    errors.any(|error| error.category == ErrorCategory::Unsupported)
+}
+
+fn simulate(
+    protocol: &ScriptedProtocol,
+    scenario: &Scenario,
+    until: Micros,
+) -> (World<ScriptedProtocol>, Recorder) {
+    let mut recorder = Recorder::default();
+    let mut world = World::new(Rc::new(protocol.clone()), scenario, &mut recorder);
+    let mut schedule = scenario
+        .schedule
+        .iter()
+        .filter(|entry| entry.at <= until)
+        .peekable();
+    while recorder.work < MAX_EVENTS * EVENT_COST {
+        let next_event = world.next_event_time().filter(|at| *at <= until);
+        if let Some(entry) = schedule.next_if(|entry| next_event.is_none_or(|at| entry.at < at)) {
+            world.advance_to(entry.at);
+            // As in any run, an action that does not apply is skipped.
+            world.apply_action(entry.action, &mut recorder).ok();
+        } else if next_event.is_some() {
+            world.step(&mut recorder);
+            recorder.work += EVENT_COST;
+        } else {
+            break;
+        }
+    }
+    (world, recorder)
+}
+
+impl Recorder {
+    /// Returns the pause that all nodes have settled on, if there is one.
+    fn constant_pause(&self) -> Pause {
+        let pauses = self.pauses.values();
+        let mut latest = pauses.flat_map(|pauses| pauses.iter().rev().take(COMPARED_PAUSES));
+        let first = *latest.next()?;
+        first.filter(|_| latest.all(|pause| *pause == first))
+    }
+}
+
+impl Observer<ScriptedProtocol> for Recorder {
+    fn on_send(&mut self, message: SentMessage<'_, ScriptedProtocol>) {
+        self.has_answered |= matches!(
+            message.body,
+            MessageBody::Response {
+                response: Response::Done { .. } | Response::Swapped { .. } | Response::Failed,
+                ..
+            }
+        );
+    }
+
+    fn on_input(
+        &mut self,
+        _protocol: &ScriptedProtocol,
+        node: NodeId,
+        (_, volatile): (&DurableState, &Volatile),
+        input: &Input<ScriptedProtocol>,
+    ) {
+        self.work += cost_of_input(volatile);
+        let Input::Timeout(timer) = input else { return };
+        let mut timers = volatile.memory.timers.iter();
+        let Some(fired) = timers.find(|pending| pending.timer == *timer) else {
+            return;
+        };
+        let is_random = fired.min_ms != fired.max_ms;
+        // A timeout counts only if it is random, because it then breaks ties like a random pause.
+        if is_random || matches!(timer, Timer::Sleep(_)) {
+            let pause = (!is_random).then(|| Micros::from_millis(fired.max_ms as u64));
+            self.pauses.entry(node).or_default().push(pause);
+        }
+    }
+}

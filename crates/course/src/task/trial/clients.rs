@@ -1,0 +1,418 @@
+//! Decides when clients send which request to which node, and checks that they get results in time.
+
+use quorate_core::ids::{ClientId, MAX_CLIENTS, Micros, NodeId, NodeSet};
+use quorate_core::msg;
+use quorate_core::op::{Command, Response};
+use quorate_sim::action::Action;
+
+use super::cluster::Cluster;
+use super::commands::Commands;
+use super::judge::Judge;
+use super::{Dice, Stream, Violation};
+use crate::task::check::{Progress, Property, RandomRuns, ScriptedRequest};
+
+/// The pause before a client makes another attempt.
+const ATTEMPT_INTERVAL: Micros = Micros::from_millis(500);
+/// The share of requests that start only once an earlier one has ended.
+const AFTER_RESPONSE_PERCENT: u64 = 30;
+/// The share of responses that are followed by a pause instead of the next request.
+const PAUSE_AFTER_RESPONSE_PERCENT: u64 = 25;
+
+/// A request in progress, which may span several attempts.
+struct Pending {
+    client: ClientId,
+    node: NodeId,
+    command: Command,
+    sent_at: Micros,
+    attempt: u8,
+    /// The time of the next attempt, while the client is between two.
+    retry_at: Option<Micros>,
+    /// The progress requirement, if it applies to this request.
+    owed: Option<Progress>,
+    /// The nodes that have been down at some time during the request.
+    disturbed: NodeSet,
+}
+
+pub(super) struct Clients<'a> {
+    check: &'a RandomRuns,
+    dice: Dice,
+    commands: Commands<'a>,
+    /// Unanswered requests are sent again to other nodes, by the simulator's clients.
+    fails_over: bool,
+    /// The longest pause between two requests.
+    max_gap_ms: u64,
+    /// The number of generated requests that have not been sent.
+    unsent_count: u8,
+    unsent_script: Vec<ScriptedRequest>,
+    /// The next generated command, while it waits for a node that can take it.
+    next_command: Option<Command>,
+    /// Once the final requests have begun, the nodes that have yet to get theirs.
+    final_nodes: Option<NodeSet>,
+    pending: Vec<Pending>,
+    /// The earliest time for the next request.
+    not_before: Micros,
+    waits_for_response: bool,
+    sent_count: u32,
+    pub last_sent_at: Micros,
+    /// A client that was owed a result and was refused, unless a crash may explain the refusal.
+    refused_client: Option<ClientId>,
+    /// A request has been lost in a crash since the final requests began, or since the start.
+    has_lost_request: bool,
+}
+
+impl<'a> Clients<'a> {
+    pub fn new(seed: u64, check: &'a RandomRuns, cluster: &Cluster, scale_ms: u64) -> Clients<'a> {
+        let mut dice = Stream::Clients.dice(seed);
+        Clients {
+            check,
+            max_gap_ms: dice.pick(&[0, 100, 300, 300, scale_ms / 2, scale_ms]),
+            dice,
+            commands: Commands::new(seed, check),
+            fails_over: cluster.world.protocol.retry_writes,
+            unsent_count: check.requests.count,
+            unsent_script: check.requests.script.clone(),
+            next_command: None,
+            final_nodes: None,
+            pending: Vec::new(),
+            not_before: Micros::ZERO,
+            waits_for_response: false,
+            sent_count: 0,
+            last_sent_at: Micros::ZERO,
+            refused_client: None,
+            has_lost_request: false,
+        }
+    }
+
+    pub fn is_done(&self) -> bool {
+        self.pending.is_empty()
+            && self.unsent_count == 0
+            && self.unsent_script.is_empty()
+            && self.final_nodes.is_none_or(NodeSet::is_empty)
+    }
+
+    pub fn is_owed_a_result(&self) -> bool {
+        self.pending.iter().any(|request| request.owed.is_some())
+    }
+
+    /// Returns the times at which the clients may have something to do.
+    pub fn wake_times(&self, last_fault_at: Micros) -> impl Iterator<Item = Micros> {
+        let pending = self.pending.iter();
+        let times =
+            pending.flat_map(move |request| [request.retry_at, request.deadline(last_fault_at)]);
+        times.flatten().chain([self.not_before])
+    }
+
+    /// Gives up on the ordinary requests.
+    pub fn stop(&mut self) {
+        self.pending.clear();
+        self.unsent_count = 0;
+        self.unsent_script.clear();
+    }
+
+    /// Starts sending one request to each of `nodes` in turn.
+    pub fn begin_final_requests(&mut self, nodes: NodeSet) {
+        self.final_nodes = Some(nodes);
+        self.has_lost_request = false;
+        self.max_gap_ms = 0;
+        self.not_before = Micros::ZERO;
+    }
+
+    fn is_sequential(&self) -> bool {
+        self.check.requests.concurrency == 1 || self.final_nodes.is_some()
+    }
+
+    /// Returns the nodes that must not crash now. A request that is interrupted would remain
+    /// concurrent with all later ones, and one that is still in flight could not be told from one
+    /// that the restarted node is handling.
+    pub fn protected_nodes(&self, cluster: &Cluster) -> NodeSet {
+        if self.fails_over {
+            NodeSet::EMPTY
+        } else if self.is_sequential() && self.check.requests.script.is_empty() {
+            cluster
+                .awaiting_requests()
+                .union(cluster.handling(|_, _| true))
+        } else {
+            cluster.awaiting_requests()
+        }
+    }
+
+    /// Withdraws the progress requirement from the requests that the crash of `node` excuses.
+    pub fn before_crash(&mut self, cluster: &Cluster, node: NodeId) {
+        if self.fails_over {
+            return;
+        }
+        let lost = &cluster.volatile(node).requests;
+        self.has_lost_request |= !lost.is_empty();
+        self.waits_for_response &= lost.is_empty();
+        self.pending
+            .retain(|request| lost.iter().all(|(id, _)| id.client != request.client));
+        for request in &mut self.pending {
+            request.disturbed.insert(node);
+            if request.disturbed.len() > cluster.minority() {
+                request.owed = None;
+            }
+        }
+    }
+
+    /// Sends the requests that are due.
+    pub fn send_requests(&mut self, cluster: &mut Cluster) {
+        let now = cluster.now();
+        for index in 0..self.pending.len() {
+            if self.pending[index]
+                .retry_at
+                .take_if(|at| *at <= now)
+                .is_some()
+            {
+                let running = cluster.running();
+                let request = &mut self.pending[index];
+                if !running.contains(request.node) {
+                    request.node = self.dice.node(running).unwrap_or(request.node);
+                }
+                request.attempt += 1;
+                request.command = self.commands.for_next_attempt(request.command);
+                cluster.apply(self.action_for(&self.pending[index]));
+            }
+        }
+        let concurrency = if self.is_sequential() {
+            1
+        } else {
+            self.check.requests.concurrency
+        };
+        while self.not_before <= now
+            && self.pending.len() < concurrency.into()
+            && (!self.waits_for_response || self.pending.is_empty())
+            && let Some((client, node, command)) = self.next_request(cluster)
+        {
+            let is_owed = self.final_nodes.is_some() || self.check.recovery_pause().is_none();
+            let disturbed = cluster.nodes().difference(cluster.running());
+            let has_majority = self.fails_over || disturbed.len() <= cluster.minority();
+            let request = Pending {
+                client,
+                node,
+                command,
+                sent_at: now,
+                attempt: 1,
+                retry_at: None,
+                owed: self.check.progress.filter(|_| is_owed && has_majority),
+                disturbed,
+            };
+            let action = self.action_for(&request);
+            if cluster.world.validate_action(&action).is_err() {
+                continue;
+            }
+            cluster.apply(action);
+            self.pending.push(request);
+            self.sent_count += 1;
+            self.last_sent_at = now;
+            self.waits_for_response = self.dice.chance(AFTER_RESPONSE_PERCENT);
+            if !self.waits_for_response && !self.is_sequential() {
+                self.pause(now);
+            }
+        }
+    }
+
+    fn pause(&mut self, now: Micros) {
+        self.not_before = now.saturating_add(self.dice.duration(0, self.max_gap_ms));
+    }
+
+    fn action_for(&self, request: &Pending) -> Action {
+        let (client, node, command) = (request.client, Some(request.node), request.command);
+        if self.fails_over {
+            Action::Request {
+                client,
+                node,
+                command,
+            }
+        } else {
+            Action::RequestOnce {
+                client,
+                node,
+                command,
+            }
+        }
+    }
+
+    fn is_free(&self, cluster: &Cluster, client: ClientId) -> bool {
+        cluster.is_idle(client) && self.pending.iter().all(|request| request.client != client)
+    }
+
+    /// Takes the next request, if a client and a node are available for it.
+    fn next_request(&mut self, cluster: &Cluster) -> Option<(ClientId, NodeId, Command)> {
+        if !self.unsent_script.is_empty() {
+            return self.next_scripted_request(cluster);
+        }
+        let candidates = match self.final_nodes {
+            Some(nodes) => nodes,
+            None if self.unsent_count > 0 => cluster.running(),
+            None => return None,
+        };
+        let command = *self
+            .next_command
+            .get_or_insert_with(|| self.commands.generate());
+        let is_write = |command| matches!(command, Command::Write { .. });
+        let mut busy = NodeSet::EMPTY;
+        if is_write(command) && !self.fails_over && self.final_nodes.is_none() {
+            let writes = self
+                .pending
+                .iter()
+                .filter(|request| is_write(request.command));
+            busy = writes.map(|request| request.node).collect();
+            busy = busy.union(cluster.handling(|_, command| is_write(command)));
+        }
+        let node = self.dice.node(candidates.difference(busy))?;
+        // Use either of the first two free clients, so that few clients appear in a counterexample.
+        let free = (0..MAX_CLIENTS)
+            .map(ClientId)
+            .filter(|client| self.is_free(cluster, *client));
+        let free: Vec<ClientId> = free.take(2).collect();
+        let client = (!free.is_empty()).then(|| self.dice.pick(&free))?;
+        match &mut self.final_nodes {
+            Some(nodes) => nodes.remove(node),
+            None => self.unsent_count -= 1,
+        }
+        self.next_command = None;
+        Some((client, node, command))
+    }
+
+    fn next_scripted_request(&mut self, cluster: &Cluster) -> Option<(ClientId, NodeId, Command)> {
+        let script = &self.unsent_script;
+        let node_of = |request: &ScriptedRequest| {
+            request
+                .node
+                .unwrap_or(NodeId(request.client.0 % cluster.size()))
+        };
+        let is_ready = |index: &usize| {
+            let request = &script[*index];
+            self.is_free(cluster, request.client)
+                && (self.fails_over || cluster.running().contains(node_of(request)))
+                && script[..*index]
+                    .iter()
+                    .all(|earlier| earlier.client != request.client)
+        };
+        let ready: Vec<usize> = (0..script.len()).filter(is_ready).collect();
+        let index = (!ready.is_empty()).then(|| self.dice.pick(&ready))?;
+        let request = self.unsent_script.remove(index);
+        Some((request.client, node_of(&request), request.command))
+    }
+
+    pub fn on_completed(
+        &mut self,
+        client: ClientId,
+        response: Response,
+        now: Micros,
+        judge: &Judge,
+    ) -> Result<(), Violation> {
+        let Some(index) = self
+            .pending
+            .iter()
+            .position(|request| request.client == client)
+        else {
+            return Ok(());
+        };
+        let mut request = self.pending.remove(index);
+        self.commands.on_completed(request.command, response);
+        self.waits_for_response = false;
+        if self.dice.chance(PAUSE_AFTER_RESPONSE_PERCENT) {
+            self.pause(now);
+        }
+        let has_succeeded = matches!(response, Response::Done { .. } | Response::Swapped { .. });
+        let Some(progress) = request.owed.filter(|_| !has_succeeded) else {
+            // A request with an unknown outcome is concurrent with all later ones.
+            if response == Response::Indeterminate && self.check.has(Property::Linearizable) {
+                self.unsent_script
+                    .retain(|request| request.client != client);
+                if self.is_sequential() {
+                    self.stop();
+                }
+            }
+            return Ok(());
+        };
+        let is_consensus = self.check.has(Property::Consensus);
+        let is_lone_proposal = is_consensus && self.sent_count == 1 && request.attempt == 1;
+        let has_attempts_left = request.attempt < progress.attempts;
+        let is_refusal =
+            response == Response::Failed && matches!(request.command, Command::Write { .. });
+        // In consensus, a refusal before any decision is no final result while the client can retry.
+        let is_premature = is_consensus && !judge.has_decided() && has_attempts_left;
+        if !is_lone_proposal {
+            if is_refusal && progress.accept_false && !is_premature {
+                self.refused_client = Some(client);
+                return Ok(());
+            }
+            if has_attempts_left {
+                request.retry_at = Some(now.saturating_add(ATTEMPT_INTERVAL));
+                self.pending.push(request);
+                return Ok(());
+            }
+        }
+        let (command, node) = (request.command.to_spelled_out_arg(), request.node);
+        let reason = if response == Response::Failed {
+            msg!(
+                "grader.refused",
+                client = client,
+                command = command,
+                node = node
+            )
+        } else {
+            msg!(
+                "grader.no_result",
+                client = client,
+                command = command,
+                node = node
+            )
+        };
+        // Bad luck cannot explain the failure of a lone proposer, so no pass rate excuses it.
+        let line = judge.answer_line(client);
+        Err(if is_lone_proposal {
+            Violation::new(reason, line)
+        } else {
+            Violation::stall(reason, line)
+        })
+    }
+
+    pub fn check_deadlines(
+        &self,
+        cluster: &Cluster,
+        last_fault_at: Micros,
+    ) -> Result<(), Violation> {
+        let now = cluster.now();
+        let is_late =
+            |request: &&Pending| request.deadline(last_fault_at).is_some_and(|at| at <= now);
+        let Some(request) = self.pending.iter().find(is_late) else {
+            return Ok(());
+        };
+        let reason = msg!(
+            "grader.no_answer",
+            client = request.client,
+            command = request.command.to_spelled_out_arg(),
+            node = request.node,
+            time = now.saturating_sub(request.sent_at)
+        );
+        Err(Violation::stall(
+            reason,
+            cluster.waiting_line(request.client),
+        ))
+    }
+
+    /// Checks, at the end of a run, that the proposals were not simply all refused.
+    pub fn check_decided(&self, judge: &Judge) -> Result<(), Violation> {
+        let needs_decision = self.check.has(Property::Consensus) && !self.has_lost_request;
+        match self.refused_client {
+            Some(client) if needs_decision && !judge.has_decided() => {
+                let reason = msg!("grader.nothing_decided", client = client);
+                Err(Violation::stall(reason, judge.answer_line(client)))
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+impl Pending {
+    fn deadline(&self, last_fault_at: Micros) -> Option<Micros> {
+        Some(
+            self.sent_at
+                .max(last_fault_at)
+                .saturating_add(self.owed?.within),
+        )
+    }
+}

@@ -1,0 +1,249 @@
+//! A simulated cluster that records the actions applied to it and what happens as a result.
+
+use std::rc::Rc;
+
+use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
+use quorate_core::op::{Command, RequestId, Response};
+use quorate_protocols::scripted::{Message, ScriptedProtocol, Volatile};
+use quorate_protocols::view_model::NodeStatus;
+use quorate_protocols::{Input, MessageBody, ProtocolEvent};
+use quorate_python::vm::{Caller, DurableState};
+use quorate_sim::action::{Action, MessageKey, TimedAction};
+use quorate_sim::observer::{Observer, SentMessage};
+use quorate_sim::scenario::Scenario;
+use quorate_sim::world::World;
+
+/// The cost of a typical event in the interpreter's work units, which equals 100 instructions.
+pub(in crate::task) const EVENT_COST: u64 = 4_000;
+
+/// Returns how much more the node's last input cost than a typical event.
+pub(in crate::task) fn cost_of_input(volatile: &Volatile) -> u64 {
+    u64::from(volatile.memory.last_input_cost).saturating_sub(EVENT_COST)
+}
+
+/// Something that happened in a run and that a property or a client depends on.
+#[derive(Clone, Copy, Debug)]
+pub(super) enum Observation {
+    /// A client sent a request for the first time.
+    Invoked(RequestId, Command),
+    /// A client's request reached a node.
+    RequestArrived(NodeId, ClientId),
+    /// A node sent a response to a client.
+    Answered(NodeId, ClientId, Response),
+    /// A client's request ended.
+    Completed(RequestId, Response),
+    /// A node received a message from another node.
+    Received {
+        node: NodeId,
+        from: NodeId,
+        kind: MessageKind,
+    },
+    Event(NodeId, ProtocolEvent),
+    Restarted(NodeId),
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum MessageKind {
+    Call,
+    Reply,
+}
+
+/// A message that one node has just sent to another.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Sent {
+    pub key: MessageKey,
+    pub from: NodeId,
+    pub to: NodeId,
+    pub kind: MessageKind,
+}
+
+/// What has happened since the trial last looked.
+#[derive(Default)]
+pub(super) struct Log {
+    pub observations: Vec<Observation>,
+    pub sent: Vec<Sent>,
+    /// The node that handled the last input.
+    pub active_node: Option<NodeId>,
+}
+
+pub(super) struct Cluster {
+    pub world: World<ScriptedProtocol>,
+    pub log: Log,
+    /// The actions applied so far. Together with the initial scenario, they reproduce the run.
+    pub schedule: Vec<TimedAction>,
+    /// The cost of the run so far, in work units.
+    pub work: u64,
+}
+
+impl Cluster {
+    pub fn new(protocol: ScriptedProtocol, scenario: &Scenario) -> Cluster {
+        let mut log = Log::default();
+        let world = World::new(Rc::new(protocol), scenario, &mut log);
+        let start_cost = |volatile| EVENT_COST + cost_of_input(volatile);
+        let work = world
+            .nodes
+            .iter()
+            .map(|node| start_cost(&node.volatile))
+            .sum();
+        Cluster {
+            world,
+            log,
+            schedule: Vec::new(),
+            work,
+        }
+    }
+
+    pub fn step(&mut self) {
+        self.log.active_node = None;
+        self.world.step(&mut self.log);
+        let active = self.log.active_node.map(|node| self.volatile(node));
+        self.work += EVENT_COST + active.map_or(0, cost_of_input);
+    }
+
+    /// Applies an action, unless the simulator rejects it. All events at the current time must
+    /// have been processed, because that is when a replay applies it.
+    pub fn apply(&mut self, action: Action) {
+        if self.world.apply_action(action, &mut self.log).is_err() {
+            return;
+        }
+        self.schedule.push(TimedAction {
+            at: self.now(),
+            action,
+        });
+        if let Action::Restart(node) = action {
+            self.work += EVENT_COST + cost_of_input(self.volatile(node));
+        }
+    }
+
+    pub fn now(&self) -> Micros {
+        self.world.now()
+    }
+
+    pub fn size(&self) -> u8 {
+        self.world.protocol.nodes
+    }
+
+    pub fn nodes(&self) -> NodeSet {
+        NodeSet::all(self.size())
+    }
+
+    /// Returns the size of the largest set of nodes whose loss leaves a majority.
+    pub fn minority(&self) -> u8 {
+        (self.size() - 1) / 2
+    }
+
+    pub fn running(&self) -> NodeSet {
+        let is_up = |node: &NodeId| self.world.nodes[node.index()].status == NodeStatus::Up;
+        self.nodes().iter().filter(is_up).collect()
+    }
+
+    pub fn volatile(&self, node: NodeId) -> &Volatile {
+        &self.world.nodes[node.index()].volatile
+    }
+
+    /// Returns the running nodes that are handling a client request that satisfies `filter`.
+    pub fn handling(&self, filter: impl Fn(ClientId, Command) -> bool) -> NodeSet {
+        let is_handling = |node: &NodeId| {
+            let mut requests = self.volatile(*node).requests.iter();
+            requests.any(|(id, command)| filter(id.client, *command))
+        };
+        self.running().iter().filter(is_handling).collect()
+    }
+
+    /// Returns the nodes to which a client request is in flight.
+    pub fn awaiting_requests(&self) -> NodeSet {
+        let in_flight = self.world.in_flight();
+        let requests = in_flight.filter(|message| matches!(message.key.from, Endpoint::Client(_)));
+        requests
+            .filter_map(|message| message.key.to.node())
+            .collect()
+    }
+
+    pub fn is_idle(&self, client: ClientId) -> bool {
+        let client = self.world.clients.get(client.index());
+        client.is_some_and(|client| client.client.pending.is_none())
+    }
+
+    /// Returns the source line of the node's last response, `decide` or `lead`.
+    pub fn last_output_line(&self, node: NodeId) -> Option<u32> {
+        let offset = self.volatile(node).memory.last_output_offset?;
+        Some(self.world.protocol.program.line_column(offset.0).0 as u32)
+    }
+
+    /// Returns the source line at which a client's request is waiting.
+    pub fn waiting_line(&self, client: ClientId) -> Option<u32> {
+        let node = self.handling(|sender, _| sender == client).iter().next()?;
+        let state = &self.world.nodes[node.index()];
+        let memory = &state.volatile.memory;
+        let views = memory.coroutine_views(&self.world.protocol.program, &state.durable);
+        let (_, view) = memory.coroutines.iter().zip(views).find(
+            |(coroutine, _)| matches!(coroutine.caller, Caller::Client(caller, _) if caller == client.0),
+        )?;
+        Some(view.line as u32)
+    }
+}
+
+fn kind_of(message: &Message) -> MessageKind {
+    match message {
+        Message::Call { .. } => MessageKind::Call,
+        Message::Reply { .. } => MessageKind::Reply,
+    }
+}
+
+impl Observer<ScriptedProtocol> for Log {
+    fn on_send(&mut self, message: SentMessage<'_, ScriptedProtocol>) {
+        let key = message.key;
+        match (key.from, key.to, message.body) {
+            (Endpoint::Node(from), Endpoint::Node(to), MessageBody::Protocol(body))
+                if message.lost.is_none() =>
+            {
+                self.sent.push(Sent {
+                    key,
+                    from,
+                    to,
+                    kind: kind_of(body),
+                });
+            }
+            (Endpoint::Node(node), _, MessageBody::Response { id, response }) => {
+                self.observations
+                    .push(Observation::Answered(node, id.client, *response));
+            }
+            _ => {}
+        }
+    }
+
+    fn on_input(
+        &mut self,
+        _protocol: &ScriptedProtocol,
+        node: NodeId,
+        _state: (&DurableState, &Volatile),
+        input: &Input<ScriptedProtocol>,
+    ) {
+        self.active_node = Some(node);
+        self.observations.push(match input {
+            Input::Message { from, message } => Observation::Received {
+                node,
+                from: *from,
+                kind: kind_of(message),
+            },
+            Input::Request { id, .. } => Observation::RequestArrived(node, id.client),
+            Input::Timeout(_) | Input::Admin(_) => return,
+        });
+    }
+
+    fn on_protocol_event(&mut self, node: NodeId, event: ProtocolEvent) {
+        self.observations.push(Observation::Event(node, event));
+    }
+
+    fn on_restart(&mut self, node: NodeId) {
+        self.observations.push(Observation::Restarted(node));
+    }
+
+    fn on_request(&mut self, id: RequestId, command: Command) {
+        self.observations.push(Observation::Invoked(id, command));
+    }
+
+    fn on_response(&mut self, id: RequestId, response: Response) {
+        self.observations.push(Observation::Completed(id, response));
+    }
+}

@@ -1,0 +1,141 @@
+//! What leader election requires besides one leader per term, which nodes could satisfy without
+//! communicating by taking turns at the term numbers.
+//!
+//! A new leader must have heard from a majority. Only a leader may acknowledge a write, either
+//! itself or through a node that forwarded the write to it. And a leader that has been replaced must
+//! eventually stop.
+
+use quorate_core::ids::{ClientId, MAX_CLIENTS, Micros, NodeId, NodeSet};
+use quorate_core::msg;
+use quorate_core::op::Response;
+use quorate_protocols::ProtocolEvent;
+
+use super::Violation;
+use super::cluster::{Cluster, MessageKind, Observation};
+use crate::task::check::NetworkModel;
+
+/// How long a replaced leader may go on while there are no faults. On a timely network, this is also
+/// the longest that an election may take.
+const GRACE_PERIOD: Micros = Micros::from_millis(10_000);
+
+#[derive(Clone, Copy)]
+struct Leadership {
+    term: u32,
+    since: Micros,
+}
+
+#[derive(Clone)]
+struct NodeRecord {
+    /// The highest term for which the node has called `lead`.
+    leadership: Option<Leadership>,
+    /// When the node last received a message from each other node since it started.
+    heard_at: Vec<Option<Micros>>,
+    /// For each client, the nodes that have replied to this node since the client's request arrived.
+    repliers: [NodeSet; MAX_CLIENTS as usize],
+}
+
+pub(super) struct Election {
+    nodes: Vec<NodeRecord>,
+    network: NetworkModel,
+}
+
+impl Election {
+    pub fn new(nodes: u8, network: NetworkModel) -> Election {
+        let record = NodeRecord {
+            leadership: None,
+            heard_at: vec![None; nodes.into()],
+            repliers: Default::default(),
+        };
+        Election {
+            nodes: vec![record; nodes.into()],
+            network,
+        }
+    }
+
+    pub fn observe(
+        &mut self,
+        cluster: &Cluster,
+        observation: Observation,
+        calm_since: Micros,
+    ) -> Result<(), Violation> {
+        match observation {
+            Observation::Received { node, from, kind } => {
+                let record = &mut self.nodes[node.index()];
+                record.heard_at[from.index()] = Some(cluster.now());
+                if kind == MessageKind::Reply {
+                    record.repliers = record.repliers.map(|repliers| repliers.with(from));
+                }
+            }
+            Observation::RequestArrived(node, client) => {
+                self.nodes[node.index()].repliers[client.index()] = NodeSet::EMPTY;
+            }
+            Observation::Restarted(node) => self.nodes[node.index()].heard_at.fill(None),
+            Observation::Event(node, ProtocolEvent::BecameLeader { term }) => {
+                return self.on_lead(cluster, node, term);
+            }
+            Observation::Answered(node, client, Response::Done { .. }) => {
+                return self.on_acknowledged(cluster, node, client, calm_since);
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    fn on_lead(&mut self, cluster: &Cluster, node: NodeId, term: u32) -> Result<(), Violation> {
+        let (record, now) = (&mut self.nodes[node.index()], cluster.now());
+        if record
+            .leadership
+            .is_some_and(|earlier| earlier.term >= term)
+        {
+            return Ok(());
+        }
+        record.leadership = Some(Leadership { term, since: now });
+        let is_recent = |at: &&Micros| {
+            self.network == NetworkModel::Asynchronous || now.saturating_sub(**at) <= GRACE_PERIOD
+        };
+        let heard_count = record.heard_at.iter().flatten().filter(is_recent).count();
+        if heard_count < usize::from(cluster.size() / 2) {
+            return Err(Violation::new(
+                msg!("grader.no_majority", node = node, term = term),
+                None,
+            ));
+        }
+        Ok(())
+    }
+
+    fn on_acknowledged(
+        &self,
+        cluster: &Cluster,
+        node: NodeId,
+        client: ClientId,
+        calm_since: Micros,
+    ) -> Result<(), Violation> {
+        let leadership_of = |node: NodeId| Some((node, self.nodes[node.index()].leadership?));
+        let involved = self.nodes[node.index()].repliers[client.index()].with(node);
+        let terms = involved
+            .iter()
+            .filter_map(leadership_of)
+            .map(|(_, led)| led.term);
+        let Some(term) = terms.max() else {
+            return Err(Violation::new(msg!("grader.not_leader", node = node), None));
+        };
+        let is_established = |led: &Leadership| {
+            led.since.max(calm_since).saturating_add(GRACE_PERIOD) < cluster.now()
+        };
+        let mut leaders = cluster.running().iter().filter_map(leadership_of);
+        let Some((successor, led)) =
+            leaders.find(|(_, led)| led.term > term && is_established(led))
+        else {
+            return Ok(());
+        };
+        let reason = msg!(
+            "grader.stale_leader",
+            node = node,
+            term = term,
+            other_node = successor,
+            other_term = led.term,
+            time = GRACE_PERIOD
+        );
+        Err(Violation::stall(reason, None))
+    }
+}

@@ -1,0 +1,231 @@
+//! Injects crashes and network faults.
+//!
+//! A fault strikes right after a node has handled an input, and usually hits that node. This finds
+//! the windows between a reply and a later write to disk, which a random time would miss.
+
+use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
+use quorate_sim::action::{Action, TimedAction};
+
+use super::clients::Clients;
+use super::cluster::Cluster;
+use super::{Dice, Stream};
+use crate::task::check::{Faults, MaxDown};
+
+/// The share of runs in which nodes are down from the start.
+const INITIAL_CRASH_PERCENT: u64 = 30;
+/// The share of crashes that hit as many nodes as possible.
+const MASS_CRASH_PERCENT: u64 = 20;
+/// The share of crashes after which a node stays down, if a majority remains.
+const PERMANENT_CRASH_PERCENT: u64 = 30;
+/// The share of faults that hit the leader if there is one, and otherwise the active node.
+const TARGETED_PERCENT: u64 = 60;
+/// The share of restarts that follow the crash before the next message can arrive.
+const QUICK_RESTART_PERCENT: u64 = 65;
+const MAX_DOWNTIME_MS: u64 = 1_500;
+const MAX_PARTITION_MS: u64 = 8_000;
+
+#[derive(Clone, Copy)]
+enum FaultKind {
+    Crash,
+    Partition,
+    Drop,
+    Duplicate,
+    DiskLoss,
+    Byzantine,
+}
+
+pub(super) struct FaultInjector {
+    dice: Dice,
+    /// The faults that may still be injected.
+    remaining: Faults,
+    /// The probability of a fault after each input, in thousandths.
+    rate_permille: u64,
+    /// The pending restarts and the end of a partition.
+    repairs: Vec<TimedAction>,
+    /// The time of the last fault or repair.
+    pub last_change_at: Micros,
+}
+
+impl FaultInjector {
+    pub fn new(seed: u64, faults: Faults, nodes: u8) -> FaultInjector {
+        let mut dice = Stream::Faults.dice(seed);
+        FaultInjector {
+            // A larger cluster needs more inputs for the same work.
+            rate_permille: dice.pick(&[120, 300, 750]) / u64::from(nodes),
+            dice,
+            remaining: faults,
+            repairs: Vec::new(),
+            last_change_at: Micros::ZERO,
+        }
+    }
+
+    /// Possibly crashes a minority before the first request.
+    pub fn start(&mut self, cluster: &mut Cluster, clients: &mut Clients<'_>) {
+        if self.dice.chance(INITIAL_CRASH_PERCENT) {
+            for _ in 0..cluster.minority() {
+                self.crash(cluster, clients, None);
+            }
+        }
+    }
+
+    pub fn next_repair_at(&self) -> Option<Micros> {
+        self.repairs.iter().map(|repair| repair.at).min()
+    }
+
+    pub fn apply_due_repairs(&mut self, cluster: &mut Cluster) {
+        let now = cluster.now();
+        for repair in self.repairs.extract_if(.., |repair| repair.at <= now) {
+            cluster.apply(repair.action);
+            self.last_change_at = now;
+        }
+    }
+
+    /// Possibly injects a fault after `active` has handled an input.
+    pub fn after_input(
+        &mut self,
+        cluster: &mut Cluster,
+        clients: &mut Clients<'_>,
+        active: NodeId,
+        leader: Option<NodeId>,
+    ) {
+        if self.dice.between(0, 999) >= self.rate_permille {
+            return;
+        }
+        let Some(kind) = self.choose_kind() else {
+            return;
+        };
+        let target = self
+            .dice
+            .chance(TARGETED_PERCENT)
+            .then(|| leader.unwrap_or(active));
+        let action_count = cluster.schedule.len();
+        match kind {
+            FaultKind::Crash if self.dice.chance(MASS_CRASH_PERCENT) => {
+                for _ in 0..cluster.size() {
+                    self.crash(cluster, clients, target);
+                }
+            }
+            FaultKind::Crash => self.crash(cluster, clients, target),
+            FaultKind::Partition => self.partition(cluster, target.unwrap_or(active)),
+            FaultKind::Drop => {
+                if let Some(message) = cluster.log.sent.pop() {
+                    self.remaining.drops -= 1;
+                    cluster.apply(Action::Drop(message.key));
+                }
+            }
+            FaultKind::Duplicate => {
+                if let Some(key) = cluster.log.sent.last().map(|message| message.key) {
+                    self.remaining.duplicates -= 1;
+                    cluster.apply(Action::Duplicate(key));
+                }
+            }
+            FaultKind::DiskLoss => {
+                if let Some(node) = self.choose_victim(cluster, clients, target) {
+                    self.remaining.disk_losses -= 1;
+                    self.take_down(cluster, clients, node, Action::LoseDisk(node));
+                }
+            }
+            FaultKind::Byzantine => {
+                self.remaining.byzantine -= 1;
+                let deceived = self
+                    .dice
+                    .subset(cluster.nodes().without(active), cluster.size() / 2);
+                let to = deceived.iter().map(Endpoint::Node).collect();
+                cluster.apply(Action::Equivocate { node: active, to });
+            }
+        }
+        if cluster.schedule.len() > action_count {
+            self.last_change_at = cluster.now();
+        }
+    }
+
+    fn choose_kind(&mut self) -> Option<FaultKind> {
+        let remaining = self.remaining;
+        let budgets = [
+            (FaultKind::Crash, remaining.crashes),
+            (FaultKind::Partition, remaining.partitions),
+            (FaultKind::Drop, remaining.drops),
+            (FaultKind::Duplicate, remaining.duplicates),
+            (FaultKind::DiskLoss, remaining.disk_losses),
+            (FaultKind::Byzantine, remaining.byzantine),
+        ];
+        let available = budgets.into_iter().filter(|(_, budget)| *budget > 0);
+        let kinds: Vec<FaultKind> = available.map(|(kind, _)| kind).collect();
+        (!kinds.is_empty()).then(|| self.dice.pick(&kinds))
+    }
+
+    fn crash(&mut self, cluster: &mut Cluster, clients: &mut Clients<'_>, target: Option<NodeId>) {
+        if self.remaining.crashes > 0
+            && let Some(node) = self.choose_victim(cluster, clients, target)
+        {
+            self.remaining.crashes -= 1;
+            self.take_down(cluster, clients, node, Action::Kill(node));
+        }
+    }
+
+    /// Returns `target` if it may crash, and otherwise any node that may.
+    fn choose_victim(
+        &mut self,
+        cluster: &Cluster,
+        clients: &Clients<'_>,
+        target: Option<NodeId>,
+    ) -> Option<NodeId> {
+        let running = cluster.running();
+        let down_count = cluster.size() - running.len();
+        if self.remaining.max_down == MaxDown::Minority && down_count >= cluster.minority() {
+            return None;
+        }
+        let allowed = running.intersection(self.remaining.nodes.unwrap_or(running));
+        let candidates = allowed.difference(clients.protected_nodes(cluster));
+        target
+            .filter(|node| candidates.contains(*node))
+            .or_else(|| self.dice.node(candidates))
+    }
+
+    /// Applies an action that crashes `node`, and plans the restart.
+    fn take_down(
+        &mut self,
+        cluster: &mut Cluster,
+        clients: &mut Clients<'_>,
+        node: NodeId,
+        action: Action,
+    ) {
+        clients.before_crash(cluster, node);
+        cluster.apply(action);
+        let is_majority_up = cluster.size() - cluster.running().len() <= cluster.minority();
+        if self.remaining.restarts == 0
+            || (is_majority_up && self.dice.chance(PERMANENT_CRASH_PERCENT))
+        {
+            return;
+        }
+        self.remaining.restarts -= 1;
+        let downtime = if self.dice.chance(QUICK_RESTART_PERCENT) {
+            self.dice.duration(1, 5)
+        } else {
+            self.dice.duration(1, MAX_DOWNTIME_MS)
+        };
+        let at = cluster.now().saturating_add(downtime);
+        self.repairs.push(TimedAction {
+            at,
+            action: Action::Restart(node),
+        });
+    }
+
+    /// Cuts off a minority that includes `node`, unless the network is already partitioned.
+    fn partition(&mut self, cluster: &mut Cluster, node: NodeId) {
+        if cluster.minority() == 0 || !cluster.world.network.is_healthy() {
+            return;
+        }
+        self.remaining.partitions -= 1;
+        let companions = self.dice.between(0, u64::from(cluster.minority() - 1)) as u8;
+        let group: NodeSet = self.dice.subset(cluster.nodes().without(node), companions);
+        cluster.apply(Action::Partition(group.with(node)));
+        let at = cluster
+            .now()
+            .saturating_add(self.dice.duration(1, MAX_PARTITION_MS));
+        self.repairs.push(TimedAction {
+            at,
+            action: Action::HealAll,
+        });
+    }
+}

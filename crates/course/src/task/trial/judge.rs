@@ -1,0 +1,145 @@
+//! Checks the safety properties of a run as it happens.
+
+use quorate_check::consistency::ConsistencyMonitor;
+use quorate_check::monitor::{Monitor, MonitorEvent};
+use quorate_core::ids::{ClientId, MAX_CLIENTS, Micros, NodeId};
+use quorate_protocols::{Protocol, ProtocolEvent};
+
+use super::Violation;
+use super::cluster::{Cluster, Observation};
+use super::consensus::Consensus;
+use super::election::Election;
+use crate::task::FailureKind;
+use crate::task::check::{Property, RandomRuns};
+
+pub(super) struct Judge {
+    history: Option<ConsistencyMonitor>,
+    monitor: Monitor,
+    checks_agreement: bool,
+    checks_one_leader: bool,
+    consensus: Option<Consensus>,
+    election: Option<Election>,
+    /// The node that most recently called `lead`.
+    pub latest_leader: Option<NodeId>,
+    /// The source line of the last response to each client.
+    answer_lines: [Option<u32>; MAX_CLIENTS as usize],
+}
+
+impl Judge {
+    pub fn new(check: &RandomRuns, nodes: u8) -> Judge {
+        Judge {
+            history: check
+                .has(Property::Linearizable)
+                .then(ConsistencyMonitor::default),
+            monitor: Monitor::default(),
+            checks_agreement: check.has(Property::Agreement),
+            checks_one_leader: check.has(Property::OneLeader) || check.has(Property::Election),
+            consensus: check.has(Property::Consensus).then(Consensus::default),
+            election: check
+                .has(Property::Election)
+                .then(|| Election::new(nodes, check.network)),
+            latest_leader: None,
+            answer_lines: Default::default(),
+        }
+    }
+
+    pub fn has_decided(&self) -> bool {
+        self.consensus.as_ref().is_some_and(Consensus::has_decided)
+    }
+
+    pub fn answer_line(&self, client: ClientId) -> Option<u32> {
+        self.answer_lines[client.index()]
+    }
+
+    /// Judges one observation. `calm_since` is the time of the last fault or delayed message.
+    pub fn observe(
+        &mut self,
+        cluster: &Cluster,
+        observation: Observation,
+        calm_since: Micros,
+    ) -> Result<(), Violation> {
+        match observation {
+            Observation::Event(node, event) => self.on_event(cluster, node, event)?,
+            Observation::Answered(node, client, _) => {
+                self.answer_lines[client.index()] = cluster.last_output_line(node);
+            }
+            _ => {}
+        }
+        let line = || match observation {
+            Observation::Completed(id, _) => self.answer_lines[id.client.index()],
+            Observation::Event(node, _) | Observation::Answered(node, ..) => {
+                cluster.last_output_line(node)
+            }
+            _ => None,
+        };
+        if let Some(history) = &mut self.history {
+            match observation {
+                Observation::Invoked(id, command) => history.on_invoke(id, command),
+                Observation::Completed(id, response) => {
+                    history.on_response(id, response, cluster.world.steps(), cluster.now());
+                }
+                _ => {}
+            }
+            if let Some(violation) = history.violation() {
+                return Err(Violation::new(violation.message.clone(), line()));
+            }
+        }
+        if let Some(consensus) = &mut self.consensus {
+            let verdict = consensus.observe(&cluster.world.protocol, observation);
+            verdict.map_err(|reason| Violation::new(reason, line()))?;
+        }
+        if let Some(election) = &mut self.election {
+            let verdict = election.observe(cluster, observation, calm_since);
+            verdict.map_err(|violation| Violation {
+                line: line(),
+                ..violation
+            })?;
+        }
+        Ok(())
+    }
+
+    fn on_event(
+        &mut self,
+        cluster: &Cluster,
+        node: NodeId,
+        event: ProtocolEvent,
+    ) -> Result<(), Violation> {
+        let (protocol, durable) = (
+            &cluster.world.protocol,
+            &cluster.world.nodes[node.index()].durable,
+        );
+        if let (Some(error), Some(reason)) = (&durable.error, protocol.invariant_violation(durable))
+        {
+            let line = protocol.program.line_column(error.offset.0).0 as u32;
+            let kind = FailureKind::of_runtime_error(error.category);
+            return Err(Violation {
+                kind,
+                ..Violation::new(reason, Some(line))
+            });
+        }
+        let is_monitored = match event {
+            ProtocolEvent::Decided { .. } => self.checks_agreement,
+            ProtocolEvent::BecameLeader { .. } => {
+                self.latest_leader = Some(node);
+                self.checks_one_leader
+            }
+            _ => false,
+        };
+        if is_monitored {
+            self.monitor
+                .observe(&cluster.world, &[MonitorEvent::Protocol(node, event)]);
+        }
+        match self
+            .monitor
+            .agreement
+            .as_ref()
+            .or(self.monitor.election_safety.as_ref())
+        {
+            Some(violation) => Err(Violation::new(
+                violation.message.clone(),
+                cluster.last_output_line(node),
+            )),
+            None => Ok(()),
+        }
+    }
+}

@@ -1,0 +1,408 @@
+//! A *trial* is one random run of a check.
+//!
+//! The requests, delays and faults are chosen while the simulation runs, so they can react to the
+//! program: a read can follow an acknowledgment immediately, and a crash can follow a reply. Every
+//! choice is applied as an ordinary action, so the recorded schedule replays the run in the app.
+
+mod clients;
+mod cluster;
+mod commands;
+mod consensus;
+mod delays;
+mod dice;
+mod election;
+mod faults;
+mod judge;
+
+use quorate_core::ids::{MAX_CLIENTS, Micros};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_protocols::params::ParamValue;
+use quorate_protocols::scripted::ScriptedProtocol;
+use quorate_sim::action::{Action, MessageKey, TimedAction};
+use quorate_sim::delay::Delay;
+use quorate_sim::scenario::validate::CLIENT_TIMEOUT_RANGE;
+use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario};
+
+use self::clients::Clients;
+use self::cluster::{Cluster, Observation};
+pub(super) use self::cluster::{EVENT_COST, cost_of_input};
+use self::delays::{DelayRange, Delays};
+pub(super) use self::dice::Dice;
+use self::faults::FaultInjector;
+use self::judge::Judge;
+use super::check::{Faults, NetworkModel, RandomRuns};
+use super::report::{Failure, FailureKind, Replay};
+
+/// The range of ordinary message delays. It stays clear of the documented 50 ms, so that a round
+/// trip never ties with a timeout of 100 ms.
+const MIN_DELAY_MS: u64 = 10;
+const MAX_DELAY_MS: u64 = 48;
+/// The share of runs on a timely network in which all messages take equally long.
+const CONSTANT_DELAY_PERCENT: u64 = 35;
+/// The time scale for pauses between requests on a timely network.
+const TIMELY_SCALE_MS: u64 = 1_500;
+
+/// The work after which a run without a progress requirement is cut off, in events.
+const MAX_SAFETY_EVENTS: u64 = 1_500;
+/// The work after which a request that is still owed a result counts as stalled, in events.
+const MAX_PROGRESS_EVENTS: u64 = 30_000;
+/// No more messages are delayed once a run has this many actions, so that it fits in a link.
+const MAX_ACTIONS: usize = 1_500;
+/// How long ordinary requests may remain unanswered before the final ones begin anyway.
+const MAX_WAIT_FOR_RECOVERY: Micros = Micros::from_millis(10_000);
+
+/// The independent sequences of random choices in a trial.
+#[derive(Clone, Copy)]
+enum Stream {
+    Network,
+    Clients,
+    Commands,
+    Faults,
+    Delays,
+    Message,
+    Quorum,
+    SlowLink,
+}
+
+impl Stream {
+    fn dice(self, seed: u64) -> Dice {
+        Dice::new(seed, self as u64, 0)
+    }
+}
+
+pub(super) struct Trial<'a> {
+    pub protocol: &'a ScriptedProtocol,
+    /// The task's scenario with the program, which supplies the protocol's parameters.
+    pub scenario: &'a Scenario,
+    pub check: &'a RandomRuns,
+    pub nodes: u8,
+    pub seed: u64,
+}
+
+/// The parts of a trial to leave out, in order to simplify a counterexample.
+#[derive(Clone, Default)]
+pub(super) struct Omissions {
+    pub faults: bool,
+    pub delays: Vec<MessageKey>,
+}
+
+pub(super) struct Outcome {
+    pub violation: Option<Violation>,
+    pub schedule: Vec<TimedAction>,
+    pub ended_at: Micros,
+    pub events: u64,
+    /// The cost of the run, in the units of [`EVENT_COST`].
+    pub work: u64,
+}
+
+pub(super) struct Violation {
+    pub kind: FailureKind,
+    pub reason: LocalizedMsg,
+    pub line: Option<u32>,
+    /// The run failed to make progress, which a check may tolerate in a share of its runs.
+    pub is_stall: bool,
+}
+
+impl Violation {
+    fn new(reason: LocalizedMsg, line: Option<u32>) -> Violation {
+        Violation {
+            kind: FailureKind::Wrong,
+            reason,
+            line,
+            is_stall: false,
+        }
+    }
+
+    fn stall(reason: LocalizedMsg, line: Option<u32>) -> Violation {
+        Violation {
+            is_stall: true,
+            ..Violation::new(reason, line)
+        }
+    }
+
+    pub fn into_failure(self, replay: Replay) -> Failure {
+        Failure {
+            kind: self.kind,
+            reason: self.reason,
+            line: self.line,
+            replay: Some(replay),
+        }
+    }
+}
+
+impl Trial<'_> {
+    pub fn run(&self, omissions: &Omissions) -> Outcome {
+        let protocol = ScriptedProtocol {
+            nodes: self.nodes,
+            retry_writes: self.retries_writes(),
+            ..self.protocol.clone()
+        };
+        let cluster = Cluster::new(protocol, &self.settings());
+        let range = match self.check.progress {
+            Some(_) => DelayRange::Bounded,
+            None => DelayRange::Unbounded,
+        };
+        let is_asynchronous = self.check.network == NetworkModel::Asynchronous;
+        let delays = is_asynchronous.then(|| Delays::new(self.seed, range));
+        let scale_ms = delays
+            .as_ref()
+            .map_or(TIMELY_SCALE_MS, |delays| delays.scale_ms);
+        let faults = if omissions.faults {
+            Faults::default()
+        } else {
+            self.check.faults
+        };
+        let mut driver = Driver {
+            check: self.check,
+            omitted_delays: &omissions.delays,
+            clients: Clients::new(self.seed, self.check, &cluster, scale_ms),
+            faults: FaultInjector::new(self.seed, faults, self.nodes),
+            judge: Judge::new(self.check, self.nodes),
+            cluster,
+            delays,
+            phase: Phase::Requests,
+            delayed_until: Micros::ZERO,
+        };
+        let violation = driver.run().err();
+        let cluster = driver.cluster;
+        Outcome {
+            violation,
+            ended_at: cluster.now(),
+            events: cluster.world.steps(),
+            work: cluster.work,
+            schedule: cluster.schedule,
+        }
+    }
+
+    /// Returns the scenario that reproduces a run of this trial.
+    pub fn replay_scenario(&self, schedule: Vec<TimedAction>) -> Scenario {
+        let mut scenario = Scenario {
+            schedule,
+            params: self.scenario.params.clone(),
+            ..self.settings()
+        };
+        scenario.set_param("nodes", ParamValue::Number(self.nodes.into()));
+        if self.check.forces_retries {
+            scenario.set_param("retry_writes", ParamValue::switch(true));
+        }
+        let requests = scenario
+            .schedule
+            .iter()
+            .filter_map(|entry| entry.action.as_request());
+        scenario.clients.count = requests.map(|(client, ..)| client.0 + 1).max().unwrap_or(1);
+        scenario
+    }
+
+    fn retries_writes(&self) -> bool {
+        self.protocol.retry_writes || self.check.forces_retries
+    }
+
+    /// Returns the trial's scenario without its parameters and actions.
+    fn settings(&self) -> Scenario {
+        let mut dice = Stream::Network.dice(self.seed);
+        let is_constant = match self.check.network {
+            NetworkModel::Timely => dice.chance(CONSTANT_DELAY_PERCENT),
+            NetworkModel::Constant => true,
+            NetworkModel::Asynchronous => false,
+        };
+        let delay = if is_constant {
+            Delay::Fixed(dice.duration(2 * MIN_DELAY_MS, MAX_DELAY_MS))
+        } else {
+            let [min, max] = [MIN_DELAY_MS, MAX_DELAY_MS].map(Micros::from_millis);
+            Delay::Uniform { min, max }
+        };
+        // A client that does not try another node waits as long as possible.
+        let timeout = if self.retries_writes() {
+            self.scenario.clients.timeout
+        } else {
+            CLIENT_TIMEOUT_RANGE.1
+        };
+        Scenario {
+            version: self.scenario.version,
+            protocol: self.scenario.protocol.clone(),
+            params: Default::default(),
+            disabled_rules: Vec::new(),
+            seed: self.seed,
+            network: NetworkSettings {
+                delay,
+                ..NetworkSettings::default()
+            },
+            clients: ClientSettings {
+                count: MAX_CLIENTS,
+                timeout,
+                ..ClientSettings::default()
+            },
+            schedule: Vec::new(),
+        }
+    }
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Phase {
+    /// Clients send the ordinary requests, under faults and delays.
+    Requests,
+    /// Faults and delays have stopped, and the cluster has `pause` to recover from the last one.
+    Recovery { pause: Micros },
+    /// Every running node gets one more request.
+    FinalRequests,
+}
+
+struct Driver<'a> {
+    check: &'a RandomRuns,
+    omitted_delays: &'a [MessageKey],
+    cluster: Cluster,
+    clients: Clients<'a>,
+    faults: FaultInjector,
+    delays: Option<Delays>,
+    judge: Judge,
+    phase: Phase,
+    /// The end of the longest delay so far.
+    delayed_until: Micros,
+}
+
+impl Driver<'_> {
+    fn run(&mut self) -> Result<(), Violation> {
+        let max_events = match self.check.progress {
+            Some(_) => MAX_PROGRESS_EVENTS,
+            None => MAX_SAFETY_EVENTS,
+        };
+        self.judge_observations()?;
+        self.faults.start(&mut self.cluster, &mut self.clients);
+        while self.cluster.work < max_events * EVENT_COST {
+            self.act()?;
+            let awaits_final_requests =
+                self.check.recovery_pause().is_some() && self.phase != Phase::FinalRequests;
+            if (self.clients.is_done() && !awaits_final_requests) || !self.advance()? {
+                return self.clients.check_decided(&self.judge);
+            }
+        }
+        if self.clients.is_owed_a_result() {
+            return Err(Violation::stall(msg!("exercise.too_many_messages"), None));
+        }
+        Ok(())
+    }
+
+    /// Applies the faults, requests and delays of the current moment.
+    fn act(&mut self) -> Result<(), Violation> {
+        let (cluster, clients) = (&mut self.cluster, &mut self.clients);
+        clients.check_deadlines(cluster, self.faults.last_change_at)?;
+        self.faults.apply_due_repairs(cluster);
+        if let (Some(active), Phase::Requests) = (cluster.log.active_node.take(), self.phase) {
+            self.faults
+                .after_input(cluster, clients, active, self.judge.latest_leader);
+        }
+        self.update_phase();
+        self.clients.send_requests(&mut self.cluster);
+        self.delay_sent_messages();
+        self.judge_observations()
+    }
+
+    /// Moves to the next moment at which something happens, and processes its events. Returns
+    /// `false` if there is none.
+    fn advance(&mut self) -> Result<bool, Violation> {
+        let now = self.cluster.now();
+        let wake_times = self.clients.wake_times(self.faults.last_change_at);
+        let wake_times = wake_times
+            .chain(self.faults.next_repair_at())
+            .chain(self.phase_end());
+        let wake_times = wake_times.filter(|at| *at > now);
+        let Some(next) = wake_times.chain(self.cluster.world.next_event_time()).min() else {
+            return Ok(false);
+        };
+        self.cluster.world.advance_to(next);
+        while self.cluster.world.next_event_time() == Some(next) {
+            self.cluster.step();
+            self.judge_observations()?;
+        }
+        Ok(true)
+    }
+
+    /// Returns the time of the last fault, repair or delayed message.
+    fn calm_since(&self) -> Micros {
+        let next_repair = self.faults.next_repair_at().unwrap_or_default();
+        self.faults
+            .last_change_at
+            .max(next_repair)
+            .max(self.delayed_until)
+    }
+
+    /// Returns the latest time at which the next phase begins.
+    fn phase_end(&self) -> Option<Micros> {
+        match self.phase {
+            Phase::Requests => {
+                let end = self
+                    .clients
+                    .last_sent_at
+                    .saturating_add(MAX_WAIT_FOR_RECOVERY);
+                self.check.recovery_pause().map(|_| end)
+            }
+            Phase::Recovery { pause } => Some(self.calm_since().saturating_add(pause)),
+            Phase::FinalRequests => None,
+        }
+    }
+
+    fn update_phase(&mut self) {
+        let now = self.cluster.now();
+        if let (Phase::Requests, Some(pause)) = (self.phase, self.check.recovery_pause())
+            && (self.clients.is_done() || self.phase_end().is_some_and(|end| end <= now))
+        {
+            self.clients.stop();
+            self.interrupt_unanswered_requests();
+            self.phase = Phase::Recovery { pause };
+        }
+        if matches!(self.phase, Phase::Recovery { .. })
+            && self.phase_end().is_some_and(|end| end <= now)
+        {
+            self.clients.begin_final_requests(self.cluster.running());
+            self.phase = Phase::FinalRequests;
+        }
+    }
+
+    /// Restarts the nodes that are still handling a request, so that the final requests run alone.
+    fn interrupt_unanswered_requests(&mut self) {
+        if !self.cluster.world.protocol.retry_writes {
+            for node in self.cluster.handling(|_, _| true).iter() {
+                self.cluster.apply(Action::Kill(node));
+                self.cluster.apply(Action::Restart(node));
+            }
+        }
+        self.faults.last_change_at = self.cluster.now();
+    }
+
+    fn delay_sent_messages(&mut self) {
+        let mut sent = std::mem::take(&mut self.cluster.log.sent);
+        let (now, nodes) = (self.cluster.now(), self.cluster.size());
+        let may_delay = self.phase == Phase::Requests && self.cluster.schedule.len() < MAX_ACTIONS;
+        if let Some(delays) = self.delays.as_ref().filter(|_| may_delay) {
+            for message in sent
+                .iter()
+                .filter(|message| !self.omitted_delays.contains(&message.key))
+            {
+                if let Some(by) = delays.choose(message, &sent, now, nodes) {
+                    self.cluster.apply(Action::Delay {
+                        message: message.key,
+                        by,
+                    });
+                    self.delayed_until = self.delayed_until.max(now.saturating_add(by));
+                }
+            }
+        }
+        sent.clear();
+        self.cluster.log.sent = sent;
+    }
+
+    fn judge_observations(&mut self) -> Result<(), Violation> {
+        let calm_since = self.calm_since();
+        let mut observations = std::mem::take(&mut self.cluster.log.observations);
+        for observation in observations.drain(..) {
+            self.judge.observe(&self.cluster, observation, calm_since)?;
+            if let Observation::Completed(id, response) = observation {
+                self.clients
+                    .on_completed(id.client, response, self.cluster.now(), &self.judge)?;
+            }
+        }
+        self.cluster.log.observations = observations;
+        Ok(())
+    }
+}
