@@ -1,5 +1,5 @@
-//! Simulator and model checker throughput in a browser. Run it with `cargo xtask bench wasm`,
-//! which reads the `key value` lines that it logs.
+//! The speed of the simulator, the model checker and the practice generator in a browser. Run it
+//! with `cargo xtask bench wasm`, which reads the `key value` lines that it logs.
 
 // Compiled natively too, so that clippy catches API changes.
 #![cfg_attr(
@@ -14,6 +14,9 @@ use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStrategy}
 use quorate_check::models::paxos::Paxos;
 use quorate_check::models::register;
 use quorate_core::ids::Micros;
+use quorate_course::practice::{
+    Question, QuestionRequest, ROUND_LENGTH, Topic, Verdict, find_consequence, generate,
+};
 use quorate_run::{Run, open};
 use quorate_sim::scenario::catalog;
 
@@ -28,6 +31,29 @@ fn throughput() {
     }
     report("worst_seek_ms", worst_seek_ms());
     report("checker_states_per_second", median::<3>(states_per_second));
+}
+
+/// Times every question of five rounds per topic, and the consequence of every wrong choice.
+#[cfg_attr(target_arch = "wasm32", wasm_bindgen_test::wasm_bindgen_test)]
+fn practice_latency() {
+    let (mut question_ms, mut consequence_ms) = (Vec::new(), Vec::new());
+    for topic in Topic::ALL {
+        for (seed, index) in (0..5).flat_map(|seed| (0..ROUND_LENGTH).map(move |i| (seed, i))) {
+            let mut question = None;
+            question_ms.push(elapsed_ms(|| {
+                let prepared = generate(&QuestionRequest::new(topic, seed, index));
+                question = prepared.and_then(|prepared| Question::new(&prepared.decision));
+            }));
+            let question = question.expect("every request yields a question");
+            for (index, choice) in question.choices.iter().enumerate() {
+                if choice.verdict == Verdict::Wrong {
+                    consequence_ms.push(elapsed_ms(|| find_consequence(&question.decision, index)));
+                }
+            }
+        }
+    }
+    report("question_p95_ms", percentile_95(question_ms));
+    report("consequence_p95_ms", percentile_95(consequence_ms));
 }
 
 fn events_per_second(nodes: u32) -> f64 {
@@ -81,6 +107,11 @@ fn median<const SAMPLES: usize>(mut measure: impl FnMut() -> f64) -> f64 {
     let mut samples: [f64; SAMPLES] = array::from_fn(|_| measure());
     samples.sort_by(f64::total_cmp);
     samples[SAMPLES / 2]
+}
+
+fn percentile_95(mut samples: Vec<f64>) -> f64 {
+    samples.sort_by(f64::total_cmp);
+    samples[(samples.len() * 95).div_ceil(100) - 1]
 }
 
 fn report(key: &str, value: f64) {

@@ -27,7 +27,7 @@ enum Part {
     Native,
     /// The gzipped size of dist/
     Size,
-    /// Simulator and model checker throughput in Chromium
+    /// Speed of the simulator, the model checker and the practice generator in Chromium
     Wasm,
     /// Load time, frame times and stalls of the release build in Chromium
     Page,

@@ -44,6 +44,7 @@ pub const BUNDLE_SIZE_KB: Target = AtMost(2_500.0);
 
 const FIRST_PAINT_SECONDS: Option<Target> = Some(AtMost(0.5));
 const INTERACTIVE_SECONDS: Option<Target> = Some(AtMost(2.0));
+const PRACTICE_MS: Option<Target> = Some(AtMost(1_000.0));
 const STALL_MS: Option<Target> = Some(AtMost(200.0));
 
 /// Wasm with the `page` profile, before wasm-opt.
@@ -53,6 +54,8 @@ pub const WASM_AS_SHIPPED: &[Metric] = &[
     metric("events_per_second_31", "Simulator events/s, wasm as shipped, 31 nodes", None),
     metric("worst_seek_ms", "Worst seek in 100,000 events, wasm as shipped, ms", None),
     metric("checker_states_per_second", "Model checker states/s, wasm as shipped", None),
+    metric("question_p95_ms", "Next practice question, 95th percentile, wasm as shipped, ms", PRACTICE_MS),
+    metric("consequence_p95_ms", "Consequence of a wrong choice, 95th percentile, wasm as shipped, ms", PRACTICE_MS),
 ];
 
 /// Wasm with the `release` profile.

@@ -9,6 +9,7 @@
 //! - `exercise`: the challenges, parameter choices and classifications that end a lesson.
 //! - `task`: programming tasks, in which the learner writes a protocol that is then graded.
 //! - `program_file` and `progress`: the files in which students keep and hand in their work.
+//! - `practice`: generated questions in which the learner makes a node's decisions.
 //! - `formulas` and `experiments`: closed-form results, and Monte Carlo runs to compare with
 //!   them.
 //! - `real_systems`: quorum rules of production systems, and fact checks of published articles.
@@ -21,6 +22,7 @@ mod file_kind;
 pub mod formulas;
 pub mod lecture;
 pub mod lesson;
+pub mod practice;
 pub mod program_file;
 pub mod progress;
 pub mod real_systems;

@@ -24,6 +24,8 @@ pub enum RngPurpose {
     NodeAvailability = 7,
     /// The requests and faults of a run that grades a program.
     Grading = 8,
+    /// The generation of practice questions and their consequences.
+    Practice = 9,
 }
 
 /// A generator for one random decision.

@@ -3,6 +3,7 @@
 mod lectures;
 mod lessons;
 mod nakamoto;
+mod practice;
 mod presentations;
 mod submissions;
 mod tasks;

@@ -1,0 +1,177 @@
+//! The drills of each topic: for each rule, a script that tends to make it fail.
+//!
+//! A script need not succeed every time. Its outcome depends on random message delays, and the
+//! generator plays it until it does.
+
+use quorate_protocols::rules::Rule;
+
+use super::script::Role::{A, B, C};
+use super::script::Step::{
+    Campaign, Cut, Isolate, OneOf, Read, Repair, Slow, WaitForCommit, WaitMs, Write,
+};
+use super::script::{Script, Step};
+
+/// A way to arrive at a decision in which a rule fails.
+pub(super) struct Drill {
+    pub rule: Rule,
+    /// The protocol's `mode` parameter, if it is not the default.
+    pub mode: Option<&'static str>,
+    /// A fault-free beginning that varies the terms and values. No question is taken from it.
+    pub setup: Script,
+    pub script: Script,
+    /// Whether the generator must find harm in ignoring the rule.
+    pub is_harmful: bool,
+}
+
+const fn drill(rule: Rule, setup: Script, script: Script) -> Drill {
+    Drill {
+        rule,
+        mode: None,
+        setup,
+        script,
+        is_harmful: true,
+    }
+}
+
+/// Long enough for an election or a request to complete.
+const SETTLE: Step = WaitMs(400);
+/// Long enough for a message to cross a slow link, or for a proposer to retry.
+const LONG_WAIT: Step = WaitMs(800);
+
+/// Makes `A` the leader, possibly after an earlier leader and some writes.
+const ELECT_A: Script = &[
+    OneOf(&[
+        &[],
+        &[Campaign(B), SETTLE],
+        &[Campaign(C), SETTLE, Write(C), SETTLE],
+    ]),
+    Campaign(A),
+    SETTLE,
+    OneOf(&[&[], &[Write(A), SETTLE]]),
+];
+
+/// Two candidates compete in one term.
+const RIVAL_CANDIDATES: Script = &[Campaign(B), Campaign(C), SETTLE];
+
+/// `C`'s request for a vote reaches `B` after a later election.
+#[rustfmt::skip]
+const LATE_VOTE_REQUEST: Script = &[
+    Slow(B, C), Campaign(C), WaitMs(120), Campaign(A), LONG_WAIT,
+];
+
+/// `A` is replaced while it is partitioned, and then sends a write to `C`.
+#[rustfmt::skip]
+const DEPOSED_LEADER: Script = &[
+    Isolate(A), Campaign(B), SETTLE, Write(B), SETTLE,
+    Write(A), Isolate(B), SETTLE,
+];
+
+const ONE_WRITE: Script = &[Write(A), SETTLE];
+
+#[rustfmt::skip]
+pub(super) const RAFT: &[Drill] = &[
+    drill(Rule::RaftNotVotedYet, ELECT_A, RIVAL_CANDIDATES),
+    drill(Rule::RaftVoteQuorum, ELECT_A, RIVAL_CANDIDATES),
+    Drill { is_harmful: false, ..drill(Rule::RaftCandidateTermCurrent, ELECT_A, LATE_VOTE_REQUEST) },
+    // The candidate has missed a committed write.
+    drill(Rule::RaftLogUpToDate, ELECT_A, &[
+        Isolate(C), Write(A), SETTLE,
+        Isolate(A), OneOf(&[&[Campaign(C)], &[Campaign(C)], &[Campaign(B)]]), SETTLE,
+    ]),
+    // The candidate's log may be longer, but it ends in an older term.
+    drill(Rule::RaftLogUpToDate, ELECT_A, &[
+        Isolate(A), Write(A), Write(A), OneOf(&[&[], &[Write(A)]]),
+        Campaign(B), WaitMs(250), Write(B), SETTLE,
+        Isolate(B), WaitMs(300), OneOf(&[&[Campaign(A)], &[Campaign(A)], &[Campaign(C)]]), SETTLE,
+    ]),
+    // `C`'s vote reaches `B` after both have moved on to the next term.
+    drill(Rule::RaftVoteTermCurrent, ELECT_A, &[
+        Cut(A, B), Campaign(B), Slow(B, C), WaitMs(250), Campaign(A), Campaign(B), LONG_WAIT,
+    ]),
+    drill(Rule::RaftLeaderTermCurrent, ELECT_A, DEPOSED_LEADER),
+    // `A` returns with an uncommitted entry that conflicts with the new leader's log.
+    drill(Rule::RaftPrevLogMatches, ELECT_A, &[
+        Isolate(A), Write(A), Campaign(B), SETTLE, OneOf(&[&[], &[Write(B), SETTLE]]),
+        Campaign(C), WaitMs(200), Repair, SETTLE,
+    ]),
+    // An old AppendEntries reaches `B` after a newer one.
+    drill(Rule::RaftEntryConflicts, ELECT_A, &[
+        Isolate(C), Slow(A, B), Write(A), WaitMs(110), Isolate(C), Write(A), LONG_WAIT,
+    ]),
+    // The leader's log grows while an acknowledgment is on its way.
+    drill(Rule::RaftAckCoversLog, ELECT_A, &[Write(A), WaitMs(80), Write(A), SETTLE]),
+    drill(Rule::RaftStoredOnQuorum, ELECT_A, ONE_WRITE),
+];
+
+/// `C` misses a write that `A` commits, and `A` is partitioned before it can tell `B`.
+const UNANNOUNCED_COMMIT: Step = OneOf(&[&[Isolate(C), Write(A), WaitForCommit, Isolate(A)]]);
+
+#[rustfmt::skip]
+pub(super) const VOTE: &[Drill] = &[
+    drill(Rule::VoteCommitQuorum, ELECT_A, ONE_WRITE),
+    drill(Rule::VoteNotVotedYet, ELECT_A, RIVAL_CANDIDATES),
+    Drill { is_harmful: false, ..drill(Rule::VoteCandidateTermCurrent, ELECT_A, LATE_VOTE_REQUEST) },
+    drill(Rule::VoteProposalTermCurrent, ELECT_A, DEPOSED_LEADER),
+    drill(Rule::VoteNoValueReported, ELECT_A, &[UNANNOUNCED_COMMIT, Campaign(C), SETTLE]),
+    // Without a coordinator, two nodes propose values for the same slot.
+    Drill {
+        mode: Some("leaderless"),
+        ..drill(Rule::VoteSlotUnused, EARLIER_WRITES, &[Write(A), Write(C), SETTLE])
+    },
+];
+
+/// Reads use up proposal numbers without choosing a value.
+const EARLIER_READS: Script = &[
+    OneOf(&[&[], &[Read(B), SETTLE]]),
+    OneOf(&[&[], &[Read(A), SETTLE], &[Read(C), SETTLE]]),
+];
+
+/// Two proposers compete for `B` without hearing from each other.
+const RIVAL_PROPOSERS: Script = &[Cut(A, C), Write(A), WaitMs(50), Write(C), SETTLE];
+
+#[rustfmt::skip]
+pub(super) const PAXOS: &[Drill] = &[
+    drill(Rule::PaxosPrepareNotOutdated, EARLIER_READS, RIVAL_PROPOSERS),
+    drill(Rule::PaxosAcceptNotOutdated, EARLIER_READS, RIVAL_PROPOSERS),
+    drill(Rule::PaxosPromiseQuorum, EARLIER_READS, &[UNANNOUNCED_COMMIT, Write(C), SETTLE]),
+    drill(Rule::PaxosNoValueReported, EARLIER_READS, &[UNANNOUNCED_COMMIT, Write(C), SETTLE]),
+    drill(Rule::PaxosAcceptQuorum, EARLIER_READS, ONE_WRITE),
+    // Only `A` accepts its own value. `B` accepts a later one, and then hears of `A`'s.
+    drill(Rule::PaxosReportedBallotHighest, EARLIER_READS, &[
+        Write(A), WaitMs(150), Isolate(A), Write(C), WaitForCommit, Isolate(C), Write(B), LONG_WAIT,
+    ]),
+];
+
+const EARLIER_WRITES: Script = &[
+    OneOf(&[&[], &[Write(B), SETTLE]]),
+    OneOf(&[&[], &[Write(A), SETTLE], &[Write(C), SETTLE]]),
+];
+
+/// `C` misses a write, and then takes part in a read.
+#[rustfmt::skip]
+const READ_WITH_STALE_REPLICA: Script = &[
+    Isolate(C), Write(A), WaitForCommit, WaitMs(120),
+    Isolate(A), OneOf(&[&[Read(C)], &[Read(B)]]), SETTLE,
+];
+
+#[rustfmt::skip]
+pub(super) const REGISTER: &[Drill] = &[
+    drill(Rule::RegisterReadQuorum, EARLIER_WRITES, READ_WITH_STALE_REPLICA),
+    drill(Rule::RegisterOwnValueNewest, EARLIER_WRITES, READ_WITH_STALE_REPLICA),
+    drill(Rule::RegisterWriteQuorum, EARLIER_WRITES, &[
+        Write(A), SETTLE, OneOf(&[&[], &[Read(B), SETTLE]]),
+    ]),
+    // `A`'s write reaches `B` after a newer one.
+    drill(Rule::RegisterVersionNewer, EARLIER_WRITES, &[
+        Slow(A, B), Write(A), WaitForCommit, WaitMs(100), Cut(A, C), Write(C), LONG_WAIT,
+    ]),
+    // A read sees a write that so far has reached only `A`.
+    drill(Rule::RegisterValueOnWriteQuorum, EARLIER_WRITES, &[
+        Write(A), WaitMs(150), Isolate(A), Isolate(C), OneOf(&[&[Read(A)], &[Read(B)]]), SETTLE,
+    ]),
+    // `B`'s reply to one read reaches `C` during the next, after a write.
+    drill(Rule::RegisterReplyForRequest, EARLIER_WRITES, &[
+        Read(C), WaitMs(60), Slow(B, C), WaitMs(100),
+        Cut(A, C), Write(A), WaitForCommit, WaitMs(100), Read(C), SETTLE,
+    ]),
+];

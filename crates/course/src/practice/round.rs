@@ -1,0 +1,275 @@
+//! Generates the questions of a round, one at a time.
+//!
+//! The seed fixes the plan of the round: in which three questions the node must say no, and which
+//! drill each question uses. A question is found by playing its drill with new roles and message
+//! delays until the rule fails (or holds) and, for a refusal, until saying yes leads to harm.
+
+use quorate_core::ids::Micros;
+use quorate_protocols::params::ParamValue;
+use quorate_protocols::rules::Rule;
+use quorate_sim::rng::{KeyedRng, RngPurpose};
+use quorate_sim::scenario::{Scenario, catalog};
+use serde::{Deserialize, Serialize};
+
+use super::consequence::{Consequence, HarmSearch, SIMPLE_CONTINUATIONS};
+use super::drills::Drill;
+use super::question::{Decision, YES};
+use super::script::{Cast, random_index, shuffle};
+use super::simulation::{Delivery, Simulation};
+use super::topic::Topic;
+
+/// The number of questions in a round.
+pub const ROUND_LENGTH: u8 = ANSWERS.len() as u8;
+
+/// The correct responses of a round, before shuffling.
+const ANSWERS: [Answer; 6] = {
+    use Answer::{No, Yes};
+    [Yes, Yes, Yes, No, No, No]
+};
+
+/// The zero-based number of a round's last refusal. Only that one may be harmless to get wrong.
+const LAST_REFUSAL: usize = 2;
+
+const DEFAULT_NODES: u8 = 3;
+const MAX_NODES: u8 = 5;
+
+/// The number of runs to try with one drill before moving on to the next.
+const MAX_RUNS_PER_DRILL: u32 = 200;
+
+/// The time of a script's first action.
+const SCRIPT_START: Micros = Micros::from_millis(50);
+
+/// Identifies one question of a round. Equal requests yield equal questions.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct QuestionRequest {
+    pub topic: Topic,
+    pub seed: u32,
+    /// The zero-based position in the round.
+    pub index: u8,
+    /// The size of the cluster, from three to five.
+    pub nodes: u8,
+    /// The rules that the student last got wrong, most recent first. Up to two questions of the
+    /// round repeat them. Rules that the topic does not ask about are ignored.
+    pub missed: Vec<Rule>,
+}
+
+/// A generated question.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct PreparedQuestion {
+    pub decision: Decision,
+    /// The harmful consequences found while generating, each with the index of its choice.
+    pub consequences: Vec<(usize, Consequence)>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Answer {
+    Yes,
+    No,
+}
+
+/// Generates a question. Returns `None` if the index is not in the round, or if no drill yields a
+/// question within its limit.
+pub fn generate(request: &QuestionRequest) -> Option<PreparedQuestion> {
+    let (answer, drills) = request.plan()?;
+    let mut rng = request.rng(1 + u64::from(request.index));
+    drills.into_iter().find_map(|drill| {
+        (0..MAX_RUNS_PER_DRILL).find_map(|_| match answer {
+            Answer::Yes => try_consent(request, drill, &mut rng),
+            Answer::No => try_refusal(request, drill, &mut rng),
+        })
+    })
+}
+
+impl QuestionRequest {
+    /// Creates a request for a three-node cluster and a student who has made no mistakes.
+    pub fn new(topic: Topic, seed: u32, index: u8) -> QuestionRequest {
+        QuestionRequest {
+            topic,
+            seed,
+            index,
+            nodes: DEFAULT_NODES,
+            missed: Vec::new(),
+        }
+    }
+
+    /// Returns one of the round's random streams: 0 for the plan, and one more for each question.
+    fn rng(&self, stream: u64) -> KeyedRng {
+        let subject = 1 + self.topic as u64;
+        KeyedRng::new(self.seed.into(), RngPurpose::Practice, subject, stream)
+    }
+
+    /// Returns the correct response to this question and its drills, in order of preference.
+    fn plan(&self) -> Option<(Answer, Vec<&'static Drill>)> {
+        let mut rng = self.rng(0);
+        let mut answers = ANSWERS;
+        shuffle(&mut answers, &mut rng);
+        let answer = *answers.get(usize::from(self.index))?;
+        let earlier = answers.iter().take(self.index.into());
+        let ordinal = earlier.filter(|other| **other == answer).count();
+
+        let mut for_yes = self.shuffled_drills(&mut rng);
+        let mut for_no = self.shuffled_drills(&mut rng);
+        if answer == Answer::Yes {
+            for_yes.rotate_left(ordinal);
+            return Some((answer, for_yes));
+        }
+        // Move harmless drills behind those of the refusals that must be harmful.
+        while let Some(index) = for_no[..LAST_REFUSAL].iter().position(|d| !d.is_harmful) {
+            for_no[index..].rotate_left(1);
+        }
+        for_no.rotate_left(ordinal);
+        for_no.retain(|drill| drill.is_harmful || ordinal == LAST_REFUSAL);
+        let position = |rule: &Rule| for_no.iter().position(|drill| drill.rule == *rule);
+        let mut missed = self.missed.iter().filter_map(position);
+        let repeated = match ordinal {
+            0 => None,
+            LAST_REFUSAL => missed.next(),
+            _ => missed.next_back(),
+        };
+        for_no.swap(0, repeated.unwrap_or(0));
+        Some((answer, for_no))
+    }
+
+    /// Returns one drill for each rule of the topic, in random order.
+    fn shuffled_drills(&self, rng: &mut KeyedRng) -> Vec<&'static Drill> {
+        let mut all: Vec<&Drill> = self.topic.drills().iter().collect();
+        shuffle(&mut all, rng);
+        let mut distinct: Vec<&Drill> = Vec::new();
+        for drill in all {
+            if distinct.iter().all(|other| other.rule != drill.rule) {
+                distinct.push(drill);
+            }
+        }
+        distinct
+    }
+}
+
+/// One run of a drill.
+struct History {
+    /// The scenario, without the actions of the drill's main script.
+    scenario: Scenario,
+    /// The state after the drill's setup.
+    start: Simulation,
+    /// The state after its main script. Its schedule has only the actions of that script.
+    end: Simulation,
+}
+
+impl History {
+    fn simulate(request: &QuestionRequest, drill: &Drill, rng: &mut KeyedRng) -> History {
+        let nodes = request.nodes.clamp(DEFAULT_NODES, MAX_NODES);
+        let mut scenario = catalog::default_for_protocol(request.topic.id());
+        scenario.schedule.clear();
+        scenario.seed = rng.between(0, u32::MAX.into());
+        scenario.set_param("nodes", ParamValue::Number(nodes.into()));
+        if let Some(mode) = drill.mode {
+            scenario.set_param("mode", ParamValue::Text(mode.to_owned()));
+        }
+        scenario.clients.count = 2;
+
+        let cast = Cast::random(nodes, rng);
+        let mut start = Simulation::new(&scenario).expect("a drill's scenario is valid");
+        start.run_until(SCRIPT_START);
+        start.play(drill.setup, &cast, rng);
+        scenario.schedule.clone_from(&start.schedule);
+        let mut end = start.trial(&[]);
+        end.play(drill.script, &cast, rng);
+        History {
+            scenario,
+            start,
+            end,
+        }
+    }
+
+    /// Returns the deliveries during the main script.
+    fn deliveries(&self) -> impl Iterator<Item = Delivery> {
+        let mut simulation = self.start.trial(&self.end.schedule);
+        std::iter::from_fn(move || simulation.next_delivery(self.end.now()))
+    }
+
+    /// Returns the decision in a scenario that has no actions after it.
+    fn decision(&self, delivery: &Delivery, rule: Rule) -> Decision {
+        let mut scenario = self.scenario.clone();
+        let actions = self.end.schedule.iter();
+        scenario
+            .schedule
+            .extend(actions.filter(|entry| entry.at <= delivery.ask_at));
+        Decision::new(&scenario, delivery, rule.decision_point())
+    }
+}
+
+/// Simulates one run and looks for a decision in which the drill's rule fails.
+fn try_refusal(
+    request: &QuestionRequest,
+    drill: &Drill,
+    rng: &mut KeyedRng,
+) -> Option<PreparedQuestion> {
+    let history = History::simulate(request, drill, rng);
+    let point = drill.rule.decision_point();
+    let fails = |delivery: &Delivery| {
+        let record = delivery.record(point);
+        record.is_some_and(|record| record.failed_rules().contains(&drill.rule))
+    };
+    let mut refusals: Vec<Delivery> = history.deliveries().filter(fails).collect();
+    // Ask when a situation arises, not when a heartbeat or a retransmission repeats it.
+    refusals.dedup_by(|later, earlier| later.record(point) == earlier.record(point));
+    let delivery = pick(refusals, rng)?;
+    let mut consequences = Vec::new();
+    if drill.is_harmful {
+        let mut start = history.start.trial(&history.end.schedule);
+        start.run_until(delivery.ask_at);
+        let overrides = delivery.record(point)?.overrides_for_yes();
+        let overrides = delivery.step.override_actions(&overrides);
+        let mut search = HarmSearch::new(&start, &overrides, delivery.step.at);
+        consequences.push((YES, search.run(SIMPLE_CONTINUATIONS)?));
+    }
+    Some(PreparedQuestion {
+        decision: history.decision(&delivery, drill.rule),
+        consequences,
+    })
+}
+
+/// Simulates one run and looks for a decision in which the drill's rule is checked and the node says
+/// yes. The run may come from any drill of the topic, so its faults do not give the answer away.
+fn try_consent(
+    request: &QuestionRequest,
+    drill: &Drill,
+    rng: &mut KeyedRng,
+) -> Option<PreparedQuestion> {
+    let drills = request.topic.drills();
+    let history = History::simulate(request, &drills[random_index(drills.len(), rng)], rng);
+    let consents = |delivery: &Delivery| {
+        let record = delivery.record(drill.rule.decision_point());
+        record.is_some_and(|record| record.answer() == Some(true))
+            && !delivery.is_background(&history.start.world.protocol)
+    };
+    let delivery = pick(history.deliveries().filter(consents).collect(), rng)?;
+    Some(PreparedQuestion {
+        decision: history.decision(&delivery, drill.rule),
+        consequences: Vec::new(),
+    })
+}
+
+fn pick(mut deliveries: Vec<Delivery>, rng: &mut KeyedRng) -> Option<Delivery> {
+    (!deliveries.is_empty()).then(|| deliveries.swap_remove(random_index(deliveries.len(), rng)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// `generate` hides a drill that has stopped working, by moving on to the next.
+    #[test]
+    fn every_drill_yields_both_answers() {
+        for topic in Topic::ALL {
+            let request = QuestionRequest::new(topic, 0, 0);
+            for drill in topic.drills() {
+                for attempt in [try_consent, try_refusal] {
+                    let mut rng = request.rng(1);
+                    let mut runs = 0..MAX_RUNS_PER_DRILL;
+                    let succeeds = runs.any(|_| attempt(&request, drill, &mut rng).is_some());
+                    assert!(succeeds, "{:?}", drill.rule);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,204 @@
+//! Short sequences of faults and requests, written for three roles instead of specific nodes.
+
+use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
+use quorate_core::op::Command;
+use quorate_protocols::Protocol;
+use quorate_protocols::inspect::Inspect;
+use quorate_protocols::view_model::NodeStatus;
+use quorate_sim::action::{Action, LinkOverride};
+use quorate_sim::rng::KeyedRng;
+
+use super::simulation::Simulation;
+
+/// A script adds a client if all are busy, until there are this many.
+const MAX_CLIENTS: usize = 4;
+/// The delay of a slow link, as a percentage of the normal delay.
+const SLOW_LINK_PERCENT: u32 = 1_000;
+/// A wait is randomly lengthened or shortened by up to this percentage.
+const WAIT_JITTER_PERCENT: u64 = 25;
+const MAX_WAIT_FOR_COMMIT: Micros = Micros::from_millis(1_000);
+
+/// A group of nodes. `B` is one node, and `A` and `C` share the rest, so with an odd number of
+/// nodes any two roles form a majority and no single role does.
+#[derive(Clone, Copy)]
+pub(super) enum Role {
+    A,
+    B,
+    C,
+}
+
+/// One instruction of a script. A step that does not apply in the current state is skipped.
+#[derive(Clone, Copy)]
+pub(super) enum Step {
+    /// Restarts or resumes every stopped node, and restores every link.
+    Repair,
+    /// Repairs the cluster, then partitions the role from the other two.
+    Isolate(Role),
+    /// Cuts the links between two roles.
+    Cut(Role, Role),
+    /// Slows down the links between two roles.
+    Slow(Role, Role),
+    /// Fires the election timer of the role's first node.
+    Campaign(Role),
+    /// Sends a write of a new value to the role's first node.
+    Write(Role),
+    /// Sends a read to the role's first node.
+    Read(Role),
+    /// Waits for about this many milliseconds. A message takes 20 to 80 by default.
+    WaitMs(u64),
+    /// Waits until a node commits a write, but not until the others hear of it.
+    WaitForCommit,
+    /// Plays one of these scripts, chosen at random.
+    OneOf(&'static [Script]),
+}
+
+pub(super) type Script = &'static [Step];
+
+/// An assignment of nodes to roles.
+pub(super) struct Cast {
+    /// Indexed by role. A group is empty only in a cluster of fewer than three nodes.
+    groups: [NodeSet; 3],
+}
+
+impl Cast {
+    pub fn random(node_count: u8, rng: &mut KeyedRng) -> Cast {
+        let mut nodes: Vec<NodeId> = NodeSet::all(node_count).iter().collect();
+        shuffle(&mut nodes, rng);
+        let (b, rest) = nodes.split_at(1);
+        let (c, a) = rest.split_at(rest.len() / 2);
+        let groups = [a, b, c].map(|group| group.iter().copied().collect());
+        Cast { groups }
+    }
+
+    fn nodes(&self, role: Role) -> NodeSet {
+        self.groups[role as usize]
+    }
+
+    fn first_node(&self, role: Role) -> Option<NodeId> {
+        self.nodes(role).iter().next()
+    }
+
+    fn links(&self, first: Role, second: Role) -> impl Iterator<Item = (NodeId, NodeId)> {
+        let (first, second) = (self.nodes(first), self.nodes(second));
+        first
+            .iter()
+            .flat_map(move |a| second.iter().map(move |b| (a, b)))
+    }
+}
+
+impl Simulation {
+    /// Executes a script, appending its actions to the schedule.
+    pub(super) fn play(&mut self, script: &[Step], cast: &Cast, rng: &mut KeyedRng) {
+        for step in script {
+            self.play_step(*step, cast, rng);
+        }
+    }
+
+    fn play_step(&mut self, step: Step, cast: &Cast, rng: &mut KeyedRng) {
+        let key = self.detector.current_key();
+        match step {
+            Step::Repair => self.repair(),
+            Step::Isolate(role) => {
+                self.repair();
+                self.act(Action::Partition(cast.nodes(role)));
+            }
+            Step::Cut(first, second) => {
+                for (from, to) in cast.links(first, second) {
+                    let (from, to, both) = (from.into(), to.into(), true);
+                    self.act(Action::Cut { from, to, both });
+                }
+            }
+            Step::Slow(first, second) => {
+                let settings = LinkOverride {
+                    slow_percent: Some(SLOW_LINK_PERCENT),
+                    loss_permille: None,
+                };
+                for (a, b) in cast.links(first, second) {
+                    let (a, b) = (a.into(), b.into());
+                    self.act(Action::Degrade { a, b, settings });
+                }
+            }
+            Step::Campaign(role) => {
+                if let Some(node) = cast.first_node(role) {
+                    self.fire_election_timer(node);
+                }
+            }
+            Step::Write(role) => {
+                let value = self.detector.unused_value();
+                self.request(cast.first_node(role), Command::Write { key, value });
+            }
+            Step::Read(role) => self.request(cast.first_node(role), Command::Read { key }),
+            Step::WaitMs(millis) => {
+                let jitter = millis * WAIT_JITTER_PERCENT / 100;
+                let wait = Micros::from_millis(rng.between(millis - jitter, millis + jitter));
+                self.run_until(self.now().saturating_add(wait));
+            }
+            Step::WaitForCommit => {
+                let until = self.now().saturating_add(MAX_WAIT_FOR_COMMIT);
+                let committed = self.detector.committed_writes;
+                while self.detector.committed_writes == committed && self.step(until) {}
+            }
+            Step::OneOf(scripts) => self.play(scripts[random_index(scripts.len(), rng)], cast, rng),
+        }
+    }
+
+    fn repair(&mut self) {
+        for node in NodeSet::all(self.world.protocol.size()).iter() {
+            match self.world.nodes[node.index()].status {
+                NodeStatus::Up => {}
+                NodeStatus::Down => self.act(Action::Restart(node)),
+                NodeStatus::Paused => self.act(Action::Resume(node)),
+            }
+        }
+        if !self.world.network.is_healthy() {
+            self.act(Action::HealAll);
+        }
+    }
+
+    fn fire_election_timer(&mut self, node: NodeId) {
+        let active = self.world.nodes[node.index()].timers.iter();
+        let mut timers: Vec<_> = active.map(|active| active.timer).collect();
+        timers.sort();
+        let is_election = |timer: &_| self.world.protocol.max_election_timeout(*timer).is_some();
+        if let Some(index) = timers.iter().position(is_election) {
+            let timer = index as u8;
+            self.act(Action::FireTimer { node, timer });
+        }
+    }
+
+    /// Sends a request from an idle client that can reach `node`, adding a client if necessary.
+    fn request(&mut self, node: Option<NodeId>, command: Command) {
+        let Some(node) = node else { return };
+        let world = &self.world;
+        let count = world.clients.len();
+        let idle = (0..count as u8).map(ClientId).find(|client| {
+            world.clients[client.index()].client.pending.is_none()
+                && world.network.is_connected((*client).into(), node.into())
+        });
+        let client = match idle {
+            Some(client) => client,
+            None if count < MAX_CLIENTS => {
+                let client = ClientId(count as u8);
+                self.act(Action::PlaceClient { client, node });
+                client
+            }
+            None => return,
+        };
+        self.act(Action::RequestOnce {
+            client,
+            node: Some(node),
+            command,
+        });
+    }
+}
+
+/// Samples an index into a non-empty slice, identically on every platform.
+pub(super) fn random_index(len: usize, rng: &mut KeyedRng) -> usize {
+    rng.between(0, len as u64 - 1) as usize
+}
+
+pub(super) fn shuffle<T>(items: &mut [T], rng: &mut KeyedRng) {
+    for index in 1..items.len() {
+        items.swap(index, random_index(index + 1, rng));
+    }
+}

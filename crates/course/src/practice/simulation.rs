@@ -1,0 +1,190 @@
+//! An unrecorded simulation that is cheap to clone, for trying many continuations of a run.
+
+use std::rc::Rc;
+
+use quorate_core::ids::Micros;
+use quorate_protocols::any::AnyProtocol;
+use quorate_run::{Run, build_protocol};
+use quorate_sim::action::{Action, MessageKey, TimedAction};
+use quorate_sim::rule_trace::StepTrace;
+use quorate_sim::scenario::Scenario;
+use quorate_sim::world::World;
+
+use super::harm::HarmDetector;
+
+/// A question is asked at most this long before its message arrives, so that the stage shows the
+/// message on its way.
+pub(super) const MAX_QUESTION_LEAD: Micros = Micros::from_millis(15);
+
+/// The number of events after which a trial stops.
+const MAX_TRIAL_EVENTS: u64 = 5_000;
+
+/// A world and its schedule. Events and actions execute in the same order as in a [`Run`].
+#[derive(Clone)]
+pub(super) struct Simulation {
+    pub world: World<AnyProtocol>,
+    pub detector: HarmDetector,
+    /// The executed actions, followed by those still to come.
+    pub schedule: Vec<TimedAction>,
+    next_action_index: usize,
+    /// The current time, which may lie between two events.
+    now: Micros,
+    /// The time of the last action, or of the last event before `now` if that is later.
+    previous_instant: Micros,
+    /// Set for a trial: the event count at which it stops.
+    event_limit: Option<u64>,
+}
+
+/// A message that is about to be handled.
+pub(super) struct Delivery {
+    /// The time at which to ask about it. Nothing happens between then and the arrival.
+    pub ask_at: Micros,
+    pub key: MessageKey,
+    /// The message's sequence number within the run.
+    pub id: u32,
+    pub step: StepTrace<AnyProtocol>,
+}
+
+impl Simulation {
+    /// Starts a scenario at time zero. Returns `None` if it is invalid.
+    pub fn new(scenario: &Scenario) -> Option<Simulation> {
+        let protocol = Rc::new(build_protocol(scenario).ok()?);
+        let mut detector = HarmDetector::new(&protocol);
+        Some(Simulation {
+            world: World::new(protocol, scenario, &mut detector),
+            detector,
+            schedule: scenario.schedule.clone(),
+            next_action_index: 0,
+            now: Micros::ZERO,
+            previous_instant: Micros::ZERO,
+            event_limit: None,
+        })
+    }
+
+    /// Continues a run from its cursor. The harm detector knows nothing of earlier events.
+    pub fn at_cursor(run: &Run) -> Simulation {
+        let cursor = run.cursor();
+        Simulation {
+            world: cursor.world.clone(),
+            detector: HarmDetector::new(&cursor.world.protocol),
+            schedule: run.schedule()[cursor.next_action_index..].to_vec(),
+            next_action_index: 0,
+            now: cursor.at,
+            previous_instant: cursor.at,
+            event_limit: None,
+        }
+    }
+
+    /// Returns a *trial*: a copy that continues with `schedule`, and stops at the first new harm or
+    /// after [`MAX_TRIAL_EVENTS`].
+    pub fn trial(&self, schedule: &[TimedAction]) -> Simulation {
+        let mut detector = self.detector.clone();
+        detector.harm = None;
+        Simulation {
+            world: self.world.clone(),
+            detector,
+            schedule: schedule.to_vec(),
+            next_action_index: 0,
+            event_limit: Some(self.world.steps() + MAX_TRIAL_EVENTS),
+            ..*self
+        }
+    }
+
+    pub fn now(&self) -> Micros {
+        self.now
+    }
+
+    fn has_stopped(&self) -> bool {
+        self.event_limit
+            .is_some_and(|limit| self.detector.harm.is_some() || self.world.steps() >= limit)
+    }
+
+    /// Returns the next scheduled action, unless an event comes first.
+    fn due_action(&self) -> Option<TimedAction> {
+        let next = *self.schedule.get(self.next_action_index)?;
+        let next_event = self.world.next_event_time();
+        next_event.is_none_or(|due| next.at < due).then_some(next)
+    }
+
+    /// Executes the next event or action if it is due by `until`. Returns whether it did.
+    pub fn step(&mut self, until: Micros) -> bool {
+        let action = self.due_action();
+        let due = action.map(|next| next.at).or(self.world.next_event_time());
+        let Some(due) = due.filter(|due| *due <= until && !self.has_stopped()) else {
+            return false;
+        };
+        self.set_time(due);
+        if let Some(next) = action {
+            self.next_action_index += 1;
+            self.previous_instant = self.now;
+            self.world.advance_to(next.at);
+            // As in a run, an inapplicable action is skipped.
+            let _ = self.world.apply_action(next.action, &mut self.detector);
+        } else {
+            self.world.step(&mut self.detector);
+        }
+        true
+    }
+
+    fn set_time(&mut self, time: Micros) {
+        if time > self.now {
+            self.previous_instant = std::mem::replace(&mut self.now, time);
+        }
+    }
+
+    /// Executes everything due up to and including `until`.
+    pub fn run_until(&mut self, until: Micros) {
+        while self.step(until) {}
+        if !self.has_stopped() {
+            self.set_time(until);
+        }
+    }
+
+    /// Appends an action to the schedule and executes it, unless it is inapplicable. The schedule
+    /// must have no later actions.
+    pub fn act(&mut self, action: Action) {
+        let at = self.now;
+        self.run_until(at);
+        if !self.has_stopped() && self.world.validate_action(&action).is_ok() {
+            self.schedule.push(TimedAction { at, action });
+            self.step(at);
+        }
+    }
+
+    /// Simulates up to and including the next delivery that has decision points, and returns it.
+    pub fn next_delivery(&mut self, until: Micros) -> Option<Delivery> {
+        loop {
+            let delivery = self.preview_delivery();
+            if !self.step(until) {
+                return None;
+            }
+            if delivery.is_some() {
+                return delivery;
+            }
+        }
+    }
+
+    fn preview_delivery(&self) -> Option<Delivery> {
+        if self.due_action().is_some() {
+            return None;
+        }
+        let step = self.world.preview_next_delivery()?;
+        let quiet_since = if step.at > self.now {
+            self.now
+        } else {
+            self.previous_instant
+        };
+        // An override must be scheduled strictly before the arrival.
+        if step.decisions.is_empty() || quiet_since >= step.at {
+            return None;
+        }
+        let key = step.message?;
+        let message = self.world.in_flight().find(|message| message.key == key)?;
+        Some(Delivery {
+            ask_at: quiet_since.max(step.at.saturating_sub(MAX_QUESTION_LEAD)),
+            key,
+            id: message.id,
+            step,
+        })
+    }
+}

@@ -1,0 +1,231 @@
+//! Checks the questions of generated rounds.
+
+use std::collections::BTreeMap;
+
+use quorate_core::i18n::{Lang, render};
+use quorate_core::ids::Micros;
+use quorate_course::lesson;
+use quorate_course::practice::{
+    PreparedQuestion, Question, QuestionRequest, ROUND_LENGTH, Topic, Verdict, find_consequence,
+    generate,
+};
+use quorate_protocols::rules::{Operand, Rule};
+use quorate_run::worker_protocol::{from_bytes, to_bytes};
+use quorate_test_support::tier;
+
+use super::{assert_replays, open_at_question, violated_properties};
+
+/// How long a run continues after the correct choice.
+const CORRECT_PLAY: Micros = Micros::from_millis(1_000);
+
+fn ask(request: &QuestionRequest) -> (PreparedQuestion, Question) {
+    let prepared = generate(request).unwrap_or_else(|| panic!("no question for {request:?}"));
+    let question = Question::new(&prepared.decision).expect("the decision is in its run");
+    (prepared, question)
+}
+
+fn round(request: &QuestionRequest) -> Vec<(PreparedQuestion, Question)> {
+    let at_index = |index| QuestionRequest {
+        index,
+        ..request.clone()
+    };
+    (0..ROUND_LENGTH).map(|i| ask(&at_index(i))).collect()
+}
+
+/// Returns the prompt, the choices and the values that the student sees. The message's title is
+/// left out, so that more questions look alike.
+fn shown_text(question: &Question) -> String {
+    let column = |operands: &[Operand]| -> String {
+        let rows = operands.iter().map(|operand| {
+            let values = operand.values.iter().map(|value| render(value, Lang::En));
+            format!("{}: {:?}\n", operand.name, values.collect::<Vec<_>>())
+        });
+        rows.collect()
+    };
+    let choices = question.choices.iter();
+    let choices: Vec<_> = choices
+        .map(|choice| render(&choice.text, Lang::En))
+        .collect();
+    format!(
+        "{} {choices:?}\nstate:\n{}message:\n{}",
+        render(&question.prompt, Lang::En),
+        column(&question.state),
+        column(&question.message)
+    )
+}
+
+fn verdicts(question: &Question) -> Vec<Verdict> {
+    question
+        .choices
+        .iter()
+        .map(|choice| choice.verdict)
+        .collect()
+}
+
+/// Lets the node take its real step, and compares the answer key with that step's rules.
+fn assert_key_matches_real_step(question: &Question) {
+    let mut run = open_at_question(&question.decision);
+    let is_in_flight = |run: &quorate_run::Run| {
+        let mut messages = run.cursor().world.in_flight();
+        messages.any(|message| message.id == question.message_id)
+    };
+    assert!(is_in_flight(&run));
+    while is_in_flight(&run) {
+        run.step_forward();
+    }
+    assert_eq!(run.position().at, question.arrives_at);
+    let step = run.step_rules(run.position().step - 1);
+    let step = step.expect("the node took a step");
+    assert_eq!(step.node, question.node);
+    let mut records = step.decisions.iter();
+    let record = records.find(|record| record.point == question.decision.point);
+    let record = record.expect("the step has the decision point");
+
+    let is_yes = record.answer() == Some(true);
+    let reasons = record.checks.iter().map(|check| !check.holds);
+    let expected: Vec<bool> = std::iter::once(is_yes).chain(reasons).collect();
+    let accepted = question
+        .choices
+        .iter()
+        .map(|c| c.verdict == Verdict::Correct);
+    assert_eq!(accepted.collect::<Vec<_>>(), expected);
+    for choice in &question.choices {
+        assert_eq!(
+            choice.overrides.is_empty(),
+            choice.verdict != Verdict::Wrong
+        );
+    }
+
+    run.advance_to(question.arrives_at.saturating_add(CORRECT_PLAY));
+    assert_eq!(violated_properties(&run), []);
+    assert!(run.cursor().monitor.election_safety.is_none());
+}
+
+/// Checks a round, and records the answer key of everything shown in `keys`.
+fn check_round(request: &QuestionRequest, keys: &mut BTreeMap<String, Vec<Verdict>>) {
+    let round = round(request);
+    let mut harmful = 0;
+    for (prepared, question) in &round {
+        assert_key_matches_real_step(question);
+        let (shown, key) = (shown_text(question), verdicts(question));
+        let earlier = keys.entry(shown.clone()).or_insert_with(|| key.clone());
+        assert_eq!(*earlier, key, "two answer keys for:\n{shown}");
+        for (choice, consequence) in &prepared.consequences {
+            assert_eq!(key[*choice], Verdict::Wrong);
+            assert!(consequence.harm().is_some());
+            assert_replays(&prepared.decision, consequence);
+        }
+        harmful += usize::from(!prepared.consequences.is_empty());
+    }
+    assert!(harmful >= 2, "only {harmful} harmful decisions");
+
+    // No fixed position scores more than "yes" or "no for any reason" does.
+    let is_yes = |question: &Question| question.choices[0].verdict == Verdict::Correct;
+    let yes = round
+        .iter()
+        .filter(|(_, question)| is_yes(question))
+        .count();
+    let best_score_percent = 100 * yes.max(round.len() - yes) / round.len();
+    assert!(best_score_percent <= 60, "{yes} answers are yes");
+}
+
+fn check_rounds(topic: Topic) {
+    let mut keys = BTreeMap::new();
+    for seed in tier::seeds(8, 1_000) {
+        check_round(&QuestionRequest::new(topic, seed as u32, 0), &mut keys);
+    }
+    for seed in tier::seeds(1, 20) {
+        let request = QuestionRequest {
+            nodes: 5,
+            ..QuestionRequest::new(topic, seed as u32, 0)
+        };
+        check_round(&request, &mut keys);
+    }
+}
+
+#[test]
+fn vote_rounds_are_fair_and_show_harm() {
+    check_rounds(Topic::Vote);
+}
+
+#[test]
+fn register_rounds_are_fair_and_show_harm() {
+    check_rounds(Topic::Register);
+}
+
+#[test]
+fn paxos_rounds_are_fair_and_show_harm() {
+    check_rounds(Topic::Paxos);
+}
+
+#[test]
+fn raft_rounds_are_fair_and_show_harm() {
+    check_rounds(Topic::Raft);
+}
+
+#[test]
+fn every_missed_rule_is_asked_again() {
+    for topic in Topic::ALL {
+        for rule in topic.rules() {
+            let request = QuestionRequest {
+                // The first rule is not in any topic.
+                missed: vec![Rule::RaftNoLiveLeader, rule],
+                ..QuestionRequest::new(topic, 1, 0)
+            };
+            let fails = |question: &Question| question.record.failed_rules().contains(&rule);
+            let round = round(&request);
+            assert!(
+                round.iter().any(|(_, question)| fails(question)),
+                "{rule:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn every_wrong_choice_has_a_consequence_that_replays() {
+    for seed in tier::seeds(1, 10) {
+        for topic in Topic::ALL {
+            for (prepared, question) in round(&QuestionRequest::new(topic, seed as u32, 0)) {
+                for (index, choice) in question.choices.iter().enumerate() {
+                    let consequence = find_consequence(&prepared.decision, index);
+                    assert_eq!(consequence.is_some(), choice.verdict == Verdict::Wrong);
+                    let Some(consequence) = consequence else {
+                        continue;
+                    };
+                    assert!(consequence.actions.starts_with(&choice.overrides));
+                    assert_replays(&prepared.decision, &consequence);
+                    if prepared.consequences.iter().any(|(i, _)| *i == index) {
+                        assert!(consequence.harm().is_some());
+                    }
+                }
+            }
+        }
+    }
+}
+
+#[test]
+fn request_sent_to_a_worker_yields_the_same_question() {
+    for index in 0..ROUND_LENGTH {
+        let request = QuestionRequest::new(Topic::Raft, 3, index);
+        let received = from_bytes(&to_bytes(&request)).expect("the request can be decoded");
+        let (prepared, _) = ask(&received);
+        assert_eq!(from_bytes(&to_bytes(&prepared)), generate(&request));
+    }
+}
+
+#[test]
+fn index_past_the_round_yields_no_question() {
+    assert_eq!(
+        generate(&QuestionRequest::new(Topic::Raft, 3, ROUND_LENGTH)),
+        None
+    );
+}
+
+#[test]
+fn every_topic_matches_a_lesson() {
+    for topic in Topic::ALL {
+        let mut lessons = lesson::all().iter();
+        assert!(lessons.any(|lesson| Topic::for_lesson(&lesson.id) == Some(topic)));
+    }
+}
