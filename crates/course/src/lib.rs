@@ -10,6 +10,7 @@
 //! - `task`: programming tasks, in which the learner writes a protocol that is then graded.
 //! - `program_file` and `progress`: the files in which students keep and hand in their work.
 //! - `practice`: generated questions in which the learner makes a node's decisions.
+//! - `gradebook`: the submissions and scores of a class.
 //! - `formulas` and `experiments`: closed-form results, and Monte Carlo runs to compare with
 //!   them.
 //! - `real_systems`: quorum rules of production systems, and fact checks of published articles.
@@ -20,6 +21,7 @@ pub mod exercise;
 pub mod experiments;
 mod file_kind;
 pub mod formulas;
+pub mod gradebook;
 pub mod lecture;
 pub mod lesson;
 pub mod practice;

@@ -27,7 +27,7 @@ pub(crate) const MAX_CAPTIONS: usize = 500;
 /// The maximum length of a title, in characters.
 pub(super) const MAX_TITLE_CHARS: usize = 120;
 /// The maximum length of a description or caption, in characters.
-pub(super) const MAX_TEXT_CHARS: usize = 600;
+pub const MAX_TEXT_CHARS: usize = 600;
 /// The maximum number of parameters, rules or properties; more than any protocol has.
 const MAX_NAMES: usize = 100;
 

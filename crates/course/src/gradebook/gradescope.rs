@@ -1,0 +1,72 @@
+//! The `results.json` file that a Gradescope autograder writes for one student.
+
+use quorate_core::i18n::render;
+use quorate_core::msg;
+use serde_json::{Value, json};
+
+use super::{Entry, Format, Gradebook, max_score};
+use crate::task::Task;
+
+impl Gradebook {
+    /// Returns Gradescope's `results.json`, with one test for each check.
+    ///
+    /// All files are taken to be from one student, and the best submission for each task counts.
+    pub fn to_gradescope(&self, format: &Format) -> String {
+        let (mut score, mut tests) = (0, Vec::new());
+        for task in &self.tasks {
+            let entries = self.entries().filter(|entry| entry.task.id == task.id);
+            let best = entries.max_by_key(Entry::score);
+            score += best.and_then(|entry| entry.score()).unwrap_or(0);
+            match best {
+                Some(entry) if entry.report.is_ok() => tests.extend(check_tests(entry, format)),
+                _ => tests.push(ungraded_test(task, best, format)),
+            }
+        }
+        let notices = self.notices.iter();
+        let notices: Vec<String> = notices
+            .map(|notice| format!("{}: {}", notice.file, render(&notice.reason, format.lang)))
+            .collect();
+        let results = json!({
+            "score": score,
+            "output": notices.join("\n"),
+            "output_format": "text",
+            "test_output_format": "text",
+            "tests": tests,
+        });
+        format!("{results:#}\n")
+    }
+}
+
+fn check_tests(entry: Entry, format: &Format) -> Vec<Value> {
+    let title = entry.task.title.in_lang(format.lang);
+    let tests = entry.checks().map(|(check, result)| {
+        let mut output = render(&result.message(), format.lang);
+        if let Some(link) = result
+            .failure()
+            .and_then(|failure| format.replay_link(failure))
+        {
+            output = format!("{output}\n{link}");
+        }
+        json!({
+            "name": format!("{title}: {}", check.name.in_lang(format.lang)),
+            "score": u32::from(result.is_passed()),
+            "max_score": 1,
+            "status": if result.is_passed() { "passed" } else { "failed" },
+            "output": output,
+        })
+    });
+    tests.collect()
+}
+
+/// Returns a failed test for a task that has no report.
+fn ungraded_test(task: &Task, entry: Option<Entry>, format: &Format) -> Value {
+    let missing = msg!("gradebook.missing");
+    let reason = entry.and_then(|entry| entry.explanation());
+    json!({
+        "name": task.title.in_lang(format.lang),
+        "score": 0,
+        "max_score": max_score(task),
+        "status": "failed",
+        "output": render(reason.unwrap_or(&missing), format.lang),
+    })
+}

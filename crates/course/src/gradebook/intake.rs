@@ -1,0 +1,222 @@
+//! Turns submitted files into programs to grade, and explains why any other file is left out.
+
+use std::collections::BTreeSet;
+
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+
+use super::paths::{self, AuthorHints};
+use crate::program_file::{self, GbkDecoder, Header};
+use crate::progress::{self, Progress};
+use crate::task;
+
+const ARCHIVE_EXTENSIONS: [&str; 6] = ["7z", "gz", "rar", "tar", "tgz", "zip"];
+
+/// A file that was handed in.
+#[derive(Clone, PartialEq, Debug)]
+pub struct SubmittedFile {
+    /// The path, separated by `/`. It starts with the name of the folder that the user chose.
+    pub path: String,
+    /// The contents up to one byte past [`read_limit`](super::read_limit), or why they could not be
+    /// read.
+    pub contents: Result<Vec<u8>, LocalizedMsg>,
+}
+
+/// One student's program for one task.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Submission {
+    /// The path within the folder that contains all files.
+    pub file: String,
+    pub student: String,
+    pub task_id: String,
+    pub source: String,
+}
+
+/// A file, or a program in a progress file, that is not graded.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Notice {
+    pub file: String,
+    pub kind: NoticeKind,
+    pub reason: LocalizedMsg,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NoticeKind {
+    /// The file may be a submission, but it cannot be read or its task is unknown.
+    Unreadable,
+    /// The file is not a submission for the assigned tasks.
+    Skipped,
+}
+
+/// A program whose author has yet to be worked out.
+struct Program {
+    task_id: String,
+    source: String,
+    /// The name that the file states.
+    student: Option<String>,
+}
+
+pub(super) struct Intake<'a> {
+    /// The ids of the tasks to grade. If there are none, any built-in task is graded.
+    assigned: &'a [&'a str],
+    /// The ids of the assigned and the built-in tasks.
+    known: Vec<&'a str>,
+    decode_gbk: GbkDecoder<'a>,
+    /// The folder that contains all files, or an empty string.
+    root: String,
+    programs: Vec<(String, Program)>,
+    notices: Vec<Notice>,
+}
+
+impl Intake<'_> {
+    /// Returns the submissions and notices, both ordered by path.
+    pub fn read(
+        mut files: Vec<SubmittedFile>,
+        assigned: &[&str],
+        decode_gbk: GbkDecoder,
+    ) -> (Vec<Submission>, Vec<Notice>) {
+        let root = remove_root(&mut files);
+        files.retain(|file| !paths::is_hidden(&file.path));
+        files.sort_by(|a, b| a.path.cmp(&b.path));
+        let built_in = task::all().iter().map(|task| task.id.as_str());
+        let mut intake = Intake {
+            assigned,
+            known: built_in.chain(assigned.iter().copied()).collect(),
+            decode_gbk,
+            root,
+            programs: Vec::new(),
+            notices: Vec::new(),
+        };
+        for SubmittedFile { path, contents } in files {
+            if let Err(reason) = contents.and_then(|bytes| intake.read_file(&path, &bytes)) {
+                intake.report(&path, NoticeKind::Unreadable, reason);
+            }
+        }
+        (intake.submissions(), intake.notices)
+    }
+
+    fn report(&mut self, path: &str, kind: NoticeKind, reason: LocalizedMsg) {
+        let file = path.to_owned();
+        self.notices.push(Notice { file, kind, reason });
+    }
+
+    fn read_file(&mut self, path: &str, bytes: &[u8]) -> Result<(), LocalizedMsg> {
+        let reason = match paths::extension(path).as_str() {
+            "py" => return self.read_program(path, bytes),
+            "json" if progress::is_progress_file(bytes) => return self.read_progress(path, bytes),
+            extension if ARCHIVE_EXTENSIONS.contains(&extension) => msg!("gradebook.archive"),
+            _ => msg!("gradebook.other_file"),
+        };
+        self.report(path, NoticeKind::Skipped, reason);
+        Ok(())
+    }
+
+    fn read_program(&mut self, path: &str, bytes: &[u8]) -> Result<(), LocalizedMsg> {
+        let source = program_file::decode(bytes, self.decode_gbk)?;
+        let (Header { task, student }, _) = Header::split(&source);
+        let named = [task.as_deref(), paths::task_in(path, &self.known)];
+        let named: Vec<&str> = named.into_iter().flatten().collect();
+        let task_id = match (named.iter().find(|id| self.is_graded(id)), named.first()) {
+            (Some(id), _) | (None, Some(id)) => id,
+            (None, None) => match self.assigned {
+                [only] => *only,
+                _ => paths::task_in(&self.root, &self.known)
+                    .ok_or_else(|| msg!("gradebook.no_task"))?,
+            },
+        };
+        let program = Program {
+            task_id: task_id.to_owned(),
+            source,
+            student,
+        };
+        self.add(path, program);
+        Ok(())
+    }
+
+    fn read_progress(&mut self, path: &str, bytes: &[u8]) -> Result<(), LocalizedMsg> {
+        let mut progress = Progress::parse(bytes)?;
+        // A progress file also holds the programs for earlier assignments.
+        if !self.assigned.is_empty() {
+            progress.programs.retain(|id, _| self.is_graded(id));
+        }
+        if progress.programs.is_empty() {
+            self.report(path, NoticeKind::Skipped, msg!("gradebook.no_programs"));
+        }
+        for (task_id, source) in progress.programs {
+            let program = Program {
+                task_id,
+                source,
+                student: progress.student.clone(),
+            };
+            self.add(path, program);
+        }
+        Ok(())
+    }
+
+    fn is_graded(&self, task_id: &str) -> bool {
+        match self.assigned {
+            [] => self.known.contains(&task_id),
+            assigned => assigned.contains(&task_id),
+        }
+    }
+
+    fn add(&mut self, path: &str, program: Program) {
+        if self.is_graded(&program.task_id) {
+            self.programs.push((path.to_owned(), program));
+        } else {
+            let reason = msg!("gradebook.other_task", task = program.task_id);
+            self.report(path, NoticeKind::Skipped, reason);
+        }
+    }
+
+    /// Attributes each program to the student that its file names, or else to one derived from its
+    /// path.
+    fn submissions(&self) -> Vec<Submission> {
+        let hints = self.programs.iter();
+        let hints: Vec<_> = hints
+            .map(|(path, _)| AuthorHints::new(path, &self.known))
+            .collect();
+        // A folder with two programs for one task holds the work of a group of students.
+        let mut seen = BTreeSet::new();
+        let mut group_folders = BTreeSet::new();
+        for ((_, program), hints) in self.programs.iter().zip(&hints) {
+            if !seen.insert((&hints.folder, &program.task_id)) {
+                group_folders.insert(hints.folder.as_str());
+            }
+        }
+        let student_at =
+            |path: &str, hints: &AuthorHints| match (hints.folder.as_str(), hints.file.as_str()) {
+                ("", "") if self.root.is_empty() => path.to_owned(),
+                ("", "") => self.root.clone(),
+                ("", name) | (name, "") => name.to_owned(),
+                (folder, file) if group_folders.contains(folder) => format!("{folder}/{file}"),
+                (folder, _) => folder.to_owned(),
+            };
+        let programs = self.programs.iter().zip(&hints);
+        programs
+            .map(|((path, program), hints)| Submission {
+                file: path.clone(),
+                student: program
+                    .student
+                    .clone()
+                    .unwrap_or_else(|| student_at(path, hints)),
+                task_id: program.task_id.clone(),
+                source: program.source.clone(),
+            })
+            .collect()
+    }
+}
+
+/// If all paths start with the same folder, removes it from them and returns its name.
+fn remove_root(files: &mut [SubmittedFile]) -> String {
+    let first = files.first().and_then(|file| file.path.split_once('/'));
+    let (root, _) = first.unwrap_or_default();
+    let (root, prefix) = (root.to_owned(), format!("{root}/"));
+    if !files.iter().all(|file| file.path.starts_with(&prefix)) {
+        return String::new();
+    }
+    for file in files {
+        file.path.drain(..prefix.len());
+    }
+    root
+}

@@ -1,0 +1,182 @@
+//! The grades of a class: who handed in which program, and how each one did.
+//!
+//! The command line and the web app share this module, so that they give the same tables. A
+//! [`Gradebook`] only keeps the records. The caller grades each [`Submission`] with
+//! [`Task::grade`], on a thread or in a web worker, and records the report.
+//!
+//! A submission scores one point for each of its task's checks that it passes.
+
+mod gradescope;
+mod intake;
+mod paths;
+mod replay_link;
+mod rows;
+mod table;
+#[cfg(test)]
+mod tests;
+
+use quorate_core::i18n::Lang;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+
+use crate::Content;
+use crate::program_file::GbkDecoder;
+use crate::task::{self, Check, CheckResult, Failure, Report, Task, Verdict};
+use intake::Intake;
+pub use intake::{Notice, NoticeKind, Submission, SubmittedFile};
+pub use paths::{is_hidden, read_limit};
+pub use table::{Cell, Table};
+
+#[derive(Clone, PartialEq, Debug)]
+pub struct Gradebook {
+    /// The tasks that count towards the totals. Every submission is for one of them.
+    tasks: Vec<Content<Task>>,
+    submissions: Vec<Submission>,
+    /// For each submission, its report or why grading failed. `None` until either is recorded.
+    outcomes: Vec<Option<Result<Report, LocalizedMsg>>>,
+    notices: Vec<Notice>,
+}
+
+/// How results are written.
+#[derive(Clone, Copy, Debug)]
+pub struct Format<'a> {
+    pub lang: Lang,
+    /// The address of the web app, with which replay links start.
+    pub page_url: &'a str,
+}
+
+/// A submission whose outcome has been recorded.
+#[derive(Clone, Copy, Debug)]
+pub struct Entry<'a> {
+    pub submission: &'a Submission,
+    pub task: &'a Task,
+    /// An error means that the grader failed, not the program.
+    pub report: Result<&'a Report, &'a LocalizedMsg>,
+}
+
+impl Gradebook {
+    /// Finds the submissions in `files`.
+    ///
+    /// A program is for the task that its header comment or its path names. If `tasks` has one
+    /// element, a program that names no task is for that one. Programs for other tasks are skipped.
+    /// If `tasks` is empty, all built-in tasks are graded.
+    pub fn new(
+        files: Vec<SubmittedFile>,
+        mut tasks: Vec<Content<Task>>,
+        decode_gbk: GbkDecoder,
+    ) -> Gradebook {
+        let assigned: Vec<&str> = tasks.iter().map(|task| task.id.as_str()).collect();
+        let (submissions, notices) = Intake::read(files, &assigned, decode_gbk);
+        if tasks.is_empty() {
+            tasks.extend((0..).map_while(task::built_in).filter(|task| {
+                let mut submissions = submissions.iter();
+                submissions.any(|submission| submission.task_id == task.id)
+            }));
+        }
+        Gradebook {
+            tasks,
+            outcomes: vec![None; submissions.len()],
+            submissions,
+            notices,
+        }
+    }
+
+    /// Returns the submissions, ordered by path.
+    pub fn submissions(&self) -> &[Submission] {
+        &self.submissions
+    }
+
+    /// Returns the task of one of this gradebook's submissions.
+    pub fn task_of(&self, submission: &Submission) -> &Content<Task> {
+        let mut tasks = self.tasks.iter();
+        let task = tasks.find(|task| task.id == submission.task_id);
+        task.expect("programs for other tasks are skipped")
+    }
+
+    pub fn notices(&self) -> &[Notice] {
+        &self.notices
+    }
+
+    /// Records the report for the submission at `index`.
+    pub fn record(&mut self, index: usize, report: Report) {
+        self.outcomes[index] = Some(Ok(report));
+    }
+
+    /// Records that the grader itself failed on the submission at `index`.
+    pub fn record_error(&mut self, index: usize, reason: LocalizedMsg) {
+        self.outcomes[index] = Some(Err(reason));
+    }
+
+    /// Returns the number of submissions with a recorded report or error.
+    pub fn graded_count(&self) -> usize {
+        self.outcomes.iter().flatten().count()
+    }
+
+    /// Returns the submissions with a recorded report or error, ordered by path.
+    pub fn entries(&self) -> impl Iterator<Item = Entry<'_>> {
+        let outcomes = self.submissions.iter().zip(&self.outcomes);
+        outcomes.filter_map(|(submission, outcome)| {
+            Some(Entry {
+                submission,
+                task: self.task_of(submission),
+                report: outcome.as_ref()?.as_ref(),
+            })
+        })
+    }
+
+    /// Returns a sentence that says how many submissions solve their task.
+    pub fn summary(&self) -> LocalizedMsg {
+        let solved = msg!(
+            "gradebook.summary",
+            solved = self.entries().filter(Entry::is_solved).count() as u32,
+            total = self.graded_count() as u32
+        );
+        match self.notices.len() as u32 {
+            0 => solved,
+            count => msg!(
+                "gradebook.summary.left_out",
+                summary = solved,
+                count = count
+            ),
+        }
+    }
+}
+
+impl<'a> Entry<'a> {
+    /// Returns `None` if the grader failed.
+    pub fn verdict(&self) -> Option<Verdict> {
+        self.report.ok().map(Report::verdict)
+    }
+
+    pub fn is_solved(&self) -> bool {
+        self.verdict() == Some(Verdict::Passed)
+    }
+
+    /// Returns the number of checks passed, or `None` if the grader failed.
+    pub fn score(&self) -> Option<u32> {
+        self.report.ok().map(|report| report.passed_count() as u32)
+    }
+
+    /// Returns each check with its result, or nothing if the grader failed.
+    pub fn checks(&self) -> impl Iterator<Item = (&'a Check, &'a CheckResult)> + use<'a> {
+        let results = self.report.map_or(&[][..], |report| &report.results);
+        self.task.checks.iter().zip(results)
+    }
+
+    /// Returns the failure that determines the verdict.
+    pub fn main_failure(&self) -> Option<&'a Failure> {
+        let (_, failure) = self.report.ok()?.first_failure()?;
+        Some(failure)
+    }
+
+    /// Returns why the submission is not solved.
+    pub fn explanation(&self) -> Option<&'a LocalizedMsg> {
+        let failure = self.main_failure().map(|failure| &failure.reason);
+        failure.or(self.report.err())
+    }
+}
+
+/// Returns the highest score for a task.
+pub fn max_score(task: &Task) -> u32 {
+    task.checks.len() as u32
+}

@@ -1,0 +1,133 @@
+//! What the path of a submitted file says about its task and its author.
+//!
+//! Paths use `/` on every platform. Common layouts are `ann.py`, `ann_nap.py`, `ann/nap.py` and
+//! `nap/ann.py`.
+
+use std::ops::Range;
+
+use quorate_sim::scenario::parse::MAX_FILE_BYTES;
+
+use crate::{program_file, progress};
+
+/// Folders that tools create beside a student's files.
+const GENERATED_FOLDERS: [&str; 2] = ["__MACOSX", "__pycache__"];
+
+/// Returns whether a path is inside a hidden or generated folder, or is a hidden file.
+pub fn is_hidden(path: &str) -> bool {
+    path.split('/')
+        .any(|name| name.starts_with('.') || GENERATED_FOLDERS.contains(&name))
+}
+
+/// Returns the maximum size of a file with this name, or `None` if it need not be read at all.
+///
+/// Read one byte more, so that an oversized file is reported instead of being truncated.
+pub fn read_limit(path: &str) -> Option<usize> {
+    match extension(path).as_str() {
+        "py" => Some(program_file::MAX_BYTES),
+        "json" => Some(MAX_FILE_BYTES),
+        _ => None,
+    }
+}
+
+/// Returns the extension in lowercase, or an empty string.
+pub(super) fn extension(path: &str) -> String {
+    let (_, extension) = path.rsplit_once('.').unwrap_or_default();
+    extension.to_ascii_lowercase()
+}
+
+/// Returns the id in the innermost part of the path that contains one of `task_ids`.
+pub(super) fn task_in<'a>(path: &str, task_ids: &[&'a str]) -> Option<&'a str> {
+    let found = path
+        .rsplit('/')
+        .find_map(|name| find_longest(name, task_ids));
+    found.map(|(id, _)| id)
+}
+
+/// What is left of a path without task ids and the default name of a progress file.
+pub(super) struct AuthorHints {
+    pub folder: String,
+    pub file: String,
+}
+
+impl AuthorHints {
+    pub fn new(path: &str, task_ids: &[&str]) -> AuthorHints {
+        let (folders, file_name) = path.rsplit_once('/').unwrap_or(("", path));
+        let progress_stem = stem(progress::FILE_NAME);
+        let file = remove_word(stem(file_name), &[task_ids, &[progress_stem]].concat());
+        let folders = folders.split('/').map(|name| remove_word(name, task_ids));
+        let folders: Vec<String> = folders.filter(|name| !name.is_empty()).collect();
+        AuthorHints {
+            folder: folders.join("/"),
+            // Browsers number downloads of the same name, as in `nap (2).py`.
+            file: if file.starts_with('(') {
+                file_name.to_owned()
+            } else {
+                file
+            },
+        }
+    }
+}
+
+fn stem(file_name: &str) -> &str {
+    file_name
+        .rsplit_once('.')
+        .map_or(file_name, |(stem, _)| stem)
+}
+
+/// Removes the longest of `words` from a name, with the separators around it.
+fn remove_word(name: &str, words: &[&str]) -> String {
+    let Some((_, bytes)) = find_longest(name, words) else {
+        return name.to_owned();
+    };
+    let [before, after] = [&name[..bytes.start], &name[bytes.end..]]
+        .map(|part| part.trim_matches(['-', '_', '.', ' ']));
+    format!("{before} {after}").trim().to_owned()
+}
+
+/// Finds the longest of `words` in a name, ignoring case and the kind of separator. A match must
+/// not be part of a longer word or number.
+fn find_longest<'a>(name: &str, words: &[&'a str]) -> Option<(&'a str, Range<usize>)> {
+    // This keeps the byte offsets of `name`.
+    let name = name.to_ascii_lowercase().replace(['_', ' '], "-");
+    let is_boundary = |offset: usize| {
+        let (before, after) = name.split_at(offset);
+        [char::is_ascii_alphabetic, char::is_ascii_digit]
+            .iter()
+            .all(|is_class| {
+                !(before.ends_with(|c| is_class(&c)) && after.starts_with(|c| is_class(&c)))
+            })
+    };
+    let find = |word: &'a str| {
+        let mut matches = name
+            .match_indices(word)
+            .map(|(start, _)| start..start + word.len());
+        let bytes = matches.find(|bytes| is_boundary(bytes.start) && is_boundary(bytes.end))?;
+        Some((word, bytes))
+    };
+    words
+        .iter()
+        .copied()
+        .filter_map(find)
+        .max_by_key(|(word, _)| word.len())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn task_is_the_innermost_whole_word() {
+        let task_ids = ["nap", "nap-2", "old-key"];
+        for (path, task) in [
+            ("ann/nap.py", Some("nap")),
+            ("Old Key/ann.py", Some("old-key")),
+            ("nap/ann_OLD_KEY.py", Some("old-key")),
+            ("2024001张三nap.py", Some("nap")),
+            ("ann-nap-2.py", Some("nap-2")),
+            ("ann-nap-20.py", Some("nap")),
+            ("napoleon/snap.py", None),
+        ] {
+            assert_eq!(task_in(path, &task_ids), task, "{path}");
+        }
+    }
+}

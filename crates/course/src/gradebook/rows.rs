@@ -1,0 +1,179 @@
+//! The two tables of a gradebook: one row per submission, and one row per student.
+
+use std::collections::BTreeMap;
+
+use quorate_core::i18n::{Lang, TextKey, render, t};
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::{key, msg};
+
+use super::{Cell, Entry, Format, Gradebook, NoticeKind, Table, max_score};
+use crate::task::{Check, Task, Verdict};
+
+const LEADING_COLUMNS: [TextKey; 6] = [
+    key!("gradebook.student"),
+    key!("gradebook.file"),
+    key!("gradebook.task"),
+    key!("gradebook.result"),
+    key!("gradebook.score"),
+    key!("gradebook.max_score"),
+];
+
+/// One student's submissions by task id, as indices into the gradebook.
+type SubmissionsByTask<'a> = BTreeMap<&'a str, Vec<usize>>;
+
+impl Gradebook {
+    /// The number of short columns with which [`Gradebook::table`] starts: the student, the file,
+    /// the task, the result, the score and the highest score.
+    pub const LEADING_COLUMN_COUNT: usize = LEADING_COLUMNS.len();
+
+    /// Returns a row for each of the [`entries`](Gradebook::entries), followed by one for each of
+    /// the [`notices`](Gradebook::notices).
+    ///
+    /// If there is only one task, each of its checks has a column. Otherwise they share one.
+    pub fn table(&self, format: &Format) -> Table {
+        let lang = format.lang;
+        let check_columns = match &self.tasks[..] {
+            [task] => Some(&task.checks[..]),
+            _ => None,
+        };
+        let mut header: Vec<&str> = LEADING_COLUMNS.map(|key| t(lang, key)).into();
+        match check_columns {
+            Some(checks) => header.extend(checks.iter().map(|check| check.name.in_lang(lang))),
+            None => header.push(t(lang, key!("gradebook.checks"))),
+        }
+        let details_column = header.len();
+        header.push(t(lang, key!("gradebook.details")));
+        header.push(t(lang, key!("gradebook.replay")));
+
+        let mut rows = Vec::new();
+        let mut push =
+            |mut row: Vec<Cell>, details: Option<&LocalizedMsg>, link: Option<String>| {
+                row.resize(details_column, Cell::EMPTY);
+                row.push(details.map_or(Cell::EMPTY, |details| Cell::text(&render(details, lang))));
+                row.push(link.map_or(Cell::EMPTY, Cell::Link));
+                rows.push(row);
+            };
+        for entry in self.entries() {
+            let link = entry
+                .main_failure()
+                .and_then(|failure| format.replay_link(failure));
+            push(
+                score_cells(entry, check_columns, lang),
+                entry.explanation(),
+                link,
+            );
+        }
+        for notice in &self.notices {
+            let result = match notice.kind {
+                NoticeKind::Unreadable => key!("gradebook.result.not_graded"),
+                NoticeKind::Skipped => key!("gradebook.result.skipped"),
+            };
+            let cells = ["", &notice.file, "", t(lang, result)].map(Cell::text);
+            push(cells.into(), Some(&notice.reason), None);
+        }
+        let header = header.into_iter().map(str::to_owned).collect();
+        Table { header, rows }
+    }
+
+    /// Returns a row for each student, with the best score for each task, the total, and notes on
+    /// anything that needs a second look.
+    pub fn totals(&self, lang: Lang) -> Table {
+        let mut header = vec![t(lang, key!("gradebook.student"))];
+        header.extend(self.tasks.iter().map(|task| task.id.as_str()));
+        let trailing_columns = [
+            key!("gradebook.total"),
+            key!("gradebook.max_score"),
+            key!("gradebook.notes"),
+        ];
+        header.extend(trailing_columns.map(|key| t(lang, key)));
+
+        let mut students = BTreeMap::<&str, SubmissionsByTask>::new();
+        for (index, submission) in self.submissions.iter().enumerate() {
+            let by_task = students.entry(&submission.student).or_default();
+            by_task.entry(&submission.task_id).or_default().push(index);
+        }
+        let rows = students.iter();
+        let rows = rows.map(|(student, by_task)| self.student_row(student, by_task, lang));
+        Table {
+            header: header.into_iter().map(str::to_owned).collect(),
+            rows: rows.collect(),
+        }
+    }
+
+    fn student_row(&self, student: &str, by_task: &SubmissionsByTask, lang: Lang) -> Vec<Cell> {
+        let mut row = vec![Cell::text(student)];
+        let (mut total, mut notes) = (0, Vec::new());
+        for task in &self.tasks {
+            let indices = by_task.get(task.id.as_str()).map_or(&[][..], Vec::as_slice);
+            let best = self.best_score(task, indices, &mut notes);
+            total += best.unwrap_or(0);
+            row.push(best.map_or(Cell::EMPTY, Cell::Number));
+        }
+        let notes: Vec<String> = notes.iter().map(|note| render(note, lang)).collect();
+        row.extend([
+            Cell::Number(total),
+            Cell::Number(self.tasks.iter().map(|task| max_score(task)).sum()),
+            Cell::text(&notes.join(" ")),
+        ]);
+        row
+    }
+
+    /// Returns the best score of the submissions at `indices`, and adds any caveats to `notes`.
+    fn best_score(
+        &self,
+        task: &Task,
+        indices: &[usize],
+        notes: &mut Vec<LocalizedMsg>,
+    ) -> Option<u32> {
+        let outcomes = indices
+            .iter()
+            .filter_map(|index| self.outcomes[*index].as_ref());
+        let reports: Vec<_> = outcomes.flatten().collect();
+        let id = task.id.as_str();
+        if indices.len() > 1 {
+            let count = indices.len() as u32;
+            notes.push(msg!("gradebook.note.several", task = id, count = count));
+        }
+        if reports.len() < indices.len() {
+            notes.push(msg!("gradebook.note.not_graded", task = id));
+        }
+        if reports
+            .iter()
+            .any(|report| report.verdict() == Verdict::Unsupported)
+        {
+            notes.push(msg!("gradebook.note.unsupported", task = id));
+        }
+        reports
+            .iter()
+            .map(|report| report.passed_count() as u32)
+            .max()
+    }
+}
+
+/// Returns the leading cells of an entry's row and the scores of its checks.
+fn score_cells(entry: Entry, check_columns: Option<&[Check]>, lang: Lang) -> Vec<Cell> {
+    let result = match entry.verdict() {
+        Some(Verdict::Passed) => key!("gradebook.result.solved"),
+        Some(Verdict::Wrong) => key!("gradebook.result.wrong"),
+        Some(Verdict::Unsupported) => key!("gradebook.result.unsupported"),
+        Some(Verdict::DoesNotCompile) => key!("gradebook.result.does_not_compile"),
+        None => key!("gradebook.result.not_graded"),
+    };
+    let mut cells = vec![
+        Cell::text(&entry.submission.student),
+        Cell::text(&entry.submission.file),
+        Cell::text(&entry.task.id),
+        Cell::text(t(lang, result)),
+        entry.score().map_or(Cell::EMPTY, Cell::Number),
+        Cell::Number(max_score(entry.task)),
+    ];
+    let scores = entry.checks();
+    let scores = scores.map(|(check, result)| (check, u32::from(result.is_passed())));
+    if check_columns.is_some() {
+        cells.extend(scores.map(|(_, score)| Cell::Number(score)));
+    } else {
+        let scores = scores.map(|(check, score)| format!("{}: {score}", check.name.in_lang(lang)));
+        cells.push(Cell::text(&scores.collect::<Vec<_>>().join(", ")));
+    }
+    cells
+}

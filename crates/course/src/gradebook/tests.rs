@@ -1,0 +1,248 @@
+use std::collections::{BTreeMap, BTreeSet};
+
+use quorate_core::i18n::render;
+use quorate_core::ids::Micros;
+use quorate_core::key;
+use serde_json::Value;
+
+use super::*;
+use crate::progress::Progress;
+use crate::task::{Bounds, Failure, FailureKind, Replay};
+
+const FORMAT: Format = Format {
+    lang: Lang::En,
+    page_url: "https://quorate.example/",
+};
+
+fn gradebook(task_ids: &[&str], files: &[(&str, &str)]) -> Gradebook {
+    let files = files.iter().map(|(path, text)| SubmittedFile {
+        path: (*path).to_owned(),
+        contents: Ok(text.as_bytes().to_vec()),
+    });
+    let tasks = task_ids.iter().map(|id| task::built_in_by_id(id).unwrap());
+    Gradebook::new(files.collect(), tasks.collect(), &|_| None)
+}
+
+/// Returns `student: task` for each submission.
+fn attributions(gradebook: &Gradebook) -> Vec<String> {
+    let submissions = gradebook.submissions().iter();
+    submissions
+        .map(|submission| format!("{}: {}", submission.student, submission.task_id))
+        .collect()
+}
+
+fn notices(gradebook: &Gradebook) -> Vec<(&str, NoticeKind, &str)> {
+    let notices = gradebook.notices().iter();
+    notices
+        .map(|notice| (notice.file.as_str(), notice.kind, notice.reason.key.name()))
+        .collect()
+}
+
+fn progress_file(student: Option<&str>, task_ids: &[&str]) -> String {
+    let programs = task_ids.iter().map(|id| ((*id).to_owned(), String::new()));
+    let progress = Progress {
+        student: student.map(str::to_owned),
+        solved_tasks: BTreeSet::from(["old-key".to_owned()]),
+        programs: BTreeMap::from_iter(programs),
+        ..Progress::default()
+    };
+    progress.to_json()
+}
+
+/// Returns a report in which only the first check may fail.
+fn report(task_id: &str, failure_kind: Option<FailureKind>) -> Report {
+    let task = task::find(task_id).unwrap();
+    let passed = CheckResult::Passed(Bounds {
+        runs: 1,
+        events: 1,
+        min_nodes: 1,
+        max_nodes: 1,
+        hit_work_limit: false,
+    });
+    let mut results = vec![passed; task.checks.len()];
+    if let Some(kind) = failure_kind {
+        results[0] = CheckResult::Failed(Failure {
+            kind,
+            reason: msg!("file.missing"),
+            line: None,
+            replay: Some(Replay {
+                scenario: task.scenario(&task.starter.program),
+                at: Micros::from_millis(100),
+            }),
+        });
+    }
+    Report { results }
+}
+
+fn out_of(task_id: &str) -> u32 {
+    max_score(task::find(task_id).unwrap())
+}
+
+#[test]
+fn student_and_task_are_derived_from_common_layouts() {
+    for paths in [
+        ["hw/ann/captain.py", "hw/ann/nap.py", "hw/bob/01-nap.py"],
+        ["hw/captain/ann.py", "hw/nap/ann.py", "hw/nap/bob.PY"],
+        ["ann-captain.py", "ann_nap.py", "nap_bob.py"],
+        ["ann/captain/main.py", "ann/nap/main.py", "bob/nap/main.py"],
+    ] {
+        let gradebook = gradebook(&[], &paths.map(|path| (path, "")));
+        let expected = ["ann: captain", "ann: nap", "bob: nap"];
+        assert_eq!(attributions(&gradebook), expected, "{paths:?}");
+    }
+}
+
+#[test]
+fn programs_for_one_task_in_one_folder_are_from_different_students() {
+    let paths = [
+        "hw/a/ann.py",
+        "hw/a/bob.py",
+        "hw/nap (1).py",
+        "hw/nap (2).py",
+    ];
+    let gradebook = gradebook(&["nap"], &paths.map(|path| (path, "")));
+    let expected = [
+        "a/ann: nap",
+        "a/bob: nap",
+        "nap (1).py: nap",
+        "nap (2).py: nap",
+    ];
+    assert_eq!(attributions(&gradebook), expected);
+}
+
+#[test]
+fn header_takes_precedence_over_the_path_and_the_chosen_folder() {
+    let header = "# Quorate task: captain\n# Student: 张三\n";
+    let gradebook = gradebook(&[], &[("nap/1_nap.py", header), ("nap/ann.py", "")]);
+    assert_eq!(attributions(&gradebook), ["张三: captain", "ann: nap"]);
+    assert_eq!(gradebook.submissions()[1].file, "ann.py");
+}
+
+#[test]
+fn assigned_task_applies_unless_a_file_names_only_another() {
+    let other_header = "# Quorate task: captain\n";
+    let files = [
+        ("captain/ann.py", ""),
+        ("captain/bob.py", other_header),
+        ("captain/cat_nap.py", other_header),
+    ];
+    let gradebook = gradebook(&["nap"], &files);
+    assert_eq!(attributions(&gradebook), ["ann: nap", "cat: nap"]);
+    let skipped = ("bob.py", NoticeKind::Skipped, "gradebook.other_task");
+    assert_eq!(notices(&gradebook), [skipped]);
+}
+
+#[test]
+fn progress_file_gives_one_submission_per_program_and_no_credit_for_flags() {
+    let named = progress_file(Some("Ann Lee"), &["captain", "nap"]);
+    let unnamed = progress_file(None, &["captain"]);
+    let files = [
+        ("a.json", named.as_str()),
+        ("bob_quorate-progress.json", &unnamed),
+    ];
+    let expected = ["Ann Lee: captain", "Ann Lee: nap", "bob: captain"];
+    assert_eq!(attributions(&gradebook(&[], &files)), expected);
+
+    let gradebook = gradebook(&["nap", "old-key"], &files);
+    assert_eq!(attributions(&gradebook), ["Ann Lee: nap"]);
+    let skipped = (files[1].0, NoticeKind::Skipped, "gradebook.no_programs");
+    assert_eq!(notices(&gradebook), [skipped]);
+}
+
+#[test]
+fn every_visible_file_is_graded_or_reported() {
+    use NoticeKind::{Skipped, Unreadable};
+    let files = [
+        (".hw/.git/hook.py", ""),
+        (".hw/__MACOSX/nap.py", ""),
+        (".hw/a.json", "{}"),
+        (".hw/b.json", r#"{"format": "quorate-progress", "#),
+        (".hw/c.zip", ""),
+        (".hw/d.py", ""),
+        (".hw/e_nap.py", "\0"),
+        (".hw/f_nap.py", ""),
+    ];
+    let gradebook = gradebook(&[], &files);
+    assert_eq!(attributions(&gradebook), ["f: nap"]);
+    let expected = [
+        ("a.json", Skipped, "gradebook.other_file"),
+        ("b.json", Unreadable, "progress_file.damaged"),
+        ("c.zip", Skipped, "gradebook.archive"),
+        ("d.py", Unreadable, "gradebook.no_task"),
+        ("e_nap.py", Unreadable, "program_file.not_text"),
+    ];
+    assert_eq!(notices(&gradebook), expected);
+}
+
+#[test]
+fn table_of_one_task_has_a_column_per_check() {
+    let mut gradebook = gradebook(
+        &["captain"],
+        &[("ann.py", ""), ("bob.py", ""), ("c.txt", "")],
+    );
+    gradebook.record(1, report("captain", Some(FailureKind::Wrong)));
+    let Table { header, rows } = gradebook.table(&FORMAT);
+    let max = out_of("captain");
+    assert_eq!(header.len(), 8 + max as usize);
+    assert!(rows.iter().all(|row| row.len() == header.len()));
+    let [bob, skipped] = &rows[..] else {
+        panic!("{rows:?}");
+    };
+    assert_eq!(
+        bob[..4],
+        ["bob", "bob.py", "captain", "wrong"].map(Cell::text)
+    );
+    assert_eq!(bob[4..8], [max - 1, max, 0, 1].map(Cell::Number));
+    assert!(matches!(bob.last(), Some(Cell::Link(url)) if url.starts_with(FORMAT.page_url)));
+    assert_eq!(skipped[..4], ["", "c.txt", "", "skipped"].map(Cell::text));
+    assert_eq!(
+        render(&gradebook.summary(), Lang::En),
+        "0 of 1 submission solved. 1 file was not graded."
+    );
+}
+
+#[test]
+fn totals_count_the_best_submission_and_note_what_needs_review() {
+    let by_ann = "# Student: ann\n";
+    let mut gradebook = gradebook(
+        &[],
+        &[
+            ("1_nap.py", by_ann),
+            ("2_nap.py", by_ann),
+            ("ann_captain.py", ""),
+            ("bob_nap.py", ""),
+        ],
+    );
+    gradebook.record(0, report("nap", None));
+    gradebook.record(1, report("nap", Some(FailureKind::Wrong)));
+    gradebook.record(2, report("captain", Some(FailureKind::Unsupported)));
+    gradebook.record_error(3, key!("gradebook.grader_failed").into());
+    let (nap, captain) = (out_of("nap"), out_of("captain"));
+    let (max, ann_captain) = (nap + captain, captain - 1);
+    let expected = format!(
+        "\u{feff}Student,nap,captain,Total,Out of,Notes\r\n\
+         ann,{nap},{ann_captain},{},{max},nap: the best of 2 submissions counts. \
+         captain: uses unsupported Python and needs to be graded by hand.\r\n\
+         bob,,,0,{max},nap: not graded.\r\n",
+        max - 1
+    );
+    assert_eq!(gradebook.totals(Lang::En).to_csv(), expected);
+}
+
+#[test]
+fn gradescope_results_include_tasks_without_a_submission() {
+    let mut gradebook = gradebook(&["captain", "nap"], &[("captain.py", ""), ("a.txt", "")]);
+    gradebook.record(0, report("captain", Some(FailureKind::Wrong)));
+    let results: Value = serde_json::from_str(&gradebook.to_gradescope(&FORMAT)).unwrap();
+    let tests = results["tests"].as_array().unwrap();
+    let sum = |field: &str| -> u64 { tests.iter().filter_map(|test| test[field].as_u64()).sum() };
+    assert_eq!(results["score"], out_of("captain") - 1);
+    assert_eq!(results["score"], sum("score"));
+    assert_eq!(
+        sum("max_score"),
+        u64::from(out_of("captain") + out_of("nap"))
+    );
+    assert_eq!(tests[0]["status"], "failed");
+    assert!(tests[0]["output"].as_str().unwrap().contains("/#s="));
+    assert!(results["output"].as_str().unwrap().starts_with("a.txt: "));
+}
