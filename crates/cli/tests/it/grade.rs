@@ -1,53 +1,177 @@
 //! Tests of `quorate grade`.
 
-use predicates::str::{contains, starts_with};
+use std::fs;
+
+use assert_cmd::assert::Assert;
+use predicates::str::{contains, ends_with, starts_with};
+use quorate_run::{Deadline, ReplayOutcome};
+use quorate_sim::scenario::permalink;
 use serde_json::json;
+use tempfile::TempDir;
 
 use crate::support::{AssertExt, directory_with, quorate, read, repo_path, task_solution};
 
-#[test]
-fn solution_with_windows_line_endings_is_solved() {
-    let solution = task_solution("01-nap").replace('\n', "\r\n");
-    let directory = directory_with(&[("ann.py", &solution)]);
-    let grade = quorate(&["grade", "nap"]).arg(directory.path()).assert();
-    grade.success().stdout("ann.py  solved\n");
+fn solution() -> String {
+    task_solution("01-nap")
 }
 
-#[test]
-fn failing_program_is_explained_and_exits_with_1() {
-    let solution = task_solution("01-nap");
-    let directory = directory_with(&[
-        ("ann.py", &solution),
-        ("notes.txt", "not a program"),
-        ("robert.py", &solution.replace("return True", "retrun True")),
-    ]);
-    let grade = |options: &[&str]| {
-        let mut command = quorate(&["grade", "nap"]);
-        command.arg(directory.path()).args(options).assert().code(1)
-    };
-    grade(&["--jobs", "2"]).stdout(starts_with("ann.py     solved\nrobert.py  Line 4: "));
-
-    let reports = grade(&["--json"]).json_lines();
-    assert_eq!(reports.len(), 2);
-    assert_eq!(reports[0], json!({ "file": "ann.py", "solved": true }));
-    assert_eq!(reports[1]["solved"], false);
-    assert_eq!(reports[1]["line"], 4);
+/// Returns a program for the task `nap` that acknowledges writes without storing them.
+fn forgetful_program() -> String {
+    solution().replace("self.disk[key] = value", "pass")
 }
 
-#[test]
-fn task_is_read_from_stdin() {
-    let directory = directory_with(&[("ann.py", &task_solution("01-nap"))]);
-    quorate(&["grade", "-"])
-        .arg(directory.path())
-        .write_stdin(read(repo_path("static/tasks/01-nap.json")))
+fn grade(directory: &TempDir, args: &[&str]) -> Assert {
+    quorate(&["grade"])
+        .args(args)
+        .current_dir(directory)
         .assert()
+}
+
+#[test]
+fn table_explains_failures_and_exits_with_1() {
+    let directory = directory_with(&[
+        ("ann.py", &solution().replace('\n', "\r\n")),
+        ("notes.txt", "not a program"),
+        ("张三.py", &forgetful_program()),
+    ]);
+    grade(
+        &directory,
+        &["nap", ".", "--jobs", "2", "--page", "https://a.example/"],
+    )
+    .code(1)
+    .stdout(starts_with(
+        "Student  File       Task  Result   Score  Out of\n",
+    ))
+    .stdout(contains("\nann      ann.py     nap   solved   "))
+    .stdout(contains("\n张三     张三.py    nap   wrong    0"))
+    .stdout(contains("\n    https://a.example/#s="))
+    .stdout(contains("\n         notes.txt        skipped\n"))
+    .stdout(ends_with(
+        "1 of 2 submissions solved. 1 file was not graded.\n",
+    ));
+}
+
+#[test]
+fn json_has_one_line_per_program_and_skipped_files_go_to_stderr() {
+    let directory = directory_with(&[
+        ("ann.py", &solution()),
+        ("notes.txt", "not a program"),
+        (
+            "robert.py",
+            &solution().replace("return True", "retrun True"),
+        ),
+    ]);
+    let result = grade(&directory, &["nap", ".", "--json"]).code(1);
+    let reports = result
+        .stderr(starts_with("notes.txt: skipped: "))
+        .json_lines();
+    let [ann, robert] = &reports[..] else {
+        panic!("{reports:?}");
+    };
+    assert_eq!(
+        [&ann["file"], &ann["solved"]],
+        [&json!("ann.py"), &json!(true)]
+    );
+    assert_eq!(ann["score"], ann["checks"].as_array().unwrap().len());
+    assert_eq!(robert["solved"], false);
+    assert_eq!(robert["result"], "does_not_compile");
+    assert_eq!(robert["line"], 4);
+}
+
+#[test]
+fn unreadable_file_exits_with_2_and_others_are_still_graded() {
+    let directory = directory_with(&[]);
+    let gbk = [b"# Student: \xd5\xc5\xc8\xfd\n", solution().as_bytes()].concat();
+    fs::write(directory.path().join("a.py"), b"\xff\xff\xff").unwrap();
+    fs::write(directory.path().join("b.py"), gbk).unwrap();
+    grade(&directory, &["nap", "a.py", "b.py", "--format", "csv"])
+        .code(2)
+        .stdout(starts_with(
+            "\u{feff}Student,File,Task,Result,Score,Out of,",
+        ))
+        .stdout(contains("\r\n张三,b.py,nap,solved,"))
+        .stdout(contains("\r\n,a.py,,not graded,"));
+}
+
+#[test]
+fn progress_file_is_graded_by_its_programs_and_tasks_are_detected() {
+    let progress = json!({
+        "format": "quorate-progress",
+        "version": 1,
+        "solved_tasks": ["nap"],
+        "programs": { "nap": forgetful_program() },
+    });
+    let directory = directory_with(&[
+        ("class/ann/nap.py", &solution()),
+        ("class/bob/quorate-progress.json", &progress.to_string()),
+    ]);
+    let inputs = ["class/bob/quorate-progress.json", "class"];
+    let options = ["--totals", "--format", "csv", "-o", "totals.csv"];
+    grade(&directory, &[&inputs[..], &options].concat())
+        .code(1)
+        .stdout("");
+    let max = quorate_course::task::find("nap").unwrap().checks.len();
+    assert_eq!(
+        read(directory.path().join("totals.csv")),
+        format!(
+            "\u{feff}Student,nap,Total,Out of,Notes\r\n\
+             ann,{max},{max},{max},\r\nbob,0,0,{max},\r\n"
+        )
+    );
+}
+
+#[test]
+fn replay_link_reaches_the_failure_and_depends_on_the_seed() {
+    let directory = directory_with(&[("ann.py", &forgetful_program())]);
+    let link_for = |seed| {
+        let report = grade(&directory, &["nap", ".", "--json", "--seed", seed]).json();
+        report["checks"][0]["replay"].as_str().unwrap().to_owned()
+    };
+    let link = link_for("1");
+    assert_eq!(link, link_for("1"));
+    assert_ne!(link, link_for("2"));
+
+    let field = |name| {
+        link.split(['#', '&'])
+            .find_map(|part| part.strip_prefix(name))
+            .unwrap()
+    };
+    let (step, at_micros) = field("at=").split_once('.').unwrap();
+    let position = quorate_run::view_model::RunPosition {
+        step: step.parse().unwrap(),
+        at: quorate_core::ids::Micros(at_micros.parse().unwrap()),
+    };
+    let tree = permalink::decode_tree(field("s=")).unwrap();
+    let narration = permalink::decode_narration(field("say=")).unwrap();
+    assert!(narration.into_file(tree.scenario(0)).is_ok());
+    let (mut run, mut replay) = quorate_run::start_restore(&tree, Some(position)).unwrap();
+    assert_eq!(
+        replay.resume(&mut run, Deadline::NEVER),
+        Some(ReplayOutcome::Reached)
+    );
+    assert!(quorate_run::first_new_violation(&[], &run.properties()).is_some());
+}
+
+#[test]
+fn task_is_read_from_a_file_or_stdin() {
+    let task = read(repo_path("static/tasks/01-nap.json")).replace("\"nap\"", "\"week-1\"");
+    let directory = directory_with(&[("class/ann.py", &solution()), ("task.json", &task)]);
+    let solved = || contains("ann.py  week-1  solved");
+    grade(&directory, &["task.json", "class"])
         .success()
-        .stdout("ann.py  solved\n");
+        .stdout(solved());
+    let mut from_stdin = quorate(&["grade", "-", "class"]);
+    from_stdin.current_dir(&directory).write_stdin(task);
+    from_stdin.assert().success().stdout(solved());
 }
 
 #[test]
 fn directory_without_programs_exits_with_2() {
-    let directory = directory_with(&[]);
-    let grade = quorate(&["grade", "nap"]).arg(directory.path()).assert();
-    grade.code(2).stderr(contains("no .py files"));
+    let directory = directory_with(&[("ann.zip", "")]);
+    grade(&directory, &["nap", "."])
+        .code(2)
+        .stderr(contains("ann.zip: skipped: Unpack"))
+        .stderr(contains("no .py files"));
+    let results = grade(&directory, &["nap", ".", "--format", "gradescope"]).code(2);
+    assert_eq!(results.json()["score"], 0);
 }

@@ -25,7 +25,7 @@ const BUSY_CPU_TICKS: u64 = 15;
 const SWEEP: &[&str] = &["sweep", "scenario.json", "--seeds", "11..10000000"];
 const EXPLORE: &[&str] = &["explore", "2pc", "--set", "rms=12"];
 const LINEARIZE: &[&str] = &["linearize", "history.jsonl", "--model", "cas"];
-const GRADE: &[&str] = &["grade", "one-asleep", "."];
+const GRADE: &[&str] = &["grade", "nap", "."];
 const CHECK: &[&str] = &["check", "."];
 
 /// Creates inputs that keep each of the commands above busy for a long time.
@@ -33,11 +33,8 @@ fn workload() -> TempDir {
     let directory = directory_with(&[
         ("scenario.json", &read(scenario("majority-survives"))),
         ("history.jsonl", &hard_history()),
-        ("0.py", &task_solution("03-one-asleep")),
-        (
-            "0.json",
-            &read(repo_path("static/tasks/03-one-asleep.json")),
-        ),
+        ("0.py", &task_solution("01-nap")),
+        ("0.json", &read(repo_path("static/tasks/01-nap.json"))),
     ]);
     for extension in ["py", "json"] {
         let path = |copy: usize| directory.path().join(format!("{copy}.{extension}"));
@@ -201,7 +198,7 @@ fn interrupted_linearize_reports_checked_keys() {
 #[test]
 fn interrupted_grade_reports_graded_programs() {
     let result = interrupt(GRADE, &["--jobs", "1"]);
-    let graded = result.text().matches(" solved\n").count();
+    let graded = result.text().matches("  solved  ").count();
     assert!((1..COPIES).contains(&graded), "{graded}");
     result.stderr(contains(format!("graded {graded} of {COPIES} programs")));
 }

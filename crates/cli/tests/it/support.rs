@@ -42,11 +42,14 @@ pub fn read(path: impl AsRef<Path>) -> String {
     fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()))
 }
 
-/// Creates a temporary directory with these file names and contents.
+/// Creates a temporary directory with these relative paths and contents.
 pub fn directory_with(files: &[(&str, &str)]) -> TempDir {
     let directory = TempDir::new().expect("a temporary directory can be created");
     for (name, contents) in files {
-        fs::write(directory.path().join(name), contents).expect("the directory is writable");
+        let path = directory.path().join(name);
+        let folder = path.parent().expect("the path is inside the directory");
+        fs::create_dir_all(folder).expect("the directory is writable");
+        fs::write(path, contents).expect("the directory is writable");
     }
     directory
 }

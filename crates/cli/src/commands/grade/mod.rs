@@ -1,0 +1,213 @@
+//! `quorate grade`: grades students' solutions to programming tasks.
+
+mod files;
+mod report;
+
+use std::io::Write;
+use std::panic::{AssertUnwindSafe, catch_unwind};
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result, bail, ensure};
+use quorate_core::i18n::Lang;
+use quorate_core::msg;
+use quorate_course::Content;
+use quorate_course::gradebook::{Format, Gradebook, NoticeKind};
+use quorate_course::lesson::{FileKind, detect_kind};
+use quorate_course::progress::is_progress_file;
+use quorate_course::task::{self, Task};
+
+use crate::args::{JobsOption, LangOption, unknown_name};
+use crate::input::Input;
+use crate::{Status, interrupt, output, progress};
+
+/// Grade students' solutions to programming tasks
+///
+/// Grades .py files and the programs in progress files as the web app does. Each check that a
+/// program passes scores one point. Without a task, each program is graded for the built-in task
+/// that its header comment, file name or folder names.
+#[derive(clap::Args)]
+#[command(
+    override_usage = "quorate grade [OPTIONS] [TASK] <PATH>...",
+    after_long_help = "\
+Exit status: 0 if every program solves its task, 1 if one does not, 2 on error or if a submission \
+cannot be graded, 130 if interrupted. Skipped files do not affect the status."
+)]
+pub struct Args {
+    /// Files, and folders to search recursively. They may follow a TASK: the id of a built-in task
+    /// such as `three-towers`, a task file, or `-` for standard input
+    #[arg(required = true, value_name = "PATH")]
+    arguments: Vec<Input>,
+    /// A task to grade, instead of a TASK argument. Repeat it for several tasks
+    #[arg(long = "task", value_name = "TASK")]
+    tasks: Vec<Input>,
+    /// Seed of the generated workloads. The default is the one that students check with
+    #[arg(long, value_name = "N", default_value_t = task::DEFAULT_SEED)]
+    seed: u64,
+    /// Output format
+    #[arg(long, value_enum, default_value_t = OutputFormat::Table)]
+    format: OutputFormat,
+    /// Short for `--format json`
+    #[arg(long, conflicts_with = "format")]
+    json: bool,
+    /// Print only one row per student, as a table or CSV
+    #[arg(long)]
+    totals: bool,
+    /// Write to this file instead of standard output
+    #[arg(short, long, value_name = "FILE")]
+    out: Option<PathBuf>,
+    /// Address of the web app, for replay links [default: print only the fragment]
+    #[arg(long, value_name = "URL")]
+    page: Option<String>,
+    #[command(flatten)]
+    jobs: JobsOption,
+    #[command(flatten)]
+    lang: LangOption,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, clap::ValueEnum)]
+enum OutputFormat {
+    /// Aligned text
+    Table,
+    /// One JSON object per program
+    Json,
+    /// One row per program, for a spreadsheet
+    Csv,
+    /// The results.json of a Gradescope autograder, for one student
+    Gradescope,
+}
+
+pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
+    let lang = args.lang.lang;
+    let output_format = if args.json {
+        OutputFormat::Json
+    } else {
+        args.format
+    };
+    ensure!(
+        !args.totals || matches!(output_format, OutputFormat::Table | OutputFormat::Csv),
+        "--totals needs --format table or --format csv"
+    );
+    let mut gradebook = open_gradebook(args)?;
+    let mut notices = gradebook.notices().iter();
+    let any_unreadable = notices.any(|notice| notice.kind == NoticeKind::Unreadable);
+    // Gradescope needs results even if the student uploaded the wrong file.
+    let is_empty = gradebook.submissions().is_empty() && !any_unreadable;
+    if is_empty && output_format != OutputFormat::Gradescope {
+        report::print_notices(&gradebook, lang);
+        bail!("no .py files or progress files to grade");
+    }
+    grade_all(&mut gradebook, args)?;
+
+    let format = Format {
+        lang,
+        page_url: args.page.as_deref().unwrap_or_default(),
+    };
+    let text = match output_format {
+        OutputFormat::Table if args.totals => report::totals_text(&gradebook, lang),
+        OutputFormat::Table => report::text(&gradebook, &format),
+        OutputFormat::Csv if args.totals => gradebook.totals(lang).to_csv(),
+        OutputFormat::Csv => gradebook.table(&format).to_csv(),
+        OutputFormat::Json => report::json_lines(&gradebook, &format),
+        OutputFormat::Gradescope => gradebook.to_gradescope(&format),
+    };
+    let out_file = args.out.as_ref().filter(|path| path.as_os_str() != "-");
+    match out_file {
+        Some(path) => output::write_file(path, &text)?,
+        None => out.write_all(text.as_bytes())?,
+    }
+    let shows_notices = output_format == OutputFormat::Table && !args.totals;
+    if !shows_notices || out_file.is_some() {
+        report::print_notices(&gradebook, lang);
+    }
+    let (graded, total) = (gradebook.graded_count(), gradebook.submissions().len());
+    if output_format == OutputFormat::Gradescope && gradebook.totals(lang).rows.len() > 1 {
+        output::note(format_args!(
+            "warning: Gradescope results are for one student; the best program for each task counts"
+        ));
+    }
+    if interrupt::is_requested() {
+        output::note(format_args!(
+            "interrupted: graded {graded} of {total} programs"
+        ));
+    }
+    if any_unreadable || is_empty || gradebook.entries().any(|entry| entry.report.is_err()) {
+        return Ok(Status::Error);
+    }
+    let all_solved = gradebook.entries().all(|entry| entry.is_solved());
+    Ok(Status::from_passed(all_solved))
+}
+
+/// Loads the tasks and the files that the arguments name.
+fn open_gradebook(args: &Args) -> Result<Gradebook> {
+    let (task_inputs, inputs) = match &args.arguments[..] {
+        [first, _, ..] if args.tasks.is_empty() && names_task(first) => args.arguments.split_at(1),
+        inputs => (&args.tasks[..], inputs),
+    };
+    let mut tasks: Vec<Content<Task>> = Vec::new();
+    for input in task_inputs {
+        let task = load_task(input, args.lang.lang)?;
+        let is_new = tasks.iter().all(|other| other.id != task.id);
+        ensure!(is_new, "the task '{}' is given twice", task.id);
+        tasks.push(task);
+    }
+    let paths: Option<Vec<&Path>> = inputs.iter().map(Input::path).collect();
+    let paths = paths.context("only a task can be read from standard input")?;
+    let files = files::read_all(&paths)?;
+    Ok(Gradebook::new(files, tasks, &files::decode_gbk))
+}
+
+/// Returns whether the first of several arguments is a task instead of a submission.
+fn names_task(input: &Input) -> bool {
+    let Some(path) = input.path() else {
+        return true;
+    };
+    if let Some(name) = input.bare_name()
+        && (task::find(name).is_some() || !path.exists())
+    {
+        return true;
+    }
+    if !path.is_file() {
+        // A task may come from a pipe.
+        return !path.is_dir();
+    }
+    let bytes = input.read_document().unwrap_or_default();
+    let is_json = path
+        .extension()
+        .is_some_and(|extension| extension == "json");
+    !is_progress_file(&bytes) && (is_json || detect_kind(&bytes) == FileKind::Task)
+}
+
+fn load_task(input: &Input, lang: Lang) -> Result<Content<Task>> {
+    if let Some(name) = input.bare_name() {
+        if let Some(task) = task::built_in_by_id(name) {
+            return Ok(task);
+        }
+        if !Path::new(name).exists() {
+            let built_in = task::all().iter().map(|task| task.id.as_str());
+            return Err(unknown_name("task", name, built_in));
+        }
+    }
+    task::open(&input.read_document()?).map_err(|message| input.error(&message, lang))
+}
+
+/// Grades the submissions in parallel, until all are done or the user interrupts.
+fn grade_all(gradebook: &mut Gradebook, args: &Args) -> Result<()> {
+    let submissions = gradebook.submissions().iter();
+    let programs: Vec<(&Task, &str)> = submissions
+        .map(|submission| (&**gradebook.task_of(submission), submission.source.as_str()))
+        .collect();
+    let pool = args.jobs.thread_pool()?;
+    interrupt::install_handler()?;
+    let reports =
+        progress::map_until_interrupted(&pool, &programs, "programs", |(task, source)| {
+            // A bug that one program triggers must not cost the rest of the class their results.
+            catch_unwind(AssertUnwindSafe(|| task.grade(source, args.seed)))
+        });
+    for (index, report) in reports.into_iter().enumerate() {
+        match report {
+            Ok(report) => gradebook.record(index, report),
+            Err(_) => gradebook.record_error(index, msg!("gradebook.grader_failed")),
+        }
+    }
+    Ok(())
+}

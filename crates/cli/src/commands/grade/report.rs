@@ -1,0 +1,159 @@
+//! The text and JSON forms of a gradebook.
+
+use quorate_core::i18n::{Lang, render};
+use quorate_course::gradebook::{Cell, Entry, Format, Gradebook, NoticeKind, Table, max_score};
+use quorate_course::task::{FailureKind, Verdict};
+use serde_json::{Value, json};
+use unicode_width::UnicodeWidthStr;
+
+use crate::output;
+
+/// Returns the table of submissions with the details below each row, then the totals if they add
+/// anything, and a summary.
+pub fn text(gradebook: &Gradebook, format: &Format) -> String {
+    let mut rows = align(&gradebook.table(format), Gradebook::LEADING_COLUMN_COUNT).into_iter();
+    let mut lines: Vec<String> = rows.next().into_iter().collect();
+    let entry_details = gradebook.entries().map(|entry| details(entry, format));
+    let notices = gradebook.notices().iter();
+    let notice_details = notices.map(|notice| vec![render(&notice.reason, format.lang)]);
+    for (row, details) in rows.zip(entry_details.chain(notice_details)) {
+        lines.push(row);
+        lines.extend(details.iter().map(|line| format!("  {}", printable(line))));
+    }
+    let mut text = lines.join("\n") + "\n\n";
+    if gradebook.totals(format.lang).rows.len() < gradebook.submissions().len() {
+        text += &totals_text(gradebook, format.lang);
+        text += "\n";
+    }
+    text + &render(&gradebook.summary(), format.lang) + "\n"
+}
+
+pub fn totals_text(gradebook: &Gradebook, lang: Lang) -> String {
+    let totals = gradebook.totals(lang);
+    align(&totals, totals.header.len()).join("\n") + "\n"
+}
+
+/// Returns the result of each check of a submission that is not solved.
+fn details(entry: Entry, format: &Format) -> Vec<String> {
+    let lang = format.lang;
+    let Some(explanation) = entry.explanation() else {
+        return Vec::new();
+    };
+    // If the program never ran, all checks failed for the same reason.
+    if entry
+        .main_failure()
+        .is_none_or(|failure| failure.replay.is_none())
+    {
+        return vec![render(explanation, lang)];
+    }
+    let mut lines = Vec::new();
+    for (check, result) in entry.checks() {
+        let name = check.name.in_lang(lang);
+        let Some(failure) = result.failure() else {
+            lines.push(format!("passed: {name}"));
+            continue;
+        };
+        let label = match failure.kind {
+            FailureKind::Unsupported => "unsupported",
+            FailureKind::Wrong | FailureKind::DoesNotCompile => "FAILED",
+        };
+        lines.push(format!(
+            "{label}: {name}: {}",
+            render(&failure.reason, lang)
+        ));
+        lines.extend(format.replay_link(failure).map(|link| format!("  {link}")));
+    }
+    lines
+}
+
+/// Returns the header and the rows, with their first `column_count` cells padded to line up.
+fn align(table: &Table, column_count: usize) -> Vec<String> {
+    let mut rows = vec![table.header[..column_count].to_vec()];
+    let cells = table.rows.iter().map(|row| &row[..column_count]);
+    rows.extend(cells.map(|row| row.iter().map(Cell::to_string).collect()));
+    let widths: Vec<usize> = (0..column_count)
+        .map(|column| {
+            rows.iter()
+                .map(|row| row[column].width())
+                .max()
+                .unwrap_or(0)
+        })
+        .collect();
+    let line = |row: &Vec<String>| {
+        let cells = row.iter().zip(&widths);
+        let padded = cells.map(|(cell, width)| cell.clone() + &" ".repeat(width - cell.width()));
+        padded.collect::<Vec<_>>().join("  ").trim_end().to_owned()
+    };
+    rows.iter().map(line).collect()
+}
+
+/// Removes the control characters with which a student's text could drive the terminal.
+fn printable(text: &str) -> String {
+    text.replace(char::is_control, " ")
+}
+
+/// Reports the files that are not graded on standard error.
+pub fn print_notices(gradebook: &Gradebook, lang: Lang) {
+    for notice in gradebook.notices() {
+        let label = match notice.kind {
+            NoticeKind::Unreadable => "not graded",
+            NoticeKind::Skipped => "skipped",
+        };
+        let line = format!("{}: {label}: {}", notice.file, render(&notice.reason, lang));
+        output::note(format_args!("{}", printable(&line)));
+    }
+}
+
+/// Returns one JSON object for each submission and for each unreadable file.
+pub fn json_lines(gradebook: &Gradebook, format: &Format) -> String {
+    let notices = gradebook.notices().iter();
+    let unreadable = notices.filter(|notice| notice.kind == NoticeKind::Unreadable);
+    let unreadable = unreadable.map(|notice| {
+        json!({
+            "file": notice.file,
+            "solved": false,
+            "result": "not_graded",
+            "explanation": render(&notice.reason, format.lang),
+        })
+    });
+    let entries = gradebook.entries().map(|entry| entry_json(entry, format));
+    entries
+        .chain(unreadable)
+        .map(|object| object.to_string() + "\n")
+        .collect()
+}
+
+fn entry_json(entry: Entry, format: &Format) -> Value {
+    let checks = entry.checks().map(|(check, result)| {
+        json!({
+            "id": check.id,
+            "passed": result.is_passed(),
+            "explanation": render(&result.message(), format.lang),
+            "replay": result.failure().and_then(|failure| format.replay_link(failure)),
+        })
+    });
+    let result = match entry.verdict() {
+        Some(Verdict::Passed) => "solved",
+        Some(Verdict::Wrong) => "wrong",
+        Some(Verdict::Unsupported) => "unsupported",
+        Some(Verdict::DoesNotCompile) => "does_not_compile",
+        None => "not_graded",
+    };
+    let mut object = json!({
+        "file": entry.submission.file,
+        "student": entry.submission.student,
+        "task": entry.task.id,
+        "solved": entry.is_solved(),
+        "result": result,
+        "score": entry.score(),
+        "max_score": max_score(entry.task),
+        "checks": checks.collect::<Vec<_>>(),
+    });
+    if let Some(explanation) = entry.explanation() {
+        object["explanation"] = render(explanation, format.lang).into();
+    }
+    if let Some(line) = entry.main_failure().and_then(|failure| failure.line) {
+        object["line"] = line.into();
+    }
+    object
+}
