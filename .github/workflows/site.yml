@@ -21,7 +21,7 @@ jobs:
       - uses: ./.github/actions/setup
       - name: Check the course
         if: hashFiles('course/**') != ''
-        run: cargo quorate check course
+        run: cargo quorate check --no-mutants course
       - name: Test
         run: cargo xtask test native
       - name: Build the app

@@ -4,7 +4,7 @@ use assert_cmd::assert::Assert;
 use predicates::prelude::PredicateBooleanExt;
 use predicates::str::contains;
 
-use crate::support::{AssertExt, directory_with, quorate, read, repo_path, scenario};
+use crate::support::{AssertExt, directory_with, parse_json, quorate, read, repo_path, scenario};
 
 const LESSON: &str = "static/lessons/03-split.json";
 
@@ -96,4 +96,21 @@ fn output_does_not_depend_on_jobs() {
     let directory = repo_path("tests/fixtures/compat/scenarios/regression");
     let check = |jobs| quorate(&["check", "--jobs", jobs]).arg(&directory).assert();
     check("4").success().stdout(check("1").text());
+}
+
+#[test]
+fn surviving_mutants_are_listed_unless_skipped() {
+    let mut task = parse_json(&read(repo_path("static/tasks/01-nap.json")));
+    let solution = task["solution"].as_array_mut().unwrap();
+    solution.insert(2, "        unused = None".into());
+    task["wrong"] = serde_json::json!([]);
+    let check = |options: &[&str]| {
+        let mut command = quorate(&["check", "-"]);
+        command.args(options).write_stdin(task.to_string());
+        command.assert().success()
+    };
+    check(&[])
+        .stdout(contains("    line 3: `unused = None` -> `pass`\n"))
+        .stdout(contains("self.disk").not());
+    check(&["--no-mutants"]).stdout(contains("mutants").not());
 }

@@ -80,7 +80,7 @@ fn documents_still_meet_their_expectations() {
             1
         }
     });
-    quorate(&["check"])
+    quorate(&["check", "--no-mutants"])
         .args(paths.map(fixture))
         .assert()
         .success()

@@ -1,6 +1,7 @@
 //! `quorate check`: verifies scenario, lesson, lecture and task files.
 
 mod discover;
+mod mutation;
 mod verify;
 
 use std::io::Write;
@@ -19,14 +20,20 @@ use crate::{Status, interrupt, output, progress};
 /// Simulates every run and grades every program in the files, and compares the results with what
 /// the files expect. Warns about actions that have no effect, such as crashing a node that does not
 /// exist, and about likely mistakes, such as a time without a unit.
+///
+/// For a task, also grades mutants of the reference solution, each with one small change, and lists
+/// those that survive by passing every check. A survivor that is incorrect reveals a weak check.
 #[derive(clap::Args)]
 #[command(after_long_help = "\
 Exit status: 0 if all files pass, 1 if an expectation is not met, 2 if a file is invalid or none is \
-found, 130 if interrupted. Warnings do not affect the status.")]
+found, 130 if interrupted. Warnings and surviving mutants do not affect the status.")]
 pub struct Args {
     /// Files, directories to search recursively for .json files, or `-` for standard input
     #[arg(required = true, value_name = "PATH")]
     paths: Vec<Input>,
+    /// Skip the mutants of tasks, which take most of the time
+    #[arg(long)]
+    no_mutants: bool,
     #[command(flatten)]
     jobs: JobsOption,
     #[command(flatten)]
@@ -46,10 +53,15 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     let reports = progress::map_until_interrupted(&pool, &documents, "files", |(input, bytes)| {
         FileReport::new(input, bytes, lang)
     });
+    let tasks = reports.iter().map(|report| {
+        let task = report.verification.as_ref().ok()?.verified_task.as_ref();
+        task.filter(|_| !args.no_mutants && !interrupt::is_requested())
+    });
+    let mutations = mutation::grade_mutants(&pool, &tasks.collect::<Vec<_>>());
 
     let (mut any_invalid, mut all_passed) = (false, true);
     let mut seen_ids: Vec<(&DocumentId, &Input)> = Vec::new();
-    for (input, report) in inputs.iter().zip(&reports) {
+    for ((input, report), mutation) in inputs.iter().zip(&reports).zip(&mutations) {
         let mut warnings = Vec::new();
         match &report.verification {
             Ok(verification) => {
@@ -59,6 +71,7 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
                 for failure in &verification.failures {
                     writeln!(out, "  {}", render(failure, lang))?;
                 }
+                mutation.print(out)?;
                 warnings.extend(verification.no_ops.iter().map(|no_op| render(no_op, lang)));
                 if let Some(id) = &verification.id {
                     warnings.extend(id_conflict(id, verification.shadows_built_in, &seen_ids));

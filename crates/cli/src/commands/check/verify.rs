@@ -6,7 +6,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_course::lecture;
 use quorate_course::lesson::{self, FileKind, Lesson};
-use quorate_course::task;
+use quorate_course::task::{self, Task};
 use quorate_run::{Deadline, expect, find_no_ops, open};
 use quorate_sim::scenario::parse;
 
@@ -26,6 +26,8 @@ pub struct Verification {
     pub id: Option<DocumentId>,
     /// A different built-in document has the same id.
     pub shadows_built_in: bool,
+    /// The document, if it is a task that meets its expectations.
+    pub verified_task: Option<Task>,
 }
 
 /// Parses and verifies a document. `path` is `None` for standard input.
@@ -69,6 +71,7 @@ fn verify_lesson(bytes: &[u8], path: Option<&Path>) -> Result<Verification, Loca
             kind: FileKind::Lesson,
             name: lesson.id,
         }),
+        verified_task: None,
     })
 }
 
@@ -94,13 +97,15 @@ fn verify_lecture(bytes: &[u8]) -> Result<Verification, LocalizedMsg> {
 
 fn verify_task(bytes: &[u8]) -> Result<Verification, LocalizedMsg> {
     let task = task::parse(bytes)?;
+    let failures = task.verify();
     Ok(Verification {
-        failures: task.verify(),
         no_ops: Vec::new(),
         shadows_built_in: task::find(&task.id).is_some_and(|built_in| *built_in != task),
         id: Some(DocumentId {
             kind: FileKind::Task,
-            name: task.id,
+            name: task.id.clone(),
         }),
+        verified_task: failures.is_empty().then_some(task),
+        failures,
     })
 }
