@@ -1,5 +1,5 @@
-//! `cargo xtask bench`: runs the native benchmarks, then prints the bundle size and the browser
-//! measurements as a Markdown table.
+//! `cargo xtask bench`: runs the native benchmarks, then prints the other measurements
+//! as a Markdown table.
 
 use std::fmt;
 use std::path::{Path, PathBuf};
@@ -10,7 +10,7 @@ use xshell::{Shell, cmd};
 
 use crate::bench_targets::{self, Metric, Target};
 use crate::step::step;
-use crate::{build, e2e, paths, system, test, tools};
+use crate::{bench_grading, build, e2e, paths, system, test, tools};
 
 #[derive(clap::Args)]
 pub struct Args {
@@ -25,6 +25,8 @@ pub struct Args {
 enum Part {
     /// The benchmarks in crates/*/benches
     Native,
+    /// Time and memory of `quorate grade` for 200 submissions on two threads
+    Grading,
     /// The gzipped size of dist/
     Size,
     /// Speed of the simulator, the model checker and the practice generator in Chromium
@@ -60,6 +62,10 @@ pub fn run(sh: &Shell, args: &Args) -> Result<()> {
             "cargo bench --locked --workspace --exclude quorate-app --bench '*'"
         );
         step("Native benchmarks", || Ok(bench.run()?))?;
+    }
+    if is_selected(Part::Grading) {
+        let output = bench_grading::measure(sh)?;
+        rows.extend(parse_metrics(&output, bench_targets::GRADING)?);
     }
     if is_selected(Part::Size) {
         rows.extend(bundle_size(sh)?);

@@ -1,4 +1,4 @@
-//! The measurements that `cargo xtask bench` takes in a browser, and their targets.
+//! The measurements that `cargo xtask bench` tabulates, and their targets.
 
 use std::fmt;
 
@@ -89,4 +89,16 @@ pub const PAGE: &[Metric] = &[
 pub const PAGE_BASELINE: &[Metric] = &[
     metric("baseline_frame_ms_5", "Main-thread time per frame, 5 nodes, baseline, ms", None),
     metric("frame_ratio_5", "Main-thread time per frame, 5 nodes, relative to the baseline", Some(AtMost(1.15))),
+];
+
+const CLASS_SECONDS: Option<Target> = Some(AtMost(300.0));
+const CLASS_MEGABYTES: Option<Target> = Some(AtMost(1_000.0));
+
+/// `quorate grade` on two threads.
+#[rustfmt::skip]
+pub const GRADING: &[Metric] = &[
+    metric("seconds_mixed", "Grading 200 right and wrong programs for all tasks, s", CLASS_SECONDS),
+    metric("megabytes_mixed", "Peak memory, all tasks, MB", CLASS_MEGABYTES),
+    metric("seconds_slowest", "Grading 200 right programs for the slowest task, s", CLASS_SECONDS),
+    metric("megabytes_slowest", "Peak memory, slowest task, MB", CLASS_MEGABYTES),
 ];

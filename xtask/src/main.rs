@@ -6,6 +6,7 @@
 #![forbid(unsafe_code)]
 
 mod bench;
+mod bench_grading;
 mod bench_targets;
 mod build;
 #[cfg(test)]
