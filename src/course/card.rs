@@ -19,12 +19,6 @@ use crate::widgets::{inline_markup, non_breaking};
 /// The lesson that links to the quorum intersection tutorial.
 const MAJORITY_LESSON_ID: &str = "majority";
 
-/// The id of the generated review quiz.
-const REVIEW_LESSON_ID: &str = "again";
-
-/// The review quiz covers majorities and partitions, so it is offered from this lesson on.
-const FIRST_REVIEWED_LESSON: u8 = 3;
-
 #[derive(Properties, PartialEq)]
 pub(crate) struct LessonCardProps {
     pub position: CoursePosition,
@@ -250,11 +244,6 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
                 <Button id="learn-intersection" class="outline" intent={Intent::Intersection(IntersectionIntent::OpenTutorial)}>{ context.t(key!("intersection.why_three")) }</Button>
             }
             { next_button }
-            if lesson.id != REVIEW_LESSON_ID && lesson.number >= FIRST_REVIEWED_LESSON {
-                <p class="aside middle">
-                    <Button id="learn-review" class="link" intent={Intent::Learn(LearnIntent::ReviewQuiz)}>{ context.t(key!("review.begin")) }</Button>
-                </p>
-            }
             <p class="aside middle">
                 { context.t(key!("learn.or")) }{ " " }
                 <Button id="learn-library" class="link" intent={Intent::OpenTool(Tool::Library)}>{ context.t(key!("learn.all")) }</Button>

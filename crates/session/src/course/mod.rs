@@ -7,5 +7,4 @@ pub mod lecture_store;
 pub mod lesson;
 pub mod position;
 pub mod progress;
-pub mod review_quiz;
 pub mod task;

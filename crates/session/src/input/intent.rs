@@ -344,8 +344,6 @@ pub enum LearnIntent {
     GoTo(StepIndex),
     /// Discards the user's changes and returns to the prepared run.
     DiscardChanges,
-    /// Starts a generated review quiz.
-    ReviewQuiz,
     /// Starts the lesson's challenge with this index.
     StartChallenge(usize),
     /// Lets the model checker attempt the current challenge.

@@ -8,7 +8,6 @@ use std::rc::Rc;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_course::lecture::Lecture;
-use quorate_course::lesson;
 use quorate_run::Run;
 
 use super::Session;
@@ -16,7 +15,7 @@ use crate::course::lecture_store::{LectureEdit, LectureIntent};
 use crate::course::lesson::open_step;
 use crate::course::position::{Answer, CoursePosition};
 use crate::course::task::{TaskAttempt, TaskIntent};
-use crate::course::{challenge, lecture, progress, review_quiz};
+use crate::course::{challenge, lecture, progress};
 use crate::intersection::IntersectionOverlay;
 use crate::playback::Segment;
 use crate::playback::narration::ClickerStop;
@@ -107,11 +106,6 @@ impl Session {
                 self.apply(Intent::GoToStart);
             }
             LearnIntent::DiscardChanges => self.go_to_step(position.restarted()),
-            LearnIntent::ReviewQuiz => {
-                let quiz = review_quiz::generate(position.lesson.number, (self.clock)() as u32);
-                let quiz = lesson::open(quiz).expect("generated questions are valid");
-                self.go_to_step(CoursePosition::start(quiz));
-            }
             LearnIntent::StartChallenge(index) => self.start_challenge(index),
             LearnIntent::GiveUp => self.search_challenge(),
             LearnIntent::StartLecture(minutes) => {

@@ -125,10 +125,11 @@ fn scenario_file_narration_is_played_and_shared() {
 }
 
 #[test]
-fn reload_keeps_a_review_question_when_the_url_names_a_built_in_lesson() {
+fn reload_keeps_the_question_of_an_opened_file_when_the_url_names_a_built_in_lesson() {
     let query = &[("lesson", "split")];
     let mut user = open_with_query(query);
-    user.dispatch_learn(LearnIntent::ReviewQuiz);
+    let file = include_bytes!("../../../../../static/lessons/02-majority.json");
+    user.dispatch(Intent::Files(FilesIntent::Read(file.as_slice().into())));
     let saved = user.session.save_state(0.0).unwrap();
     let link = saved.link.clone();
     let reloaded = Launch {

@@ -220,7 +220,6 @@ impl Generator<'_> {
             2 => Back,
             1 => GoTo(self.lesson_step()),
             2 => DiscardChanges,
-            1 => ReviewQuiz,
             2 => StartChallenge(self.below(2)),
             2 => GiveUp,
             1 => StartLecture(*self.pick(&[None, Some(10), Some(25)])),
