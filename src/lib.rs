@@ -29,6 +29,8 @@
 //! - `cluster-protocol`, `cluster-nodes` and `reset` in the top bar; `tool-kill`, `tool-partition`,
 //!   `heal` and `more-tools` in the toolbar; `write-A` and `read-A` on a client.
 //! - `panel`: the side panel, with `data-panel` and the tabs `tab-sequence`, `tab-state`….
+//! - `practice`: the card of "Be a node", with `data-phase`; `choice-1`…, `decide-again` and
+//!   `practice-next`.
 //! - `properties`: the property list. Rows have `data-property` and `data-status`.
 //! - `search`: the counterexample search, with `data-status`.
 
@@ -44,6 +46,8 @@ pub mod files;
 pub mod inspector;
 pub mod intersection;
 mod library;
+mod practice;
+mod rules;
 mod search;
 mod sequence;
 pub mod settings;

@@ -12,6 +12,7 @@ use crate::context::Button;
 use crate::experiments::experiments_panel;
 use crate::inspector::received_matrix::ReceivedMatrix;
 use crate::inspector::{Inspector, InspectorProps, properties};
+use crate::rules::rules_tab;
 use crate::sequence::SequenceView;
 use crate::shell::{TabList, tab_id};
 use crate::widgets::icons::{Icon, outline_icon};
@@ -21,12 +22,18 @@ impl App {
         self.session.panel_view(self.is_wide_screen)
     }
 
-    /// Returns whether the panel has a column of its own. There is no room for one beside a lesson
-    /// card or the editor.
+    /// Returns whether the panel has a column of its own. There is no room for one beside a card
+    /// or the editor. In a presentation, only the Rules tab stays open long enough to need one.
     pub(super) fn is_panel_docked(&self) -> bool {
-        self.session.view() == View::Explore
-            && self.session.active_run().program().is_none()
-            && self.panel_view().is_some_and(|panel| panel.is_docked)
+        let session = &self.session;
+        let has_column = |panel: PanelView| match session.view() {
+            View::Explore => panel.is_docked,
+            View::Present => panel.tab == Panel::Rules,
+            View::Learn => false,
+        };
+        session.active_run().program().is_none()
+            && session.practice().is_none()
+            && self.panel_view().is_some_and(has_column)
     }
 
     pub(super) fn side_panel(&self) -> Html {
@@ -36,6 +43,7 @@ impl App {
         let lang = self.session.lang();
         let content = match tab {
             Panel::Sequence => self.sequence_tab(),
+            Panel::Rules => rules_tab(self.session.active_run(), lang),
             Panel::State => self.state_tab(),
             Panel::Settings => self.settings(),
             Panel::Properties => self.properties_panel(),
@@ -114,6 +122,7 @@ impl App {
             now: session.active_run().inspector_time,
             partitioning: session.active_run().pointer.is_partitioning(),
             next_value: session.active_run().next_value(),
+            can_play_node: session.can_play_node(),
         };
         html! { <Inspector ..props /> }
     }

@@ -3,6 +3,7 @@
 use quorate_core::i18n::{render, render_capitalized, t};
 use quorate_core::{key, msg};
 use quorate_protocols::view_model::StatusKind;
+use quorate_session::practice::Practice;
 use quorate_session::{Intent, PanelData, View};
 use yew::prelude::*;
 
@@ -16,9 +17,10 @@ impl App {
     /// Renders a status line for each run, and the playback controls.
     pub(super) fn status_lines(&self) -> Html {
         let session = &self.session;
+        let is_at_decision = session.practice().is_some_and(Practice::is_at_decision);
         let audience_prompt =
             (session.view() == View::Present).then(|| match session.lesson().option_count() {
-                0 => key!("presentation.quiz_prompt"),
+                0 if !is_at_decision => key!("presentation.quiz_prompt"),
                 _ => key!("presentation.show_of_hands"),
             });
         let line = |panels: &PanelData, toast, controls: Html| {
@@ -27,6 +29,7 @@ impl App {
             let reveals_answer = matches!(kind, StatusKind::Blocked | StatusKind::Violated);
             let guessed = session.active_run().position.answer.is_some();
             let awaiting_answer = session.lesson().is_asking()
+                || is_at_decision && audience_prompt.is_some()
                 || session.lesson().is_answer_hidden() && !guessed && reveals_answer;
             html! {
                 <StatusLineView summary={panels.cluster.summary.clone()} protocol={panels.protocol.clone()} {awaiting_answer}
@@ -36,7 +39,7 @@ impl App {
             }
         };
         let controls = html! {
-            <PlaybackControls playing={session.active_run().playing} awaiting_answer={session.lesson().is_asking()} view={session.view()}
+            <PlaybackControls playing={session.active_run().playing} awaiting_answer={session.lesson().is_asking() || is_at_decision} view={session.view()}
                 speed={session.speed_control().speed} auto_speed={session.speed_control().automatic} />
         };
         let toast = session.toasts().latest().cloned();

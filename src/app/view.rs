@@ -2,9 +2,11 @@
 
 use quorate_core::i18n::t;
 use quorate_core::key;
+use quorate_run::view_model::MessageId;
 use quorate_session::active_run::presets::localized_text;
 use quorate_session::cluster_controls::ClusterSizes;
 use quorate_session::input::commands::heal_all;
+use quorate_session::practice::Practice;
 use quorate_session::{Intent, Menu, Panel, PanelData, Selection, Side, View};
 use yew::prelude::*;
 
@@ -13,6 +15,7 @@ use super::compare::describe_differences;
 use crate::context::{AppContext, Button};
 use crate::course::{closing_slide, lettered_options, presentation_header};
 use crate::editor::ProgramPanel;
+use crate::practice::practice_card;
 use crate::shell::{
     ClusterControls, FaultSummary, Toolbar, TopBar, intro, layout_switcher, presenter_actions,
 };
@@ -62,6 +65,9 @@ impl App {
         let run = self.run_attributes();
         let view = session.view();
         let intro_prompt = session.intro_prompt();
+        let practice = session.practice();
+        let is_in_round = practice.and_then(Practice::round).is_some();
+        let is_at_decision = practice.is_some_and(Practice::is_at_decision);
         let class = classes!(
             "app",
             session.timeline_expanded().then_some("timeline-expanded"),
@@ -86,6 +92,9 @@ impl App {
                 .is_some()
                 .then_some("with-intersection"),
             self.editor().is_some().then_some("with-editor"),
+            practice.map(|_| "with-practice"),
+            is_in_round.then_some("in-round"),
+            is_at_decision.then_some("at-decision"),
             intro_prompt.is_some().then_some("with-intro"),
             intro_prompt
                 .as_ref()
@@ -104,7 +113,7 @@ impl App {
                 } else {
                     <header hidden={true} />
                 }
-                <TopBar {view} theme={session.theme()} properties={session.active_run().panels.properties.clone()} hide_spoilers={session.lesson().is_answer_hidden()}
+                <TopBar {view} theme={session.theme()} properties={session.active_run().panels.properties.clone()} hide_spoilers={session.lesson().is_answer_hidden() || is_at_decision}
                     is_menu_open={session.menu() == Some(Menu::Main)} shows_properties={session.panel() == Some(Panel::Properties)} is_intro={intro_prompt.is_some()}>
                     { self.cluster_controls() }
                 </TopBar>
@@ -118,10 +127,11 @@ impl App {
                         { match view {
                             View::Learn => self.received_values_card(),
                             View::Explore => self.stage_footer(),
-                            View::Present if session.lesson().is_run_unchanged() => lettered_options(&session.active_run().position, session.lang()),
+                            View::Present if practice.is_none() && session.lesson().is_run_unchanged() => lettered_options(&session.active_run().position, session.lang()),
                             View::Present => Html::default(),
                         } }
                         if view == View::Present { { presenter_actions(session, &self.context()) } }
+                        <>{ practice.map(|practice| practice_card(practice, &self.context())) }</>
                         { self.side_panel() }
                     }
                 </main>
@@ -203,19 +213,26 @@ impl App {
 
     fn render_stage(&self, panels: &PanelData, handle: &StageHandle) -> Html {
         let session = &self.session;
+        let practice = session.practice();
+        let open_turn = practice
+            .filter(|practice| practice.is_at_decision())
+            .and_then(Practice::turn);
+        let incoming_message = open_turn.map(|turn| MessageId(turn.question().message_id));
         let diagnosis = panels
             .diagnosis
             .as_ref()
-            .filter(|_| !session.lesson().is_answer_hidden());
+            .filter(|_| !session.lesson().is_answer_hidden() && open_turn.is_none());
         let live_nodes =
             diagnosis.map(|diagnosis| diagnosis.serving_nodes(panels.cluster.running_nodes()));
-        let has_buttons = session.view() == View::Explore && self.parent.is_none();
+        let has_buttons = session.view() == View::Explore
+            && self.parent.is_none()
+            && practice.and_then(Practice::round).is_none();
         let requests = has_buttons.then(|| ClientRequests {
             next_value: session.active_run().next_value(),
             supports_read: panels.protocol.supports_read,
         });
         html! {
-            <StageView {live_nodes} {requests} cluster={panels.cluster.clone()} handle={handle.clone()} layout={session.active_run().layout} is_intro={session.active_run().mode.intro().is_some()}
+            <StageView {live_nodes} {requests} {incoming_message} played_node={practice.and_then(Practice::node)} cluster={panels.cluster.clone()} handle={handle.clone()} layout={session.active_run().layout} is_intro={session.active_run().mode.intro().is_some()}
                 selection={session.active_run().selection} partitioning={session.active_run().pointer.is_partitioning()} reduced_motion={session.reduced_motion()}
                 paused={!session.active_run().playing} />
         }

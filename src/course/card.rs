@@ -5,8 +5,10 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::LocalizedString;
 use quorate_core::{key, msg};
 use quorate_course::lesson::{self, Lesson, LessonStep};
+use quorate_course::practice::Topic;
 use quorate_session::course::position::{Answer, CoursePosition};
 use quorate_session::intersection::IntersectionIntent;
+use quorate_session::practice::PracticeIntent;
 use quorate_session::{Intent, LearnIntent, Panel, Tool, View};
 use yew::prelude::*;
 
@@ -237,6 +239,13 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
             { lesson.challenge.as_ref().map(|exercise| exercise_intro(&exercise.text, start_challenge)) }
             { lesson.parameter_exercise.as_ref().map(|exercise| exercise_intro(&exercise.text, start_exercise())) }
             { lesson.classify_exercise.as_ref().map(|exercise| exercise_intro(&exercise.text, start_exercise())) }
+            { lesson.built_in_index().and(Topic::for_lesson(&lesson.id)).map(|topic| html! {
+                <div class="exercise-intro">
+                    <h3>{ context.t(key!("play.title")) }</h3>
+                    <p>{ context.t(key!("play.description")) }</p>
+                    <Button id="learn-practice" class="outline" intent={Intent::Practice(PracticeIntent::StartRound(topic))}>{ context.t(key!("play.start")) }</Button>
+                </div>
+            }) }
             { lesson.real_world_uses.as_ref().map(|systems| html! {
                 <><h3>{ context.t(key!("learn.used_in")) }</h3><p>{ inline_markup(systems.in_lang(lang)) }</p></>
             }) }

@@ -11,8 +11,9 @@ use quorate_render::qr;
 use quorate_render::text_metrics::text_width;
 use quorate_session::course::lecture_store::LectureIntent;
 use quorate_session::course::position::CoursePosition;
+use quorate_session::practice::Practice;
 use quorate_session::share::is_reachable_url;
-use quorate_session::{Intent, LearnIntent, Session, Tool, View};
+use quorate_session::{Intent, LearnIntent, Panel, Session, Tool, View};
 use yew::prelude::*;
 
 use super::{slide_title, step_title};
@@ -27,12 +28,15 @@ const MAX_TITLE_WIDTH_EM: f64 = 30.0;
 
 /// Renders the question or the run's name, and the presenter's controls.
 pub(crate) fn presentation_header(session: &Session, context: &AppContext) -> Html {
-    let position = session
-        .lesson()
-        .is_run_unchanged()
-        .then_some(&session.active_run().position);
+    let practice = session.practice();
+    let shows_slide = practice.is_none() && session.lesson().is_run_unchanged();
+    let position = shows_slide.then_some(&session.active_run().position);
     let step = position.and_then(CoursePosition::step);
-    let text = position.and_then(|position| question(position, context.lang));
+    let text = match practice.and_then(Practice::turn) {
+        Some(turn) => Some(render(&turn.question().prompt, context.lang)),
+        None => position.and_then(|position| question(position, context.lang)),
+    };
+    let shows_rules = session.panel() == Some(Panel::Rules);
     // A step without a question already uses its card text as the title. Otherwise the subtitle is
     // the card text, and later the outcome.
     let card = step.filter(|step| !step.prompt.is_empty()).map(|step| {
@@ -64,6 +68,11 @@ pub(crate) fn presentation_header(session: &Session, context: &AppContext) -> Ht
                 { progress.map(|progress| html! {
                     <Button id="slide-list-open" intent={Intent::Learn(LearnIntent::SlideList(true))} hint={context.t(key!("keys.slides"))}>{ progress }</Button>
                 }) }
+                if practice.is_none() && session.active_run().run().has_rules() {
+                    <Button id="present-rules" intent={Intent::Panel((!shows_rules).then_some(Panel::Rules))} pressed={shows_rules} hint={context.t(key!("keys.rules"))}>
+                        { context.t(key!("rules_tab.title")) }
+                    </Button>
+                }
                 <Button id="present-add-slide" intent={Intent::Lecture(LectureIntent::AddSlide)} hint={context.t(key!("lecture.add_hint"))}>{ context.t(key!("lecture.add")) }</Button>
                 <Button id="speaker-open" intent={Intent::Learn(LearnIntent::OpenSpeakerWindow)}>{ context.t(key!("keys.speaker")) }</Button>
                 <Button id="present-end" intent={Intent::View(View::Learn)} hint={context.t(key!("keys.end_presentation"))}>

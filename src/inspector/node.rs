@@ -9,6 +9,7 @@ use quorate_protocols::view_model::NodeStatus;
 use quorate_protocols::view_model::details::NodeState;
 use quorate_run::view_model::{ClusterView, NodeDetail};
 use quorate_session::Intent;
+use quorate_session::practice::PracticeIntent;
 use quorate_sim::action::Action;
 use yew::prelude::*;
 
@@ -35,6 +36,8 @@ pub(crate) struct NodePanelProps {
     pub state: NodeState,
     pub now: Micros,
     pub cluster: Rc<ClusterView>,
+    /// Whether to offer "Play this node".
+    pub can_play: bool,
 }
 
 #[component]
@@ -94,6 +97,11 @@ pub(crate) fn NodePanel(props: &NodePanelProps) -> Html {
                     hint={t(lang, key!("node.isolate_hint"))}>
                     { t(lang, key!("node.isolate")) }
                 </Button>
+                if props.can_play {
+                    <Button id="play-node" class="outline" intent={Intent::Practice(PracticeIntent::PlayNode(id))} hint={t(lang, key!("play.node_hint"))}>
+                        { t(lang, key!("play.node")) }
+                    </Button>
+                }
             </div>
             { node_state(&props.state, detail.disk_lost, lang) }
             <h3 class="eyebrow" hidden={detail.timers.is_empty()}>{ t(lang, key!("node.timers")) }</h3>

@@ -10,10 +10,12 @@ use quorate_core::i18n::{TextKey, render};
 use quorate_core::{key, msg};
 use quorate_course::lecture::{self, Lecture};
 use quorate_course::lesson::{Lesson, StepIndex};
+use quorate_course::practice::Topic;
 use quorate_session::active_run::presets::{Presets, localized_text};
 use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};
 use quorate_session::course::progress::CompletedSet;
 use quorate_session::library::{self, Feature, RunEntry};
+use quorate_session::practice::PracticeIntent;
 use quorate_session::{Intent, LearnIntent};
 use wasm_bindgen::JsCast as _;
 use yew::prelude::*;
@@ -170,6 +172,7 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
                             { outline_icon(Icon::Bookmark) }<span>{ lecture.title.in_lang(context.lang) }</span><small>{ lecture.slides.len() }</small>
                         </Button>
                     }) }
+                    { practice_entry(&context) }
                     <Button id="editor-open" class="lesson lecture" intent={Intent::OpenProgramEditor}>
                         { outline_icon(Icon::Edit) }<span>{ context.t(key!("editor.begin")) }</span>
                     </Button>
@@ -201,6 +204,21 @@ pub(crate) fn Library(props: &LibraryProps) -> Html {
                 </div>
             </div>
         </Dialog>
+    }
+}
+
+/// Renders the buttons that start a round of "Be a node".
+fn practice_entry(context: &AppContext) -> Html {
+    let start = |topic| Intent::Practice(PracticeIntent::StartRound(topic));
+    html! {
+        <>
+            <Button id="practice-start" class="lesson lecture" intent={start(Topic::Raft)} hint={context.t(key!("play.description"))}>
+                { outline_icon(Icon::Play) }<span>{ context.t(key!("play.title")) }</span>
+            </Button>
+            <p class="practice-topics">{ for Topic::ALL.map(|topic| html! {
+                <Button id={format!("practice-{}", topic.id())} class="small" intent={start(topic)}>{ context.t(topic.name()) }</Button>
+            }) }</p>
+        </>
     }
 }
 

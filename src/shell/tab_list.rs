@@ -9,8 +9,9 @@ use yew::prelude::*;
 
 use crate::context::use_app_context;
 
-const TABS: [(Panel, TextKey); 5] = [
+const TABS: [(Panel, TextKey); 6] = [
     (Panel::Sequence, key!("panel.sequence")),
+    (Panel::Rules, key!("rules_tab.title")),
     (Panel::State, key!("panel.state")),
     (Panel::Settings, key!("tools.settings")),
     (Panel::Properties, key!("properties.title")),
@@ -21,6 +22,7 @@ const TABS: [(Panel, TextKey); 5] = [
 pub(crate) fn tab_id(tab: Panel) -> &'static str {
     match tab {
         Panel::Sequence => "sequence",
+        Panel::Rules => "rules",
         Panel::State => "state",
         Panel::Settings => "settings",
         Panel::Properties => "properties",

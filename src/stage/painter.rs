@@ -36,7 +36,7 @@ pub(crate) struct StagePainter {
     pub label_bounds: Vec<Rect>,
     pub reduced_motion: bool,
     pub lang: Lang,
-    messages: MessageLayer,
+    pub messages: MessageLayer,
     /// Whether the last frame painted nothing.
     is_blank: bool,
     /// The background canvas is up to date with `quorum_highlights`.

@@ -13,10 +13,10 @@ use quorate_render::geometry::Rect;
 use quorate_render::interaction::toolbar_placement;
 use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::stage::{
-    GroupKind, GroupOwner, NetworkView, ShapeGroup, draw_cluster, occupied_areas,
+    GroupKind, GroupOwner, NetworkView, ShapeGroup, draw_cluster, draw_player_label, occupied_areas,
 };
 use quorate_render::viewport::Viewport;
-use quorate_run::view_model::ClusterView;
+use quorate_run::view_model::{ClusterView, MessageId};
 use quorate_session::Selection;
 use quorate_sim::scenario::file::LayoutName;
 use web_sys::HtmlCanvasElement;
@@ -61,6 +61,12 @@ pub(crate) struct StageViewProps {
     /// Puts Write and Read buttons on the clients.
     #[prop_or_default]
     pub requests: Option<ClientRequests>,
+    /// The node whose decisions the user makes.
+    #[prop_or_default]
+    pub played_node: Option<NodeId>,
+    /// The message that the user is deciding on. All other messages are hidden.
+    #[prop_or_default]
+    pub incoming_message: Option<MessageId>,
 }
 
 #[component]
@@ -130,20 +136,22 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
         stage_layout.clone(),
         lang,
         props.selection,
+        props.incoming_message,
         props.reduced_motion,
         props.handle.clone(),
     );
     use_effect_with(
         painter_deps,
-        |(stage_layout, lang, selection, reduced_motion, handle)| {
+        |(stage_layout, lang, selection, incoming_message, reduced_motion, handle)| {
             handle.update_painter(|painter| {
                 painter.layout = Some(stage_layout.clone());
                 painter.lang = *lang;
                 painter.reduced_motion = *reduced_motion;
                 painter.selected = match selection {
                     Selection::Message(id) => Some(*id),
-                    _ => None,
+                    _ => *incoming_message,
                 };
+                painter.messages.only_message = *incoming_message;
             });
         },
     );
@@ -270,6 +278,9 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
         let (requests, bounds) = (props.requests?, stage_layout.client_buttons_px(client.id)?);
         Some(html! { <ClientButtons key={client.id.0} client={client.id} {requests} {bounds} /> })
     });
+    let player_label = props
+        .played_node
+        .and_then(|node| draw_player_label(node, &stage_layout, lang));
     let label = msg!("stage.label", nodes = cluster.nodes.len() as u32);
     let components = &cluster.components;
     html! {
@@ -286,6 +297,7 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
                 <path key="selected" class="selected-link" d={stage_layout.links_path(selected_link)} />
                 <g key="back">{ for backdrop }</g>
                 <g key="bodies">{ for bodies.chunk_by(|a, b| a.owner == b.owner).filter_map(body) }</g>
+                <g key="player">{ player_label.map(|label| html! { <ShapeGroups groups={Rc::new(vec![label])} /> }) }</g>
                 <path key="affected" class="preview-affected" ref={affected} />
                 <path key="line" class="preview-line" ref={line} />
             </svg>

@@ -7,17 +7,25 @@
 use serde::{Deserialize, Serialize};
 
 use crate::BrowserEffect;
+use crate::practice::jobs::{PracticeJob, PracticeOutput};
 
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub enum Job {}
+pub enum Job {
+    Practice(PracticeJob),
+}
 
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-pub enum JobOutput {}
+pub enum JobOutput {
+    /// `None` if the job found nothing.
+    Practice(Option<PracticeOutput>),
+}
 
 impl Job {
     /// Computes the job's output. This may block for several seconds.
     pub fn run(self) -> JobOutput {
-        match self {}
+        match self {
+            Job::Practice(job) => JobOutput::Practice(job.run()),
+        }
     }
 }
 

@@ -24,6 +24,7 @@ pub mod library;
 mod modal;
 pub mod navigation;
 pub mod playback;
+pub mod practice;
 mod preferences;
 pub mod program;
 pub mod search;

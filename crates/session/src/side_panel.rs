@@ -47,11 +47,14 @@ impl SidePanel {
         *self = SidePanel::default();
     }
 
-    /// Sets whether selecting something switches to the State tab. The Experiments tab is never
-    /// replaced, so that it stays visible while the user inspects an experiment's runs.
+    /// Sets whether selecting something switches to the State tab. The Rules tab follows the
+    /// selection itself, and the Experiments tab stays visible while the user inspects its runs.
     pub(crate) fn follow_selection(&mut self, follows: bool) {
-        let has_experiments = matches!(self.choice, Choice::Open(Panel::Experiments(_)));
-        self.follows_selection = follows && !has_experiments;
+        let keeps_tab = matches!(
+            self.choice,
+            Choice::Open(Panel::Rules | Panel::Experiments(_))
+        );
+        self.follows_selection = follows && !keeps_tab;
     }
 
     /// Returns `true` if `selection` causes the State tab to be shown.

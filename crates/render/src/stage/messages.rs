@@ -73,6 +73,8 @@ pub struct MessageLayer {
     pub picture: Picture,
     /// The position of each message that has not been lost, for hit testing.
     pub positions: Vec<(MessageId, Point)>,
+    /// If set, this message is the only thing drawn.
+    pub only_message: Option<MessageId>,
     messages: Vec<InFlightMessage>,
     /// Lazily rendered labels, indexed like the run's label table.
     labels: Vec<CachedLabel>,
@@ -110,8 +112,12 @@ impl MessageLayer {
             self.messages
                 .retain(|message| !message.background && message.lost.is_none());
         }
+        if let Some(id) = self.only_message {
+            self.messages.retain(|message| message.message == id);
+        }
+        let shows_timers = !is_intro && self.only_message.is_none();
         for (node, remaining) in run.election_countdowns() {
-            if let Some(disc) = context.layout.node(node).filter(|_| !is_intro) {
+            if let Some(disc) = context.layout.node(node).filter(|_| shows_timers) {
                 self.draw_countdown(disc, remaining);
             }
         }

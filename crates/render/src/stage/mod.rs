@@ -28,6 +28,7 @@ pub use background::tally_text;
 pub use badge::Badge;
 pub use links::NetworkView;
 pub use messages::{DrawContext, MESSAGE_RADIUS, MessageLayer};
+pub use node::draw_player_label;
 
 /// The object that a shape group belongs to.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -81,6 +82,8 @@ pub enum GroupKind {
     Votes,
     Badge(Badge),
     Caption,
+    /// The label of the node whose decisions the user makes.
+    PlayerLabel,
     /// The number of a client's queued requests.
     Queue,
     /// The committed value in the intro shown on a first visit.
@@ -111,6 +114,7 @@ impl GroupKind {
             GroupKind::Votes => "votes",
             GroupKind::Badge(_) => "badge",
             GroupKind::Caption => "caption",
+            GroupKind::PlayerLabel => "player-label",
             GroupKind::Queue => "queue",
             GroupKind::CommittedValue => "committed-value",
         }

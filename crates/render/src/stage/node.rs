@@ -1,8 +1,9 @@
 //! Draws a node: its numbered disc, the arcs that show its collected votes, its badge and its
 //! caption.
 
-use quorate_core::i18n::Lang;
-use quorate_core::ids::NodeSet;
+use quorate_core::i18n::{Lang, t};
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::key;
 use quorate_protocols::view_model::{NodeStatus, SemanticColor, Tally};
 use quorate_run::view_model::{ClusterView, NodeDetail, QuorumState};
 
@@ -13,6 +14,7 @@ use crate::geometry::{Point, Rect, point};
 use crate::layout::caption::{CAPTION_FONT_SIZE, CaptionLine, captions};
 use crate::layout::{Disc, Side, StageLayout};
 use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
+use crate::text_metrics::text_width;
 
 pub(crate) fn draw_all(cluster: &ClusterView, layout: &StageLayout, lang: Lang) -> Vec<ShapeGroup> {
     let vote_counts = cluster.vote_counts.iter();
@@ -49,6 +51,24 @@ pub(crate) fn draw_all(cluster: &ClusterView, layout: &StageLayout, lang: Lang) 
         }
     }
     groups
+}
+
+/// Draws the label "You" at the upper left of the node whose decisions the user makes.
+pub fn draw_player_label(node: NodeId, layout: &StageLayout, lang: Lang) -> Option<ShapeGroup> {
+    const PADDING: f64 = 7.0;
+    let disc = layout.node(node)?;
+    let text = t(lang, key!("play.you"));
+    let center = disc.center + point(-0.6, -1.0) * disc.r;
+    let width = text_width(text, CAPTION_FONT_SIZE) + 2.0 * PADDING;
+    let bounds = Rect::from_center(center, width, CAPTION_FONT_SIZE + PADDING);
+    let mut group = ShapeGroup::new(node, GroupKind::PlayerLabel).with_shape(
+        Outline::Rect(bounds, bounds.h / 2.0),
+        Paint::fill(ColorToken::Accent),
+    );
+    let style = TextStyle::new(CAPTION_FONT_SIZE, Anchor::Middle, ColorToken::Background);
+    let baseline = center + point(0.0, CAPTION_FONT_SIZE * 0.36);
+    group.text(baseline, text, style.bold().halo(0.0));
+    Some(group)
 }
 
 /// Draws the disc and number. Green marks a decision, and amber a vote towards one.

@@ -10,11 +10,12 @@ mod panel_data;
 pub mod presets;
 pub(crate) mod replay;
 pub(crate) mod sandbox;
+mod step_rules;
 
 use std::rc::Rc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use quorate_core::ids::{Endpoint, Micros, NodeSet};
+use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use quorate_protocols::params::{ParamError, ParamKind, ParamValue};
@@ -41,6 +42,7 @@ use compare::Comparison;
 use mode::{PointerMode, RunMode, WhatIfRun};
 pub use panel_data::PanelData;
 use replay::PendingReplay;
+use step_rules::StepRulesCache;
 
 /// Identifies an [`ActiveRun`] until the page is closed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -76,6 +78,7 @@ pub struct ActiveRun {
     /// soon.
     pub(crate) pacing: Pacing,
     pub(crate) caption_cache: CaptionCache,
+    step_rules_cache: StepRulesCache,
     pub panels: PanelData,
     /// The time shown in the inspector, updated a few times per second.
     pub inspector_time: Micros,
@@ -119,6 +122,7 @@ impl ActiveRun {
             segment: None,
             pacing: Pacing::default(),
             caption_cache: CaptionCache::default(),
+            step_rules_cache: StepRulesCache::default(),
             inspector_time: panels.position.at,
             panels,
             in_flight,
@@ -331,12 +335,19 @@ impl ActiveRun {
         }
     }
 
+    /// Returns the node whose knowledge is all that may be shown, while the user decides for it.
+    fn viewpoint(&self) -> Option<NodeId> {
+        let practice = self.mode.practice()?;
+        practice.node().filter(|_| practice.is_at_decision())
+    }
+
     /// Updates the panel data if it is stale, and returns the data it replaced.
     pub(crate) fn refresh(&mut self, clock: Clock) -> Option<PanelData> {
         let diagnosis = self.probe_driver.poll(&self.run, clock);
         let (panels, now) = (&self.panels, self.now());
         let is_stale = self.run.revision() != panels.revision
             || diagnosis != panels.diagnosis
+            || self.viewpoint() != panels.viewpoint
             || now < panels.position.at
             || (now > panels.position.at && panels.cluster.is_animating());
         is_stale.then(|| self.rebuild_panels(diagnosis))
@@ -347,6 +358,9 @@ impl ActiveRun {
         let mut panels = PanelData::capture(&self.run, diagnosis);
         if self.position.challenge().is_some() && self.grader.is_undecided() {
             panels.hide_fault_tolerance();
+        }
+        if let Some(node) = self.viewpoint() {
+            panels.restrict_to(node);
         }
         self.inspector_time = panels.position.at;
         self.run.in_flight_messages(&mut self.in_flight);

@@ -6,6 +6,7 @@ use quorate_core::localized::LocalizedMsg;
 use crate::PendingTool;
 use crate::course::task::TaskAttempt;
 use crate::intro::Intro;
+use crate::practice::Practice;
 
 /// The effect of a click on the stage (the drawing of the cluster).
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -57,6 +58,8 @@ pub enum RunMode {
     Task(TaskAttempt),
     /// A scratch copy of the presented run, for answering a question from the audience.
     WhatIfRun(WhatIfRun),
+    /// The user makes the decisions of one node.
+    Practice(Practice),
 }
 
 /// The action that started a what-if run, and when it was applied.
@@ -78,6 +81,13 @@ impl RunMode {
     pub fn task_attempt(&self) -> Option<&TaskAttempt> {
         match self {
             RunMode::Task(attempt) => Some(attempt),
+            _ => None,
+        }
+    }
+
+    pub fn practice(&self) -> Option<&Practice> {
+        match self {
+            RunMode::Practice(practice) => Some(practice),
             _ => None,
         }
     }

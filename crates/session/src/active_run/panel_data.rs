@@ -2,7 +2,11 @@
 
 use std::rc::Rc;
 
-use quorate_protocols::view_model::{ProtocolInfo, StatusKind};
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::msg;
+use quorate_protocols::view_model::{
+    NodeStatus, NodeViewModel, ProtocolInfo, SemanticColor, StatusKind, StatusLine,
+};
 use quorate_render::status_line;
 use quorate_run::Run;
 use quorate_run::probe::Diagnosis;
@@ -32,6 +36,8 @@ pub struct PanelData {
     pub history: Rc<Vec<ClientOp>>,
     pub branches: Rc<Vec<BranchSummary>>,
     pub branch: BranchId,
+    /// If set, `cluster` has only what this node knows.
+    pub viewpoint: Option<NodeId>,
 }
 
 impl PanelData {
@@ -52,7 +58,46 @@ impl PanelData {
             history: Rc::new(run.history(MAX_HISTORY)),
             branches: Rc::new(run.branch_summaries()),
             branch: run.current_branch_id(),
+            viewpoint: None,
         }
+    }
+
+    /// Hides what `viewpoint` cannot know: the state of the other nodes, the clients and the
+    /// network. Also hides the vote counts and the status, which would give away its next decision.
+    pub(super) fn restrict_to(&mut self, viewpoint: NodeId) {
+        self.viewpoint = Some(viewpoint);
+        let cluster = Rc::make_mut(&mut self.cluster);
+        for node in &mut cluster.nodes {
+            node.view.tally = None;
+            if node.id != viewpoint {
+                node.status = NodeStatus::Up;
+                node.skew_permille = 0;
+                node.twins.clear();
+                node.view = NodeViewModel {
+                    role: msg!("play.unknown_state"),
+                    color: SemanticColor::Neutral,
+                    caption: Some(msg!("play.unknown_state")),
+                    tally: None,
+                    log: None,
+                };
+            }
+        }
+        for client in &mut cluster.clients {
+            (client.pending, client.last_result, client.queued) = (None, None, 0);
+        }
+        cluster.components = vec![NodeSet::all(cluster.nodes.len() as u8)];
+        cluster.faults.clear();
+        cluster.vote_counts.clear();
+        cluster.received_values.clear();
+        let summary = &mut cluster.summary;
+        summary.tally = None;
+        summary.coordinator = summary.coordinator.filter(|node| *node == viewpoint);
+        summary.status = StatusLine {
+            kind: StatusKind::Idle,
+            headline: msg!("play.status"),
+            body: msg!("play.status.body", node = viewpoint),
+            detail: None,
+        };
     }
 
     /// Hides how many failures the cluster tolerates, which would give away the answer to many

@@ -5,9 +5,10 @@
 
 use std::rc::Rc;
 
-use quorate_core::i18n::{Lang, t, with_fallback};
+use quorate_core::i18n::{Lang, render, t, with_fallback};
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedString;
+use quorate_core::msg;
 use quorate_course::lecture::SlideContent;
 use quorate_course::lesson::LessonStep;
 use quorate_run::Replay;
@@ -18,6 +19,7 @@ use super::position::CoursePosition;
 use crate::active_run::presets::Presets;
 use crate::intersection::IntersectionOverlay;
 use crate::playback::PlaybackLimits;
+use crate::practice::Practice;
 use crate::{ActiveRun, View};
 
 /// A step starts playing this much simulated time before its question.
@@ -90,8 +92,8 @@ impl<'a> LessonState<'a> {
 
     /// Returns the current step if it is on screen with its run unchanged.
     pub(crate) fn active_step(self) -> Option<&'a LessonStep> {
-        self.step()
-            .filter(|_| self.view != View::Explore && self.is_run_unchanged())
+        let is_shown = self.view != View::Explore && self.active.mode.practice().is_none();
+        self.step().filter(|_| is_shown && self.is_run_unchanged())
     }
 
     /// Returns `true` if the run does not belong to a lesson step or a lecture slide.
@@ -100,6 +102,7 @@ impl<'a> LessonState<'a> {
             .step()
             .is_some_and(|step| *self.active.initial_scenario != step.scenario);
         self.view == View::Explore
+            || self.active.mode.practice().is_some()
             || (is_replaced && self.active.position.lecture_position.is_none())
     }
 
@@ -193,9 +196,12 @@ impl<'a> LessonState<'a> {
         }
     }
 
-    /// Returns the run's name, taken from its file, lesson, preset or protocol, in that order.
+    /// Returns the run's name, taken from its round, file, lesson, preset or protocol, in that order.
     pub(crate) fn run_name(self, presets: &Presets, lang: Lang) -> String {
         let active = self.active;
+        if let Some(round) = active.mode.practice().and_then(Practice::round) {
+            return render(&msg!("play.round_title", topic = round.topic.name()), lang);
+        }
         let title = active.file().and_then(|file| file.title.as_ref());
         let title = title.or_else(|| self.title());
         match title.or_else(|| Some(&presets.find_by_scenario(&active.initial_scenario)?.name)) {

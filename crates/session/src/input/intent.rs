@@ -28,6 +28,7 @@ use crate::files::FilesIntent;
 use crate::intersection::IntersectionIntent;
 use crate::jobs::{JobId, JobResult};
 use crate::playback::speed::Speed;
+use crate::practice::PracticeIntent;
 use crate::program::ProgramIntent;
 use crate::search::SearchIntent;
 use crate::share::ShareIntent;
@@ -136,6 +137,8 @@ impl View {
 pub enum Panel {
     /// The sequence diagram.
     Sequence,
+    /// The rules that a node checked in the selected or latest step.
+    Rules,
     /// The details of the selection.
     State,
     Settings,
@@ -302,6 +305,7 @@ pub enum Intent {
     ShowError(LocalizedMsg),
     Learn(LearnIntent),
     Lecture(LectureIntent),
+    Practice(PracticeIntent),
     Search(SearchIntent),
     Intersection(IntersectionIntent),
     /// Returns to the intro.

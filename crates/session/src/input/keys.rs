@@ -33,6 +33,7 @@ pub const SHORTCUTS: &[(&[&str], TextKey)] = &[
     (&["G"], key!("keys.layout")),
     (&["C"], key!("keys.compare")),
     (&["D"], key!("keys.diagram")),
+    (&["U"], key!("keys.rules")),
     (&["E"], key!("keys.files")),
     (&["O"], key!("keys.intersection")),
     (&["V"], key!("keys.branches")),

@@ -2,12 +2,14 @@
 
 use quorate_core::i18n::TextKey;
 use quorate_core::key;
+use quorate_course::practice::Topic;
 use quorate_render::export::options::ExportKind;
 
 use crate::active_run::sandbox;
 use crate::course::lecture_store::LectureIntent;
 use crate::course::task::TaskIntent;
 use crate::files::FilesIntent;
+use crate::practice::PracticeIntent;
 use crate::{Intent, Tool};
 
 /// A part of the app that can be opened from the search results.
@@ -39,6 +41,12 @@ pub(super) fn features() -> Vec<Feature> {
             name: key!("library.feature.tasks"),
             keywords: "exercises homework assignments coding python 习题 作业",
             intent: Intent::Task(TaskIntent::Start(0)),
+        },
+        Feature {
+            id: "be-a-node",
+            name: key!("play.title"),
+            keywords: "practice quiz review rules decisions 自测 复习 规则",
+            intent: Intent::Practice(PracticeIntent::StartRound(Topic::Raft)),
         },
         Feature {
             id: "editor",

@@ -17,10 +17,11 @@ use serde::{Deserialize, Serialize};
 use super::{param_name, parse_query, query_parts};
 use crate::course::lesson::LessonState;
 use crate::course::position::CoursePosition;
+use crate::practice::{Practice, Round};
 use crate::{ActiveRun, View, startup};
 
 /// The query parameters that select what is shown. `beat` is the old spelling of `step`.
-pub(crate) const LOCATION_PARAMS: [&str; 10] = [
+pub(crate) const LOCATION_PARAMS: [&str; 12] = [
     "view",
     "lesson",
     "lecture",
@@ -31,6 +32,8 @@ pub(crate) const LOCATION_PARAMS: [&str; 10] = [
     "beat",
     "challenge",
     "sandbox",
+    "practice",
+    "round",
 ];
 
 /// Where the user is in the app. The default is the intro.
@@ -38,8 +41,8 @@ pub(crate) const LOCATION_PARAMS: [&str; 10] = [
 pub(crate) struct Location {
     /// `None` in the intro.
     pub view: Option<View>,
-    /// The parameters that name the lesson, lecture or task, such as `lesson=split`. Content that exists
-    /// only on the user's device has no name.
+    /// The parameters that name the lesson, lecture, task or round, such as `lesson=split`. Content that
+    /// exists only on the user's device has no name.
     pub content: Option<String>,
     /// The index of the lesson step or lecture slide.
     pub step: Option<usize>,
@@ -52,12 +55,19 @@ impl Location {
         if active.mode.intro().is_some() {
             return Location::default();
         }
+        let round = active.mode.practice().and_then(Practice::round);
+        let round_query = round.map(Round::query);
         let (content, step) = match (view, &position.lecture_position) {
-            (View::Explore, _) => (names.task_or_challenge(active), None),
+            (View::Explore, _) => (
+                round_query.or_else(|| names.task_or_challenge(active)),
+                None,
+            ),
             (View::Present, Some(presented)) => {
                 (names.lecture(&presented.lecture), Some(presented.slide))
             }
-            (View::Present, None) if lesson.is_free_run() => (None, None),
+            (View::Present, None) if lesson.is_free_run() => {
+                (round_query.map(|query| query + "&view=present"), None)
+            }
             (View::Present, None) => {
                 let name = names.lesson(&position.lesson);
                 (

@@ -126,6 +126,10 @@ impl<'a> Narration<'a> {
     /// before a question has been answered.
     pub fn caption(self) -> Option<Caption> {
         let active = self.lesson.active();
+        // In "Be a node", the card describes what happens.
+        if active.mode.practice().is_some() {
+            return None;
+        }
         let mut now = active.now();
         if active.file().is_none_or(|file| file.captions.is_empty()) {
             let would_spoil = self.lesson.is_answer_hidden() && active.position.answer.is_none();
@@ -142,7 +146,7 @@ impl<'a> Narration<'a> {
 
     /// Returns the position among the slides of a lecture or lesson, or else among the stops of the
     /// run. Returns `None` while a scratch copy of the run is shown, because the copy has different
-    /// stops.
+    /// stops, and in "Be a node", which counts decisions instead.
     pub fn step_counter(self) -> Option<StepCounter> {
         let active = self.lesson.active();
         if !self.lesson.is_free_run() {
@@ -150,7 +154,7 @@ impl<'a> Narration<'a> {
             let current = (active.position.slide_index() + 1).min(total);
             return Some(StepCounter { current, total });
         }
-        if active.mode.what_if_run().is_some() {
+        if active.mode.what_if_run().is_some() || active.mode.practice().is_some() {
             return None;
         }
         // The start of the run is the first step, whether or not it has a caption.

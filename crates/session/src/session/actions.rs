@@ -85,7 +85,10 @@ impl Session {
         let active = &self.active_run;
         self.view != View::Learn
             && active.position.challenge.is_none()
-            && matches!(active.mode, RunMode::Normal | RunMode::WhatIfRun(_))
+            && matches!(
+                active.mode,
+                RunMode::Normal | RunMode::WhatIfRun(_) | RunMode::Practice(_)
+            )
     }
 
     /// Adapts the actions of an experimenting user: requests are not retried, and each side of a
@@ -143,10 +146,12 @@ impl Session {
     /// Applies actions to the cluster as one undoable step.
     ///
     /// In a presentation, the actions go to a scratch copy of the run, so that the prepared run
-    /// stays intact. A sandbox has no prepared schedule and is changed directly.
+    /// stays intact. A sandbox has no prepared schedule and is changed directly, as is a run in which
+    /// the user plays a node.
     pub(super) fn apply_actions(&mut self, actions: &[Action]) {
         if self.view == View::Present
             && self.active_run.mode.what_if_run().is_none()
+            && self.practice().is_none()
             && !self.is_sandbox()
             && let Some(first) = actions.first()
         {
@@ -165,6 +170,7 @@ impl Session {
                 if is_experimenting {
                     self.play_to_result(&actions);
                 }
+                self.resume_playing_node();
                 self.history.record_action();
                 self.effects
                     .push(BrowserEffect::Announce(Announcement::LastEvent));

@@ -59,6 +59,7 @@ impl Session {
     /// Continues the current lesson step. Restarts it if the user has changed its run or played
     /// past its unanswered question.
     pub(super) fn show_lesson(&mut self) {
+        self.leave_practice_for_lesson();
         let (lesson, now) = (self.lesson(), self.active_run.now());
         if !lesson.is_run_unchanged() || lesson.question_time().is_some_and(|time| now > time) {
             self.go_to_step(self.active_run.position.restarted());

@@ -4,5 +4,9 @@ use super::Session;
 use crate::jobs::{JobId, JobResult};
 
 impl Session {
-    pub(super) fn on_job_ended(&mut self, _id: JobId, _result: JobResult) {}
+    pub(super) fn on_job_ended(&mut self, id: JobId, result: JobResult) {
+        if let Some(job) = self.practice_jobs.finish(id) {
+            self.on_practice_job_ended(&job, result);
+        }
+    }
 }

@@ -12,6 +12,7 @@ mod download;
 mod jobs;
 mod navigation;
 mod open;
+mod practice;
 mod program;
 mod progress;
 mod replay;
@@ -41,6 +42,8 @@ use crate::playback::narration::Narration;
 use crate::playback::presentation::Presentation;
 use crate::playback::speed::SpeedControl;
 use crate::playback::{self, Playback};
+use crate::practice::Practice;
+use crate::practice::jobs::RunningJobs;
 use crate::preferences::Preferences;
 use crate::program::ProgramStore;
 use crate::search::SearchController;
@@ -71,6 +74,7 @@ pub struct Session {
     presentation: Presentation,
     preferences: Preferences,
     search: SearchController,
+    practice_jobs: RunningJobs,
     job_ids: JobIds,
     files: FileState,
     download: ContentDownload,
@@ -172,10 +176,15 @@ impl Session {
 
     /// Plays one frame. Returns `true` if more than the messages in flight must be redrawn.
     fn play(&mut self, frame_ms: f64) -> bool {
-        let limits = self.lesson().playback_limits();
+        let limits = match self.practice() {
+            Some(practice) => practice.playback_limits(),
+            None => self.lesson().playback_limits(),
+        };
         self.playback
             .advance(&mut self.active_run, frame_ms, limits, self.clock);
-        let paused = self.pause_for_lesson() | playback::pause_at_caption(&mut self.active_run);
+        let paused = self.pause_for_lesson()
+            | self.pause_for_practice()
+            | playback::pause_at_caption(&mut self.active_run);
         self.active_run
             .comparison
             .sync(&self.active_run.run, self.clock);
@@ -194,22 +203,26 @@ impl Session {
 
     /// Updates the panel data and reacts to what is new in it. Returns `true` if anything changed.
     fn refresh(&mut self) -> bool {
+        self.leave_practice_for_lesson();
         if self.active_run.is_replaying() {
             return false;
         }
+        let has_paused = self.pause_for_practice();
         let second_changed = self
             .active_run
             .comparison
             .refresh(&self.active_run.run, self.clock);
         let Some(before) = self.active_run.refresh(self.clock) else {
-            return second_changed;
+            return second_changed || has_paused;
         };
         let has_branched = self.active_run.panels.branches.len() > before.branches.len();
         if self.active_run.panels.position.step > before.position.step {
             self.playback.highlight_decision(&self.active_run, &before);
-            // Do not pause at a violation while playing towards a lesson's answer or a
-            // presentation's next caption.
-            let has_stop = self.lesson().stop_at().is_some() || self.active_run.segment.is_some();
+            // Do not pause at a violation while playing towards a lesson's answer, a
+            // presentation's next caption or the end of a wrong decision's consequence.
+            let has_stop = self.lesson().stop_at().is_some()
+                || self.active_run.segment.is_some()
+                || self.practice().and_then(Practice::playing_until).is_some();
             if self.active_run.playing && !has_stop {
                 playback::pause_at_violation(&mut self.active_run, &before);
             }
@@ -247,6 +260,14 @@ impl Session {
             overlay.key_binding(key).map(Intent::Intersection)
         } else if self.active_run.mode.intro().is_some() {
             intro::key_binding(key, self.panel().is_some())
+        } else if let Some(intent) = self
+            .practice()
+            .and_then(|practice| practice.key_binding(key))
+        {
+            Some(Intent::Practice(intent))
+        } else if key == "u" {
+            let is_open = self.panel() == Some(Panel::Rules);
+            Some(Intent::Panel((!is_open).then_some(Panel::Rules)))
         } else if key == "escape" {
             keys::escape_binding(
                 &self.active_run,
@@ -339,12 +360,13 @@ impl Session {
     }
 
     /// Returns the tab and placement of the side panel, or `None` if it is closed. On a wide screen
-    /// the panel is open by default in the Explore view, unless an editor, a second stage or the
-    /// space-time diagram needs the room.
+    /// the panel is open by default in the Explore view, unless an editor, a second stage, the
+    /// space-time diagram or the card of "Be a node" needs the room.
     pub fn panel_view(&self, is_wide_screen: bool) -> Option<PanelView> {
         let active = &self.active_run;
         let has_room = is_wide_screen
             && active.program().is_none()
+            && self.practice().is_none()
             && active.comparison.second().is_none()
             && !self.is_diagram_open;
         let is_open_by_default = self.view == View::Explore && has_room;

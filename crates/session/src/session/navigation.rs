@@ -86,6 +86,9 @@ impl Session {
     pub(super) fn take_effects(&mut self) -> Vec<BrowserEffect> {
         let mut effects = self.sync_history();
         self.evict_runs();
+        let practice = self.active_run.mode.practice();
+        self.practice_jobs
+            .sync(practice, &mut self.job_ids, &mut self.effects);
         effects.append(&mut self.effects);
         effects
     }

@@ -22,6 +22,7 @@ use crate::jobs::JobIds;
 use crate::navigation::location::ContentNames;
 use crate::playback::Playback;
 use crate::playback::presentation::Presentation;
+use crate::practice::jobs::RunningJobs;
 use crate::preferences::Preferences;
 use crate::program::{ProgramIntent, ProgramStore};
 use crate::search::SearchController;
@@ -54,6 +55,7 @@ impl Session {
             preferences: Preferences::new(params.lang, params.theme, params.reduced_motion),
             search: SearchController::new(params.cores),
             job_ids: JobIds::default(),
+            practice_jobs: RunningJobs::default(),
             files: FileState::default(),
             download: ContentDownload::default(),
             urls: PageUrls::new(&params.page, &*storage),
@@ -197,6 +199,7 @@ impl Session {
                 self.start_challenge_of(&position, index);
             }
             Some(QueryRequest::Task(task)) => self.start_task(TaskAttempt::new(task)),
+            Some(QueryRequest::Round(topic, seed)) => self.start_round(topic, seed),
             Some(QueryRequest::File(url, step)) => self.effects.push(self.files.fetch(url, step)),
             None => {}
         }

@@ -30,6 +30,9 @@ impl Session {
         if next.mode.intro().is_some() && self.view != View::Learn {
             self.return_to_view(View::Learn);
         }
+        if next.mode.practice().is_some() && self.view == View::Learn {
+            self.enter_view(View::Explore);
+        }
         self.history
             .park(std::mem::replace(&mut self.active_run, next));
         self.search.reset_verification(&mut self.effects);

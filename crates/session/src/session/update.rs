@@ -118,6 +118,15 @@ impl Session {
             return self.apply(Intent::ShowError(msg!("learn.guess_first")));
         }
 
+        if self
+            .practice()
+            .is_some_and(|practice| practice.blocks(&intent))
+        {
+            return self
+                .toasts
+                .add(ToastKind::Info, msg!("play.decide_first"), None);
+        }
+
         if let Err(error) = self.route(intent) {
             self.toasts.error(error);
         }
@@ -244,7 +253,14 @@ impl Session {
             Intent::Program(intent) => self.on_program(intent),
             Intent::Progress(intent) => self.on_progress(intent),
             Intent::Task(intent) => self.on_task(intent),
-            Intent::Learn(intent) => self.on_learn(intent),
+            Intent::Learn(intent) => {
+                let practice = self.practice();
+                match practice.and_then(|practice| practice.clicker_binding(intent)) {
+                    Some(intent) => self.on_practice(intent)?,
+                    None => self.on_learn(intent),
+                }
+            }
+            Intent::Practice(intent) => self.on_practice(intent)?,
             Intent::Lecture(intent) => self.on_lecture(intent)?,
             Intent::Search(intent) => self.on_search(intent)?,
         }

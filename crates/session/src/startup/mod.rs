@@ -12,6 +12,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_course::Content;
 use quorate_course::lecture::Lecture;
 use quorate_course::lesson::{self, StepIndex};
+use quorate_course::practice::Topic;
 use quorate_course::task::{self, Task};
 use quorate_sim::scenario::{catalog, permalink};
 
@@ -115,7 +116,7 @@ impl StartupParams {
     }
 
     fn default_run(&self, position: CoursePosition, view: View, has_progress: bool) -> ActiveRun {
-        let parameters = ["view", "lesson", "lecture", "open", "task"];
+        let parameters = ["view", "lesson", "lecture", "open", "task", "practice"];
         let has_request = parameters.iter().any(|name| self.query.contains_key(*name));
         let is_first_visit = !has_progress && self.saved_state.is_none() && self.link.is_none();
         if is_first_visit && !has_request && self.embedded.is_none() {
@@ -197,6 +198,8 @@ pub(crate) enum QueryRequest<'a> {
     /// The end of a built-in lesson, and the index of one of its challenges.
     Challenge(CoursePosition, usize),
     Task(Content<Task>),
+    /// A round of "Be a node", and its seed if the query has one.
+    Round(Topic, Option<u32>),
     /// A file to fetch, and the step to start at.
     File(&'a str, usize),
 }
@@ -204,9 +207,13 @@ pub(crate) enum QueryRequest<'a> {
 impl QueryRequest<'_> {
     /// Parses `open=FILE`, or `lesson=`, `lecture=` or `task=` with a file or a built-in name.
     /// `step=` counts from 1, and `minutes=` shortens the built-in lecture. `step_index` overrides
-    /// `step=` and counts from 0.
+    /// `step=` and counts from 0. `practice=PROTOCOL` starts a round, whose seed is `round=`.
     pub(crate) fn parse(query: &Query, step_index: Option<usize>) -> Option<QueryRequest<'_>> {
         let get = |name: &str| query.get(name).map(String::as_str);
+        if let Some(topic) = get("practice").and_then(Topic::from_id) {
+            let seed = get("round").and_then(|seed| seed.parse().ok());
+            return Some(QueryRequest::Round(topic, seed));
+        }
         // Older links spell the parameter `beat`.
         let step_number = get("step")
             .or(get("beat"))

@@ -36,6 +36,10 @@ pub struct SavedState {
     #[serde(default)]
     #[serde(rename = "exercise")]
     task_attempt: Option<SavedTaskAttempt>,
+    /// The state of "Be a node", as JSON, so that the rest is restored even if this part has changed
+    /// in a new version of the app.
+    #[serde(default)]
+    practice: Option<String>,
     /// The program in the editor, if it differed from the running program.
     #[serde(default)]
     draft: Option<String>,
@@ -57,6 +61,7 @@ impl SavedState {
     ) -> SavedState {
         let active = lesson.active();
         let lecture = active.position.lecture();
+        let practice = active.mode.practice();
         SavedState {
             link,
             view: lesson.view(),
@@ -67,6 +72,7 @@ impl SavedState {
             position: active.position.save(),
             lecture: lecture.and_then(|lecture| serde_json::to_string(lecture).ok()),
             task_attempt: active.mode.task_attempt().map(TaskAttempt::save),
+            practice: practice.and_then(|practice| serde_json::to_string(practice).ok()),
             draft: active.editor.draft().map(|draft| draft.text.to_string()),
             presentation_start_ms,
             history,
@@ -113,7 +119,7 @@ impl SavedState {
         position.unwrap_or_else(|| progress::resume(storage))
     }
 
-    /// Restores the speed, layout, task and selection.
+    /// Restores the speed, layout, task, practice and selection.
     pub(crate) fn restore(&self, active: &mut ActiveRun, playback: &mut Playback) {
         playback.set_speed(self.speed);
         playback.set_automatic(self.auto_speed);
@@ -126,6 +132,10 @@ impl SavedState {
             .task_attempt
             .and_then(|saved| saved.restore(linked_task));
         active.mode = task_attempt.map_or(RunMode::Normal, RunMode::Task);
+        let practice = self.practice.as_deref();
+        if let Some(practice) = practice.and_then(|json| serde_json::from_str(json).ok()) {
+            active.mode = RunMode::Practice(practice);
+        }
         if active.contains(self.selection) {
             active.selection = self.selection;
         }

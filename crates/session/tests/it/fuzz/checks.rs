@@ -6,7 +6,8 @@ use quorate_core::i18n::render;
 use quorate_core::localized::LocalizedMsg;
 use quorate_run::view_model::RunPosition;
 use quorate_session::navigation::parse_query;
-use quorate_session::{Modal, Selection, Session, View};
+use quorate_session::practice::{Practice, Round};
+use quorate_session::{Modal, Panel, Selection, Session, View};
 use quorate_sim::scenario::Scenario;
 
 pub fn after_step(session: &Session) {
@@ -34,6 +35,14 @@ pub fn after_step(session: &Session) {
         position.lecture_slide().is_some(),
         "the current slide of the lecture does not exist"
     );
+    if let Some(practice) = session.practice() {
+        assert_ne!(session.view(), View::Learn, "a lesson covers the question");
+        let active = session.active_run();
+        if practice.is_at_decision() && !active.is_replaying() {
+            assert!(!active.playing, "the run plays past a decision");
+            assert_eq!(panels.viewpoint, practice.node(), "other nodes are visible");
+        }
+    }
     if let Some(toast) = session.toasts().latest() {
         check_message(session, &toast.text);
     }
@@ -50,7 +59,7 @@ pub fn address_matches_view(session: &Session, url: &str) {
     let view = match query.get("view") {
         Some(view) => view.as_str(),
         None if has("lecture") => View::Present.id(),
-        None if has("task") || has("challenge") => View::Explore.id(),
+        None if has("task") || has("challenge") || has("practice") => View::Explore.id(),
         None => View::Learn.id(),
     };
     assert_eq!(view, session.view().id(), "{url}");
@@ -109,6 +118,9 @@ fn run_queries(session: &Session) {
             picker.client_label(),
         ));
     }
+    if session.panel() == Some(Panel::Rules) {
+        black_box(active.step_rules());
+    }
     if session.embedded().is_some() {
         black_box((
             session.narration().can_go_forward(),
@@ -141,6 +153,7 @@ pub struct Snapshot {
     hash: u64,
     view: View,
     task_id: Option<String>,
+    round: Option<Round>,
 }
 
 impl Snapshot {
@@ -153,6 +166,7 @@ impl Snapshot {
             hash: run.hash(),
             view: session.view(),
             task_id: attempt.map(|attempt| attempt.task.id.clone()),
+            round: session.practice().and_then(Practice::round).cloned(),
         }
     }
 
@@ -169,5 +183,6 @@ impl Snapshot {
         assert_eq!(after.position, self.position, "reload moved the cursor");
         assert_eq!(after.hash, self.hash, "reload changed the history");
         assert_eq!(after.task_id, self.task_id, "reload changed the task");
+        assert!(after.round == self.round, "reload changed the round");
     }
 }

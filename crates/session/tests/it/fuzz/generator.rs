@@ -2,6 +2,7 @@
 
 use quorate_core::i18n::Lang;
 use quorate_course::lesson::{self, StepIndex};
+use quorate_course::practice::Topic;
 use quorate_course::task;
 use quorate_session::jobs::{Job, JobId};
 use quorate_session::playback::speed::Speed;
@@ -42,7 +43,7 @@ const KEYS: &[&str] = &[
     " ", "ArrowLeft", "ArrowRight", "PageUp", "PageDown", "PageDown", "PageDown", "Home", "End",
     "Enter", "Escape", "Backspace", "F5", "[", "]", "/", "?", ".", "0", "1", "2", "3", "5", "9",
     "a", "b", "c", "d", "e", "f", "g", "h", "i", "k", "l", "m", "n", "o", "p", "q", "r", "s", "t",
-    "v", "w", "x", "y", "z",
+    "u", "v", "w", "x", "y", "z",
 ];
 
 pub struct Generator<'a> {
@@ -113,8 +114,9 @@ impl<'a> Generator<'a> {
     pub fn start(&mut self) -> Start {
         let mut query = Vec::new();
         let (mut link, mut embedded) = (None, None);
-        match self.below(9) {
+        match self.below(10) {
             0 | 1 => {}
+            8 => query.push(("practice", self.pick(&Topic::ALL).id().to_owned())),
             2 => query.push(("lesson", self.pick(lesson::all()).id.clone())),
             3 => query.push(("lecture", "quorums".to_owned())),
             4 => query.push(("task", self.pick(task::all()).id.clone())),

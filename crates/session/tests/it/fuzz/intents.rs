@@ -8,6 +8,7 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::NodeId;
 use quorate_core::msg;
 use quorate_course::experiments::EXPERIMENTS;
+use quorate_course::practice::Topic;
 use quorate_course::real_systems::SYSTEMS;
 use quorate_course::task;
 use quorate_render::export::options::ExportKind;
@@ -18,6 +19,7 @@ use quorate_session::download::DownloadIntent;
 use quorate_session::files::FilesIntent;
 use quorate_session::intersection::{IntersectionIntent, QuorumSystemKind, TutorialStep};
 use quorate_session::playback::speed::Speed;
+use quorate_session::practice::{Practice, PracticeIntent};
 use quorate_session::program::{ProgramIntent, ProgramSlot};
 use quorate_session::search::SearchIntent;
 use quorate_session::share::ShareIntent;
@@ -38,6 +40,9 @@ impl Generator<'_> {
         }
         if *session.modal() == Modal::Search && self.one_in(4) {
             return Intent::Search(self.search_intent(session));
+        }
+        if session.practice().is_some() && self.one_in(3) {
+            return Intent::Practice(self.practice_intent(session));
         }
         let job;
         any_variant!(self, Intent {
@@ -110,6 +115,7 @@ impl Generator<'_> {
             1 => ShowError(msg!("toast.choose_node")),
             24 => Learn(self.learn_intent(session)),
             14 => Lecture(self.lecture_intent(session)),
+            6 => Practice(self.practice_intent(session)),
             12 => Search(self.search_intent(session)),
             8 => Intersection(self.intersection_intent(session)),
             1 => ShowIntro,
@@ -123,6 +129,7 @@ impl Generator<'_> {
     fn panel(&mut self) -> Panel {
         any_variant!(self, Panel {
             1 => Sequence,
+            2 => Rules,
             1 => State,
             1 => About,
             1 => Properties,
@@ -228,6 +235,24 @@ impl Generator<'_> {
             2 => SlideList(self.bool()),
             2 => Digit(self.below(10)),
             1 => OpenSpeakerWindow,
+        })
+    }
+
+    fn practice_intent(&mut self, session: &Session) -> PracticeIntent {
+        let turn = session.practice().and_then(Practice::turn);
+        let choices = turn.map_or(0, |turn| turn.question().choices.len());
+        let nodes = session.active_run().panels.cluster.nodes.len();
+        any_variant!(self, PracticeIntent {
+            1 => StartRound(*self.pick(&Topic::ALL)),
+            3 => PlayNode(NodeId(self.index(nodes) as u8)),
+            8 => Choose(self.index(choices)),
+            2 => Reveal,
+            2 => Demonstrate,
+            2 => Skip,
+            2 => Replay,
+            3 => DecideAgain,
+            6 => Next,
+            1 => Leave,
         })
     }
 

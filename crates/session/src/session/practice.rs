@@ -1,0 +1,335 @@
+//! Coordinates "Be a node" with the run: opens each decision, and plays the effect of an answer.
+//!
+//! See [`crate::practice`] for the terms. A run's *cursor* is its current playback position.
+
+use std::rc::Rc;
+
+use quorate_core::i18n::render;
+use quorate_core::ids::NodeId;
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_course::practice::{self, Consequence, QuestionRequest, Topic};
+use quorate_run::Run;
+use quorate_run::view_model::BranchId;
+use quorate_sim::scenario::Scenario;
+use quorate_sim::scenario::file::LayoutName;
+
+use super::Session;
+use crate::active_run::sandbox;
+use crate::cluster_controls::NODES_PARAM;
+use crate::jobs::{JobOutput, JobResult};
+use crate::playback::pacing::Pacing;
+use crate::practice::jobs::PracticeJob;
+use crate::practice::{Phase, Practice, PracticeIntent, Response, Round, Turn, results};
+use crate::{ActiveRun, BrowserEffect, Modal, PointerMode, RunMode, Selection, View};
+
+/// A new round's seed is the time modulo this prime. That keeps its URL short, and scatters the
+/// readings of a coarse clock.
+const SEED_MODULUS: u64 = 999_983;
+
+impl Session {
+    /// Returns the state of "Be a node", if it is in progress.
+    pub fn practice(&self) -> Option<&Practice> {
+        self.active_run.mode.practice()
+    }
+
+    /// Returns `true` if "Play this node" is offered for the nodes of the current run.
+    pub fn can_play_node(&self) -> bool {
+        let active = &self.active_run;
+        let is_free = match &active.mode {
+            RunMode::Normal => true,
+            RunMode::Practice(practice) => practice.round().is_none(),
+            _ => false,
+        };
+        is_free
+            && self.embedded.is_none()
+            && self.view != View::Learn
+            && self.lesson().is_free_run()
+            && active.position.challenge.is_none()
+            && practice::is_playable(&active.run)
+    }
+
+    pub(super) fn on_practice(&mut self, intent: PracticeIntent) -> Result<(), LocalizedMsg> {
+        let phase = self.practice().map(Practice::phase);
+        match (intent, phase) {
+            (PracticeIntent::StartRound(topic), _) => self.start_round(topic, None),
+            (PracticeIntent::PlayNode(node), _) => self.play_node(node),
+            (PracticeIntent::Choose(index), Some(Phase::Asking(_))) => {
+                self.respond(Response::Chose(index))?;
+            }
+            (PracticeIntent::Reveal, Some(Phase::Asking(_))) => self.respond(Response::Revealed)?,
+            (PracticeIntent::Demonstrate, Some(Phase::Answered(turn, _))) => {
+                if let Some(index) = turn.harmful_choice() {
+                    self.respond(Response::Demonstrated(index))?;
+                }
+            }
+            (PracticeIntent::Replay, Some(Phase::Answered(_, feedback))) => {
+                self.respond(feedback.response)?;
+            }
+            (PracticeIntent::Skip, _) => self.skip_feedback(),
+            (PracticeIntent::DecideAgain, Some(Phase::Answered(..))) => {
+                self.update_practice(Practice::ask_again);
+                self.show_decision()?;
+            }
+            (PracticeIntent::Next, Some(_)) => self.go_to_next_decision()?,
+            (PracticeIntent::Leave, Some(_)) => self.leave_practice(),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Starts a round, with a new seed unless one is given. An idle cluster is shown until the
+    /// first question is ready.
+    pub(super) fn start_round(&mut self, topic: Topic, seed: Option<u32>) {
+        if self.embedded.is_some() {
+            return;
+        }
+        let now_us = ((self.clock)() * 1_000.0) as u64;
+        let seed = seed.unwrap_or((now_us % SEED_MODULUS) as u32);
+        // A presentation is for the audience, so the presenter's own mistakes do not shape it.
+        let missed = match self.view {
+            View::Present => Vec::new(),
+            View::Learn | View::Explore => results::missed_rules(topic, &*self.storage),
+        };
+        let nodes = QuestionRequest::new(topic, seed, 0).nodes;
+        let idle = sandbox::with_param(sandbox::scenario(topic.id()), NODES_PARAM, nodes.into());
+        let run = quorate_run::open(&idle).expect("sandboxes are valid");
+        let position = &self.active_run.position;
+        let mut next = ActiveRun::new(Rc::new(idle), run, position.at_step(position.step_index));
+        next.mode = RunMode::Practice(Practice::for_round(Round::new(topic, seed, missed)));
+        // Raft's rules are about the contents of the logs.
+        if topic == Topic::Raft {
+            next.layout = LayoutName::Logs;
+        }
+        self.load(next);
+        self.modal.close(Modal::Library);
+        self.side_panel.reset();
+        self.presentation.start_slide();
+    }
+
+    fn play_node(&mut self, node: NodeId) {
+        if self.can_play_node() && self.active_run.contains(Selection::Node(node)) {
+            let active = &mut self.active_run;
+            active.mode = RunMode::Practice(Practice::for_node(node));
+            active.selection = Selection::Nothing;
+            active.comparison.close();
+            active.playing = true;
+            self.side_panel.reset();
+        }
+    }
+
+    /// Ends "Be a node". A round is replaced by a sandbox, and the browser's Back button resumes it.
+    fn leave_practice(&mut self) {
+        match self.practice().and_then(Practice::round) {
+            Some(round) => self.open_sandbox(round.topic.id()),
+            None => self.active_run.mode = RunMode::Normal,
+        }
+    }
+
+    /// Ends "Be a node" if the Learn view has been entered, where the lesson card takes its place.
+    pub(super) fn leave_practice_for_lesson(&mut self) {
+        let Some(practice) = self.practice().filter(|_| self.view == View::Learn) else {
+            return;
+        };
+        if practice.round().is_none() {
+            self.active_run.mode = RunMode::Normal;
+            return;
+        }
+        // Leave the round's own run untouched, so that Back resumes the round.
+        let active = &self.active_run;
+        let (scenario, position) = (active.initial_scenario.clone(), active.position.clone());
+        self.load(ActiveRun::new(
+            scenario,
+            active.run.copy_to_cursor(),
+            position,
+        ));
+    }
+
+    /// Pauses if the cursor has reached a decision or the end of an answer's effect. Returns `true`
+    /// if it has.
+    pub(super) fn pause_for_practice(&mut self) -> bool {
+        let active = &mut self.active_run;
+        let RunMode::Practice(practice) = &mut active.mode else {
+            return false;
+        };
+        let has_arrived = practice.follow_cursor(&active.run);
+        let is_at_decision = practice.is_at_decision();
+        active.playing &= !has_arrived && !is_at_decision;
+        if has_arrived
+            && is_at_decision
+            && let Err(error) = self.show_decision()
+        {
+            self.toasts.error(error);
+        }
+        has_arrived
+    }
+
+    /// Moves on from an answered question once the user has acted on the run of their played node,
+    /// so that the action can lead to the next decision.
+    pub(super) fn resume_playing_node(&mut self) {
+        if self
+            .practice()
+            .is_some_and(|practice| practice.round().is_none())
+        {
+            self.update_practice(Practice::move_on);
+        }
+    }
+
+    pub(super) fn on_practice_job_ended(&mut self, job: &PracticeJob, result: JobResult) {
+        let output = match result {
+            Ok(JobOutput::Practice(output)) => output,
+            _ => None,
+        };
+        self.update_practice(|practice| practice.finish_job(job, output));
+        let shown = match job {
+            PracticeJob::PrepareQuestion(_) => self.ask_prepared_question(),
+            PracticeJob::FindConsequence { .. } => self.play_feedback(),
+        };
+        if let Err(error) = shown {
+            self.toasts.error(error);
+        }
+    }
+
+    fn update_practice<T>(&mut self, update: impl FnOnce(&mut Practice) -> T) -> Option<T> {
+        match &mut self.active_run.mode {
+            RunMode::Practice(practice) => Some(update(practice)),
+            _ => None,
+        }
+    }
+
+    fn current_turn(&self) -> Option<Turn> {
+        self.practice()?.turn().cloned()
+    }
+
+    fn respond(&mut self, response: Response) -> Result<(), LocalizedMsg> {
+        let (Some(turn), RunMode::Practice(practice)) =
+            (self.current_turn(), &mut self.active_run.mode)
+        else {
+            return Ok(());
+        };
+        if !practice.respond(response) {
+            return Ok(());
+        }
+        if let Some(round) = practice.round_mut() {
+            let seed = round.seed;
+            // The audience's answers are not part of the presenter's progress.
+            if let Some(result) = round.score(&turn, response)
+                && self.view != View::Present
+            {
+                results::record(seed, result, &*self.storage);
+            }
+        }
+        self.play_feedback()
+    }
+
+    /// Plays from the decision: the node's correct step, or the consequence of a wrong choice.
+    fn play_feedback(&mut self) -> Result<(), LocalizedMsg> {
+        self.show_decision()?;
+        let Some(practice) = self.practice().cloned() else {
+            return Ok(());
+        };
+        if let (Some(consequence), Phase::Answered(turn, feedback)) =
+            (practice.consequence(), practice.phase())
+            && let Some(index) = feedback.response.choice()
+        {
+            self.show_consequence(consequence, &turn.question().choices[index].text)?;
+        }
+        self.active_run.playing = practice.playing_until().is_some();
+        Ok(())
+    }
+
+    /// Moves to the start of the consequence's branch, which is added unless the run has it already.
+    fn show_consequence(
+        &mut self,
+        consequence: &Consequence,
+        choice: &LocalizedMsg,
+    ) -> Result<(), LocalizedMsg> {
+        let name = render(&msg!("play.branch", choice = choice.clone()), self.lang());
+        let run = &mut self.active_run.run;
+        let mut expected = run.scenario();
+        expected
+            .schedule
+            .retain(|entry| entry.at <= consequence.from);
+        expected.schedule.extend(&consequence.actions);
+        match find_branch(run, &expected) {
+            Some(branch) => run.switch_branch(branch),
+            None => consequence.add_as_branch(run, name)?,
+        }
+        // Rebuild the panels now, so that the next refresh does not announce the branch with a toast.
+        self.active_run.rebuild_panels(None);
+        Ok(())
+    }
+
+    fn skip_feedback(&mut self) {
+        if let Some(until) = self.practice().and_then(Practice::playing_until) {
+            self.seek(|run| run.seek_or_simulate(until));
+            self.pause_for_practice();
+        }
+    }
+
+    fn go_to_next_decision(&mut self) -> Result<(), LocalizedMsg> {
+        self.skip_feedback();
+        self.update_practice(Practice::move_on);
+        self.active_run.playing = self
+            .practice()
+            .is_some_and(|practice| practice.round().is_none());
+        self.ask_prepared_question()
+    }
+
+    fn ask_prepared_question(&mut self) -> Result<(), LocalizedMsg> {
+        if self.update_practice(Practice::ask_prepared_question) == Some(true) {
+            self.show_decision()?;
+        }
+        Ok(())
+    }
+
+    /// Pauses at the current decision, and closes everything that shows more than the node knows.
+    fn show_decision(&mut self) -> Result<(), LocalizedMsg> {
+        let Some(turn) = self.current_turn() else {
+            return Ok(());
+        };
+        let decision = &turn.question().decision;
+        let scenario = decision.scenario()?;
+        match find_branch(&self.active_run.run, &scenario) {
+            Some(branch) => self.active_run.run.switch_branch(branch),
+            None => self.replace_practice_run(scenario)?,
+        }
+        self.seek(|run| run.seek_or_simulate(decision.at));
+        let active = &mut self.active_run;
+        active.selection = Selection::Nothing;
+        active.pointer = PointerMode::Select;
+        active.pacing = Pacing::default();
+        active.comparison.close();
+        // The flowchart shows which node coordinates, and how far it has got.
+        if active.layout == LayoutName::Chart {
+            active.layout = LayoutName::Ring;
+        }
+        active.rebuild_panels(None);
+        self.side_panel.reset();
+        self.is_diagram_open = false;
+        self.timeline_expanded = false;
+        self.toasts.dismiss_transient();
+        Ok(())
+    }
+
+    /// Replaces the run with that of a decision. A whole round is one undo step and one entry of
+    /// the browser's history.
+    fn replace_practice_run(&mut self, scenario: Scenario) -> Result<(), LocalizedMsg> {
+        let run = quorate_run::open(&scenario)?;
+        let next = ActiveRun::new(Rc::new(scenario), run, self.active_run.position.clone());
+        let old = std::mem::replace(&mut self.active_run, next);
+        self.active_run.id = old.id;
+        self.active_run.layout = old.layout;
+        self.active_run.mode = old.mode;
+        self.effects.push(BrowserEffect::RunReplaced);
+        Ok(())
+    }
+}
+
+/// Returns a branch of `run` that follows `scenario`, preferring the current one.
+fn find_branch(run: &Run, scenario: &Scenario) -> Option<BranchId> {
+    let tree = run.to_tree();
+    let mut candidates = [tree.active].into_iter().chain(0..tree.branches.len());
+    let index = candidates.find(|index| tree.scenario(*index) == *scenario)?;
+    Some(BranchId(index as u32))
+}

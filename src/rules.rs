@@ -1,0 +1,78 @@
+//! The Rules tab: the rules that a node checked in one step, with their values and outcomes.
+
+use quorate_core::i18n::{Lang, render, render_capitalized, t};
+use quorate_core::key;
+use quorate_protocols::rules::{DecisionRecord, Operand, RuleCheck, RuleStatus};
+use quorate_session::ActiveRun;
+use yew::prelude::*;
+
+pub(crate) fn rules_tab(active: &ActiveRun, lang: Lang) -> Html {
+    let note = |key| html! { <p class="muted">{ t(lang, key) }</p> };
+    if !active.focused().run().has_rules() {
+        return note(key!("rules_tab.unsupported"));
+    }
+    let Some(step) = active.step_rules() else {
+        return note(key!("rules_tab.no_step"));
+    };
+    html! {
+        <section class="step-rules" data-testid="rules">
+            <h2 data-testid="rules-handler">{ render_capitalized(&step.handler, lang) }</h2>
+            if step.decisions.is_empty() {
+                { step.explanation.map(|key| html! { <p>{ t(lang, key) }</p> }) }
+                { note(key!("rules_tab.no_rules")) }
+            }
+            { for step.decisions.iter().map(|record| decision_point(record, lang)) }
+            <p class="muted rules-hint">{ t(lang, key!("rules_tab.hint")) }</p>
+        </section>
+    }
+}
+
+/// Renders a question that the handler answered, its answer and its rules.
+fn decision_point(record: &DecisionRecord, lang: Lang) -> Html {
+    let answer = match record.answer() {
+        Some(true) => key!("rules_tab.yes"),
+        Some(false) => key!("rules_tab.no"),
+        None => RuleStatus::NotReached.label(),
+    };
+    let is_reached = record.answer().is_some();
+    html! {
+        <div class={classes!("decision-point", (!is_reached).then_some("not-reached"))}>
+            <h3><span>{ t(lang, record.point.title()) }</span><b>{ t(lang, answer) }</b></h3>
+            if is_reached { { rule_list(record, lang) } }
+        </div>
+    }
+}
+
+/// Renders each rule with its outcome, the values that it read and its source.
+pub(crate) fn rule_list(record: &DecisionRecord, lang: Lang) -> Html {
+    html! { <ul class="rule-list">{ for record.checks.iter().map(|check| rule(check, lang)) }</ul> }
+}
+
+fn rule(check: &RuleCheck, lang: Lang) -> Html {
+    let (status, mark) = match check.status {
+        RuleStatus::Passed => ("passed", "✓"),
+        RuleStatus::Failed => ("failed", "✗"),
+        RuleStatus::Overridden => ("overridden", "!"),
+        RuleStatus::Disabled => ("disabled", "!"),
+        RuleStatus::NotReached => ("not-reached", "–"),
+    };
+    let is_broken = matches!(check.status, RuleStatus::Overridden | RuleStatus::Disabled);
+    let operands = check.message.iter().chain(&check.state);
+    html! {
+        <li data-testid="rule" data-status={status}>
+            <i aria-hidden="true">{ mark }</i>
+            <div>
+                <span class="rule-statement">{ t(lang, check.rule.statement()) }</span>{ " " }
+                <b class={if is_broken { "rule-status" } else { "sr-only" }}>{ t(lang, check.status.label()) }</b>{ " " }
+                <cite>{ render(&check.rule.source(), lang) }</cite>
+                <div class="operands">{ for operands.map(|value| operand(value, lang)) }</div>
+            </div>
+        </li>
+    }
+}
+
+fn operand(operand: &Operand, lang: Lang) -> Html {
+    let values = operand.values.iter().map(|value| render(value, lang));
+    let values: Vec<String> = values.collect();
+    html! { <span><code>{ operand.name }</code>{ " " }{ values.join("; ") }</span> }
+}
