@@ -18,11 +18,13 @@ const MESSAGES = {
   },
 };
 
+const prefersChinese = () => navigator.language.toLowerCase().startsWith("zh");
+const create = (tag, properties) => Object.assign(document.createElement(tag), properties);
+
 /** Replaces the page with an error and a retry button. `describe` picks the paragraphs from MESSAGES. */
 function showStartupError(describe) {
-  const language = navigator.language.toLowerCase().startsWith("zh") ? "zh" : "en";
+  const language = prefersChinese() ? "zh" : "en";
   const messages = MESSAGES[language];
-  const create = (tag, properties) => Object.assign(document.createElement(tag), properties);
   const box = create("div", { className: "boot", lang: language });
   box.setAttribute("role", "alert");
   box.append(
@@ -81,7 +83,13 @@ if (self.document) {
   document.querySelector(".skeleton")?.classList.toggle("neutral", Boolean(location.hash || location.search) || hasSavedState());
   window.addEventListener("quorate-download-failed", () => showStartupError(({ downloadFailed }) => [downloadFailed]));
 
-  // Trunk emits preload links for the JavaScript glue and the WebAssembly module.
+  // The release build keeps the Chinese messages in a file, which the app would only request once it runs.
+  const chineseMessages = document.querySelector("meta[name=quorate-chinese]")?.content;
+  if (chineseMessages && prefersChinese()) {
+    document.head.append(create("link", { rel: "preload", as: "fetch", crossOrigin: "anonymous", href: chineseMessages }));
+  }
+
+  // The first preload links are Trunk's, for the JavaScript glue and the WebAssembly module.
   const preloadSelectors = ["link[rel=modulepreload]", "link[rel=preload][as=fetch]"];
   try {
     await start(...preloadSelectors.map((selector) => document.querySelector(selector).href));
