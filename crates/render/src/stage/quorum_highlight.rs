@@ -92,7 +92,7 @@ pub(super) fn outcome_label(vote_count: &QuorumVoteCount) -> Option<LocalizedMsg
         vote_count.state,
         vote_count.quorum_size.saturating_sub(vote_count.votes),
     ) {
-        (QuorumState::Decided, _) => Some(msg!("area.decided")),
+        (QuorumState::Decided, _) => vote_count.decision_verb.map(LocalizedMsg::from),
         (QuorumState::Unreachable, 1) => Some(msg!("area.one_short")),
         (QuorumState::Unreachable, missing) => Some(msg!("area.short", n = missing)),
         (QuorumState::Collecting | QuorumState::Reached, _) => None,

@@ -21,6 +21,7 @@ mod timed_out;
 pub(crate) mod timeline;
 mod vote_count;
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, Response};
@@ -169,6 +170,8 @@ pub struct QuorumVoteCount {
     /// The total weight of all voters.
     pub total: u8,
     pub state: QuorumState,
+    /// The protocol's word for a decision, such as "chosen", if the quorum decided a value.
+    pub decision_verb: Option<TextKey>,
     /// The time of the vote that led to this state.
     pub since: Micros,
 }

@@ -13,6 +13,7 @@ use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_core::op::Command;
 use quorate_protocols::ProtocolEvent;
+use quorate_protocols::inspect::Inspect as _;
 use quorate_protocols::view_model::{ClusterSummary, NodeStatus, StatusKind, Tally};
 use quorate_sim::action::Action;
 
@@ -182,6 +183,8 @@ impl Run {
             quorum_size: vote.quorum_size,
             total: vote.total,
             state,
+            decision_verb: (state == QuorumState::Decided)
+                .then(|| self.protocol.info().decision_verb),
             since: vote.at,
         }
     }
@@ -305,6 +308,7 @@ fn open_vote_count(collector: NodeId, tally: &Tally) -> QuorumVoteCount {
         } else {
             QuorumState::Unreachable
         },
+        decision_verb: None,
         since: Micros::ZERO,
     }
 }
