@@ -110,3 +110,32 @@ fn lecture_introduces_quorum_and_majority_on_its_first_screen() {
         assert!(caption.zh.contains(term), "{term}");
     }
 }
+
+#[test]
+fn kafka_write_is_not_shown_as_committed_after_the_unclean_election() {
+    let kafka = SYSTEMS.iter().find(|system| system.id == "kafka");
+    let file = presentation_of(kafka.expect("Kafka is listed"));
+    let mut run = open(&file.scenario()).expect("the scenario is valid");
+    let until = file.expect.expect("a presentation has expectations").until;
+    let mut headlines = Vec::new();
+    let mut now = Micros::ZERO;
+    while now < until {
+        now = now.saturating_add(Micros::from_millis(5));
+        run.advance_to(now);
+        headlines.push(render(
+            &run.cluster_view().summary.status.headline,
+            Lang::En,
+        ));
+    }
+    let first = |text: &str| {
+        let position = headlines.iter().position(|headline| headline == text);
+        position.unwrap_or_else(|| panic!("the status line never says {text:?}"))
+    };
+    let until_lost = &headlines[first("No leader.")..first("Lost.")];
+    assert!(
+        until_lost
+            .iter()
+            .any(|headline| headline == "Write at risk.")
+    );
+    assert!(until_lost.iter().all(|headline| headline != "Committed."));
+}
