@@ -2,9 +2,9 @@
 // drawing of the cluster. A sandbox is a run that starts as an idle cluster, for free
 // experimentation.
 
-import { EXPLORE, expectNodeState, expectPartitions, expectText, expectVerdict, openApp } from "../support/app.mjs";
+import { EXPLORE, expectNodeState, expectPartitions, expectText, expectVerdict, openApp, press } from "../support/app.mjs";
 import { LAPTOP, PHONE } from "../support/data.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 test.describe("on a phone", () => {
   test.use({ viewport: PHONE, hasTouch: true, isMobile: true });
@@ -36,6 +36,59 @@ test.describe("on a phone", () => {
     await expectPartitions(page, "1 2 3 4 5 6 7");
   });
 });
+
+/** Presses Tab until `target` has the focus, which fails if the keyboard cannot reach it. */
+async function tabTo(page, target) {
+  const MAX_TABS = 80;
+  await expect(target).toBeVisible();
+  for (let count = 0; count < MAX_TABS; count++) {
+    if (await target.evaluate((element) => element === document.activeElement)) return;
+    await page.keyboard.press("Tab");
+  }
+  throw new Error(`Tab does not reach ${target}`);
+}
+
+// Each protocol's id, and the first letters of its name, which select it in the list.
+for (const [protocol, typed] of [["vote", "Maj"], ["raft", "Raft"], ["paxos", "Paxos"], ["register", "Read"]]) {
+  test(`the partition demo works by keyboard alone: ${protocol}`, protocol === "vote" ? {} : SOAK, async ({ page }) => {
+    const activate = async (target) => {
+      await tabTo(page, target);
+      await press(page, "Enter");
+    };
+    const write = async (client, outcome) => {
+      await activate(page.getByTestId(`write-${client}`));
+      await expectText(page.getByTestId(`client-${client}`), outcome);
+    };
+    await page.setViewportSize(LAPTOP);
+    await openApp(page, "./");
+    await activate(page.getByTestId("explore"));
+    const picker = page.getByTestId("cluster-protocol");
+    await tabTo(page, picker);
+    await page.keyboard.type(typed);
+    await expect(picker).toHaveValue(protocol);
+    const nodeCount = page.getByTestId("cluster-nodes");
+    await tabTo(page, nodeCount);
+    for (let count = Number(await nodeCount.inputValue()) + 1; count <= 7; count++) {
+      await press(page, "ArrowUp");
+      await expectNodeState(page, count, "up");
+    }
+    await write("A", /x\s=\s1.*ok/);
+
+    await activate(page.getByTestId("tool-partition"));
+    await press(page, "5", "6", "7", "Enter");
+    await expectPartitions(page, "1 2 3 4|5 6 7");
+    await write("A", /x\s=\s2.*ok/);
+    await write("B", /outcome\sunknown/);
+
+    await activate(page.getByTestId("heal"));
+    const values = async () => {
+      const labels = await page.locator("[data-testid^=node-][aria-label]").evaluateAll((nodes) => nodes.map((node) => node.ariaLabel));
+      return labels.map((label) => label.match(/x\s=\s(\d)/)?.[1]).join("");
+    };
+    // The blocked write may or may not have taken effect.
+    await expect.poll(values).toMatch(/^(2{7}|3{7})$/);
+  });
+}
 
 test("a selection shows the State tab without moving the stage, and arrow keys switch tabs", async ({ page }) => {
   await page.setViewportSize(LAPTOP);
