@@ -40,7 +40,7 @@ const NO_MUTANT: usize = 0;
 
 /// A test target added to the copy, so that the crate's other tests need not be compiled.
 const TEST_TARGET: &str = "crates/run/tests/mutants.rs";
-const TEST_TARGET_SOURCE: &str = r#"#[path = "prefix/known_bugs/mod.rs"] mod known_bugs;"#;
+const TEST_TARGET_SOURCE: &str = r#"#[path = "it/known_bugs/mod.rs"] mod known_bugs;"#;
 
 /// The module of the tests that the mutant list names.
 const TEST_MODULE: &str = "known_bugs::correct_protocols";
