@@ -52,6 +52,7 @@ impl Inspect for MultiPaxos {
 
     fn describe_node(&self, _: NodeId, _: &Durable, volatile: &Volatile) -> NodeReport<PaxosVote> {
         let mut counts = Vec::new();
+        // Only a candidate shows its ballot. The other nodes show their value in that place.
         let (role, color, ballot) = match volatile {
             Volatile::Follower { .. } => {
                 (msg!("paxos.role.acceptor"), SemanticColor::Neutral, None)
@@ -84,11 +85,7 @@ impl Inspect for MultiPaxos {
                     self.0
                         .vote_count(subject, Some(log_command), log_command.request, votes)
                 }));
-                (
-                    msg!("raft.role.leader"),
-                    SemanticColor::Accent,
-                    Some(*ballot),
-                )
+                (msg!("raft.role.leader"), SemanticColor::Accent, None)
             }
         };
         NodeReport {
