@@ -269,6 +269,8 @@ impl Run {
             self.execute_next();
         }
         if must_fork {
+            // The due events may have extended the parent, to which undo returns.
+            self.update_branch_end();
             self.fork(ForkCause::Added);
         }
         let index = self.cursor.next_action_index;

@@ -3,8 +3,9 @@
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::key;
 use quorate_run::view_model::{BranchId, RunPosition};
-use quorate_run::{Run, open};
+use quorate_run::{Run, open, start_restore};
 use quorate_sim::action::Action;
+use quorate_sim::delay::Delay;
 use quorate_sim::scenario::tree::MAX_BRANCHES;
 use quorate_sim::scenario::{catalog, permalink};
 use quorate_test_support::{millis, open_link};
@@ -340,5 +341,26 @@ fn view_does_not_depend_on_later_events() {
             assert_eq!(actual, expected, "{} at {step}", entry.id);
             fresh.step_forward();
         }
+    }
+}
+
+/// An action first executes the events that are due at the same instant, which may never have been
+/// simulated on the branch that undo returns to.
+#[test]
+fn undo_between_simultaneous_events_stays_within_branch() {
+    let mut scenario = catalog::default_scenario();
+    scenario.network.delay = Delay::Fixed(millis(50));
+    let mut original = open(&scenario).expect("the scenario is valid");
+    original.advance_to(millis(900));
+    original.act(kill(2)).expect("node 3 is up");
+    for steps in 1..10 {
+        // The restored branch contains the crash, but has not been simulated yet.
+        let (mut run, _) = start_restore(&original.to_tree(), None).expect("the tree is valid");
+        for _ in 0..steps {
+            run.step_forward();
+        }
+        run.act(kill(3)).expect("node 4 is up");
+        assert_eq!(run.undo(), Ok(()));
+        assert!(run.position().step <= run.end().step, "{steps} steps");
     }
 }
