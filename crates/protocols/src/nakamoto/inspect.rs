@@ -86,10 +86,13 @@ impl Inspect for Nakamoto {
 
     fn info(&self) -> ProtocolInfo {
         let is_final = self.finality && !self.inactivity_leak;
+        // An attacker that mines in private does not announce its public chain. If only that chain
+        // has the latest justified checkpoint, the attacker never adopts the honest one.
+        let may_diverge = self.finality && self.attack == Attack::DoubleSpend;
         let mut properties = vec![
             NO_DOUBLE_SPEND,
             PAYMENT_FINALITY.guaranteed_if(is_final),
-            REPLICAS_CONVERGE,
+            REPLICAS_CONVERGE.guaranteed_if(!may_diverge),
             SOME_VALUE_COMMITTED,
         ];
         let confirm_phase = phase!(blockchain, bury);
