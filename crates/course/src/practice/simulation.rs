@@ -152,8 +152,10 @@ impl Simulation {
     }
 
     /// Simulates up to and including the next delivery that has decision points, and returns it.
+    /// Harm does not stop it, even in a trial.
     pub fn next_delivery(&mut self, until: Micros) -> Option<Delivery> {
         loop {
+            self.detector.harm = None;
             let delivery = self.preview_delivery();
             if !self.step(until) {
                 return None;
