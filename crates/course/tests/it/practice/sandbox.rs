@@ -7,11 +7,13 @@ use quorate_course::practice::{
 use quorate_protocols::params::ParamValue;
 use quorate_protocols::rules::DecisionPoint;
 use quorate_run::open;
+use quorate_run::view_model::MessageId;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::{Scenario, catalog};
+use quorate_test_support::tier;
 
-use super::assert_replays;
+use super::{assert_replays, open_at_question};
 
 const YES: usize = 0;
 const FIRST_NO: usize = 1;
@@ -137,4 +139,50 @@ fn harm_that_unsafe_settings_cause_anyway_is_not_blamed_on_the_choice() {
         let consequence = find_consequence(decision, FIRST_NO).expect("the choice is wrong");
         assert_replays(decision, &consequence);
     }
+}
+
+/// The library has crashes, membership changes, disabled rules and clusters of many sizes.
+#[test]
+fn consequences_can_be_played_in_library_scenarios() {
+    let library = catalog::EMBEDDED_SCENARIOS.iter();
+    let sample = library.step_by(tier::quick_or_soak(10, 1));
+    let resized = [1, 2, 4, 31].map(|nodes| catalog::vote("coordinator", nodes));
+    let resized = resized.map(|scenario| Scenario {
+        schedule: catalog::default_scenario().schedule,
+        ..scenario
+    });
+    let mut played = 0;
+    for scenario in sample.map(|entry| entry.scenario()).chain(resized) {
+        let mut run = open(&scenario).expect("the scenario is valid");
+        let last_action = scenario
+            .schedule
+            .last()
+            .map_or(Micros::ZERO, |last| last.at);
+        for (node, at) in [(NodeId(0), Micros::ZERO), (NodeId(1), last_action)] {
+            run.advance_to(at);
+            let Some(question) = next_question(&run, node) else {
+                continue;
+            };
+            let decision = &question.decision;
+            assert_eq!(Question::new(decision).as_ref(), Some(&question));
+            let mut choices = 0..question.choices.len();
+            let consequence = choices.find_map(|choice| find_consequence(decision, choice));
+            let consequence = consequence.expect("a choice is wrong");
+            let mut branched = open_at_question(decision);
+            consequence
+                .add_as_branch(&mut branched, "wrong choice".to_owned())
+                .expect("there is room for a branch");
+            branched.advance_to(question.arrives_at);
+            let message = MessageId(question.message_id);
+            let step = branched
+                .message_rules(message)
+                .expect("the message was handled");
+            let mut records = step.decisions.iter();
+            let record = records.find(|record| record.point == decision.point);
+            let answer = record.expect("the step has the decision point").answer();
+            assert_ne!(answer, question.record.answer(), "{}", decision.link);
+            played += 1;
+        }
+    }
+    assert!(played >= 7, "only {played} questions");
 }
