@@ -20,7 +20,6 @@ use super::{slide_title, step_title};
 use crate::context::{AppContext, Button, use_app_context};
 use crate::dialogs::share::qr_code;
 use crate::widgets::dialog::Dialog;
-use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::{inline_markup, non_breaking};
 
 /// The widest title that fits on one line, in multiples of the font size.
@@ -76,7 +75,7 @@ pub(crate) fn presentation_header(session: &Session, context: &AppContext) -> Ht
                 <Button id="present-add-slide" intent={Intent::Lecture(LectureIntent::AddSlide)} hint={context.t(key!("lecture.add_hint"))}>{ context.t(key!("lecture.add")) }</Button>
                 <Button id="speaker-open" intent={Intent::Learn(LearnIntent::OpenSpeakerWindow)}>{ context.t(key!("keys.speaker")) }</Button>
                 <Button id="present-end" intent={Intent::View(View::Learn)} hint={context.t(key!("keys.end_presentation"))}>
-                    { outline_icon(Icon::Close) }{ context.t(key!("presentation.end")) }
+                    { context.t(key!("presentation.end")) }
                 </Button>
             </div>
             { session.presentation().typed_slide().map(|slide_number| html! { <p class="typed-slide">{ slide_number }<kbd>{ "Enter" }</kbd></p> }) }
