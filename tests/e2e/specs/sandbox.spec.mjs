@@ -9,32 +9,35 @@ import { SOAK, expect, test } from "../support/fixtures.mjs";
 test.describe("on a phone", () => {
   test.use({ viewport: PHONE, hasTouch: true, isMobile: true });
 
-  test("fourteen taps show that only the majority side of a partition commits", async ({ page }) => {
-    const tap = async (...testIds) => {
-      for (const testId of testIds) await page.getByTestId(testId).tap();
-    };
-    await openApp(page, "./");
-    await tap("menu", "menu-explore");
-    for (const node of [6, 7]) {
-      await page.locator("[data-testid=cluster-nodes] ~ button").tap();
-      await expectNodeState(page, node, "up");
-    }
-    await expectText(page.getByTestId("cluster-quorum"), "4");
-    expect((await page.getByTestId("write-A").boundingBox()).height).toBeGreaterThanOrEqual(44);
-    await tap("write-A");
-    await expectVerdict(page, "committed");
+  for (const protocol of ["vote", "raft", "paxos", "register"]) {
+    test(`fourteen taps show that only the majority side commits: ${protocol}`, protocol === "vote" ? {} : SOAK, async ({ page }) => {
+      const tap = async (...testIds) => {
+        for (const testId of testIds) await page.getByTestId(testId).tap();
+      };
+      await openApp(page, "./");
+      await tap("menu", "menu-explore");
+      if (protocol !== "vote") await page.getByTestId("cluster-protocol").selectOption(protocol);
+      for (const node of [6, 7]) {
+        await page.locator("[data-testid=cluster-nodes] ~ button").tap();
+        await expectNodeState(page, node, "up");
+      }
+      if (protocol !== "register") await expectText(page.getByTestId("cluster-quorum"), "4");
+      expect((await page.getByTestId("write-A").boundingBox()).height).toBeGreaterThanOrEqual(44);
+      await tap("write-A");
+      await expectVerdict(page, "committed");
 
-    await tap("tool-partition", "node-5", "node-6", "node-7", "partition-confirm");
-    await expectPartitions(page, "1 2 3 4|5 6 7");
-    await tap("write-A", "write-B");
-    await tap("properties-open");
-    const operations = (status) => page.locator(`[data-testid=history-row][data-status=${status}]`);
-    await expect(operations("indeterminate")).toHaveCount(1);
-    await expect(operations("committed")).toHaveCount(2);
+      await tap("tool-partition", "node-5", "node-6", "node-7", "partition-confirm");
+      await expectPartitions(page, "1 2 3 4|5 6 7");
+      await tap("write-A", "write-B");
+      await tap("properties-open");
+      const operations = (status) => page.locator(`[data-testid=history-row][data-status=${status}]`);
+      await expect(operations("indeterminate")).toHaveCount(1);
+      await expect(operations("committed")).toHaveCount(2);
 
-    await tap("heal");
-    await expectPartitions(page, "1 2 3 4 5 6 7");
-  });
+      await tap("heal");
+      await expectPartitions(page, "1 2 3 4 5 6 7");
+    });
+  }
 });
 
 /** Presses Tab until `target` has the focus, which fails if the keyboard cannot reach it. */
