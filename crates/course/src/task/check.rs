@@ -138,6 +138,8 @@ pub(super) struct Faults {
     pub duplicates: u8,
     pub disk_losses: u8,
     pub byzantine: u8,
+    /// Whether any number of timers may fire early.
+    pub early_timers: bool,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Deserialize)]

@@ -110,6 +110,7 @@ impl Search {
                 duplicates: self.budget(BudgetKind::Duplicate),
                 disk_losses: self.budget(BudgetKind::LoseDisk),
                 byzantine: self.budget(BudgetKind::Byzantine),
+                early_timers: !needs_answers && self.budget(BudgetKind::Timeout) > 0,
             },
             progress: needs_answers.then_some(EVENTUALLY_ANSWERED),
             forces_retries: needs_answers,

@@ -4,6 +4,7 @@ use quorate_core::ids::{ClientId, MAX_CLIENTS, Micros, NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_core::op::{Command, Response};
 use quorate_sim::action::Action;
+use quorate_sim::scenario::validate::CLIENT_TIMEOUT_RANGE;
 
 use super::cluster::Cluster;
 use super::commands::Commands;
@@ -13,8 +14,13 @@ use crate::task::check::{Progress, Property, RandomRuns, ScriptedRequest};
 
 /// The pause before a client makes another attempt.
 const ATTEMPT_INTERVAL: Micros = Micros::from_millis(500);
-/// The share of requests that start only once an earlier one has ended.
-const AFTER_RESPONSE_PERCENT: u64 = 30;
+/// The share of requests that start once an earlier one has ended or stalled, for each run to
+/// choose from.
+const AFTER_RESPONSE_PERCENTS: [u64; 3] = [0, 40, 100];
+/// A request that has taken this long is probably stalled.
+const STALL_TIME: Micros = Micros::from_millis(350);
+/// The share of reads that the next request waits for however long they take, if it waits at all.
+const PATIENT_PERCENT: u64 = 50;
 /// The share of responses that are followed by a pause instead of the next request.
 const PAUSE_AFTER_RESPONSE_PERCENT: u64 = 25;
 
@@ -51,7 +57,9 @@ pub(super) struct Clients<'a> {
     pending: Vec<Pending>,
     /// The earliest time for the next request.
     not_before: Micros,
-    waits_for_response: bool,
+    /// The next request waits until this time, or until a pending one ends.
+    awaits_response_until: Micros,
+    after_response_percent: u64,
     sent_count: u32,
     pub last_sent_at: Micros,
     /// A client that was owed a result and was refused, unless a crash may explain the refusal.
@@ -66,6 +74,7 @@ impl<'a> Clients<'a> {
         Clients {
             check,
             max_gap_ms: dice.pick(&[0, 100, 300, 300, scale_ms / 2, scale_ms]),
+            after_response_percent: dice.pick(&AFTER_RESPONSE_PERCENTS),
             dice,
             commands: Commands::new(seed, check),
             fails_over: cluster.world.protocol.retry_writes,
@@ -75,7 +84,7 @@ impl<'a> Clients<'a> {
             final_nodes: None,
             pending: Vec::new(),
             not_before: Micros::ZERO,
-            waits_for_response: false,
+            awaits_response_until: Micros::ZERO,
             sent_count: 0,
             last_sent_at: Micros::ZERO,
             refused_client: None,
@@ -99,7 +108,9 @@ impl<'a> Clients<'a> {
         let pending = self.pending.iter();
         let times =
             pending.flat_map(move |request| [request.retry_at, request.deadline(last_fault_at)]);
-        times.flatten().chain([self.not_before])
+        times
+            .flatten()
+            .chain([self.not_before, self.awaits_response_until])
     }
 
     /// Gives up on the ordinary requests.
@@ -143,7 +154,6 @@ impl<'a> Clients<'a> {
         }
         let lost = &cluster.volatile(node).requests;
         self.has_lost_request |= !lost.is_empty();
-        self.waits_for_response &= lost.is_empty();
         self.pending
             .retain(|request| lost.iter().all(|(id, _)| id.client != request.client));
         for request in &mut self.pending {
@@ -180,7 +190,7 @@ impl<'a> Clients<'a> {
         };
         while self.not_before <= now
             && self.pending.len() < concurrency.into()
-            && (!self.waits_for_response || self.pending.is_empty())
+            && (self.awaits_response_until <= now || self.pending.is_empty())
             && let Some((client, node, command)) = self.next_request(cluster)
         {
             let is_owed = self.final_nodes.is_some() || self.check.recovery_pause().is_none();
@@ -204,11 +214,24 @@ impl<'a> Clients<'a> {
             self.pending.push(request);
             self.sent_count += 1;
             self.last_sent_at = now;
-            self.waits_for_response = self.dice.chance(AFTER_RESPONSE_PERCENT);
-            if !self.waits_for_response && !self.is_sequential() {
-                self.pause(now);
+            if !self.is_sequential() {
+                self.plan_next_request(command, now);
             }
         }
+    }
+
+    /// Decides how much the next request may overlap the one that has just been sent.
+    fn plan_next_request(&mut self, sent: Command, now: Micros) {
+        if !self.dice.chance(self.after_response_percent) {
+            return self.pause(now);
+        }
+        let is_patient = matches!(sent, Command::Read { .. }) && self.dice.chance(PATIENT_PERCENT);
+        let wait = if is_patient {
+            CLIENT_TIMEOUT_RANGE.1
+        } else {
+            STALL_TIME
+        };
+        self.awaits_response_until = now.saturating_add(wait);
     }
 
     fn pause(&mut self, now: Micros) {
@@ -259,7 +282,7 @@ impl<'a> Clients<'a> {
             busy = writes.map(|request| request.node).collect();
             busy = busy.union(cluster.handling(|_, command| is_write(command)));
         }
-        let node = self.dice.node(candidates.difference(busy))?;
+        let node = self.choose_node(cluster, candidates.difference(busy))?;
         // Use either of the first two free clients, so that few clients appear in a counterexample.
         let free = (0..MAX_CLIENTS)
             .map(ClientId)
@@ -272,6 +295,16 @@ impl<'a> Clients<'a> {
         }
         self.next_command = None;
         Some((client, node, command))
+    }
+
+    /// Prefers the nodes that are furthest ahead or behind, since they are the likeliest to disagree.
+    fn choose_node(&mut self, cluster: &Cluster, nodes: NodeSet) -> Option<NodeId> {
+        let preferred = match self.dice.between(1, 3) {
+            1 => cluster.changed_closest_to(Micros::ZERO, nodes),
+            2 => cluster.changed_closest_to(cluster.now(), nodes),
+            _ => nodes,
+        };
+        self.dice.node(preferred)
     }
 
     fn next_scripted_request(&mut self, cluster: &Cluster) -> Option<(ClientId, NodeId, Command)> {
@@ -311,7 +344,7 @@ impl<'a> Clients<'a> {
         };
         let mut request = self.pending.remove(index);
         self.commands.on_completed(request.command, response);
-        self.waits_for_response = false;
+        self.awaits_response_until = now;
         if self.dice.chance(PAUSE_AFTER_RESPONSE_PERCENT) {
             self.pause(now);
         }

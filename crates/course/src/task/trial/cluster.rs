@@ -7,6 +7,8 @@ use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocols::scripted::{Message, ScriptedProtocol, Volatile};
 use quorate_protocols::view_model::NodeStatus;
 use quorate_protocols::{Input, MessageBody, ProtocolEvent};
+use quorate_python::ast::Symbol;
+use quorate_python::value::Obj;
 use quorate_python::vm::{Caller, DurableState};
 use quorate_sim::action::{Action, MessageKey, TimedAction};
 use quorate_sim::observer::{Observer, SentMessage};
@@ -15,6 +17,9 @@ use quorate_sim::world::World;
 
 /// The cost of a typical event in the interpreter's work units, which equals 100 instructions.
 pub(in crate::task) const EVENT_COST: u64 = 4_000;
+
+/// The number of actions beyond which a run might no longer fit in a link.
+const MAX_ACTIONS: usize = 1_500;
 
 /// Returns how much more the node's last input cost than a typical event.
 pub(in crate::task) fn cost_of_input(volatile: &Volatile) -> u64 {
@@ -44,7 +49,8 @@ pub(super) enum Observation {
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(super) enum MessageKind {
-    Call,
+    /// A call of the method with this name.
+    Call(Symbol),
     Reply,
 }
 
@@ -73,6 +79,8 @@ pub(super) struct Cluster {
     pub schedule: Vec<TimedAction>,
     /// The cost of the run so far, in work units.
     pub work: u64,
+    /// Each node's disk, and the time at which it last changed.
+    disks: Vec<(Vec<Obj>, Micros)>,
 }
 
 impl Cluster {
@@ -85,7 +93,12 @@ impl Cluster {
             .iter()
             .map(|node| start_cost(&node.volatile))
             .sum();
+        let disks = world
+            .nodes
+            .iter()
+            .map(|node| (node.durable.heap.clone(), Micros::ZERO));
         Cluster {
+            disks: disks.collect(),
             world,
             log,
             schedule: Vec::new(),
@@ -96,8 +109,20 @@ impl Cluster {
     pub fn step(&mut self) {
         self.log.active_node = None;
         self.world.step(&mut self.log);
-        let active = self.log.active_node.map(|node| self.volatile(node));
-        self.work += EVENT_COST + active.map_or(0, cost_of_input);
+        self.work += EVENT_COST;
+        if let Some(node) = self.log.active_node {
+            self.after_input(node);
+        }
+    }
+
+    fn after_input(&mut self, node: NodeId) {
+        self.work += cost_of_input(self.volatile(node));
+        let disk = &self.world.nodes[node.index()].durable.heap;
+        let (known, changed_at) = &mut self.disks[node.index()];
+        if known != disk {
+            known.clone_from(disk);
+            *changed_at = self.world.now();
+        }
     }
 
     /// Applies an action, unless the simulator rejects it. All events at the current time must
@@ -110,9 +135,28 @@ impl Cluster {
             at: self.now(),
             action,
         });
-        if let Action::Restart(node) = action {
-            self.work += EVENT_COST + cost_of_input(self.volatile(node));
+        if let Action::Restart(node) | Action::FireTimer { node, .. } = action {
+            self.work += EVENT_COST;
+            self.after_input(node);
         }
+    }
+
+    pub fn has_room_for_actions(&self) -> bool {
+        self.schedule.len() < MAX_ACTIONS
+    }
+
+    pub fn disk_changed_at(&self, node: NodeId) -> Micros {
+        self.disks[node.index()].1
+    }
+
+    /// Returns those of `nodes` whose last change to their disk is closest to `time`.
+    pub fn changed_closest_to(&self, time: Micros, nodes: NodeSet) -> NodeSet {
+        let distance = |node: NodeId| self.disk_changed_at(node).0.abs_diff(time.0);
+        let least = nodes.iter().map(distance).min();
+        nodes
+            .iter()
+            .filter(|node| Some(distance(*node)) == least)
+            .collect()
     }
 
     pub fn now(&self) -> Micros {
@@ -185,7 +229,7 @@ impl Cluster {
 
 fn kind_of(message: &Message) -> MessageKind {
     match message {
-        Message::Call { .. } => MessageKind::Call,
+        Message::Call { method, .. } => MessageKind::Call(*method),
         Message::Reply { .. } => MessageKind::Reply,
     }
 }

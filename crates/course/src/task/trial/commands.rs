@@ -12,6 +12,9 @@ const MAX_REPEATED_VALUE: u64 = 3;
 const MAX_DRAWN_VALUES: [u64; 3] = [9, 99, 890];
 /// The share of commands that use the same key as the previous one, besides those that draw it.
 const SAME_KEY_PERCENT: u64 = 50;
+/// Until something is written, the share of commands that are of the first kind in the list. That
+/// is usually a write, since reads of an empty store reveal little.
+const FIRST_COMMAND_PERCENT: u64 = 70;
 /// The share of swaps that expect the latest value known to have been stored.
 const MATCHING_SWAP_PERCENT: u64 = 70;
 
@@ -64,7 +67,11 @@ impl<'a> Commands<'a> {
         }
         let key = self.last_key;
         let may_write = self.requests.overwrite || self.values_of(key).next().is_none();
-        match self.dice.pick(&self.requests.commands) {
+        let mut kind = self.dice.pick(&self.requests.commands);
+        if self.written.is_empty() && self.dice.chance(FIRST_COMMAND_PERCENT) {
+            kind = self.requests.commands[0];
+        }
+        match kind {
             CommandKind::Write if may_write => Command::Write {
                 key,
                 value: self.new_value(key),

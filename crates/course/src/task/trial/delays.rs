@@ -1,34 +1,75 @@
 //! The adversary of an asynchronous network, which decides how long to hold back each message.
 //!
 //! Independent random delays rarely produce the schedules that break quorum protocols, so each run
-//! follows one of several strategies. The choice for a message depends only on the seed and the
-//! message, which lets a counterexample be simplified one delay at a time.
+//! follows one of several strategies. Every message has its own random choices, which lets a
+//! counterexample be simplified one delay at a time.
 
-use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::ids::{Micros, NodeSet};
+use quorate_sim::action::MessageKey;
 use quorate_sim::delay::MAX_DELAY;
 
-use super::cluster::{MessageKind, Sent};
+use super::cluster::{Cluster, MessageKind, Sent};
 use super::{Dice, Stream};
 
 /// The possible time scales of a run. The longest outlasts any wait that a client would tolerate.
 const SCALES_MS: [u64; 10] = [
     200, 300, 500, 500, 1_000, 1_000, 3_000, 3_000, 12_000, 60_000,
 ];
-
 /// The longest delay in a run that must later calm down.
 const MAX_BOUNDED_DELAY_MS: u64 = 2_000;
+/// The share of methods that [`Strategy::StarvedMethods`] starves.
+const STARVED_PERCENT: u64 = 45;
 
 #[derive(Clone, Copy)]
 enum Strategy {
     /// Delays each message with the same probability.
     Independent { percent: u64 },
-    /// Lets each broadcast reach a bare majority first, so that consecutive quorums overlap in as
-    /// few nodes as possible. Sometimes that quorum is slow too.
+    /// Lets each broadcast reach a bare majority first, so that quorums overlap in as few nodes as
+    /// possible. Sometimes that quorum is slow too.
     BareQuorums { stall_percent: u64 },
-    /// Divides time into periods, and blocks some links until the end of each.
-    SlowLinks { percent: u64 },
-    /// Like `SlowLinks`, for all links of some nodes.
-    SlowNodes,
+    /// Like `BareQuorums`, but the calls of some methods reach only a fixed minority. For example,
+    /// updates stall halfway while queries go through.
+    StarvedMethods,
+    /// Divides time into periods, and holds back some groups of messages until the end of each.
+    Outages { scope: Scope, percent: u64 },
+}
+
+/// The messages that an outage affects together.
+#[derive(Clone, Copy)]
+enum Scope {
+    /// Those from one node to another.
+    Link,
+    /// Those to and from one node.
+    Node,
+    /// One node's calls of one method.
+    Method,
+}
+
+#[derive(Clone, Copy)]
+enum QuorumChoice {
+    Random,
+    /// The nodes whose disks changed longest ago, which have probably missed an update.
+    Stalest,
+    /// The nodes whose disks changed at about the same time as the sender's. They probably agree
+    /// with it, whether it is ahead or behind.
+    LikeSender,
+}
+
+const QUORUM_CHOICES: [&[QuorumChoice]; 3] = [
+    &[QuorumChoice::Random],
+    &[QuorumChoice::Random, QuorumChoice::Stalest],
+    &[
+        QuorumChoice::LikeSender,
+        QuorumChoice::LikeSender,
+        QuorumChoice::Stalest,
+    ],
+];
+
+/// Whether a run's delays must be short enough to wait for.
+#[derive(Clone, Copy)]
+pub(super) enum DelayRange {
+    Bounded,
+    Unbounded,
 }
 
 pub(super) struct Delays {
@@ -39,13 +80,8 @@ pub(super) struct Delays {
     longest: Micros,
     /// How often a message that is not needed gets the longest delay, which resembles a loss.
     longest_percent: u64,
-}
-
-/// Whether a run's delays must be short enough to wait for.
-#[derive(Clone, Copy, PartialEq)]
-pub(super) enum DelayRange {
-    Bounded,
-    Unbounded,
+    /// The ways to choose a bare majority, of which each broadcast draws one.
+    quorum_choices: &'static [QuorumChoice],
 }
 
 impl Delays {
@@ -55,14 +91,15 @@ impl Delays {
             DelayRange::Bounded => MAX_BOUNDED_DELAY_MS,
             DelayRange::Unbounded => MAX_DELAY.0 / 1_000,
         };
-        let strategy = match dice.between(1, 10) {
-            1..=2 => Strategy::Independent {
-                percent: dice.pick(&[15, 30, 50, 70]),
+        let outages = |scope, percent| Strategy::Outages { scope, percent };
+        let strategy = match dice.between(1, 12) {
+            1 => Strategy::Independent {
+                percent: dice.pick(&[15, 30, 50]),
             },
-            3 => Strategy::SlowLinks {
-                percent: dice.pick(&[30, 50]),
-            },
-            4 => Strategy::SlowNodes,
+            2 => outages(Scope::Link, dice.pick(&[30, 50])),
+            3 => outages(Scope::Node, 35),
+            4 => outages(Scope::Method, dice.pick(&[25, 40])),
+            5..=7 => Strategy::StarvedMethods,
             _ => Strategy::BareQuorums {
                 stall_percent: dice.pick(&[10, 20, 30]),
             },
@@ -73,41 +110,62 @@ impl Delays {
             scale_ms: dice.pick(&SCALES_MS).min(longest_ms),
             longest: Micros::from_millis(longest_ms),
             longest_percent: dice.pick(&[0, 50, 100, 100]),
+            quorum_choices: dice.pick(&QUORUM_CHOICES),
         }
     }
 
-    /// Returns the extra delay of `message`, which is one of the messages `sent` at time `now`.
-    pub fn choose(&self, message: &Sent, sent: &[Sent], now: Micros, nodes: u8) -> Option<Micros> {
-        let mut dice = self.dice_for(message);
-        let period = Micros::from_millis(self.scale_ms);
-        let (period_number, rest_of_period) =
-            (now.0 / period.0, Micros(period.0 - now.0 % period.0));
-        let is_slow = |from, to, percent| {
-            Dice::new(self.seed, Stream::SlowLink.subject(from, to), period_number).chance(percent)
-        };
-        match self.strategy {
-            Strategy::Independent { percent } => dice.chance(percent).then(|| {
-                let longest_percent = self.longest_percent / 2;
-                self.delay(&mut dice, longest_percent)
-            }),
-            Strategy::BareQuorums { stall_percent } => {
-                if self.is_outside_quorum(message, sent, nodes) {
-                    return Some(self.delay(&mut dice, self.longest_percent));
-                }
-                // Any of a quorum's messages can stall it, so share the probability among them.
-                let percent = stall_percent / u64::from(nodes / 2).max(1);
-                dice.chance(percent).then(|| self.delay(&mut dice, 0))
-            }
-            Strategy::SlowLinks { percent } => {
-                is_slow(message.from, message.to, percent).then_some(rest_of_period)
-            }
-            Strategy::SlowNodes => {
-                const SLOW_NODE_PERCENT: u64 = 35;
-                let mut ends = [message.from, message.to].into_iter();
-                ends.any(|node| is_slow(node, node, SLOW_NODE_PERCENT))
-                    .then_some(rest_of_period)
+    /// Returns the extra delays for the messages that have just been sent.
+    pub fn choose(&self, cluster: &Cluster) -> Vec<(MessageKey, Micros)> {
+        let mut delays = Vec::new();
+        for batch in cluster
+            .log
+            .sent
+            .chunk_by(|a, b| (a.from, a.kind) == (b.from, b.kind))
+        {
+            let mut quorum = None;
+            for message in batch {
+                let is_in_quorum = || {
+                    quorum
+                        .get_or_insert_with(|| self.quorum(batch, cluster))
+                        .contains(message.to)
+                };
+                let delay = self.choose_for(message, cluster, is_in_quorum);
+                delays.extend(delay.map(|delay| (message.key, delay)));
             }
         }
+        delays
+    }
+
+    fn choose_for(
+        &self,
+        message: &Sent,
+        cluster: &Cluster,
+        is_in_quorum: impl FnOnce() -> bool,
+    ) -> Option<Micros> {
+        let mut dice = self.dice_for(Stream::Message, message);
+        let stall_percent = match self.strategy {
+            Strategy::Independent { percent } => {
+                return dice
+                    .chance(percent)
+                    .then(|| self.delay(&mut dice, self.longest_percent / 2));
+            }
+            Strategy::Outages { scope, percent } => {
+                return self.outage(message, scope, percent, cluster.now());
+            }
+            Strategy::StarvedMethods => match self.starved_recipients(message.kind, cluster) {
+                Some(recipients) => {
+                    return (!recipients.contains(message.to)).then_some(self.longest);
+                }
+                None => 0,
+            },
+            Strategy::BareQuorums { stall_percent } => stall_percent,
+        };
+        if !is_in_quorum() {
+            return Some(self.delay(&mut dice, self.longest_percent));
+        }
+        // Any of a quorum's messages can stall it, so share the probability among them.
+        let percent = stall_percent / u64::from(cluster.size() / 2).max(1);
+        dice.chance(percent).then(|| self.delay(&mut dice, 0))
     }
 
     fn delay(&self, dice: &mut Dice, longest_percent: u64) -> Micros {
@@ -118,33 +176,78 @@ impl Delays {
         }
     }
 
-    /// Returns whether a message belongs to a broadcast, and its recipient is not among those that
-    /// form a majority with the sender.
-    fn is_outside_quorum(&self, message: &Sent, sent: &[Sent], nodes: u8) -> bool {
-        let is_broadcast =
-            |other: &&Sent| other.from == message.from && other.kind == MessageKind::Call;
-        let mut broadcast = sent.iter().filter(is_broadcast).peekable();
-        let Some(first) = broadcast
-            .peek()
-            .filter(|_| message.kind == MessageKind::Call)
-        else {
-            return false;
+    /// Chooses the recipients of a broadcast that form a majority with its sender.
+    fn quorum(&self, broadcast: &[Sent], cluster: &Cluster) -> NodeSet {
+        let recipients: NodeSet = broadcast.iter().map(|message| message.to).collect();
+        let size = cluster.size() / 2;
+        if recipients.len() <= size || broadcast[0].kind == MessageKind::Reply {
+            return recipients;
+        }
+        let mut dice = self.dice_for(Stream::Quorum, &broadcast[0]);
+        let running = recipients.intersection(cluster.running());
+        let time = match dice.pick(self.quorum_choices) {
+            QuorumChoice::Random => return dice.subset(running, size),
+            QuorumChoice::Stalest => Micros::ZERO,
+            QuorumChoice::LikeSender => cluster.disk_changed_at(broadcast[0].from),
         };
-        let subject = Stream::Quorum.subject(first.from, first.to);
-        let mut dice = Dice::new(self.seed, subject, first.key.number.into());
-        let recipients: NodeSet = broadcast.map(|other| other.to).collect();
-        !dice.subset(recipients, nodes / 2).contains(message.to)
+        (0..size).fold(NodeSet::EMPTY, |chosen, _| {
+            let next = dice.node(cluster.changed_closest_to(time, running.difference(chosen)));
+            next.map_or(chosen, |node| chosen.with(node))
+        })
     }
 
-    fn dice_for(&self, message: &Sent) -> Dice {
-        let subject = Stream::Message.subject(message.from, message.to);
-        Dice::new(self.seed, subject, message.key.number.into())
+    /// Returns the only nodes that the calls of a starved method reach.
+    fn starved_recipients(&self, kind: MessageKind, cluster: &Cluster) -> Option<NodeSet> {
+        let MessageKind::Call(method) = kind else {
+            return None;
+        };
+        let period = cluster.now().0 / self.longest.0;
+        let mut dice = Dice::new(self.seed, Stream::Outage.subject([method.0, 0]), period);
+        dice.chance(STARVED_PERCENT).then(|| {
+            let count = dice.between(0, cluster.minority().into()) as u8;
+            dice.subset(cluster.nodes(), count)
+        })
+    }
+
+    fn outage(&self, message: &Sent, scope: Scope, percent: u64, now: Micros) -> Option<Micros> {
+        let period = Micros::from_millis(self.scale_ms).0;
+        let delay_of_group = |group: [u16; 2]| {
+            let mut dice = Dice::new(self.seed, Stream::Outage.subject(group), now.0 / period);
+            dice.chance(percent).then(|| {
+                if dice.chance(self.longest_percent / 2) {
+                    self.longest
+                } else {
+                    Micros(period - now.0 % period)
+                }
+            })
+        };
+        let [from, to] = message.link();
+        match (scope, message.kind) {
+            (Scope::Link, _) => delay_of_group([from, to]),
+            (Scope::Node, _) => delay_of_group([from, from]).or_else(|| delay_of_group([to, to])),
+            (Scope::Method, MessageKind::Call(method)) => delay_of_group([from, method.0]),
+            (Scope::Method, MessageKind::Reply) => None,
+        }
+    }
+
+    fn dice_for(&self, stream: Stream, message: &Sent) -> Dice {
+        Dice::new(
+            self.seed,
+            stream.subject(message.link()),
+            message.key.number.into(),
+        )
+    }
+}
+
+impl Sent {
+    fn link(&self) -> [u16; 2] {
+        [self.from.0.into(), self.to.0.into()]
     }
 }
 
 impl Stream {
-    /// Identifies this stream's choices for one link.
-    fn subject(self, from: NodeId, to: NodeId) -> u64 {
-        u64::from_le_bytes([self as u8, from.0, to.0, 0, 0, 0, 0, 0])
+    /// Identifies this stream's choices for one link or another group of messages.
+    fn subject(self, group: [u16; 2]) -> u64 {
+        self as u64 | u64::from(group[0]) << 16 | u64::from(group[1]) << 32
     }
 }

@@ -13,6 +13,9 @@ use crate::task::check::{Faults, MaxDown};
 
 /// The share of runs in which nodes are down from the start.
 const INITIAL_CRASH_PERCENT: u64 = 30;
+/// The share of runs in which crashes only erase memory: they interrupt no request, and the node
+/// restarts at once. Other crashes tend to end the requests that would expose the loss.
+const AMNESIA_PERCENT: u64 = 50;
 /// The share of crashes that hit as many nodes as possible.
 const MASS_CRASH_PERCENT: u64 = 20;
 /// The share of crashes after which a node stays down, if a majority remains.
@@ -40,6 +43,10 @@ pub(super) struct FaultInjector {
     remaining: Faults,
     /// The probability of a fault after each input, in thousandths.
     rate_permille: u64,
+    /// The probability that a timer fires early after each input.
+    early_timer_percent: u64,
+    /// See [`AMNESIA_PERCENT`].
+    only_erases_memory: bool,
     /// The pending restarts and the end of a partition.
     repairs: Vec<TimedAction>,
     /// The time of the last fault or repair.
@@ -52,6 +59,12 @@ impl FaultInjector {
         FaultInjector {
             // A larger cluster needs more inputs for the same work.
             rate_permille: dice.pick(&[120, 300, 750]) / u64::from(nodes),
+            early_timer_percent: if faults.early_timers {
+                dice.pick(&[0, 10, 30, 50])
+            } else {
+                0
+            },
+            only_erases_memory: faults.max_down == MaxDown::All && dice.chance(AMNESIA_PERCENT),
             dice,
             remaining: faults,
             repairs: Vec::new(),
@@ -59,9 +72,9 @@ impl FaultInjector {
         }
     }
 
-    /// Possibly crashes a minority before the first request.
+    /// Possibly crashes a minority before the first request, in a check that is about tolerating one.
     pub fn start(&mut self, cluster: &mut Cluster, clients: &mut Clients<'_>) {
-        if self.dice.chance(INITIAL_CRASH_PERCENT) {
+        if self.remaining.max_down == MaxDown::Minority && self.dice.chance(INITIAL_CRASH_PERCENT) {
             for _ in 0..cluster.minority() {
                 self.crash(cluster, clients, None);
             }
@@ -88,6 +101,7 @@ impl FaultInjector {
         active: NodeId,
         leader: Option<NodeId>,
     ) {
+        self.fire_timers_early(cluster);
         if self.dice.between(0, 999) >= self.rate_permille {
             return;
         }
@@ -139,6 +153,18 @@ impl FaultInjector {
         }
     }
 
+    fn fire_timers_early(&mut self, cluster: &mut Cluster) {
+        while self.dice.chance(self.early_timer_percent)
+            && cluster.has_room_for_actions()
+            && let Some(node) = self.dice.node(cluster.running())
+        {
+            let timer_count = cluster.world.nodes[node.index()].timers.len() as u64;
+            let timer = self.dice.between(0, timer_count.saturating_sub(1)) as u8;
+            cluster.apply(Action::FireTimer { node, timer });
+            self.last_change_at = cluster.now();
+        }
+    }
+
     fn choose_kind(&mut self) -> Option<FaultKind> {
         let remaining = self.remaining;
         let budgets = [
@@ -176,7 +202,10 @@ impl FaultInjector {
             return None;
         }
         let allowed = running.intersection(self.remaining.nodes.unwrap_or(running));
-        let candidates = allowed.difference(clients.protected_nodes(cluster));
+        let mut candidates = allowed.difference(clients.protected_nodes(cluster));
+        if self.only_erases_memory {
+            candidates = candidates.difference(cluster.handling(|_, _| true));
+        }
         target
             .filter(|node| candidates.contains(*node))
             .or_else(|| self.dice.node(candidates))
@@ -193,13 +222,14 @@ impl FaultInjector {
         clients.before_crash(cluster, node);
         cluster.apply(action);
         let is_majority_up = cluster.size() - cluster.running().len() <= cluster.minority();
+        let may_stay_down = is_majority_up && !self.only_erases_memory;
         if self.remaining.restarts == 0
-            || (is_majority_up && self.dice.chance(PERMANENT_CRASH_PERCENT))
+            || (may_stay_down && self.dice.chance(PERMANENT_CRASH_PERCENT))
         {
             return;
         }
         self.remaining.restarts -= 1;
-        let downtime = if self.dice.chance(QUICK_RESTART_PERCENT) {
+        let downtime = if self.only_erases_memory || self.dice.chance(QUICK_RESTART_PERCENT) {
             self.dice.duration(1, 5)
         } else {
             self.dice.duration(1, MAX_DOWNTIME_MS)

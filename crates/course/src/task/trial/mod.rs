@@ -47,8 +47,6 @@ const TIMELY_SCALE_MS: u64 = 1_500;
 const MAX_SAFETY_EVENTS: u64 = 1_500;
 /// The work after which a request that is still owed a result counts as stalled, in events.
 const MAX_PROGRESS_EVENTS: u64 = 30_000;
-/// No more messages are delayed once a run has this many actions, so that it fits in a link.
-const MAX_ACTIONS: usize = 1_500;
 /// How long ordinary requests may remain unanswered before the final ones begin anyway.
 const MAX_WAIT_FOR_RECOVERY: Micros = Micros::from_millis(10_000);
 
@@ -62,7 +60,7 @@ enum Stream {
     Delays,
     Message,
     Quorum,
-    SlowLink,
+    Outage,
 }
 
 impl Stream {
@@ -371,25 +369,18 @@ impl Driver<'_> {
     }
 
     fn delay_sent_messages(&mut self) {
-        let mut sent = std::mem::take(&mut self.cluster.log.sent);
-        let (now, nodes) = (self.cluster.now(), self.cluster.size());
-        let may_delay = self.phase == Phase::Requests && self.cluster.schedule.len() < MAX_ACTIONS;
+        let may_delay = self.phase == Phase::Requests && self.cluster.has_room_for_actions();
         if let Some(delays) = self.delays.as_ref().filter(|_| may_delay) {
-            for message in sent
-                .iter()
-                .filter(|message| !self.omitted_delays.contains(&message.key))
-            {
-                if let Some(by) = delays.choose(message, &sent, now, nodes) {
-                    self.cluster.apply(Action::Delay {
-                        message: message.key,
-                        by,
-                    });
-                    self.delayed_until = self.delayed_until.max(now.saturating_add(by));
+            for (message, by) in delays.choose(&self.cluster) {
+                if !self.omitted_delays.contains(&message) {
+                    self.cluster.apply(Action::Delay { message, by });
+                    self.delayed_until = self
+                        .delayed_until
+                        .max(self.cluster.now().saturating_add(by));
                 }
             }
         }
-        sent.clear();
-        self.cluster.log.sent = sent;
+        self.cluster.log.sent.clear();
     }
 
     fn judge_observations(&mut self) -> Result<(), Violation> {
