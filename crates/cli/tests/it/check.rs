@@ -112,5 +112,5 @@ fn surviving_mutants_are_listed_unless_skipped() {
     check(&[])
         .stdout(contains("    line 3: `unused = None` -> `pass`\n"))
         .stdout(contains("self.disk").not());
-    check(&["--no-mutants"]).stdout(contains("mutants").not());
+    check(&["--no-mutants"]).stdout("<stdin>: ok\n");
 }

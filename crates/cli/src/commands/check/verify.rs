@@ -98,9 +98,13 @@ fn verify_lecture(bytes: &[u8]) -> Result<Verification, LocalizedMsg> {
 fn verify_task(bytes: &[u8]) -> Result<Verification, LocalizedMsg> {
     let task = task::parse(bytes)?;
     let failures = task.verify();
+    // Built-in tasks are embedded without their answers.
+    let mut without_answers = task.clone();
+    without_answers.solution.clear();
+    without_answers.wrong.clear();
     Ok(Verification {
         no_ops: Vec::new(),
-        shadows_built_in: task::find(&task.id).is_some_and(|built_in| *built_in != task),
+        shadows_built_in: task::find(&task.id).is_some_and(|built_in| *built_in != without_answers),
         id: Some(DocumentId {
             kind: FileKind::Task,
             name: task.id.clone(),
