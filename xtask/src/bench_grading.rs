@@ -13,8 +13,8 @@ use crate::step::step;
 
 /// Right and wrong programs, in one folder per task.
 const CORPUS: &str = "tests/fixtures/submissions";
-/// The task whose solutions take longest to grade.
-const SLOWEST_TASK: &str = "after-you";
+/// Single-decree Paxos. The two Paxos tasks take longest to grade.
+const PAXOS_TASK: &str = "second-vote";
 
 const CLASS_SIZE: usize = 200;
 const JOBS: &str = "2";
@@ -33,11 +33,11 @@ pub fn measure(sh: &Shell) -> Result<String> {
     let corpus = paths::root().join(CORPUS);
     let all = programs_below(&corpus)?;
     // A correct program is the worst case, because no check can stop early.
-    let mut slowest = programs_below(&corpus.join(SLOWEST_TASK))?;
-    slowest.retain(|path| paths::file_name(path).starts_with("right_"));
+    let mut paxos = programs_below(&corpus.join(PAXOS_TASK))?;
+    paxos.retain(|path| paths::file_name(path).starts_with("right_"));
 
     let mut output = String::new();
-    for (class, programs) in [("mixed", all), ("slowest", slowest)] {
+    for (class, programs) in [("mixed", all), ("paxos", paxos)] {
         let name = format!("Grade {CLASS_SIZE} submissions ({class})");
         let usage = step(&name, || grade_class(sh, &programs))?;
         output += &format!("seconds_{class} {:.1}\n", usage.elapsed.as_secs_f64());

@@ -99,6 +99,6 @@ const CLASS_MEGABYTES: Option<Target> = Some(AtMost(1_000.0));
 pub const GRADING: &[Metric] = &[
     metric("seconds_mixed", "Grading 200 right and wrong programs for all tasks, s", CLASS_SECONDS),
     metric("megabytes_mixed", "Peak memory, all tasks, MB", CLASS_MEGABYTES),
-    metric("seconds_slowest", "Grading 200 right programs for the slowest task, s", CLASS_SECONDS),
-    metric("megabytes_slowest", "Peak memory, slowest task, MB", CLASS_MEGABYTES),
+    metric("seconds_paxos", "Grading 200 right programs for the Paxos task, s", CLASS_SECONDS),
+    metric("megabytes_paxos", "Peak memory, Paxos task, MB", CLASS_MEGABYTES),
 ];
