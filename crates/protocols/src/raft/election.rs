@@ -206,6 +206,7 @@ impl StepContext<'_, Raft> {
             ack_overdue: false,
             acked_round: 0,
             recently_active: false,
+            rejections_at_match: 0,
         };
         self.volatile.role = Role::Leader(Box::new(Leader {
             progress: vec![progress; usize::from(self.config.0.nodes)],

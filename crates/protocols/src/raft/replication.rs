@@ -16,6 +16,11 @@ const MAX_ENTRIES_PER_MESSAGE: usize = 64;
 /// The leader rejects requests while this many entries are uncommitted.
 const MAX_UNCOMMITTED: Slot = 192;
 
+/// After this many rejections in a row at a follower's match index, the leader no longer trusts that
+/// index. A few can be delayed replies. Any more mean that a broken rule has made the index too high,
+/// and the leader would otherwise resend the same entries forever.
+const MAX_REJECTIONS_AT_MATCH: u8 = 16;
+
 /// The reason for sending to a follower.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum AppendReason {
@@ -303,6 +308,7 @@ impl StepContext<'_, Raft> {
         };
         let progress = self.progress_mut(from);
         progress.is_replicating = true;
+        progress.rejections_at_match = 0;
         progress.ack_overdue &= match_index <= progress.match_index;
         progress.match_index = progress.match_index.max(match_index);
         progress.next_index = progress.next_index.max(progress.match_index);
@@ -331,8 +337,13 @@ impl StepContext<'_, Raft> {
             return;
         }
         let progress = self.record_response(from, round);
-        if conflict_index == 0 {
-            progress.match_index = 0; // the follower may have lost its disk
+        if prev_log_index == progress.match_index && prev_log_index < progress.next_index {
+            progress.rejections_at_match += 1;
+        }
+        // A conflict at the start of the log means that the follower may have lost its disk.
+        if conflict_index == 0 || progress.rejections_at_match >= MAX_REJECTIONS_AT_MATCH {
+            progress.match_index = 0;
+            progress.rejections_at_match = 0;
         }
         let next_index = conflict_index
             .min(prev_log_index.saturating_sub(1))

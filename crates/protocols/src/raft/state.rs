@@ -91,6 +91,8 @@ pub struct FollowerProgress {
     pub acked_round: u32,
     /// The follower has responded since the last CheckQuorum timeout.
     pub recently_active: bool,
+    /// How often in a row the follower has rejected entries that directly follow `match_index`.
+    pub rejections_at_match: u8,
 }
 
 /// A ReadIndex read, which is answered once a quorum acknowledges `round`.
