@@ -218,7 +218,9 @@ fn required_budgets(rule: &str) -> &'static [(BudgetKind, u8)] {
             (BudgetKind::Tick, 1),
             (BudgetKind::Skew, 1),
         ],
-        "no_prev_log_check" | "count_old_term_votes" => &[(BudgetKind::Timeout, 2)],
+        "always_truncate" | "no_prev_log_check" => &[(BudgetKind::Timeout, 2)],
+        // One candidate campaigns twice, and its rival once.
+        "count_old_term_votes" => &[(BudgetKind::Timeout, 3)],
         "no_version_check" => &[(BudgetKind::Duplicate, 1)],
         // Takes two leader changes: the third leader loses the first one's writes.
         "truncate_to_high_watermark" => &[(BudgetKind::Timeout, 2)],

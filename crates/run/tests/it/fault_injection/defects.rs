@@ -44,7 +44,7 @@ struct Defect {
 /// Raft, the second-to-last argument is `soak_runs`.
 #[rustfmt::skip]
 fn defects() -> Vec<Defect> {
-    use raft_faults::{competing_candidates, early_membership_change, slow_leader_clock, unstable_leader, unstable_leader_or_removed_nodes};
+    use raft_faults::{competing_candidates, early_membership_change, impatient_candidate, slow_leader_clock, unstable_leader, unstable_leader_or_removed_nodes};
     use vote::Mode::{Coordinator, Leaderless, AllToAll};
 
     const ALL: &[PropertyId] = &[PropertyId::Agreement, PropertyId::DecisionDurability, PropertyId::Linearizable];
@@ -99,9 +99,9 @@ fn defects() -> Vec<Defect> {
         raft("early_membership_change", &[4], early_membership_change, 300, &[2, 13, 16]),
         raft("ignore_clock_drift", &[3], slow_leader_clock, 300, &[53]),
         raft("always_truncate", &[3], unstable_leader, 100, &[0]),
-        raft("no_prev_log_check", &[3], unstable_leader, 100, &[0]),
-        raft("match_index_from_log_length", &[3], unstable_leader, 100, &[0]),
-        raft("count_old_term_votes", &[3], competing_candidates, 300, &[0]),
+        raft("no_prev_log_check", &[3], unstable_leader, 100, &[0, 5]),
+        raft("match_index_from_log_length", &[3], unstable_leader, 100, &[0, 22]),
+        raft("count_old_term_votes", &[3], impatient_candidate, 300, &[0, 5, 16, 37]),
 
         // The rules of PBFT and Bracha's broadcast, and `rejoin_at_high_watermark`, are not listed
         // because random faults do not expose them. The `known_bugs` tests cover them with the

@@ -164,6 +164,26 @@ pub fn competing_candidates(harness: &mut FaultHarness<Raft>, rng: &mut KeyedRng
     write(harness, 1, nodes[1]);
 }
 
+/// A candidate starts another election just after a node has voted for it, and so does that voter.
+pub fn impatient_candidate(harness: &mut FaultHarness<Raft>, rng: &mut KeyedRng) {
+    let nodes = shuffled(harness, rng);
+    let (candidate, voter) = (nodes[0], nodes[1]);
+    let time_out = |node| Action::FireTimer { node, timer: 0 };
+    harness.heal();
+    harness.act(time_out(candidate));
+    for _ in 0..20 {
+        if harness.world.nodes[voter.index()].durable.voted_for == Some(candidate) {
+            harness.act(time_out(voter));
+            harness.act(time_out(candidate));
+            break;
+        }
+        harness.step();
+    }
+    run_events(harness, rng.between(0, 10));
+    write(harness, 0, candidate);
+    write(harness, 1, voter);
+}
+
 /// Isolates the leader from its followers, slows its clock and speeds up theirs.
 pub fn slow_leader_clock(harness: &mut FaultHarness<Raft>, rng: &mut KeyedRng) {
     let Some(leader) = leader(harness) else {

@@ -40,6 +40,42 @@ fn voting_without_log_check_loses_committed_entry() {
     buggy.assert_counterexample_length("survival", 12, &correct);
 }
 
+#[test]
+fn truncating_without_conflict_loses_committed_entry() {
+    let correct = one_writer(&[])
+        .properties(&["survival"])
+        .budget(BudgetKind::Timeout, 2);
+    let buggy = correct.clone().inject_defect("always_truncate");
+    buggy.assert_counterexample_length("survival", 8, &correct);
+}
+
+#[test]
+fn skipping_prev_log_check_loses_committed_entry() {
+    let correct = one_writer(&[])
+        .properties(&["survival"])
+        .budget(BudgetKind::Timeout, 2);
+    let buggy = correct.clone().inject_defect("no_prev_log_check");
+    buggy.assert_counterexample_length("survival", 9, &correct);
+}
+
+#[test]
+fn match_index_from_log_length_commits_without_majority() {
+    let correct = one_writer(&[])
+        .properties(&["survival"])
+        .budget(BudgetKind::Timeout, 1);
+    let buggy = correct.clone().inject_defect("match_index_from_log_length");
+    buggy.assert_counterexample_length("survival", 6, &correct);
+}
+
+#[test]
+fn counting_old_term_vote_elects_two_leaders() {
+    let correct = one_writer(&[])
+        .properties(&["one_leader"])
+        .budget(BudgetKind::Timeout, 3);
+    let buggy = correct.clone().inject_defect("count_old_term_votes");
+    buggy.assert_counterexample_length("one_leader", 7, &correct);
+}
+
 /// Starts at panel (c) of figure 8 in the Raft paper. Node 1 has an entry from term 1 and campaigns
 /// in term 3, node 2 has an entry from term 2 and is down, and node 3 has an empty log.
 #[test]
