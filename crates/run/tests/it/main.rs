@@ -18,6 +18,7 @@ mod parameters;
 mod probe_accuracy;
 mod register_options;
 mod replay;
+mod rules;
 mod run_tree;
 mod schema;
 mod schema_generation;

@@ -87,20 +87,27 @@ mod tests {
         let error = |protocol: &str, to: &str, rule: &str| {
             error_text(&format!(
                 r#"{{"version": 2, "protocol": "{protocol}", "plan": [{{"at": 5, "action": {{"override_rule":
-                {{"message": {{"from": 1, "to": {to}, "number": 0}}, "rule": "{rule}", "holds": true}}}}}}]}}"#
+                {{"message": {{"from": {{"node": 1}}, "to": {to}, "number": 0}}, "rule": "{rule}", "holds": true}}}}}}]}}"#
             ))
         };
+        let (to_node, to_client) = (r#"{"node": 2}"#, r#"{"client": "A"}"#);
         for (text, expected) in [
             (
-                error("paxos", "2", "raft_log_up_to_date"),
+                error("paxos", to_node, "raft_log_up_to_date"),
                 "belongs to the protocol “raft”",
             ),
-            (error("pbft", "2", "pbft_in_view"), "can't be overridden"),
             (
-                error("raft", "\"A\"", "raft_log_up_to_date"),
+                error("pbft", to_node, "pbft_in_view"),
+                "can't be overridden",
+            ),
+            (
+                error("raft", to_client, "raft_log_up_to_date"),
                 "addressed to a node",
             ),
-            (error("raft", "2", "raft_no_such_rule"), "raft_no_such_rule"),
+            (
+                error("raft", to_node, "raft_no_such_rule"),
+                "raft_no_such_rule",
+            ),
         ] {
             assert!(
                 text.contains("/plan/0/action/override_rule") && text.contains(expected),

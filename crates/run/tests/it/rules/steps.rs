@@ -1,0 +1,292 @@
+//! The rules of single steps, and overrides in runs, links and files.
+//!
+//! Most tests use a bundled scenario with all rules enabled, in which node 3 has missed a committed
+//! write and asks node 2 for its vote. Comments number nodes from 1, as the app does.
+
+use quorate_core::i18n::{Lang, render};
+use quorate_core::ids::{ClientId, NodeId};
+use quorate_core::op::{Command, Key};
+use quorate_protocols::PropertyId;
+use quorate_protocols::rules::{
+    DecisionPoint, DecisionRecord, Operand, Rule, RuleOverride, RuleStatus,
+};
+use quorate_run::view_model::rules::StepRules;
+use quorate_run::view_model::{BranchId, PropertyStatus};
+use quorate_run::{Deadline, Run, find_no_ops};
+use quorate_sim::action::Action;
+use quorate_sim::scenario::{Scenario, catalog, parse, permalink};
+use quorate_test_support::{millis, open_link, open_scenario, scenario_with};
+
+const VOTER: NodeId = NodeId(1);
+
+fn bundled(id: &str) -> Scenario {
+    catalog::by_id(id).expect("the scenario exists")
+}
+
+/// Returns the run just after node 3 has become a candidate, and node 2's upcoming step.
+fn before_vote() -> (Run, StepRules) {
+    let mut scenario = bundled("raft-vote-for-anyone");
+    scenario.disabled_rules.clear();
+    let mut run = open_scenario(&scenario);
+    run.advance_to(millis(700));
+    let step = run
+        .next_decision(VOTER, |_| true)
+        .expect("the request arrives");
+    (run, step)
+}
+
+fn decision(step: &StepRules, point: DecisionPoint) -> &DecisionRecord {
+    let mut decisions = step.decisions.iter();
+    decisions
+        .find(|decision| decision.point == point)
+        .expect("the step has the decision point")
+}
+
+fn statuses(decision: &DecisionRecord) -> Vec<RuleStatus> {
+    decision.checks.iter().map(|check| check.status).collect()
+}
+
+fn rendered(operands: &[Operand]) -> Vec<String> {
+    let line =
+        |operand: &Operand| format!("{} {}", operand.name, render(&operand.values[0], Lang::En));
+    operands.iter().map(line).collect()
+}
+
+fn has_lost_write(run: &mut Run) -> bool {
+    run.advance_to(millis(3_000));
+    let mut states = run.properties().into_iter();
+    states.any(|state| {
+        state.property.id == PropertyId::Linearizable && state.status == PropertyStatus::Violated
+    })
+}
+
+#[test]
+fn step_lists_rules_with_values_from_before_the_step() {
+    let (_, step) = before_vote();
+    assert_eq!(
+        render(&step.handler, Lang::En),
+        "Node 2 handles “RequestVote, term 2” from node 3"
+    );
+    let vote = decision(&step, DecisionPoint::RaftGrantVote);
+    assert_eq!(
+        statuses(vote),
+        [RuleStatus::Passed, RuleStatus::Passed, RuleStatus::Failed]
+    );
+    assert_eq!(
+        (vote.answer(), vote.failed_rules()),
+        (Some(false), vec![Rule::RaftLogUpToDate])
+    );
+    assert_eq!(
+        rendered(&vote.state()),
+        [
+            "currentTerm 1",
+            "votedFor node 1",
+            "lastLogTerm 1",
+            "lastLogIndex 2"
+        ]
+    );
+    assert_eq!(
+        rendered(&vote.message()),
+        [
+            "term 2",
+            "candidateId node 3",
+            "lastLogTerm 0",
+            "lastLogIndex 0"
+        ]
+    );
+}
+
+#[test]
+fn preview_equals_recorded_step() {
+    let (mut run, preview) = before_vote();
+    let message = preview.message.expect("the step handles a message");
+    assert_eq!(run.message_rules(message).as_ref(), Some(&preview));
+    run.advance_to(preview.at);
+    assert_eq!(run.latest_step_rules(Some(VOTER)).as_ref(), Some(&preview));
+    run.advance_to(millis(3_000));
+    assert_eq!(run.step_rules(preview.step).as_ref(), Some(&preview));
+    assert_eq!(run.message_rules(message), Some(preview));
+}
+
+#[test]
+fn timer_step_is_shown_but_cannot_be_overridden() {
+    let (mut run, _) = before_vote();
+    let step = run.latest_step_rules(None).expect("a timer has fired");
+    assert!(!decision(&step, DecisionPoint::RaftBecomeLeader).can_override);
+    let position = run.position();
+    let forced = RuleOverride {
+        rule: Rule::RaftVoteQuorum,
+        holds: true,
+    };
+    assert!(run.override_step(&step, &[forced]).is_err());
+    assert_eq!(run.position(), position);
+}
+
+#[test]
+fn override_of_past_step_forks_replays_from_link_and_can_be_undone() {
+    let (mut run, step) = before_vote();
+    assert!(!has_lost_write(&mut run));
+    let overrides = decision(&step, DecisionPoint::RaftGrantVote).overrides_for_yes();
+    run.override_step(&step, &overrides)
+        .expect("the rule can be overridden");
+    assert_eq!(run.current_branch_id(), BranchId(1));
+    let taken = run.latest_step_rules(None).expect("the step was executed");
+    let vote = decision(&taken, DecisionPoint::RaftGrantVote);
+    assert_eq!(
+        (vote.answer(), vote.checks[2].status),
+        (Some(true), RuleStatus::Overridden)
+    );
+    assert!(has_lost_write(&mut run));
+
+    let mut reopened = open_link(&permalink::encode(&run.scenario()));
+    assert!(has_lost_write(&mut reopened));
+    assert_eq!(reopened.hash(), run.hash());
+
+    run.undo().expect("the override is a user action");
+    assert!(!has_lost_write(&mut run));
+}
+
+/// After a wrong truncation, the leader's match index for the follower is too high.
+#[test]
+fn leader_repairs_follower_that_deleted_acknowledged_entries() {
+    let mut scenario = bundled("raft-stale-append");
+    scenario.disabled_rules.clear();
+    scenario.schedule.retain(|entry| entry.at < millis(400));
+    let mut run = open_scenario(&scenario);
+    let keeps_entries = |step: &StepRules| {
+        step.decisions
+            .iter()
+            .any(|decision| decision.failed_rules() == [Rule::RaftEntryConflicts])
+    };
+    let step = run
+        .next_decision(NodeId(1), keeps_entries)
+        .expect("a heartbeat is delayed");
+    let forced = RuleOverride {
+        rule: Rule::RaftEntryConflicts,
+        holds: true,
+    };
+    run.override_step(&step, &[forced])
+        .expect("the rule can be overridden");
+    let command = Command::Write {
+        key: Key(0),
+        value: 5,
+    };
+    run.act(Action::Request {
+        client: ClientId(1),
+        node: None,
+        command,
+    })
+    .expect("the client exists");
+    run.advance_to(millis(3_000));
+    assert!(run.history(2).iter().all(|op| op.answered.is_some()));
+}
+
+#[test]
+fn disabled_rule_is_shown_as_disabled() {
+    let (_, correct) = before_vote();
+    let mut run = open_scenario(&bundled("raft-vote-for-anyone"));
+    run.advance_to(correct.at);
+    let step = run.step_rules(correct.step).expect("the step is recorded");
+    let vote = decision(&step, DecisionPoint::RaftGrantVote);
+    assert_eq!(
+        (vote.answer(), vote.checks[2].status),
+        (Some(true), RuleStatus::Disabled)
+    );
+}
+
+#[test]
+fn refusal_leaves_later_decision_points_unreached() {
+    let mut scenario = bundled("raft-no-prev-log-check");
+    scenario.disabled_rules.clear();
+    let is_refusal = |step: &StepRules| {
+        step.decisions
+            .iter()
+            .any(|decision| decision.failed_rules() == [Rule::RaftPrevLogMatches])
+    };
+    let step = open_scenario(&scenario)
+        .next_decision(NodeId(2), is_refusal)
+        .expect("node 3 lacks an entry");
+    let truncation = decision(&step, DecisionPoint::RaftTruncateLog);
+    assert_eq!(statuses(truncation), [RuleStatus::NotReached]);
+    assert_eq!(
+        (truncation.answer(), truncation.can_override),
+        (None, false)
+    );
+}
+
+#[test]
+fn pbft_checks_all_its_rules_and_allows_no_override() {
+    let mut run = open_scenario(&bundled("pbft-silent-primary"));
+    // A replica with a slow clock joins the view change before its own timer fires.
+    let slow_clock = Action::Skew {
+        node: NodeId(3),
+        permille: 1_000,
+    };
+    run.act(slow_clock).expect("the node is up");
+    run.advance_to(millis(5_000));
+    let steps = (0..run.end().step).filter_map(|step| run.step_rules(step));
+    let decisions: Vec<DecisionRecord> = steps.flat_map(|step| step.decisions).collect();
+    assert!(decisions.iter().all(|decision| !decision.can_override));
+    for &rule in Rule::ALL
+        .iter()
+        .filter(|rule| rule.decision_point().protocol_id() == "pbft")
+    {
+        assert!(
+            decisions.iter().any(|decision| decision.has_checked(rule)),
+            "{rule:?}"
+        );
+    }
+    assert!(!open_scenario(&scenario_with("zab", &[])).has_rules());
+}
+
+#[test]
+fn rule_of_another_protocol_is_rejected_in_run_and_link() {
+    let (mut run, step) = before_vote();
+    let overrides = decision(&step, DecisionPoint::RaftGrantVote).overrides_for_yes();
+    let message = run
+        .cursor()
+        .world
+        .in_flight()
+        .next()
+        .expect("a request is in flight")
+        .key;
+    let rule = Rule::PaxosAcceptQuorum;
+    assert!(
+        run.act(Action::OverrideRule {
+            message,
+            rule,
+            holds: true
+        })
+        .is_err()
+    );
+
+    run.override_step(&step, &overrides)
+        .expect("the rule can be overridden");
+    let mut scenario = run.scenario();
+    scenario.protocol = "paxos".to_owned();
+    let error = permalink::decode(&permalink::encode(&scenario)).expect_err("the rule is Raft's");
+    assert!(
+        render(&error, Lang::En).contains("belongs to the protocol “raft”"),
+        "{error:?}"
+    );
+}
+
+#[test]
+fn file_is_warned_about_override_of_unchecked_rule() {
+    let warnings = |rule: &str| {
+        let file = format!(
+            r#"{{"version": 2, "protocol": "raft", "plan": [
+                {{"at": "100ms", "action": {{"fire_timer": {{"node": 1, "timer": 0}}}}}},
+                {{"at": "101ms", "action": {{"override_rule": {{"rule": "{rule}", "holds": false,
+                    "message": {{"from": {{"node": 1}}, "to": {{"node": 2}}, "number": 0}}}}}}}}]}}"#
+        );
+        let file = parse::scenario_file(file.as_bytes()).expect("the file is valid");
+        find_no_ops(&file, Deadline::NEVER)
+    };
+    assert_eq!(warnings("raft_log_up_to_date"), []);
+    let warning = render(&warnings("raft_prev_log_matches")[0], Lang::En);
+    assert!(
+        warning.contains("/plan/1") && warning.contains("does not check"),
+        "{warning}"
+    );
+}
