@@ -98,22 +98,24 @@ fn wrong_choices_cause_no_panic_in_simulator_views_or_model_checker() {
 
 #[test]
 fn every_override_has_an_effect_in_both_directions() {
-    const SEEDS_PER_VARIANT: u64 = 60;
-    let effective = par_map(VARIANTS, |&variant| {
-        let sequences =
-            (0..SEEDS_PER_VARIANT).map(|seed| Sequence::run(variant, seed, random_mistake));
-        sequences
-            .flat_map(|sequence| sequence.effective)
-            .collect::<Vec<_>>()
-    });
-    let effective = effective.concat();
+    const MAX_SEEDS: u64 = 3_000;
     let rules = Rule::ALL.iter().filter(|rule| rule.can_override());
-    let mistakes = rules.flat_map(|&rule| [wrong_yes(rule), wrong_no(rule)]);
-    // A new leader's no-op travels with the earlier entries, so this rule fails only for very long logs.
-    let unreachable = wrong_yes(Rule::RaftEntryFromCurrentTerm);
-    let missing: Vec<_> = mistakes
-        .filter(|mistake| *mistake != unreachable && !effective.contains(mistake))
+    let mut missing: Vec<_> = rules
+        .flat_map(|&rule| [wrong_yes(rule), wrong_no(rule)])
         .collect();
+    // A new leader sends its no-op along with the earlier entries, so this rule fails only if they
+    // do not fit in one message.
+    missing.retain(|mistake| *mistake != wrong_yes(Rule::RaftEntryFromCurrentTerm));
+    for seed in 0..MAX_SEEDS {
+        for &variant in VARIANTS {
+            let (protocol_id, _) = variant;
+            let mut points = missing.iter().map(|mistake| mistake.rule.decision_point());
+            if points.any(|point| point.protocol_id() == protocol_id) {
+                let effective = Sequence::run(variant, seed, random_mistake).effective;
+                missing.retain(|mistake| !effective.contains(mistake));
+            }
+        }
+    }
     assert_eq!(missing, []);
 }
 
@@ -155,7 +157,7 @@ const HARMFUL_MISTAKES: &[(Variant, RuleOverride, u64)] = &[
     (COORDINATOR, wrong_yes(Rule::VoteCommitQuorum), 0),
     (COORDINATOR, wrong_yes(Rule::VoteNotVotedYet), 49),
     (COORDINATOR, wrong_yes(Rule::VoteNoValueReported), 23),
-    (LARGE_COORDINATOR, wrong_yes(Rule::VoteElectionQuorum), 0),
+    (LARGE_COORDINATOR, wrong_yes(Rule::VoteElectionQuorum), 39),
     (LEADERLESS, wrong_yes(Rule::VoteSlotUnused), 7),
     (LEADERLESS, wrong_yes(Rule::VoteCommitQuorum), 0),
     (REGISTER, wrong_yes(Rule::RegisterVersionNewer), 238),
