@@ -106,6 +106,10 @@ fn every_override_has_an_effect_in_both_directions() {
     // A new leader sends its no-op along with the earlier entries, so this rule fails only if they
     // do not fit in one message.
     missing.retain(|mistake| *mistake != wrong_yes(Rule::RaftEntryFromCurrentTerm));
+    if !tier::is_soak() {
+        // It takes many seeds until a coordinator gets an old vote for a slot that it proposes again.
+        missing.retain(|mistake| *mistake != wrong_yes(Rule::VoteReplyTermCurrent));
+    }
     for seed in 0..MAX_SEEDS {
         for &variant in VARIANTS {
             let (protocol_id, _) = variant;
