@@ -165,8 +165,10 @@ pub(super) struct HarmDetector {
     /// The number of client writes committed so far.
     pub committed_writes: u32,
     replicated: Replicated,
+    /// Whether a term may have only one leader. In Multi-Paxos, two ballots can share a round.
+    has_exclusive_terms: bool,
     now: Micros,
-    /// The first leader of each term.
+    /// The latest leader of each term.
     leaders: BTreeMap<u32, NodeId>,
     /// The first decision in each slot, and the node that made it.
     decisions: BTreeMap<Slot, (NodeId, LogCommand)>,
@@ -184,6 +186,7 @@ impl HarmDetector {
                 AnyProtocol::SinglePaxos(_) => Replicated::SingleValue,
                 _ => Replicated::Log,
             },
+            has_exclusive_terms: !matches!(protocol, AnyProtocol::MultiPaxos(_)),
             now: Micros::ZERO,
             leaders: BTreeMap::new(),
             decisions: BTreeMap::new(),
@@ -204,11 +207,11 @@ impl HarmDetector {
     }
 
     fn on_elected(&mut self, node: NodeId, term: u32) -> Option<Harm> {
-        let first = *self.leaders.entry(term).or_insert(node);
+        let first = self.leaders.insert(term, node).unwrap_or(node);
         if self.leaders.len() > MAX_REMEMBERED {
             self.leaders.pop_first();
         }
-        (first != node).then_some(Harm::TwoLeaders {
+        (self.has_exclusive_terms && first != node).then_some(Harm::TwoLeaders {
             term,
             first,
             second: node,
@@ -350,4 +353,49 @@ fn is_write(command: Command) -> bool {
         command,
         Command::Write { .. } | Command::Append { .. } | Command::CompareAndSwap { .. }
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate_protocols::params::ParamValue;
+    use quorate_run::build_protocol;
+    use quorate_sim::scenario::{Scenario, catalog};
+
+    use super::*;
+
+    fn harm_after(scenario: &Scenario, events: [ProtocolEvent; 2]) -> Option<Harm> {
+        let protocol = build_protocol(scenario).expect("the scenario is valid");
+        let mut detector = HarmDetector::new(&protocol);
+        detector.on_protocol_event(NodeId(0), events[0]);
+        detector.on_protocol_event(NodeId(1), events[1]);
+        detector.harm
+    }
+
+    #[test]
+    fn two_leaders_are_a_harm_in_raft_but_not_in_multi_paxos() {
+        let elections = [ProtocolEvent::BecameLeader { term: 1 }; 2];
+        let raft = catalog::default_for_protocol("raft");
+        assert!(harm_after(&raft, elections).is_some());
+        let mut paxos = catalog::default_for_protocol("paxos");
+        paxos.set_param("mode", ParamValue::Text("multi".to_owned()));
+        assert_eq!(harm_after(&paxos, elections), None);
+    }
+
+    #[test]
+    fn conflict_is_a_harm_only_if_it_involves_a_write() {
+        let raft = catalog::default_for_protocol("raft");
+        let against_noop = |command| {
+            let decided = [Command::Noop, command].map(|command| ProtocolEvent::Decided {
+                slot: 0,
+                log_command: LogCommand {
+                    request: None,
+                    command,
+                },
+            });
+            harm_after(&raft, decided)
+        };
+        let key = Key(0);
+        assert_eq!(against_noop(Command::Read { key }), None);
+        assert!(against_noop(Command::Write { key, value: 7 }).is_some());
+    }
 }
