@@ -175,3 +175,12 @@ fn directory_without_programs_exits_with_2() {
     let results = grade(&directory, &["nap", ".", "--format", "gradescope"]).code(2);
     assert_eq!(results.json()["score"], 0);
 }
+
+#[test]
+fn submitted_file_cannot_become_the_task() {
+    let task = read(repo_path("static/tasks/01-nap.json"));
+    let directory = directory_with(&[("class/aaron.json", &task), ("class/ann.py", &solution())]);
+    grade(&directory, &["class/aaron.json", "class/ann.py"])
+        .code(2)
+        .stderr(contains("--task"));
+}

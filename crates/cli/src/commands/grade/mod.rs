@@ -140,7 +140,16 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
 /// Loads the tasks and the files that the arguments name.
 fn open_gradebook(args: &Args) -> Result<Gradebook> {
     let (task_inputs, inputs) = match &args.arguments[..] {
-        [first, _, ..] if args.tasks.is_empty() && names_task(first) => args.arguments.split_at(1),
+        [first, second, ..] if args.tasks.is_empty() && names_task(first) => {
+            // With `class/*`, a student's file could otherwise become the task.
+            let in_same_folder =
+                folder_of(first).is_some() && folder_of(first) == folder_of(second);
+            ensure!(
+                !in_same_folder,
+                "the first file is in the same folder as the submissions; pass the task with --task, or pass only the folder"
+            );
+            args.arguments.split_at(1)
+        }
         inputs => (&args.tasks[..], inputs),
     };
     let mut tasks: Vec<Content<Task>> = Vec::new();
@@ -154,6 +163,12 @@ fn open_gradebook(args: &Args) -> Result<Gradebook> {
     let paths = paths.context("only a task can be read from standard input")?;
     let files = files::read_all(&paths)?;
     Ok(Gradebook::new(files, tasks, &files::decode_gbk))
+}
+
+/// Returns the folder that an argument's path starts with, if any.
+fn folder_of(input: &Input) -> Option<&Path> {
+    let folder = input.path()?.parent()?;
+    folder.file_name().is_some().then_some(folder)
 }
 
 /// Returns whether the first of several arguments is a task instead of a submission.
