@@ -184,3 +184,13 @@ fn submitted_file_cannot_become_the_task() {
         .code(2)
         .stderr(contains("--task"));
 }
+
+#[cfg(unix)]
+#[test]
+fn symbolic_link_is_reported_instead_of_graded() {
+    let directory = directory_with(&[("class/ann.py", &solution())]);
+    std::os::unix::fs::symlink("ann.py", directory.path().join("class/bob.py")).unwrap();
+    grade(&directory, &["nap", "class"])
+        .code(2)
+        .stderr(contains("not a regular file"));
+}

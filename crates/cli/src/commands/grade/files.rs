@@ -70,8 +70,8 @@ fn resolve(path: &Path) -> io::Result<PathBuf> {
 fn read(path: &Path) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     if let Some(limit) = gradebook::read_limit(&path.to_string_lossy()) {
-        // Opening a named pipe would block.
-        if !fs::metadata(path)?.is_file() {
+        // Opening a named pipe would block, and a symbolic link could point to another student's work.
+        if !fs::symlink_metadata(path)?.is_file() {
             return Err(io::Error::other("not a regular file"));
         }
         File::open(path)?
