@@ -115,7 +115,7 @@ impl Progress {
     /// A program is replaced only if it is blank or a task's starter program. If both sides have
     /// different work, the imported program is returned, so that the user can choose.
     pub fn merge(&mut self, imported: Progress) -> Vec<ProgramConflict> {
-        self.student = self.student.take().or(imported.student);
+        self.student = imported.student.or(self.student.take());
         self.lessons.extend(imported.lessons);
         self.solved_tasks.extend(imported.solved_tasks);
         self.practice.merge(imported.practice);
