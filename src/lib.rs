@@ -43,6 +43,7 @@ mod dialogs;
 mod editor;
 mod experiments;
 pub mod files;
+mod grading;
 pub mod inspector;
 pub mod intersection;
 mod library;

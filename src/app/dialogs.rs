@@ -17,6 +17,8 @@ use crate::dialogs::branches::{BranchTree, BranchesDialog};
 use crate::dialogs::help::HelpDialog;
 use crate::dialogs::progress::ProgressDialog;
 use crate::dialogs::share::ShareDialog;
+use crate::editor::counterexample_caption;
+use crate::grading::{GradingDialog, GradingForm};
 use crate::intersection::IntersectionView;
 use crate::library::Library;
 use crate::search::dialog::SearchDialog;
@@ -85,6 +87,7 @@ impl App {
                 <BranchesDialog {tree} />
                 <ProgressDialog progress={(*session.modal() == Modal::Progress).then(|| session.progress())} error={session.files().error().cloned()} />
                 { self.files_dialog() }
+                { self.grading_dialog() }
                 { self.search_dialog() }
                 <SlideList open={*session.modal() == Modal::SlideList} position={session.active_run().position.clone()} />
                 <LectureEditor open={is_editing} lecture={lectures.selected().filter(|_| is_editing).cloned()} slide={lectures.selected_slide()}
@@ -98,7 +101,7 @@ impl App {
 
     /// Renders the captions above the stage.
     pub(super) fn caption(&self) -> Html {
-        html! { <>{ self.challenge_caption() }{ self.file_caption() }{ self.search_caption() }</> }
+        html! { <>{ self.check_caption() }{ self.challenge_caption() }{ self.file_caption() }{ self.search_caption() }</> }
     }
 
     pub(super) fn lesson_card(&self) -> Html {
@@ -109,6 +112,26 @@ impl App {
                 { lint_warnings(key!("lesson.has_errors"), session.active_run().position.failed_assertions(), session.lang()) }
             </>
         }
+    }
+
+    fn check_caption(&self) -> Option<Html> {
+        let attempt = self.session.active_run().mode.task_attempt()?;
+        counterexample_caption(attempt, &self.context())
+    }
+
+    fn grading_dialog(&self) -> Html {
+        let (session, grading) = (&self.session, self.session.grading());
+        let form = (*session.modal() == Modal::Grading).then(|| GradingForm {
+            tasks: grading.tasks(),
+            selected_task: grading.selected_task(),
+            seed: grading.seed_text().to_owned(),
+            is_seed_valid: grading.seed().is_some(),
+            status: grading.status(),
+            page_url: session.public_page().to_owned(),
+            error: session.files().error().cloned(),
+            is_dragging: session.files().is_dragging(),
+        });
+        html! { <GradingDialog {form} /> }
     }
 
     fn challenge_caption(&self) -> Html {

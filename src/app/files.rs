@@ -19,7 +19,7 @@ use yew::html::Scope;
 use yew::prelude::*;
 
 use super::{App, Msg};
-use crate::browser::{crash, file_io, prefs};
+use crate::browser::{crash, file_io, folders, prefs};
 use crate::files::dialog::FilesDialog;
 
 impl App {
@@ -50,7 +50,7 @@ impl App {
             <>
                 <FilesDialog key={request} export={self.exporter.current()} on_options={self.on_export_options.clone()}
                     error={session.files().error().cloned()} />
-                <div class="files-drop-overlay" data-testid="drop-overlay" hidden={!session.files().is_dragging()}>
+                <div class="files-drop-overlay" data-testid="drop-overlay" hidden={!session.files().is_dragging() || *session.modal() == Modal::Grading}>
                     <p>{ t(session.lang(), key!("export.drop_here")) }</p>
                 </div>
             </>
@@ -184,7 +184,14 @@ fn drag_listener(name: &'static str, scope: Scope<App>) -> EventListener {
         match name {
             "drop" => {
                 dispatch(&scope, FilesIntent::Dragging(false));
-                if let Some(file) = transfer.files().and_then(|files| files.get(0)) {
+                let dropped = folders::dropped_items(&transfer);
+                let app = scope.get_component();
+                let is_grading = app.is_some_and(|app| *app.session.modal() == Modal::Grading);
+                // Several files, or a folder, can only be the submissions of a class.
+                if is_grading || !matches!(dropped[..], [] | [folders::Item::File(..)]) {
+                    let on_grading = scope.callback(|intent| Msg::Intent(Intent::Grading(intent)));
+                    folders::read_submissions(dropped, on_grading);
+                } else if let Some(file) = transfer.files().and_then(|files| files.get(0)) {
                     let scope = scope.clone();
                     file_io::read_file(
                         file,

@@ -114,6 +114,7 @@ impl App {
                     <header hidden={true} />
                 }
                 <TopBar {view} theme={session.theme()} properties={session.active_run().panels.properties.clone()} hide_spoilers={session.lesson().is_answer_hidden() || is_at_decision}
+                    is_task_unsolved={session.active_run().mode.task_attempt().is_some_and(|attempt| !attempt.solved)}
                     is_menu_open={session.menu() == Some(Menu::Main)} shows_properties={session.panel() == Some(Panel::Properties)} is_intro={intro_prompt.is_some()}>
                     { self.cluster_controls() }
                 </TopBar>
@@ -278,9 +279,16 @@ impl App {
         let description = preset.filter(|preset| preset.id != active.panels.protocol.id);
         let description = description
             .map(|preset| localized_text(session.lang(), &preset.description).to_owned());
+        let check = active
+            .mode
+            .task_attempt()
+            .and_then(|attempt| attempt.check.as_ref());
+        let replaying = active.counterexample().is_some()
+            || check.is_some_and(|check| check.watched_failure().is_some());
         Some(html! {
             <ProgramPanel {text} other_versions={session.other_program_versions().len()} unsaved={session.programs().is_unsaved()}
-                attempt={active.mode.task_attempt().cloned()} solved={session.solved_tasks().clone()} description={description.map(AttrValue::from)} verification_status={session.search().verification().status(session.active_run())} verifying={session.search().verification().is_running()} replaying={session.active_run().counterexample().is_some()} faulty_line={session.search().verification().faulty_line(session.active_run())} error={draft.and_then(|draft| draft.error.clone())} active_lines={active_lines.collect::<Vec<_>>()}
+                attempt={active.mode.task_attempt().cloned()} solved={session.solved_tasks().clone()} description={description.map(AttrValue::from)} verification_status={session.search().verification().status(session.active_run())} verifying={session.search().verification().is_running()}
+                {replaying} faulty_line={session.search().verification().faulty_line(session.active_run())} error={draft.and_then(|draft| draft.error.clone())} active_lines={active_lines.collect::<Vec<_>>()}
                 examples={group.map(|group| group.scenarios.clone()).unwrap_or_default()} />
         })
     }

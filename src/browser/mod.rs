@@ -5,5 +5,6 @@ pub(crate) mod clipboard;
 pub mod crash;
 pub mod download;
 pub(crate) mod file_io;
+pub(crate) mod folders;
 pub(crate) mod prefs;
 pub mod url;

@@ -1,5 +1,6 @@
 //! The editor panel for scripted protocols, which users write in a subset of Python.
 
+mod check_results;
 mod files;
 mod highlight;
 mod indent;
@@ -12,17 +13,19 @@ use quorate_core::i18n::{TextKey, render};
 use quorate_core::ids::NodeId;
 use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
-use quorate_course::task;
+use quorate_course::task::{self, FailureKind};
 use quorate_session::Intent;
 use quorate_session::active_run::presets::{Preset, localized_text};
 use quorate_session::course::progress::CompletedSet;
 use quorate_session::course::task::{TaskAttempt, TaskIntent};
+use quorate_session::course::task_check::CheckOutcome;
 use quorate_session::program::missing_handler_warning;
 use quorate_session::search::SearchIntent;
 use yew::prelude::*;
 
 use crate::context::{AppContext, Button, use_app_context};
 use crate::widgets::{inline_markup, selected_index};
+pub(crate) use check_results::counterexample_caption;
 use text_area::{Editor, go_to_line};
 
 #[derive(Properties, PartialEq)]
@@ -46,7 +49,7 @@ pub(crate) struct ProgramPanelProps {
     pub verification_status: Option<LocalizedMsg>,
     /// Whether counterexample searches are running on the program.
     pub verifying: bool,
-    /// A counterexample is being replayed on the stage (the drawing of the cluster).
+    /// A counterexample from a search or a check is being replayed on the stage (the drawing of the cluster).
     pub replaying: bool,
     /// The line that the counterexample is attributed to.
     pub faulty_line: Option<u32>,
@@ -91,23 +94,29 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
         let word = word.clone();
         Callback::from(move |new_word| word.set(new_word))
     };
-    let (intent, label) = match (props.verifying, &props.attempt) {
-        (true, _) => (SearchIntent::Stop, key!("editor.stop")),
-        (false, Some(_)) => (SearchIntent::VerifyProgram, key!("editor.check")),
-        (false, None) => (SearchIntent::VerifyProgram, key!("editor.search")),
-    };
-    // Switch to the stage when there is a counterexample to watch.
+    // Switch to the stage for a counterexample, and back afterwards.
     {
         let shows_program = shows_program.setter();
-        use_effect_with(
-            props.replaying || props.faulty_line.is_some(),
-            move |replaying| {
-                if *replaying {
-                    shows_program.set(false);
-                }
-            },
-        );
+        use_effect_with(props.replaying, move |replaying| {
+            shows_program.set(!replaying)
+        });
     }
+    let on_watch = {
+        let shows_program = shows_program.setter();
+        context.on_intent.reform(move |index| {
+            shows_program.set(false);
+            Intent::Task(TaskIntent::ShowCounterexample(index))
+        })
+    };
+    let results = props.attempt.as_ref().and_then(|attempt| {
+        let check = attempt.check.as_ref()?;
+        Some(check_results::results(
+            &attempt.task.checks,
+            check,
+            &on_watch,
+            &context,
+        ))
+    });
     let help = BUILTIN_HELP.iter().find(|(name, _)| *name == *word);
     let status = match (&props.error, help) {
         (Some((line, reason)), _) => {
@@ -116,16 +125,18 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
                 line = *line,
                 reason = reason.clone()
             );
-            html! { <p class="editor-status error" data-testid="program-status">{ inline_markup(&render(&line, lang)) }</p> }
+            let failure = task::check_syntax(&props.text).err();
+            let class = match failure.map(|failure| failure.kind) {
+                Some(FailureKind::Unsupported) => "editor-status unsupported",
+                _ => "editor-status error",
+            };
+            html! { <p {class} data-testid="program-status">{ inline_markup(&render(&line, lang)) }</p> }
         }
         (None, _) if props.verification_status.is_some() => html! {
             <p class="editor-status" data-testid="program-status">
                 { props.verification_status.as_ref().map(|message| inline_markup(&render(message, lang))) }
                 if let Some(line) = props.faulty_line {
-                    { " " }
-                    <button type="button" class="link" data-testid="program-show-line" onclick={move |_: MouseEvent| go_to_line(line)}>
-                        { context.t(key!("editor.show_line")) }
-                    </button>
+                    { line_link(line, &context) }
                 }
             </p>
         },
@@ -161,8 +172,7 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
                 if props.attempt.is_none() { { example_picker(&props.examples, &context) } }
                 { task_picker(&props.solved, &context) }
                 { files::buttons(&context) }
-                <Button id="program-verify" class={classes!((!props.verifying).then_some("primary"))} disabled={props.error.is_some()}
-                    intent={Intent::Search(intent)}>{ context.t(label) }</Button>
+                { verify_button(props, &context) }
             </div>
             { props.attempt.as_ref().map(|attempt| task_card::card(attempt, &context)) }
             if props.unsaved {
@@ -172,8 +182,46 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
             }
             <Editor text={props.text.clone()} label={context.t(key!("scripted.param.program"))}
                 error_line={props.error.as_ref().map(|(line, _)| *line)} active_lines={props.active_lines.clone()} {on_input} {on_word} />
-            <div role="status">{ status }</div>
+            <div role="status" hidden={results.is_some()}>{ status }</div>
+            { results }
         </aside>
+    }
+}
+
+/// Renders the button that checks a task's program or searches for counterexamples to any other, or
+/// that stops doing so.
+fn verify_button(props: &ProgramPanelProps, context: &AppContext) -> Html {
+    let check = props
+        .attempt
+        .as_ref()
+        .and_then(|attempt| attempt.check.as_ref());
+    let is_checking = check.is_some_and(|check| check.outcome() == CheckOutcome::Running);
+    let (intent, label) = match &props.attempt {
+        Some(_) if is_checking => (Intent::Task(TaskIntent::CancelCheck), key!("editor.stop")),
+        Some(_) => (Intent::Task(TaskIntent::Check), key!("editor.check")),
+        None if props.verifying => (Intent::Search(SearchIntent::Stop), key!("editor.stop")),
+        None => (
+            Intent::Search(SearchIntent::VerifyProgram),
+            key!("editor.search"),
+        ),
+    };
+    let class = classes!(
+        "verify",
+        (!is_checking && !props.verifying).then_some("primary")
+    );
+    // Checking a program that does not compile tells whether it is wrong or unsupported.
+    let disabled = props.error.is_some() && props.attempt.is_none();
+    html! { <Button id="program-verify" {class} {disabled} {intent}>{ context.t(label) }</Button> }
+}
+
+fn line_link(line: u32, context: &AppContext) -> Html {
+    html! {
+        <>
+            { " " }
+            <button type="button" class="link" data-testid="program-show-line" onclick={move |_: MouseEvent| go_to_line(line)}>
+                { context.t(key!("editor.show_line")) }
+            </button>
+        </>
     }
 }
 

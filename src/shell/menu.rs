@@ -44,6 +44,7 @@ pub(super) fn main_menu(theme: Theme, is_open: bool, context: &AppContext) -> Ht
             { item("files", Intent::OpenTool(Tool::Files), key!("header.files_hint"), "E") }
             { item("lectures", Intent::Lecture(LectureIntent::Open(true)), key!("lecture.title"), "⇧ W") }
             { item("progress", Intent::OpenTool(Tool::Progress), key!("progress.title"), "") }
+            { item("grading", Intent::OpenTool(Tool::Grading), key!("grading.title"), "") }
             { item("menu-undo", Intent::Undo, key!("playback.undo"), "Z") }
             <hr />
             <Button id="language" intent={Intent::Language(other_lang)}>

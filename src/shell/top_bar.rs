@@ -20,6 +20,9 @@ pub(crate) struct TopBarProps {
     pub properties: Rc<Vec<PropertyState>>,
     /// Hide violations, which could give away the answer to a quiz question.
     pub hide_spoilers: bool,
+    /// The run is that of a task's program which has not passed its checks. That the properties hold in
+    /// this one run is then not shown, because it would look like a verdict.
+    pub is_task_unsolved: bool,
     pub is_menu_open: bool,
     /// Whether the properties panel is open.
     pub shows_properties: bool,
@@ -53,7 +56,7 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
             { props.children.clone() }
             <span class="spacer" />
             if !props.is_intro {
-                { property_badge(&props.properties, props.hide_spoilers, props.shows_properties, &context) }
+                { property_badge(props, &context) }
             }
             <div class="segmented-control" role="group" aria-label={context.t(key!("bar.views"))}>
                 { view_button(View::Learn, key!("bar.learn")) }
@@ -70,17 +73,14 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
 /// Renders the property badge: the first violated invariant, or else how many properties hold.
 /// Pending properties count as holding, and those that the settings do not guarantee are counted
 /// separately.
-fn property_badge(
-    properties: &[PropertyState],
-    hide_spoilers: bool,
-    open: bool,
-    context: &AppContext,
-) -> Html {
+fn property_badge(props: &TopBarProps, context: &AppContext) -> Html {
+    let (properties, open) = (&props.properties, props.shows_properties);
     let mut violated = properties
         .iter()
         .filter(|state| state.status == PropertyStatus::Violated && state.property.is_invariant());
     let (class, icon, label, short) = match violated.next() {
-        Some(_) if hide_spoilers => return Html::default(),
+        Some(_) if props.hide_spoilers => return Html::default(),
+        None if props.is_task_unsolved => return Html::default(),
         Some(state) => {
             let name = msg!("bar.violated", property = context.t(state.property.name));
             (

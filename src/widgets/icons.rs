@@ -33,6 +33,7 @@ pub(crate) enum Icon {
     Check,
     Undo,
     Up,
+    Warning,
     Edit,
 }
 
@@ -92,6 +93,7 @@ impl Icon {
             Icon::Check => ("M5 12.5l4.5 4.5L19 7.5", ""),
             Icon::Undo => ("M8.5 5L4 9.5 8.5 14M4.5 9.5H14a5 5 0 0 1 0 10H9", ""),
             Icon::Up => ("M6 14.5l6-6 6 6", ""),
+            Icon::Warning => ("M12 4l9 15.5H3zM12 10v4.5M12 17v.1", ""),
             Icon::Edit => ("M4.5 19.5l1-4.5L15.5 5l3.5 3.5L9 18.5zM13.5 7l3.5 3.5", ""),
         }
     }

@@ -6,14 +6,11 @@ use gloo::timers::callback::Timeout;
 use gloo::utils::window;
 use quorate_course::bundle;
 use quorate_run::worker_protocol::FromWorker;
-use quorate_session::jobs::{Job, JobError, JobId, JobResult};
+use quorate_session::jobs::{Job, JobError, JobId, JobResult, MAX_PARALLEL_JOBS};
 use yew::Callback;
 
 use super::handle::WorkerHandle;
 use super::{Reply, Request};
-
-/// Limits memory use on devices with many cores: a job may need several hundred megabytes.
-const MAX_WORKERS: usize = 4;
 
 /// How long idle workers wait for more jobs. WebAssembly memory is freed only by terminating them.
 const IDLE_TIMEOUT_MS: u32 = 60_000;
@@ -55,7 +52,7 @@ impl JobPool {
         JobPool {
             workers: BTreeMap::new(),
             last_worker_id: WorkerId::default(),
-            max_workers: cores.clamp(1, MAX_WORKERS),
+            max_workers: cores.clamp(1, MAX_PARALLEL_JOBS),
             queue: VecDeque::new(),
             idle_timer: None,
             on_event,
@@ -76,11 +73,14 @@ impl JobPool {
     /// Assigns queued jobs to idle workers, and starts more workers up to the limit.
     pub(crate) fn schedule(&mut self) {
         while let Some((id, job)) = self.queue.pop_front() {
+            // Workers load one at a time, so that all but the first find the module in the cache.
+            let mut workers = self.workers.values();
+            let is_loading = workers.any(|worker| worker.first_job.is_some());
             let mut workers = self.workers.values_mut();
             if let Some(idle) = workers.find(|worker| worker.job_id.is_none()) {
                 idle.job_id = Some(id);
                 idle.send(job);
-            } else if self.workers.len() < self.max_workers {
+            } else if !is_loading && self.workers.len() < self.max_workers {
                 self.spawn(id, job);
             } else {
                 return self.queue.push_front((id, job));
@@ -105,6 +105,7 @@ impl JobPool {
             Reply::JobDone(output) => (worker.job_id.take(), Ok(*output)),
             Reply::Report(report) => match *report {
                 FromWorker::Failed(cause) => {
+                    web_sys::console::error_1(&cause.as_str().into());
                     let job_id = worker.job_id;
                     self.workers.remove(&worker_id);
                     (job_id, Err(JobError(cause)))

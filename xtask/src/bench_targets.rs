@@ -79,6 +79,7 @@ pub const PAGE: &[Metric] = &[
     metric("stall_links", "Longest main-thread stall, links, ms", STALL_MS),
     metric("stall_files", "Longest main-thread stall, files, ms", STALL_MS),
     metric("stall_programs", "Longest main-thread stall, programs, ms", STALL_MS),
+    metric("slowest_check", "Slowest check of a task's reference solution, s", Some(AtMost(10.0))),
     metric("fps_31", "Frame rate, 31 nodes, frames/s", Some(AtLeast(55.0))),
     metric("frame_ms_31", "Main-thread time per frame, 31 nodes, ms", None),
     metric("frame_ms_5", "Main-thread time per frame, 5 nodes, ms", None),

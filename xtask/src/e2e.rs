@@ -48,11 +48,16 @@ pub fn script<'a>(sh: &'a Shell, name: &str) -> Result<Cmd<'a>> {
 pub fn test(sh: &Shell, counts: &mut TestCounts) -> Result<()> {
     let one_file = paths::scratch().join(one_file::NAME);
     sh.write_file(&one_file, one_file::bundle(sh, &paths::dist())?)?;
+    // Some tests compare the page with the command line. The native tests build the same binary, so this
+    // normally compiles nothing.
+    cmd!(sh, "cargo test --locked --workspace --no-run --quiet").run()?;
+    let cli = paths::target().join("debug/quorate");
     let _dir = sh.push_dir(dir());
     let playwright = cmd!(sh, "npx playwright test")
         .env("CHROMIUM", system::chromium()?)
         .envs(system::firefox().ok().map(|path| ("FIREFOX", path)))
         .env("ONE_FILE", one_file)
+        .env("QUORATE_CLI", cli)
         // Color codes would hide the summary from the parser.
         .env_remove("FORCE_COLOR");
     counts.run(playwright, test_counts::playwright)

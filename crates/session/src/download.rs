@@ -5,6 +5,7 @@
 //! The *intro* is the interactive page shown on a first visit. A *sandbox* is a run that starts as
 //! an idle cluster, for free experimentation.
 
+use crate::course::grading::GradingIntent;
 use crate::files::FilesIntent;
 use crate::{Intent, Tool, View};
 
@@ -43,7 +44,9 @@ impl ContentDownload {
                 Intent::Language(_)
                     | Intent::OverrideLanguage(_)
                     | Intent::View(View::Learn | View::Present)
-                    | Intent::OpenTool(Tool::Library | Tool::Files | Tool::Slides | Tool::Progress)
+                    | Intent::OpenTool(
+                        Tool::Library | Tool::Files | Tool::Slides | Tool::Progress | Tool::Grading
+                    )
                     | Intent::OpenProgramEditor
                     | Intent::Files(
                         FilesIntent::Read(_) | FilesIntent::ReadProgram(_) | FilesIntent::Export(_)
@@ -51,6 +54,7 @@ impl ContentDownload {
                     | Intent::Learn(_)
                     | Intent::Lecture(_)
                     | Intent::Task(_)
+                    | Intent::Grading(GradingIntent::Read(_))
             )
     }
 }

@@ -4,18 +4,31 @@
 //! split into several jobs. The feature that starts a job keeps its [`JobId`], and ignores results
 //! that it no longer waits for.
 
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_course::Content;
+use quorate_course::task::{self, CheckResult, Report, Task};
 use serde::{Deserialize, Serialize};
 
 use crate::BrowserEffect;
 use crate::practice::jobs::{PracticeJob, PracticeOutput};
 
+/// The most jobs that run at once. Each needs a worker with its own copy of the app in memory.
+pub const MAX_PARALLEL_JOBS: usize = 4;
+
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum Job {
+    /// Runs the task's check with this index.
+    Check(TaskProgram, usize),
+    /// Runs all of the task's checks.
+    Grade(TaskProgram),
     Practice(PracticeJob),
 }
 
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum JobOutput {
+    Check(Box<CheckResult>),
+    Grade(Report),
     /// `None` if the job found nothing.
     Practice(Option<PracticeOutput>),
 }
@@ -24,8 +37,44 @@ impl Job {
     /// Computes the job's output. This may block for several seconds.
     pub fn run(self) -> JobOutput {
         match self {
+            Job::Check(program, index) => {
+                let result = program
+                    .task()
+                    .run_check(index, &program.source, program.seed);
+                JobOutput::Check(Box::new(result))
+            }
+            Job::Grade(program) => {
+                JobOutput::Grade(program.task().grade(&program.source, program.seed))
+            }
             Job::Practice(job) => JobOutput::Practice(job.run()),
         }
+    }
+}
+
+/// A program, and the task and seed to grade it with.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct TaskProgram {
+    /// The task, encoded as in a link.
+    pub task: String,
+    source: String,
+    seed: u64,
+}
+
+impl TaskProgram {
+    pub(crate) fn new(
+        task: &Content<Task>,
+        source: &str,
+        seed: u64,
+    ) -> Result<TaskProgram, LocalizedMsg> {
+        Ok(TaskProgram {
+            task: task::to_link(task).ok_or_else(|| msg!("task_check.task_too_large"))?,
+            source: source.to_owned(),
+            seed,
+        })
+    }
+
+    fn task(&self) -> Content<Task> {
+        task::from_link(&self.task).expect("the task was validated when it was opened")
     }
 }
 

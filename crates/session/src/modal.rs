@@ -18,6 +18,7 @@ pub enum Modal {
     Search,
     LectureEditor,
     Progress,
+    Grading,
 }
 
 impl Modal {

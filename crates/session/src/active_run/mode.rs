@@ -85,6 +85,13 @@ impl RunMode {
         }
     }
 
+    pub(crate) fn task_attempt_mut(&mut self) -> Option<&mut TaskAttempt> {
+        match self {
+            RunMode::Task(attempt) => Some(attempt),
+            _ => None,
+        }
+    }
+
     pub fn practice(&self) -> Option<&Practice> {
         match self {
             RunMode::Practice(practice) => Some(practice),

@@ -5,8 +5,9 @@ use quorate_course::task::{self, Task};
 use serde::{Deserialize, Serialize};
 
 use super::position::CoursePosition;
+use super::task_check::TaskCheck;
 use crate::program::{self, ProgramSlot};
-use crate::{ActiveRun, RunMode};
+use crate::{ActiveRun, BrowserEffect, RunMode};
 
 /// The programming task in progress.
 #[derive(Clone, PartialEq, Debug)]
@@ -14,7 +15,10 @@ pub struct TaskAttempt {
     pub task: Content<Task>,
     /// The number of hints requested.
     pub hints: usize,
+    /// The program in the editor has passed all checks. Unlike `check`, this survives a reload.
     pub solved: bool,
+    /// The latest check of the program in the editor.
+    pub check: Option<TaskCheck>,
 }
 
 impl TaskAttempt {
@@ -23,7 +27,21 @@ impl TaskAttempt {
             task,
             hints: 0,
             solved: false,
+            check: None,
         }
+    }
+
+    pub(crate) fn cancel_check(&mut self, effects: &mut Vec<BrowserEffect>) {
+        if let Some(check) = &mut self.check {
+            check.cancel(effects);
+        }
+    }
+
+    /// Cancels the check and forgets its results.
+    pub(crate) fn discard_check(&mut self, effects: &mut Vec<BrowserEffect>) {
+        self.cancel_check(effects);
+        self.check = None;
+        self.solved = false;
     }
 
     /// Returns the index of the following built-in task.
@@ -78,6 +96,7 @@ impl SavedTaskAttempt {
             task: task::built_in(self.index).or(loaded_task)?,
             hints: self.hints,
             solved: self.solved,
+            check: None,
         })
     }
 }
@@ -89,6 +108,13 @@ pub enum TaskIntent {
     Start(usize),
     /// Reveals the next hint.
     Hint,
+    /// Checks the program in the editor.
+    Check,
+    CancelCheck,
+    /// Plays the run in which the check with this index fails.
+    ShowCounterexample(usize),
+    /// Returns from a counterexample to the task's own run.
+    CloseCounterexample,
     /// Leaves the task but keeps the program running.
     Leave,
 }

@@ -20,6 +20,7 @@ use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
 use serde::{Deserialize, Serialize};
 
+use crate::course::grading::GradingIntent;
 use crate::course::lecture_store::LectureIntent;
 use crate::course::progress::ProgressIntent;
 use crate::course::task::TaskIntent;
@@ -192,6 +193,8 @@ pub enum Tool {
     Files,
     /// The dialog that saves and opens progress files.
     Progress,
+    /// The dialog for grading a class.
+    Grading,
     Branches,
     /// The counterexample search.
     Search,
@@ -274,6 +277,7 @@ pub enum Intent {
     Program(ProgramIntent),
     Progress(ProgressIntent),
     Task(TaskIntent),
+    Grading(GradingIntent),
     /// Starts a new run from this scenario. Rejected if its parameters are invalid.
     OpenScenario(Rc<Scenario>),
     /// Opens the sandbox of the protocol with this id, keeping the number of nodes if possible.

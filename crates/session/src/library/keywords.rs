@@ -61,6 +61,12 @@ pub(super) fn features() -> Vec<Feature> {
             intent: Intent::OpenTool(Tool::Progress),
         },
         Feature {
+            id: "grading",
+            name: key!("grading.title"),
+            keywords: "grading marks gradebook submissions csv 评分 成绩",
+            intent: Intent::OpenTool(Tool::Grading),
+        },
+        Feature {
             id: "model-checker",
             name: key!("search.title"),
             keywords: "model checking counterexample verification 反例 验证",

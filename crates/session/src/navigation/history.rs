@@ -48,6 +48,7 @@ pub(crate) enum Dialog {
     LectureEditor,
     Intersection,
     Progress,
+    Grading,
 }
 
 impl Dialog {
@@ -62,6 +63,7 @@ impl Dialog {
             Modal::Files => Dialog::Files,
             Modal::Branches(_) => Dialog::Branches,
             Modal::Progress => Dialog::Progress,
+            Modal::Grading => Dialog::Grading,
             Modal::Search => Dialog::Search,
             Modal::LectureEditor => Dialog::LectureEditor,
         })
@@ -77,6 +79,7 @@ impl Dialog {
             Dialog::Files => Intent::OpenTool(Tool::Files),
             Dialog::Branches => Intent::OpenTool(Tool::Branches),
             Dialog::Progress => Intent::OpenTool(Tool::Progress),
+            Dialog::Grading => Intent::OpenTool(Tool::Grading),
             Dialog::Search => Intent::OpenTool(Tool::Search),
             Dialog::LectureEditor => Intent::Lecture(LectureIntent::Open(true)),
             Dialog::Intersection => Intent::Intersection(IntersectionIntent::OpenTutorial),

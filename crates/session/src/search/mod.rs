@@ -13,7 +13,6 @@ use std::rc::Rc;
 
 use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::localized::LocalizedMsg;
-use quorate_course::task::Failure;
 use quorate_run::Run;
 use quorate_run::search::{MEGABYTE, SearchJob, Symptom};
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
@@ -65,8 +64,6 @@ pub enum SearchIntent {
 pub(crate) enum SearchEvent {
     /// A notification, to be shown as a toast unless the search dialog is open.
     Notice(ToastKind, LocalizedMsg),
-    /// Every search of the Python protocol in the editor finished without a counterexample.
-    Verified,
     /// The Python protocol in the editor has a counterexample, which is now first in the list of
     /// results. Holds its symptom if it can be replayed. The caller replays the counterexample and
     /// then calls [`SearchController::finish_verification`].
@@ -255,7 +252,10 @@ impl SearchController {
         effects: &mut Vec<BrowserEffect>,
     ) -> Option<SearchEvent> {
         match self.verification.on_message(worker, message, effects)? {
-            WorkerResult::Ended => self.schedule_workers(effects),
+            WorkerResult::Ended => {
+                self.verification.schedule(self.max_workers, effects);
+                None
+            }
             WorkerResult::Found(job, counterexample) => {
                 let scenario = job.scenario().ok();
                 let symptom = scenario.and_then(|scenario| counterexample.replay(scenario));
@@ -268,21 +268,12 @@ impl SearchController {
     }
 
     /// Starts checking the Python protocol in the editor with `jobs`, discarding any other search.
-    pub(crate) fn verify(
-        &mut self,
-        jobs: Vec<SearchJob>,
-        effects: &mut Vec<BrowserEffect>,
-    ) -> Option<SearchEvent> {
+    pub(crate) fn verify(&mut self, jobs: Vec<SearchJob>, effects: &mut Vec<BrowserEffect>) {
         self.end_workers(effects);
         self.state = Rc::default();
         self.restored = true;
         self.verification = Verification::start(jobs);
-        self.schedule_workers(effects)
-    }
-
-    fn schedule_workers(&mut self, effects: &mut Vec<BrowserEffect>) -> Option<SearchEvent> {
-        let passed = self.verification.schedule(self.max_workers, effects);
-        passed.then_some(SearchEvent::Verified)
+        self.verification.schedule(self.max_workers, effects);
     }
 
     /// Ends verification after its first counterexample.
@@ -293,12 +284,6 @@ impl SearchController {
     ) {
         self.end_workers(effects);
         self.verification = Verification::refuted(symptom);
-    }
-
-    /// Records that the program already fails in the programming task's scenario, so that no search
-    /// is needed.
-    pub(crate) fn fail_verification(&mut self, failure: Failure) {
-        self.verification = Verification::failed_run(failure);
     }
 
     /// Discards verification results, because the program or the run has changed.

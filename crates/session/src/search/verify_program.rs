@@ -1,12 +1,11 @@
-//! Verification of a protocol that the user wrote in Python. Several searches run in parallel until
-//! one finds a counterexample.
+//! Verification of a protocol that the user wrote in Python outside a task. Several searches run in
+//! parallel until one finds a counterexample.
 //!
 //! A counterexample's *symptom* is the violation that appears when it is replayed.
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_course::task::Failure;
 use quorate_run::search::{Counterexample, SearchJob, Symptom};
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
 
@@ -38,8 +37,6 @@ struct JobProgress {
 enum Phase {
     #[default]
     Idle,
-    /// The program fails in the programming task's scenario, before any search.
-    FailedRun(Box<Failure>),
     Searching,
     /// A counterexample was found. Holds its symptom if it can be replayed.
     Refuted(Option<Symptom>),
@@ -74,10 +71,6 @@ impl Verification {
         }
     }
 
-    pub(super) fn failed_run(failure: Failure) -> Verification {
-        Verification::in_phase(Phase::FailedRun(Box::new(failure)))
-    }
-
     pub(super) fn refuted(symptom: Option<Symptom>) -> Verification {
         Verification::in_phase(Phase::Refuted(symptom))
     }
@@ -86,22 +79,16 @@ impl Verification {
         matches!(self.phase, Phase::Searching)
     }
 
-    /// Starts searches until `max_workers` are running. Returns `true` if all have run to completion.
-    pub(super) fn schedule(
-        &mut self,
-        max_workers: usize,
-        effects: &mut Vec<BrowserEffect>,
-    ) -> bool {
+    /// Starts searches until `max_workers` are running.
+    pub(super) fn schedule(&mut self, max_workers: usize, effects: &mut Vec<BrowserEffect>) {
         let total = self.searches.len();
         while self.started_count < total.min(self.ended_count + max_workers) {
             effects.push(BrowserEffect::StartWorker(self.started_count));
             self.started_count += 1;
         }
-        if self.ended_count < total {
-            return false;
+        if self.ended_count >= total {
+            self.phase = Phase::NothingFound;
         }
-        self.phase = Phase::NothingFound;
-        !self.incomplete
     }
 
     pub(super) fn on_message(
@@ -148,10 +135,7 @@ impl Verification {
 
     /// Returns the program line that caused the failure.
     pub fn faulty_line(&self, active: &ActiveRun) -> Option<u32> {
-        match &self.phase {
-            Phase::FailedRun(failure) => failure.line,
-            _ => self.symptom(active.panels.position.at)?.line,
-        }
+        self.symptom(active.panels.position.at)?.line
     }
 
     /// Returns a sentence describing the progress or the result.
@@ -160,16 +144,12 @@ impl Verification {
         let states = states.as_str();
         Some(match &self.phase {
             Phase::Idle => return None,
-            Phase::FailedRun(failure) => failure.reason.clone(),
             Phase::Searching => msg!("editor.searching", states = states),
             Phase::Refuted(_) => match self.symptom(active.panels.position.at) {
                 Some(symptom) => symptom.reason.clone(),
                 None => msg!("editor.found"),
             },
             Phase::NothingFound if self.incomplete => msg!("editor.incomplete", states = states),
-            Phase::NothingFound if active.mode.task_attempt().is_some() => {
-                msg!("editor.task.solved")
-            }
             Phase::NothingFound => msg!("editor.not_found", states = states),
         })
     }

@@ -1,4 +1,4 @@
-//! Navigation through views, lessons, lectures and tasks.
+//! Navigation through views, lessons and lectures.
 //!
 //! A *clicker* is a presenter's remote control with a forward and a back button. It moves between *stops*,
 //! the times at which the caption changes.
@@ -14,7 +14,6 @@ use super::Session;
 use crate::course::lecture_store::{LectureEdit, LectureIntent};
 use crate::course::lesson::open_step;
 use crate::course::position::{Answer, CoursePosition};
-use crate::course::task::{TaskAttempt, TaskIntent};
 use crate::course::{challenge, lecture, progress};
 use crate::intersection::IntersectionOverlay;
 use crate::playback::Segment;
@@ -298,26 +297,6 @@ impl Session {
                 self.toasts.error(error);
             }
         }
-    }
-
-    pub(super) fn on_task(&mut self, intent: TaskIntent) {
-        match (intent, &mut self.active_run.mode) {
-            (TaskIntent::Start(index), _) => {
-                if let Some(attempt) = TaskAttempt::built_in(index) {
-                    self.start_task(attempt);
-                }
-            }
-            (TaskIntent::Hint, RunMode::Task(attempt)) => attempt.hints += 1,
-            (TaskIntent::Leave, mode @ RunMode::Task(_)) => *mode = RunMode::Normal,
-            (TaskIntent::Hint | TaskIntent::Leave, _) => {}
-        }
-    }
-
-    /// Opens a task with the user's saved solution, or else with the starter program.
-    pub(super) fn start_task(&mut self, attempt: TaskAttempt) {
-        let saved = self.programs.current(&attempt.slot());
-        let text = saved.unwrap_or_else(|| attempt.task.starter.program.clone());
-        self.open_program(Some(attempt), &text);
     }
 
     pub(super) fn on_lecture(&mut self, intent: LectureIntent) -> Result<(), LocalizedMsg> {

@@ -9,6 +9,7 @@
 mod actions;
 mod course;
 mod download;
+mod grading;
 mod jobs;
 mod navigation;
 mod open;
@@ -18,6 +19,7 @@ mod progress;
 mod replay;
 mod runs;
 mod sandbox;
+mod task;
 mod update;
 
 use std::rc::Rc;
@@ -28,6 +30,7 @@ use quorate_course::lecture::Lecture;
 
 use crate::active_run::history::RunHistory;
 use crate::active_run::presets::Presets;
+use crate::course::grading::ClassGrading;
 use crate::course::lecture_store::LectureStore;
 use crate::course::lesson::LessonState;
 use crate::course::progress::CompletedSet;
@@ -86,6 +89,7 @@ pub struct Session {
     content_names: ContentNames,
     lectures: LectureStore,
     programs: ProgramStore,
+    grading: ClassGrading,
     completed_lessons: CompletedSet,
     solved_tasks: CompletedSet,
 
@@ -426,6 +430,10 @@ impl Session {
 
     pub fn lectures(&self) -> &LectureStore {
         &self.lectures
+    }
+
+    pub fn grading(&self) -> &ClassGrading {
+        &self.grading
     }
 
     pub fn programs(&self) -> &ProgramStore {

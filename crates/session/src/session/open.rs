@@ -12,6 +12,7 @@ use quorate_sim::scenario::permalink;
 use super::Session;
 use crate::active_run::history::RunHistory;
 use crate::active_run::presets::Presets;
+use crate::course::grading::ClassGrading;
 use crate::course::lecture_store::LectureStore;
 use crate::course::position::CoursePosition;
 use crate::course::progress::{self, CompletedSet};
@@ -64,6 +65,7 @@ impl Session {
             content_names: ContentNames::default(),
             lectures: LectureStore::load(storage.clone()),
             programs: ProgramStore::new(storage.clone()),
+            grading: ClassGrading::default(),
             completed_lessons: CompletedSet::load(progress::LESSONS_KEY, &*storage),
             solved_tasks: CompletedSet::load(progress::TASKS_KEY, &*storage),
             presets: Rc::new(Presets::all()),
@@ -233,6 +235,13 @@ impl Session {
                 self.open_file_dialog(Modal::Files);
             }
             FilesIntent::Browse => self.effects.push(BrowserEffect::OpenFilePicker),
+            FilesIntent::Read(bytes)
+                if self.modal == Modal::Grading && !self.files.is_fetching() =>
+            {
+                if let Err(error) = self.open_task_for_grading(&bytes) {
+                    self.report_file_error(error);
+                }
+            }
             FilesIntent::Read(bytes) => match self.files.read(&bytes, self.clock) {
                 Ok(document) => self.open_document(document),
                 Err(error) => self.report_file_error(error),
@@ -269,7 +278,7 @@ impl Session {
             self.modal = Modal::Files;
         }
         self.files.set_error(Some(error.clone()));
-        if !matches!(self.modal, Modal::Files | Modal::Progress) {
+        if !matches!(self.modal, Modal::Files | Modal::Progress | Modal::Grading) {
             self.toasts
                 .add_persistent(msg!("file.rejected", reason = error));
         }

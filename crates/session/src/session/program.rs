@@ -160,6 +160,9 @@ impl Session {
         };
         self.programs.replace(&active.program_slot(), old, &text);
         active.editor.is_from_file = false;
+        if let Some(attempt) = active.mode.task_attempt_mut() {
+            attempt.discard_check(&mut self.effects);
+        }
         if active.program() == Some(&text) {
             active.editor.discard();
         } else {
@@ -184,13 +187,14 @@ impl Session {
         }
     }
 
-    /// Replaces the run after its program was edited, keeping the layout and selection. This adds
-    /// no undo step.
+    /// Replaces the run with another run of the program in the editor, keeping the layout and
+    /// selection. This adds no undo step.
     pub(super) fn replace_program_run(&mut self, scenario: Scenario, run: Run) {
         let next = ActiveRun::new(Rc::new(scenario), run, self.active_run.position.clone());
         let old = std::mem::replace(&mut self.active_run, next);
         self.active_run.id = old.id;
         self.active_run.layout = old.layout;
+        self.active_run.editor.is_from_file = old.editor.is_from_file;
         self.active_run.source_file = old.source_file;
         self.active_run.mode = old.mode.continue_task();
         self.active_run.playing = true;

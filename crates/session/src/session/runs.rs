@@ -19,9 +19,7 @@ use crate::active_run::compare::{with_extra_node_if_valid, with_setup};
 use crate::files::OpenedScenario;
 use crate::search::state::SearchTarget;
 use crate::search::{CounterexampleReplay, SearchEvent, SearchIntent};
-use crate::{
-    ActiveRun, Announcement, BrowserEffect, Intent, Modal, Panel, RunMode, Selection, Side, View,
-};
+use crate::{ActiveRun, Announcement, BrowserEffect, Intent, Modal, Panel, Selection, Side, View};
 
 impl Session {
     /// Replaces the run. Undo returns to the old one.
@@ -32,6 +30,9 @@ impl Session {
         }
         if next.mode.practice().is_some() && self.view == View::Learn {
             self.enter_view(View::Explore);
+        }
+        if let Some(attempt) = self.active_run.mode.task_attempt_mut() {
+            attempt.cancel_check(&mut self.effects);
         }
         self.history
             .park(std::mem::replace(&mut self.active_run, next));
@@ -241,12 +242,6 @@ impl Session {
                 let open = Some((key!("search.show"), Intent::Search(SearchIntent::Open)));
                 self.toasts.add(kind, text, open);
             }
-            Some(SearchEvent::Verified) => {
-                if let RunMode::Task(attempt) = &mut self.active_run.mode {
-                    attempt.solved = true;
-                    self.solved_tasks.insert(&attempt.task.id, &*self.storage);
-                }
-            }
             Some(SearchEvent::Refuted(symptom)) => {
                 self.cancel_replay();
                 // A counterexample that cannot be replayed is listed in the dialog instead.
@@ -264,30 +259,11 @@ impl Session {
         if self.active_run.editor.is_pending() {
             self.run_draft();
         }
-        let jobs = match self.active_run.mode.task_attempt() {
-            None => verification_jobs(&self.active_run.initial_scenario)?,
-            Some(attempt) => {
-                let (task, program) =
-                    (&attempt.task, self.active_run.program().unwrap_or_default());
-                let report = task.grade_until_failure(program, quorate_course::task::DEFAULT_SEED);
-                if let Some((_, failure)) = report.first_failure() {
-                    if let Some(replay) = &failure.replay
-                        && let Ok(run) = quorate_run::open(&replay.scenario)
-                    {
-                        self.replace_program_run(replay.scenario.clone(), run);
-                    }
-                    self.search.fail_verification(failure.clone());
-                    self.seek(|run| run.seek_to_step(run.earliest_position().step));
-                    self.active_run.playing = true;
-                    return Ok(());
-                }
-                Vec::new()
-            }
-        };
+        let jobs = verification_jobs(&self.active_run.initial_scenario)?;
         self.active_run.playing = false;
         self.modal.close(Modal::Search);
-        let event = self.search.verify(jobs, &mut self.effects);
-        self.on_search_event(event)
+        self.search.verify(jobs, &mut self.effects);
+        Ok(())
     }
 
     /// Plays a counterexample as a new branch of the run it was found in.
@@ -334,11 +310,8 @@ impl Session {
         let mut run = quorate_run::open(&target.scenario)?;
         run.advance_bounded(target.job.start_time);
         let base = self.lesson().base_of(&target.scenario);
-        let mut next = ActiveRun::new(base, run, self.active_run.position.without_challenge());
-        if self.search.verification().is_running() {
-            next.mode = self.active_run.mode.continue_task();
-        }
-        self.load(next);
+        let position = self.active_run.position.without_challenge();
+        self.load(ActiveRun::new(base, run, position));
         self.toasts.offer_previous_run(msg!("search.at_origin"));
         Ok(())
     }

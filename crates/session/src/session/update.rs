@@ -252,7 +252,8 @@ impl Session {
             Intent::Share(intent) => self.on_share(intent),
             Intent::Program(intent) => self.on_program(intent),
             Intent::Progress(intent) => self.on_progress(intent),
-            Intent::Task(intent) => self.on_task(intent),
+            Intent::Task(intent) => self.on_task(intent)?,
+            Intent::Grading(intent) => self.on_grading(intent),
             Intent::Learn(intent) => {
                 let practice = self.practice();
                 match practice.and_then(|practice| practice.clicker_binding(intent)) {
@@ -310,6 +311,7 @@ impl Session {
             Tool::Share => self.open_share(false),
             Tool::Slides => self.open_share(true),
             Tool::Files => self.open_file_dialog(Modal::Files),
+            Tool::Grading => self.open_file_dialog(Modal::Grading),
             Tool::Progress => self.open_file_dialog(Modal::Progress),
             Tool::Search => self.on_search(SearchIntent::Open)?,
         }

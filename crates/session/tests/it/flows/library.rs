@@ -1,5 +1,6 @@
 //! Searching the library for textbook terms and for features of the app.
 
+use quorate_course::task;
 use quorate_render::export::options::ExportKind;
 use quorate_session::library::{self, LibraryResults, RunEntry};
 use quorate_session::{Intent, Modal, Tool, View};
@@ -141,5 +142,17 @@ fn exercise_and_programming_open_a_programming_task() {
 fn other_features_replace_the_library() {
     for query in ["editor", "counterexample", "slides"] {
         open_feature(query);
+    }
+}
+
+#[test]
+fn tasks_are_listed_and_found_by_title() {
+    let presets = open_with_query(&[]).session.presets().clone();
+    let tasks = task::all();
+    assert_eq!(library::search(&presets, "").tasks.len(), tasks.len());
+    for (index, task) in tasks.iter().enumerate() {
+        let found = library::search(&presets, &task.title.zh).tasks;
+        assert!(found.contains(&(index, task)), "{}", task.id);
+        assert!(found.len() < tasks.len(), "{}", task.id);
     }
 }

@@ -4,19 +4,16 @@ use std::rc::Rc;
 
 use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
-use quorate_course::task;
 use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
 use quorate_run::search::CounterexampleSearch;
 use quorate_run::view_model::PropertyStatus;
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
-use quorate_session::course::task::TaskIntent;
 use quorate_session::files::FilesIntent;
 use quorate_session::program::missing_handler_warning;
 use quorate_session::search::SearchIntent;
 use quorate_session::{BrowserEffect, Intent};
 use quorate_sim::scenario::catalog;
-use quorate_test_support::task_solution;
 
 use crate::flows::user::{Launch, MemoryStorage, TestUser, open_with_query};
 
@@ -147,54 +144,6 @@ fn edited_program_runs_and_verification_finds_counterexample() {
             .status(user.session.active_run())
             .is_none()
             && user.session.active_run().counterexample().is_none()
-    );
-}
-
-#[test]
-fn task_rejects_starter_code_and_accepts_solution() {
-    let mut user = open_with_query(&[]);
-    user.dispatch(Intent::Task(TaskIntent::Start(0)));
-    let task = &task::all()[0];
-    assert_eq!(
-        user.session.active_run().program(),
-        Some(&*task.starter.program)
-    );
-    let verify = Intent::Search(SearchIntent::VerifyProgram);
-    user.dispatch(verify.clone());
-    run_workers(&mut user);
-    let status = verification_status(&user);
-    assert_ne!(status.key, key!("editor.task.solved"));
-    assert!(
-        user.session.active_run().playing,
-        "the failing run should be playing"
-    );
-    let line = user
-        .session
-        .search()
-        .verification()
-        .faulty_line(user.session.active_run())
-        .expect("the faulty line is known");
-    let line = task.starter.program.lines().nth(line as usize - 1);
-    assert!(line.is_some_and(|line| line.trim().starts_with("return ")));
-
-    type_program(&mut user, &task_solution(&task.id));
-    user.dispatch(verify);
-    run_workers(&mut user);
-    let attempt = user
-        .session
-        .active_run()
-        .mode
-        .task_attempt()
-        .cloned()
-        .expect("the task is active");
-    assert!(attempt.solved && user.session.solved_tasks().contains(&task.id));
-
-    // The solution is restored when the task is reopened.
-    user.dispatch(Intent::Task(TaskIntent::Start(1)));
-    user.dispatch(Intent::Task(TaskIntent::Start(0)));
-    assert_eq!(
-        user.session.active_run().program(),
-        Some(&*task_solution(&task.id))
     );
 }
 
@@ -359,24 +308,4 @@ fn two_phase_preset_opens_with_comparison() {
     user.dispatch(open("own-abd"));
     assert!(user.session.active_run().comparison.second().is_none());
     assert!(user.session.narration().caption().is_none());
-}
-
-#[test]
-fn fixed_sleep_fails_under_longer_message_delay() {
-    let mut user = open_with_query(&[("task", "after-you")]);
-    let task = task::find("after-you").expect("the task is built in");
-    let program = task_solution(&task.id).replace("sleep(random(50, 500))", "sleep(1000)");
-    type_program(&mut user, &program);
-    user.dispatch(Intent::Search(SearchIntent::VerifyProgram));
-    let status = verification_status(&user);
-    assert_eq!(status.key, key!("grader.constant_backoff"));
-    assert_eq!(user.session.active_run().program(), Some(&*program));
-    let delay = |user: &TestUser| user.session.active_run().initial_scenario.network.delay;
-    assert_ne!(delay(&user), task.scenario.network.delay);
-
-    type_program(&mut user, &task_solution(&task.id));
-    user.wait_for("the program to run", |session| {
-        session.active_run().editor.draft().is_none()
-    });
-    assert_eq!(delay(&user), task.scenario.network.delay);
 }

@@ -89,6 +89,7 @@ fn run_queries(session: &Session) {
         session.lesson().option_count(),
         session.lesson().is_answer_hidden(),
         session.is_busy(),
+        session.grading().status(),
         session.other_program_versions(),
         active.position.failed_assertions(),
         session.closing_lecture(),
@@ -99,6 +100,13 @@ fn run_queries(session: &Session) {
     ));
     if let Some(message) = session.search().verification().status(active) {
         check_message(session, &message);
+    }
+    if let Some(check) = active
+        .mode
+        .task_attempt()
+        .and_then(|attempt| attempt.check.as_ref())
+    {
+        check_message(session, &check.summary());
     }
     if let Some(intro) = session.intro_prompt() {
         check_message(session, &intro.headline);

@@ -12,6 +12,7 @@ use quorate_course::practice::Topic;
 use quorate_course::real_systems::SYSTEMS;
 use quorate_course::task;
 use quorate_render::export::options::ExportKind;
+use quorate_session::course::grading::{GradeTable, GradingIntent};
 use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};
 use quorate_session::course::progress::ProgressIntent;
 use quorate_session::course::task::TaskIntent;
@@ -43,6 +44,9 @@ impl Generator<'_> {
         }
         if session.practice().is_some() && self.one_in(3) {
             return Intent::Practice(self.practice_intent(session));
+        }
+        if session.active_run().mode.task_attempt().is_some() && self.one_in(4) {
+            return Intent::Task(self.task_intent());
         }
         let job;
         any_variant!(self, Intent {
@@ -98,6 +102,7 @@ impl Generator<'_> {
             })),
             2 => Progress(any_variant!(self, ProgressIntent { 2 => Close, 1 => SetStudent(self.text()), 1 => Download, })),
             3 => Task(self.task_intent()),
+            4 => Grading(self.grading_intent()),
             2 => OpenScenario(self.scenario(session)),
             1 => OpenRealSystem(self.pick(&SYSTEMS)),
             1 => DisableRule(self.rule(session), self.bool()),
@@ -147,6 +152,7 @@ impl Generator<'_> {
             1 => SpacetimeDiagram,
             1 => Files,
             1 => Progress,
+            1 => Grading,
             1 => Branches,
             1 => Search,
             1 => Help,
@@ -212,7 +218,24 @@ impl Generator<'_> {
         any_variant!(self, TaskIntent {
             1 => Start(self.index(task::all().len())),
             2 => Hint,
+            3 => Check,
+            1 => CancelCheck,
+            4 => ShowCounterexample(self.below(3)),
+            1 => CloseCounterexample,
             1 => Leave,
+        })
+    }
+
+    fn grading_intent(&mut self) -> GradingIntent {
+        any_variant!(self, GradingIntent {
+            4 => Close,
+            1 => Reading,
+            2 => Read(self.submitted_files()),
+            1 => SelectTask(self.bool().then(|| self.index(task::all().len()))),
+            1 => SetSeed(self.pick(&["", "7", "seven"]).to_string()),
+            1 => Cancel,
+            1 => Resume,
+            1 => Download(*self.pick(&[GradeTable::Submissions, GradeTable::Totals])),
         })
     }
 

@@ -1,6 +1,12 @@
 //! Simulated background jobs. They end in any order, and may fail or end after being canceled.
 
-use quorate_session::jobs::{JobError, JobId, JobResult};
+use std::rc::Rc;
+
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
+use quorate_course::gradebook::SubmittedFile;
+use quorate_course::task;
+use quorate_session::jobs::{Job, JobError, JobId, JobResult};
 
 use super::generator::Generator;
 use crate::flows::user::run_job;
@@ -8,7 +14,29 @@ use crate::flows::user::run_job;
 /// Jobs are slow, so only one in this many is run. The others fail.
 const JOBS_PER_SUCCESS: usize = 2;
 
+/// Returns `false` for grading jobs, except those of the first task, whose workloads are the smallest.
+fn is_fast(job: &Job) -> bool {
+    match job {
+        Job::Check(program, _) | Job::Grade(program) => program.task == task::all()[0].id,
+        Job::Practice(_) => true,
+    }
+}
+
 impl Generator<'_> {
+    pub fn submitted_files(&mut self) -> Result<Rc<[SubmittedFile]>, LocalizedMsg> {
+        if self.one_in(10) {
+            return Err(msg!("file.unreadable"));
+        }
+        let files = (0..self.below(7)).map(|student| SubmittedFile {
+            path: format!(
+                "{student}/{}",
+                self.pick(&["nap.py", "captain.py", "work.py", "notes.pdf"])
+            ),
+            contents: Ok(self.program().as_bytes().to_vec()),
+        });
+        Ok(files.collect())
+    }
+
     /// Ends one of the pending jobs, or an unknown job if there is none.
     pub fn job_result(&mut self) -> (JobId, Box<JobResult>) {
         let failure = Box::new(Err(JobError("out of memory".to_owned())));
@@ -17,7 +45,7 @@ impl Generator<'_> {
         }
         let index = self.below(self.pending_jobs.len());
         let (id, job) = self.pending_jobs.remove(index);
-        if self.one_in(JOBS_PER_SUCCESS) {
+        if is_fast(&job) && self.one_in(JOBS_PER_SUCCESS) {
             (id, Box::new(Ok(run_job(&job))))
         } else {
             (id, failure)

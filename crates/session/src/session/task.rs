@@ -1,0 +1,125 @@
+//! Starts programming tasks, checks their programs and plays the counterexamples.
+
+use quorate_core::ids::Micros;
+use quorate_core::localized::LocalizedMsg;
+use quorate_course::task::Verdict;
+use quorate_sim::scenario::Scenario;
+
+use super::Session;
+use crate::RunMode;
+use crate::course::task::{TaskAttempt, TaskIntent};
+use crate::course::task_check::{CheckOutcome, TaskCheck};
+use crate::jobs::{JobId, JobResult};
+use crate::playback::Segment;
+
+impl Session {
+    pub(super) fn on_task(&mut self, intent: TaskIntent) -> Result<(), LocalizedMsg> {
+        match (intent, self.active_run.mode.task_attempt_mut()) {
+            (TaskIntent::Start(index), _) => {
+                if let Some(attempt) = TaskAttempt::built_in(index) {
+                    self.start_task(attempt);
+                }
+            }
+            (_, None) => {}
+            (TaskIntent::Hint, Some(attempt)) => attempt.hints += 1,
+            (TaskIntent::Check, Some(_)) => self.check_program()?,
+            (TaskIntent::CancelCheck, Some(attempt)) => attempt.cancel_check(&mut self.effects),
+            (TaskIntent::ShowCounterexample(index), Some(_)) => self.show_counterexample(index)?,
+            (TaskIntent::CloseCounterexample, Some(_)) => self.close_counterexample()?,
+            (TaskIntent::Leave, Some(attempt)) => {
+                attempt.cancel_check(&mut self.effects);
+                self.active_run.mode = RunMode::Normal;
+            }
+        }
+        Ok(())
+    }
+
+    /// Opens a task with the user's saved solution, or else with the starter program.
+    pub(super) fn start_task(&mut self, attempt: TaskAttempt) {
+        let saved = self.programs.current(&attempt.slot());
+        let text = saved.unwrap_or_else(|| attempt.task.starter.program.clone());
+        self.open_program(Some(attempt), &text);
+    }
+
+    pub(super) fn task_check(&self) -> Option<&TaskCheck> {
+        self.active_run.mode.task_attempt()?.check.as_ref()
+    }
+
+    fn check_program(&mut self) -> Result<(), LocalizedMsg> {
+        self.close_counterexample()?;
+        if self.active_run.editor.is_pending() {
+            self.run_draft();
+        }
+        let source = self.active_run.editor_text().unwrap_or_default().to_owned();
+        if let Some(attempt) = self.active_run.mode.task_attempt_mut() {
+            attempt.discard_check(&mut self.effects);
+            let check =
+                TaskCheck::start(&attempt.task, &source, &mut self.job_ids, &mut self.effects);
+            attempt.check = Some(check?);
+        }
+        // Leave the processor to the checks.
+        self.active_run.playing = false;
+        Ok(())
+    }
+
+    pub(super) fn on_check_ended(&mut self, id: JobId, result: JobResult) {
+        if let Some(attempt) = self.active_run.mode.task_attempt_mut()
+            && let Some(check) = &mut attempt.check
+        {
+            check.on_job_ended(id, result);
+            attempt.solved = check.outcome() == CheckOutcome::Finished(Verdict::Passed);
+            if attempt.solved {
+                self.solved_tasks.insert(&attempt.task.id, &*self.storage);
+            }
+        }
+    }
+
+    /// Plays the failing run of a check from its start, and pauses at the failure.
+    fn show_counterexample(&mut self, index: usize) -> Result<(), LocalizedMsg> {
+        let failure = self.task_check().and_then(|check| check.failure(index));
+        let Some(replay) = failure.and_then(|failure| failure.replay.clone()) else {
+            return Ok(());
+        };
+        self.show_task_run(replay.scenario, Some(index))?;
+        if self.reduced_motion() {
+            self.active_run.playing = false;
+            self.replay_to(replay.at);
+        } else {
+            self.active_run.segment = Some(Segment {
+                from: Micros::ZERO,
+                to: replay.at,
+            });
+        }
+        Ok(())
+    }
+
+    fn close_counterexample(&mut self) -> Result<(), LocalizedMsg> {
+        let active = &self.active_run;
+        let is_watching = self
+            .task_check()
+            .is_some_and(|check| check.watched.is_some());
+        if is_watching
+            && let (Some(attempt), Some(program)) = (active.mode.task_attempt(), active.program())
+        {
+            self.show_task_run(attempt.task.scenario(program), None)?;
+            self.active_run.playing = false;
+        }
+        Ok(())
+    }
+
+    /// Runs the checked program in `scenario`, which is the counterexample of the check `watched`, if
+    /// any.
+    fn show_task_run(
+        &mut self,
+        scenario: Scenario,
+        watched: Option<usize>,
+    ) -> Result<(), LocalizedMsg> {
+        let run = quorate_run::open(&scenario)?;
+        self.replace_program_run(scenario, run);
+        let attempt = self.active_run.mode.task_attempt_mut();
+        if let Some(check) = attempt.and_then(|attempt| attempt.check.as_mut()) {
+            check.watched = watched;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,119 @@
+//! Grading a class on the page.
+
+use quorate_core::i18n::Lang;
+use quorate_course::gradebook::{Format, Gradebook, SubmittedFile};
+use quorate_course::task;
+use quorate_session::course::grading::{GradeTable, GradingIntent, GradingStatus};
+use quorate_session::files::FilesIntent;
+use quorate_session::jobs::JobError;
+use quorate_session::{BrowserEffect, Intent, Tool};
+use quorate_test_support::task_solution;
+
+use super::user::{PAGE, TestUser, decode_gbk, open_with_query};
+
+const DOWNLOAD: Intent = Intent::Grading(GradingIntent::Download(GradeTable::Submissions));
+
+/// Returns a solution, five wrong programs and a file that is not a program.
+fn class_files() -> Vec<SubmittedFile> {
+    let file = |path: String, text: &str| SubmittedFile {
+        path,
+        contents: Ok(text.into()),
+    };
+    let starter = &task::all()[0].starter.program;
+    let wrong = (1..=5).map(|student| file(format!("class/{student}/nap.py"), starter));
+    let others = [
+        file("class/ann/nap.py".to_owned(), &task_solution("nap")),
+        file("class/ann/notes.pdf".to_owned(), ""),
+    ];
+    wrong.chain(others).collect()
+}
+
+fn drop_files(files: Vec<SubmittedFile>) -> TestUser {
+    let mut user = open_with_query(&[("view", "explore")]);
+    user.dispatch(Intent::Grading(GradingIntent::Read(Ok(files.into()))));
+    user
+}
+
+fn csv_without_session(seed: u64) -> String {
+    let mut gradebook = Gradebook::new(class_files(), Vec::new(), &decode_gbk);
+    for (index, submission) in gradebook.submissions().to_vec().iter().enumerate() {
+        let report = gradebook
+            .task_of(submission)
+            .grade(&submission.source, seed);
+        gradebook.record(index, report);
+    }
+    let format = Format {
+        lang: Lang::En,
+        page_url: PAGE,
+    };
+    gradebook.table(&format).to_csv()
+}
+
+fn ungraded_count(user: &TestUser) -> usize {
+    match user.session.grading().status() {
+        GradingStatus::Ended { ungraded, .. } => ungraded,
+        status => panic!("grading has not ended: {status:?}"),
+    }
+}
+
+#[test]
+fn changing_the_seed_grades_again_with_it() {
+    let mut user = drop_files(class_files());
+    let status = user.session.grading().status();
+    assert_eq!(status, GradingStatus::Running { done: 0, total: 6 });
+
+    user.dispatch(Intent::Grading(GradingIntent::SetSeed("seven".into())));
+    assert_eq!(user.session.grading().status(), GradingStatus::Idle);
+    assert_eq!(user.take_jobs(), []);
+
+    user.dispatch(Intent::Grading(GradingIntent::SetSeed("7".into())));
+    user.run_jobs();
+    let (name, csv) = user.download(DOWNLOAD);
+    assert_eq!((&*name, &csv), ("grades.csv", &csv_without_session(7)));
+    assert_ne!(csv, csv_without_session(task::DEFAULT_SEED));
+}
+
+#[test]
+fn canceled_and_failed_submissions_can_be_graded_later() {
+    let mut user = drop_files(class_files());
+    let (id, _) = user.take_jobs()[0];
+    let crash = Err(JobError("out of memory".to_owned()));
+    user.dispatch(Intent::JobEnded(id, Box::new(crash)));
+    user.dispatch(Intent::Grading(GradingIntent::Cancel));
+    assert_eq!(ungraded_count(&user), 6);
+    user.dispatch(DOWNLOAD);
+    let is_download = |effect: &BrowserEffect| matches!(effect, BrowserEffect::SaveFile { .. });
+    assert!(
+        !user.effects.iter().any(is_download),
+        "rows would be missing"
+    );
+
+    user.dispatch(Intent::Grading(GradingIntent::Resume));
+    user.dispatch(Intent::Grading(GradingIntent::Close));
+    user.run_jobs();
+    assert_eq!(ungraded_count(&user), 0);
+    let toast = user.session.toasts().latest().cloned();
+    let (_, show) = toast
+        .and_then(|toast| toast.action)
+        .expect("the end is announced");
+    assert_eq!(show, Intent::OpenTool(Tool::Grading));
+    assert_eq!(
+        user.download(DOWNLOAD).1,
+        csv_without_session(task::DEFAULT_SEED)
+    );
+}
+
+#[test]
+fn task_file_opened_in_the_dialog_is_graded_instead_of_started() {
+    let mut user = drop_files(vec![SubmittedFile {
+        path: "ann.py".to_owned(),
+        contents: Ok(task_solution("nap").into()),
+    }]);
+    let file = include_str!("../../../../../static/tasks/01-nap.json");
+    let file = file.replacen("\"nap\"", "\"week-1\"", 1);
+    user.dispatch(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
+    user.run_jobs();
+    assert!(user.session.active_run().mode.task_attempt().is_none());
+    let (_, csv) = user.download(DOWNLOAD);
+    assert!(csv.contains("ann.py,week-1,solved"), "{csv}");
+}
