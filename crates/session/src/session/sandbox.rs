@@ -60,6 +60,10 @@ impl Session {
         let active = &self.active_run;
         if let Some(index) = active.position.challenge {
             self.start_challenge(index);
+        } else if let (Some(_), Some(text)) = (active.mode.task_attempt(), active.editor_text()) {
+            // Stay in the task, so that further edits are still saved as its solution.
+            let text = text.to_owned();
+            self.reopen_program(&text);
         } else if self.is_lesson_scenario(&active.initial_scenario) {
             self.open_sandbox(active.panels.protocol.id);
         } else {

@@ -135,3 +135,12 @@ fn failed_worker_gives_no_verdict_and_keeps_the_other_results() {
     assert_eq!(user.editor_text(), task_solution(&first_task().id));
     assert!(!attempt(&user).solved);
 }
+
+#[test]
+fn reset_stays_in_the_task() {
+    let mut user = open_with_query(&[("task", &first_task().id)]);
+    let typed = user.type_line("# typed");
+    user.dispatch(Intent::ResetRun);
+    assert_eq!(attempt(&user).task.id, first_task().id);
+    assert_eq!(user.editor_text(), typed);
+}
