@@ -3,6 +3,7 @@
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_course::task::Verdict;
+use quorate_run::Forecast;
 use quorate_sim::scenario::Scenario;
 
 use super::Session;
@@ -11,6 +12,7 @@ use crate::course::task::{TaskAttempt, TaskIntent};
 use crate::course::task_check::{CheckOutcome, TaskCheck};
 use crate::jobs::{JobId, JobResult};
 use crate::playback::Segment;
+use crate::playback::pacing::Pacing;
 
 impl Session {
     pub(super) fn on_task(&mut self, intent: TaskIntent) -> Result<(), LocalizedMsg> {
@@ -85,8 +87,14 @@ impl Session {
             self.active_run.playing = false;
             self.replay_to(replay.at);
         } else {
+            let forecast = Forecast {
+                results: vec![replay.at],
+                end: Some(replay.at),
+            };
+            self.active_run.pacing = Pacing::new(Micros::ZERO, &forecast);
+            // An empty segment stops playback at the failure without affecting its speed.
             self.active_run.segment = Some(Segment {
-                from: Micros::ZERO,
+                from: replay.at,
                 to: replay.at,
             });
         }
