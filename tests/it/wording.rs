@@ -34,11 +34,12 @@ const BANNED_PHRASES: &[(&str, &str)] = &[
     ("time-outs", "timeouts"),
 ];
 
-const CONTENT_DIRECTORIES: [&str; 4] = [
+const CONTENT_DIRECTORIES: [&str; 5] = [
     "static/lectures",
     "static/lessons",
     "static/library",
     "static/scenarios",
+    "static/tasks",
 ];
 
 /// Returns the banned phrases that occur in `text` as whole words, with their replacements.

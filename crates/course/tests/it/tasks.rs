@@ -4,9 +4,10 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::LocalizedMsg;
 use quorate_course::task::{self, CheckResult, DEFAULT_SEED, Report, Task, Verdict};
+use quorate_python::mutation::mutants;
 use quorate_sim::scenario::assertions::PropertyStatus;
 use quorate_sim::scenario::permalink;
-use quorate_test_support::{list_repo_dir, par_map, tier};
+use quorate_test_support::{list_repo_dir, par_map, read_repo_file, tier};
 
 fn in_english(messages: &[LocalizedMsg]) -> Vec<String> {
     messages
@@ -59,6 +60,38 @@ fn grader_gives_each_program_its_documented_verdict() {
 #[ignore = "soak"]
 fn tasks_with_searches_keep_their_verdicts() {
     assert_verified(load_tasks_in("tests/fixtures/compat/tasks"));
+}
+
+#[test]
+#[ignore = "soak"]
+fn only_correct_mutants_of_the_solutions_survive() {
+    let inspected = read_repo_file("tests/fixtures/surviving_mutants.txt");
+    par_map(load_tasks(), |(_, task)| {
+        let heading = format!("## {}", task.id);
+        let section = inspected.lines().skip_while(|line| *line != heading);
+        let section = section.take_while(|line| !line.is_empty());
+        let expected: Vec<&str> = section.filter(|line| !line.starts_with('#')).collect();
+        let mut survivors = mutants(&task.solution);
+        survivors.retain(|mutant| {
+            task.grade_until_failure(&mutant.source, DEFAULT_SEED)
+                .verdict()
+                == Verdict::Passed
+        });
+        let survivors: Vec<String> = survivors.iter().map(ToString::to_string).collect();
+        assert_eq!(survivors, expected, "{}", task.id);
+    });
+}
+
+/// A correct program must not depend on the seed that a course chooses.
+#[test]
+#[ignore = "soak"]
+fn solutions_pass_with_any_seed() {
+    par_map(load_tasks(), |(name, task)| {
+        for seed in tier::seed_range(1, 3) {
+            let report = task.grade_until_failure(&task.solution, seed);
+            assert_eq!(report.first_failure(), None, "{name}, seed {seed}");
+        }
+    });
 }
 
 #[test]

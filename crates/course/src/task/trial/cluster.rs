@@ -9,7 +9,7 @@ use quorate_protocols::view_model::NodeStatus;
 use quorate_protocols::{Input, MessageBody, ProtocolEvent};
 use quorate_python::ast::Symbol;
 use quorate_python::value::Obj;
-use quorate_python::vm::{Caller, DurableState};
+use quorate_python::vm::{Caller, DurableState, WaitState};
 use quorate_sim::action::{Action, MessageKey, TimedAction};
 use quorate_sim::observer::{Observer, SentMessage};
 use quorate_sim::scenario::Scenario;
@@ -70,6 +70,14 @@ pub(super) struct Log {
     pub sent: Vec<Sent>,
     /// The node that handled the last input.
     pub active_node: Option<NodeId>,
+}
+
+impl Log {
+    pub fn has_calls_from(&self, node: NodeId) -> bool {
+        self.sent
+            .iter()
+            .any(|message| message.from == node && message.kind != MessageKind::Reply)
+    }
 }
 
 pub(super) struct Cluster {
@@ -192,6 +200,11 @@ impl Cluster {
             requests.any(|(id, command)| filter(id.client, *command))
         };
         self.running().iter().filter(is_handling).collect()
+    }
+
+    pub fn awaits_replies(&self, node: NodeId) -> bool {
+        let mut coroutines = self.volatile(node).memory.coroutines.iter();
+        coroutines.any(|coroutine| coroutine.wait == WaitState::Replies)
     }
 
     /// Returns the nodes to which a client request is in flight.

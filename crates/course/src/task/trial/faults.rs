@@ -9,13 +9,10 @@ use quorate_sim::action::{Action, TimedAction};
 use super::clients::Clients;
 use super::cluster::Cluster;
 use super::{Dice, Stream};
-use crate::task::check::{Faults, MaxDown};
+use crate::task::check::{Faults, MaxDown, Requests};
 
 /// The share of runs in which nodes are down from the start.
 const INITIAL_CRASH_PERCENT: u64 = 30;
-/// The share of runs in which crashes only erase memory: they interrupt no request, and the node
-/// restarts at once. Other crashes tend to end the requests that would expose the loss.
-const AMNESIA_PERCENT: u64 = 50;
 /// The share of crashes that hit as many nodes as possible.
 const MASS_CRASH_PERCENT: u64 = 20;
 /// The share of crashes after which a node stays down, if a majority remains.
@@ -24,8 +21,24 @@ const PERMANENT_CRASH_PERCENT: u64 = 30;
 const TARGETED_PERCENT: u64 = 60;
 /// The share of restarts that follow the crash before the next message can arrive.
 const QUICK_RESTART_PERCENT: u64 = 65;
+const MAX_QUICK_DOWNTIME_MS: u64 = 3;
 const MAX_DOWNTIME_MS: u64 = 1_500;
 const MAX_PARTITION_MS: u64 = 8_000;
+
+/// The share of opportunities that [`CrashStyle::Interruption`] takes.
+const INTERRUPTION_PERCENT: u64 = 40;
+
+/// The way in which a run crashes nodes. Mixed crashes tend to end the very requests that would
+/// expose a loss of memory, so the other styles each concentrate on one kind of loss.
+#[derive(Clone, Copy, PartialEq)]
+enum CrashStyle {
+    /// Any node crashes, for any length of time.
+    Mixed,
+    /// A node that is not waiting for replies restarts after this share of its inputs.
+    Amnesia { percent: u64 },
+    /// Once in the run, a node restarts right after it has sent calls.
+    Interruption,
+}
 
 #[derive(Clone, Copy)]
 enum FaultKind {
@@ -45,8 +58,7 @@ pub(super) struct FaultInjector {
     rate_permille: u64,
     /// The probability that a timer fires early after each input.
     early_timer_percent: u64,
-    /// See [`AMNESIA_PERCENT`].
-    only_erases_memory: bool,
+    style: CrashStyle,
     /// The pending restarts and the end of a partition.
     repairs: Vec<TimedAction>,
     /// The time of the last fault or repair.
@@ -54,17 +66,27 @@ pub(super) struct FaultInjector {
 }
 
 impl FaultInjector {
-    pub fn new(seed: u64, faults: Faults, nodes: u8) -> FaultInjector {
+    pub fn new(seed: u64, faults: Faults, nodes: u8, requests: &Requests) -> FaultInjector {
         let mut dice = Stream::Faults.dice(seed);
+        let amnesia = CrashStyle::Amnesia {
+            percent: dice.pick(&[25, 60, 100]),
+        };
+        let style = match faults.max_down {
+            MaxDown::All if faults.restarts == 0 => CrashStyle::Mixed,
+            MaxDown::All if requests.concurrency == 1 => dice.pick(&[CrashStyle::Mixed, amnesia]),
+            MaxDown::All => dice.pick(&[CrashStyle::Mixed, amnesia, CrashStyle::Interruption]),
+            MaxDown::Minority => CrashStyle::Mixed,
+        };
+        let early_timer_percent = dice.pick(&[0, 15, 25, 25, 30, 30]);
         FaultInjector {
             // A larger cluster needs more inputs for the same work.
             rate_permille: dice.pick(&[120, 300, 750]) / u64::from(nodes),
             early_timer_percent: if faults.early_timers {
-                dice.pick(&[0, 10, 30, 50])
+                early_timer_percent
             } else {
                 0
             },
-            only_erases_memory: faults.max_down == MaxDown::All && dice.chance(AMNESIA_PERCENT),
+            style,
             dice,
             remaining: faults,
             repairs: Vec::new(),
@@ -101,10 +123,41 @@ impl FaultInjector {
         active: NodeId,
         leader: Option<NodeId>,
     ) {
+        let action_count = cluster.schedule.len();
+        self.crash_in_style(cluster, clients, active);
         self.fire_timers_early(cluster);
-        if self.dice.between(0, 999) >= self.rate_permille {
-            return;
+        if self.dice.between(0, 999) < self.rate_permille {
+            self.inject_any_fault(cluster, clients, active, leader);
         }
+        if cluster.schedule.len() > action_count {
+            self.last_change_at = cluster.now();
+        }
+    }
+
+    fn crash_in_style(&mut self, cluster: &mut Cluster, clients: &mut Clients<'_>, active: NodeId) {
+        let percent = match self.style {
+            CrashStyle::Amnesia { percent } if !cluster.awaits_replies(active) => percent,
+            CrashStyle::Interruption if cluster.log.has_calls_from(active) => INTERRUPTION_PERCENT,
+            _ => return,
+        };
+        if self.remaining.crashes > 0
+            && self.dice.chance(percent)
+            && self.victims(cluster, clients).contains(active)
+        {
+            self.crash(cluster, clients, Some(active));
+            if self.style == CrashStyle::Interruption {
+                self.remaining.crashes = 0;
+            }
+        }
+    }
+
+    fn inject_any_fault(
+        &mut self,
+        cluster: &mut Cluster,
+        clients: &mut Clients<'_>,
+        active: NodeId,
+        leader: Option<NodeId>,
+    ) {
         let Some(kind) = self.choose_kind() else {
             return;
         };
@@ -112,8 +165,8 @@ impl FaultInjector {
             .dice
             .chance(TARGETED_PERCENT)
             .then(|| leader.unwrap_or(active));
-        let action_count = cluster.schedule.len();
         match kind {
+            FaultKind::Crash if self.style != CrashStyle::Mixed => {}
             FaultKind::Crash if self.dice.chance(MASS_CRASH_PERCENT) => {
                 for _ in 0..cluster.size() {
                     self.crash(cluster, clients, target);
@@ -148,9 +201,6 @@ impl FaultInjector {
                 cluster.apply(Action::Equivocate { node: active, to });
             }
         }
-        if cluster.schedule.len() > action_count {
-            self.last_change_at = cluster.now();
-        }
     }
 
     fn fire_timers_early(&mut self, cluster: &mut Cluster) {
@@ -161,7 +211,6 @@ impl FaultInjector {
             let timer_count = cluster.world.nodes[node.index()].timers.len() as u64;
             let timer = self.dice.between(0, timer_count.saturating_sub(1)) as u8;
             cluster.apply(Action::FireTimer { node, timer });
-            self.last_change_at = cluster.now();
         }
     }
 
@@ -196,19 +245,21 @@ impl FaultInjector {
         clients: &Clients<'_>,
         target: Option<NodeId>,
     ) -> Option<NodeId> {
+        let victims = self.victims(cluster, clients);
+        target
+            .filter(|node| victims.contains(*node))
+            .or_else(|| self.dice.node(victims))
+    }
+
+    /// Returns the nodes that may crash now.
+    fn victims(&self, cluster: &Cluster, clients: &Clients<'_>) -> NodeSet {
         let running = cluster.running();
         let down_count = cluster.size() - running.len();
         if self.remaining.max_down == MaxDown::Minority && down_count >= cluster.minority() {
-            return None;
+            return NodeSet::EMPTY;
         }
         let allowed = running.intersection(self.remaining.nodes.unwrap_or(running));
-        let mut candidates = allowed.difference(clients.protected_nodes(cluster));
-        if self.only_erases_memory {
-            candidates = candidates.difference(cluster.handling(|_, _| true));
-        }
-        target
-            .filter(|node| candidates.contains(*node))
-            .or_else(|| self.dice.node(candidates))
+        allowed.difference(clients.protected_nodes(cluster))
     }
 
     /// Applies an action that crashes `node`, and plans the restart.
@@ -222,15 +273,16 @@ impl FaultInjector {
         clients.before_crash(cluster, node);
         cluster.apply(action);
         let is_majority_up = cluster.size() - cluster.running().len() <= cluster.minority();
-        let may_stay_down = is_majority_up && !self.only_erases_memory;
+        let is_mixed = self.style == CrashStyle::Mixed;
+        let may_stay_down = is_majority_up && is_mixed;
         if self.remaining.restarts == 0
             || (may_stay_down && self.dice.chance(PERMANENT_CRASH_PERCENT))
         {
             return;
         }
         self.remaining.restarts -= 1;
-        let downtime = if self.only_erases_memory || self.dice.chance(QUICK_RESTART_PERCENT) {
-            self.dice.duration(1, 5)
+        let downtime = if !is_mixed || self.dice.chance(QUICK_RESTART_PERCENT) {
+            self.dice.duration(1, MAX_QUICK_DOWNTIME_MS)
         } else {
             self.dice.duration(1, MAX_DOWNTIME_MS)
         };

@@ -155,7 +155,7 @@ impl Trial<'_> {
             check: self.check,
             omitted_delays: &omissions.delays,
             clients: Clients::new(self.seed, self.check, &cluster, scale_ms),
-            faults: FaultInjector::new(self.seed, faults, self.nodes),
+            faults: FaultInjector::new(self.seed, faults, self.nodes, &self.check.requests),
             judge: Judge::new(self.check, self.nodes),
             cluster,
             delays,

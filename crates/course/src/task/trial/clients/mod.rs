@@ -1,19 +1,17 @@
-//! Decides when clients send which request to which node, and checks that they get results in time.
+//! Decides when clients send which request to which node.
+
+mod results;
 
 use quorate_core::ids::{ClientId, MAX_CLIENTS, Micros, NodeId, NodeSet};
-use quorate_core::msg;
-use quorate_core::op::{Command, Response};
+use quorate_core::op::Command;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::validate::CLIENT_TIMEOUT_RANGE;
 
 use super::cluster::Cluster;
 use super::commands::Commands;
-use super::judge::Judge;
-use super::{Dice, Stream, Violation};
-use crate::task::check::{Progress, Property, RandomRuns, ScriptedRequest};
+use super::{Dice, MAX_DELAY_MS, Stream};
+use crate::task::check::{Progress, RandomRuns, ScriptedRequest};
 
-/// The pause before a client makes another attempt.
-const ATTEMPT_INTERVAL: Micros = Micros::from_millis(500);
 /// The share of requests that start once an earlier one has ended or stalled, for each run to
 /// choose from.
 const AFTER_RESPONSE_PERCENTS: [u64; 3] = [0, 40, 100];
@@ -21,8 +19,9 @@ const AFTER_RESPONSE_PERCENTS: [u64; 3] = [0, 40, 100];
 const STALL_TIME: Micros = Micros::from_millis(350);
 /// The share of reads that the next request waits for however long they take, if it waits at all.
 const PATIENT_PERCENT: u64 = 50;
-/// The share of responses that are followed by a pause instead of the next request.
-const PAUSE_AFTER_RESPONSE_PERCENT: u64 = 25;
+/// The share of requests lost in a crash that are followed by a similar one at the same node, which
+/// may have forgotten how far it got.
+const REPEAT_AFTER_CRASH_PERCENT: u64 = 75;
 
 /// A request in progress, which may span several attempts.
 struct Pending {
@@ -52,6 +51,8 @@ pub(super) struct Clients<'a> {
     unsent_script: Vec<ScriptedRequest>,
     /// The next generated command, while it waits for a node that can take it.
     next_command: Option<Command>,
+    /// The node for the next request, if it is available then.
+    next_node: Option<NodeId>,
     /// Once the final requests have begun, the nodes that have yet to get theirs.
     final_nodes: Option<NodeSet>,
     pending: Vec<Pending>,
@@ -81,6 +82,7 @@ impl<'a> Clients<'a> {
             unsent_count: check.requests.count,
             unsent_script: check.requests.script.clone(),
             next_command: None,
+            next_node: None,
             final_nodes: None,
             pending: Vec::new(),
             not_before: Micros::ZERO,
@@ -154,6 +156,18 @@ impl<'a> Clients<'a> {
         }
         let lost = &cluster.volatile(node).requests;
         self.has_lost_request |= !lost.is_empty();
+        if let Some((_, command)) = lost.first()
+            && self.check.requests.overwrite
+            && self.dice.chance(REPEAT_AFTER_CRASH_PERCENT)
+        {
+            self.next_command = Some(self.commands.for_next_attempt(*command));
+            self.next_node = Some(node);
+            // Let the messages that the node sent before the crash arrive first.
+            self.not_before = cluster
+                .now()
+                .saturating_add(Micros::from_millis(MAX_DELAY_MS));
+            self.awaits_response_until = Micros::ZERO;
+        }
         self.pending
             .retain(|request| lost.iter().all(|(id, _)| id.client != request.client));
         for request in &mut self.pending {
@@ -299,6 +313,9 @@ impl<'a> Clients<'a> {
 
     /// Prefers the nodes that are furthest ahead or behind, since they are the likeliest to disagree.
     fn choose_node(&mut self, cluster: &Cluster, nodes: NodeSet) -> Option<NodeId> {
+        if let Some(node) = self.next_node.take().filter(|node| nodes.contains(*node)) {
+            return Some(node);
+        }
         let preferred = match self.dice.between(1, 3) {
             1 => cluster.changed_closest_to(Micros::ZERO, nodes),
             2 => cluster.changed_closest_to(cluster.now(), nodes),
@@ -326,126 +343,5 @@ impl<'a> Clients<'a> {
         let index = (!ready.is_empty()).then(|| self.dice.pick(&ready))?;
         let request = self.unsent_script.remove(index);
         Some((request.client, node_of(&request), request.command))
-    }
-
-    pub fn on_completed(
-        &mut self,
-        client: ClientId,
-        response: Response,
-        now: Micros,
-        judge: &Judge,
-    ) -> Result<(), Violation> {
-        let Some(index) = self
-            .pending
-            .iter()
-            .position(|request| request.client == client)
-        else {
-            return Ok(());
-        };
-        let mut request = self.pending.remove(index);
-        self.commands.on_completed(request.command, response);
-        self.awaits_response_until = now;
-        if self.dice.chance(PAUSE_AFTER_RESPONSE_PERCENT) {
-            self.pause(now);
-        }
-        let has_succeeded = matches!(response, Response::Done { .. } | Response::Swapped { .. });
-        let Some(progress) = request.owed.filter(|_| !has_succeeded) else {
-            // A request with an unknown outcome is concurrent with all later ones.
-            if response == Response::Indeterminate && self.check.has(Property::Linearizable) {
-                self.unsent_script
-                    .retain(|request| request.client != client);
-                if self.is_sequential() {
-                    self.stop();
-                }
-            }
-            return Ok(());
-        };
-        let is_consensus = self.check.has(Property::Consensus);
-        let is_lone_proposal = is_consensus && self.sent_count == 1 && request.attempt == 1;
-        let has_attempts_left = request.attempt < progress.attempts;
-        let is_refusal =
-            response == Response::Failed && matches!(request.command, Command::Write { .. });
-        // In consensus, a refusal before any decision is no final result while the client can retry.
-        let is_premature = is_consensus && !judge.has_decided() && has_attempts_left;
-        if !is_lone_proposal {
-            if is_refusal && progress.accept_false && !is_premature {
-                self.refused_client = Some(client);
-                return Ok(());
-            }
-            if has_attempts_left {
-                request.retry_at = Some(now.saturating_add(ATTEMPT_INTERVAL));
-                self.pending.push(request);
-                return Ok(());
-            }
-        }
-        let (command, node) = (request.command.to_spelled_out_arg(), request.node);
-        let reason = if response == Response::Failed {
-            msg!(
-                "grader.refused",
-                client = client,
-                command = command,
-                node = node
-            )
-        } else {
-            msg!(
-                "grader.no_result",
-                client = client,
-                command = command,
-                node = node
-            )
-        };
-        // Bad luck cannot explain the failure of a lone proposer, so no pass rate excuses it.
-        let line = judge.answer_line(client);
-        Err(if is_lone_proposal {
-            Violation::new(reason, line)
-        } else {
-            Violation::stall(reason, line)
-        })
-    }
-
-    pub fn check_deadlines(
-        &self,
-        cluster: &Cluster,
-        last_fault_at: Micros,
-    ) -> Result<(), Violation> {
-        let now = cluster.now();
-        let is_late =
-            |request: &&Pending| request.deadline(last_fault_at).is_some_and(|at| at <= now);
-        let Some(request) = self.pending.iter().find(is_late) else {
-            return Ok(());
-        };
-        let reason = msg!(
-            "grader.no_answer",
-            client = request.client,
-            command = request.command.to_spelled_out_arg(),
-            node = request.node,
-            time = now.saturating_sub(request.sent_at)
-        );
-        Err(Violation::stall(
-            reason,
-            cluster.waiting_line(request.client),
-        ))
-    }
-
-    /// Checks, at the end of a run, that the proposals were not simply all refused.
-    pub fn check_decided(&self, judge: &Judge) -> Result<(), Violation> {
-        let needs_decision = self.check.has(Property::Consensus) && !self.has_lost_request;
-        match self.refused_client {
-            Some(client) if needs_decision && !judge.has_decided() => {
-                let reason = msg!("grader.nothing_decided", client = client);
-                Err(Violation::stall(reason, judge.answer_line(client)))
-            }
-            _ => Ok(()),
-        }
-    }
-}
-
-impl Pending {
-    fn deadline(&self, last_fault_at: Micros) -> Option<Micros> {
-        Some(
-            self.sent_at
-                .max(last_fault_at)
-                .saturating_add(self.owed?.within),
-        )
     }
 }
