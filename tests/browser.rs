@@ -7,6 +7,8 @@
 
 #[path = "browser/demo.rs"]
 mod demo;
+#[path = "it/grading.rs"]
+mod grading;
 
 use std::cell::RefCell;
 use std::rc::Rc;

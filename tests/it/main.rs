@@ -2,6 +2,7 @@
 
 #![cfg(not(target_arch = "wasm32"))]
 
+mod grading;
 mod locales;
 mod panels;
 mod skeleton;

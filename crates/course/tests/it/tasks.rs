@@ -96,8 +96,9 @@ fn solutions_pass_with_any_seed() {
 
 #[test]
 fn solutions_pass_their_first_check() {
+    let seed = tier::base_seed();
     for (name, task) in load_tasks() {
-        let result = task.run_check(0, &task.solution, tier::base_seed());
+        let result = task.run_check(0, &task.solution, seed);
         assert_eq!(result.failure(), None, "{name}");
     }
 }

@@ -1,0 +1,21 @@
+//! Pins counterexamples of the grader. This test runs both natively and in the browser, to show that
+//! both make the same random choices.
+
+use quorate_course::task::{self, DEFAULT_SEED};
+
+#[cfg_attr(not(target_arch = "wasm32"), test)]
+#[cfg_attr(target_arch = "wasm32", wasm_bindgen_test::wasm_bindgen_test)]
+fn starters_fail_with_the_same_run_on_every_platform() {
+    for (task_id, check_id, action_count, failed_at_ms) in [
+        ("seen-is-seen", "delays", 6, 34_492),
+        ("old-key", "restarts", 9, 4_137),
+    ] {
+        let task = task::find(task_id).expect("the task is built in");
+        let index = task.checks.iter().position(|check| check.id == check_id);
+        let index = index.expect("the task has the check");
+        let result = task.run_check(index, &task.starter.program, DEFAULT_SEED);
+        let replay = result.failure().and_then(|failure| failure.replay.as_ref());
+        let found = replay.map(|replay| (replay.scenario.schedule.len(), replay.at.0 / 1_000));
+        assert_eq!(found, Some((action_count, failed_at_ms)), "{task_id}");
+    }
+}
