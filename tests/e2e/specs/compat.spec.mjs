@@ -158,7 +158,7 @@ test.describe("reload state", () => {
   test("restores a built-in task with its hint and draft", async ({ page, restore }) => {
     const { run } = await restore("reload-task-draft");
     await expectRun(page, run);
-    await expectText(page.getByTestId("program-task"), "The nap");
+    await expectText(page.getByTestId("program-task"), "Durability");
     await expectText(page.getByTestId("program-hint"), "runs whenever the node starts");
     await expect(page.getByTestId("program")).toHaveValue("class Node:\n    def write(self, key, value");
   });
@@ -202,7 +202,7 @@ test.describe("a link", () => {
   test("with `task` opens a built-in task and the shared program", async ({ page, followLink }) => {
     const { run } = await followLink("link-task-built-in");
     await expectRun(page, run);
-    await expectText(page.getByTestId("program-task"), "The nap");
+    await expectText(page.getByTestId("program-task"), "Durability");
     await expect(page.getByTestId("program")).toHaveValue(/self\.disk\[key\] = value.*return self\.disk\.get\(key\)$/s);
   });
 
