@@ -1,6 +1,6 @@
 //! The Rules tab: the rules that a node checked in one step, with their values and outcomes.
 
-use quorate_core::i18n::{Lang, render, render_capitalized, t};
+use quorate_core::i18n::{Lang, TextKey, render, render_capitalized, t};
 use quorate_core::key;
 use quorate_protocols::rules::{DecisionRecord, Operand, RuleCheck, RuleStatus};
 use quorate_session::ActiveRun;
@@ -57,7 +57,6 @@ fn rule(check: &RuleCheck, lang: Lang) -> Html {
         RuleStatus::NotReached => ("not-reached", "–"),
     };
     let is_broken = matches!(check.status, RuleStatus::Overridden | RuleStatus::Disabled);
-    let operands = check.message.iter().chain(&check.state);
     html! {
         <li data-testid="rule" data-status={status}>
             <i aria-hidden="true">{ mark }</i>
@@ -65,9 +64,21 @@ fn rule(check: &RuleCheck, lang: Lang) -> Html {
                 <span class="rule-statement">{ t(lang, check.rule.statement()) }</span>{ " " }
                 <b class={if is_broken { "rule-status" } else { "sr-only" }}>{ t(lang, check.status.label()) }</b>{ " " }
                 <cite>{ render(&check.rule.source(), lang) }</cite>
-                <div class="operands">{ for operands.map(|value| operand(value, lang)) }</div>
+                <div class="operands">
+                    { operand_group(key!("rules_tab.message"), &check.message, lang) }
+                    { operand_group(key!("rules_tab.node"), &check.state, lang) }
+                </div>
             </div>
         </li>
+    }
+}
+
+/// Renders the values that a rule read from the message, or those that it read from the node.
+fn operand_group(label: TextKey, operands: &[Operand], lang: Lang) -> Html {
+    html! {
+        if !operands.is_empty() {
+            <div><small>{ t(lang, label) }</small>{ for operands.iter().map(|value| operand(value, lang)) }</div>
+        }
     }
 }
 

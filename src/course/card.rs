@@ -240,11 +240,9 @@ fn LessonEnd(props: &LessonEndProps) -> Html {
             { lesson.parameter_exercise.as_ref().map(|exercise| exercise_intro(&exercise.text, start_exercise())) }
             { lesson.classify_exercise.as_ref().map(|exercise| exercise_intro(&exercise.text, start_exercise())) }
             { lesson.built_in_index().and(Topic::for_lesson(&lesson.id)).map(|topic| html! {
-                <div class="exercise-intro">
-                    <h3>{ context.t(key!("play.title")) }</h3>
-                    <p>{ context.t(key!("play.description")) }</p>
-                    <Button id="learn-practice" class="outline" intent={Intent::Practice(PracticeIntent::StartRound(topic))}>{ context.t(key!("play.start")) }</Button>
-                </div>
+                <Button id="learn-practice" class="outline" intent={Intent::Practice(PracticeIntent::StartRound(topic))} hint={context.t(key!("play.description"))}>
+                    { context.t(key!("play.start")) }
+                </Button>
             }) }
             { lesson.real_world_uses.as_ref().map(|systems| html! {
                 <><h3>{ context.t(key!("learn.used_in")) }</h3><p>{ inline_markup(systems.in_lang(lang)) }</p></>

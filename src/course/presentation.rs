@@ -67,13 +67,15 @@ pub(crate) fn presentation_header(session: &Session, context: &AppContext) -> Ht
                 { progress.map(|progress| html! {
                     <Button id="slide-list-open" intent={Intent::Learn(LearnIntent::SlideList(true))} hint={context.t(key!("keys.slides"))}>{ progress }</Button>
                 }) }
-                if practice.is_none() && session.active_run().run().has_rules() {
-                    <Button id="present-rules" intent={Intent::Panel((!shows_rules).then_some(Panel::Rules))} pressed={shows_rules} hint={context.t(key!("keys.rules"))}>
-                        { context.t(key!("rules_tab.title")) }
-                    </Button>
+                if practice.is_none() {
+                    if session.active_run().run().has_rules() {
+                        <Button id="present-rules" intent={Intent::Panel((!shows_rules).then_some(Panel::Rules))} pressed={shows_rules} hint={context.t(key!("keys.rules"))}>
+                            { context.t(key!("rules_tab.title")) }
+                        </Button>
+                    }
+                    <Button id="present-add-slide" intent={Intent::Lecture(LectureIntent::AddSlide)} hint={context.t(key!("lecture.add_hint"))}>{ context.t(key!("lecture.add")) }</Button>
+                    <Button id="speaker-open" intent={Intent::Learn(LearnIntent::OpenSpeakerWindow)}>{ context.t(key!("keys.speaker")) }</Button>
                 }
-                <Button id="present-add-slide" intent={Intent::Lecture(LectureIntent::AddSlide)} hint={context.t(key!("lecture.add_hint"))}>{ context.t(key!("lecture.add")) }</Button>
-                <Button id="speaker-open" intent={Intent::Learn(LearnIntent::OpenSpeakerWindow)}>{ context.t(key!("keys.speaker")) }</Button>
                 <Button id="present-end" intent={Intent::View(View::Learn)} hint={context.t(key!("keys.end_presentation"))}>
                     { context.t(key!("presentation.end")) }
                 </Button>

@@ -12,6 +12,7 @@ use yew::prelude::*;
 use super::button;
 use crate::context::AppContext;
 use crate::rules::rule_list;
+use crate::shell::sentence_separator;
 use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::non_breaking;
 
@@ -42,7 +43,7 @@ pub(super) fn feedback(
         <>
             <h2 class="verdict" data-testid="verdict" data-verdict={verdict}>{ text(&heading, lang) }</h2>
             <p class="asked">
-                { text(&question.prompt, lang) }{ " " }
+                { text(&question.prompt, lang) }{ sentence_separator(lang) }
                 { wrong_answer.map(|choice| text(&msg!("play.your_answer", choice = choice.text.clone()), lang)) }
             </p>
             <div class="options">{ for turn.correct_choices().map(|choice| correct_choice(choice, lang)) }</div>
@@ -96,7 +97,7 @@ fn consequence(practice: &Practice, status: FeedbackStatus, context: &AppContext
             let (headline, description) = (consequence.headline(), consequence.description());
             (
                 outcome,
-                html! { <><b>{ text(&headline, lang) }</b>{ " " }{ text(&description, lang) }</> },
+                html! { <><b>{ text(&headline, lang) }</b>{ sentence_separator(lang) }{ text(&description, lang) }</> },
             )
         }
         (FeedbackStatus::Finished | FeedbackStatus::SearchFailed, _) => {

@@ -22,7 +22,7 @@ pub(crate) use presenter_actions::presenter_actions;
 pub(crate) use replay_progress::replay_progress;
 pub(crate) use stage_footer::{FaultSummary, layout_switcher};
 pub use status_line::StatusLineView;
-pub(crate) use status_line::{status_announcement, toast_view};
+pub(crate) use status_line::{sentence_separator, status_announcement, toast_view};
 pub(crate) use tab_list::{TabList, tab_id};
 pub(crate) use toolbar::Toolbar;
 pub(crate) use top_bar::TopBar;

@@ -123,7 +123,7 @@ pub(crate) fn status_announcement(summary: &ClusterSummary, lang: Lang) -> Strin
 }
 
 /// Returns the sentence separator. Chinese full stops include their own spacing.
-fn sentence_separator(lang: Lang) -> &'static str {
+pub(crate) fn sentence_separator(lang: Lang) -> &'static str {
     match lang {
         Lang::En => " ",
         Lang::Zh => "",

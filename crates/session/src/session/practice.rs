@@ -21,7 +21,7 @@ use crate::jobs::{JobOutput, JobResult};
 use crate::playback::pacing::Pacing;
 use crate::practice::jobs::PracticeJob;
 use crate::practice::{Phase, Practice, PracticeIntent, Response, Round, Turn, results};
-use crate::{ActiveRun, BrowserEffect, Modal, PointerMode, RunMode, Selection, View};
+use crate::{ActiveRun, Announcement, BrowserEffect, Modal, PointerMode, RunMode, Selection, View};
 
 /// A new round's seed is the time modulo this prime. That keeps its URL short, and scatters the
 /// readings of a coarse clock.
@@ -209,6 +209,10 @@ impl Session {
         };
         if !practice.respond(response) {
             return Ok(());
+        }
+        if let Response::Chose(index) = response {
+            let verdict = Announcement::Text(turn.question().choices[index].verdict.label());
+            self.effects.push(BrowserEffect::Announce(verdict));
         }
         if let Some(round) = practice.round_mut() {
             let seed = round.seed;
