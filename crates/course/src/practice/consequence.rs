@@ -18,7 +18,7 @@ use super::harm::Harm;
 use super::question::{Decision, Question, YES};
 use super::script::Role::{A, B};
 use super::script::Step::{Campaign, Isolate, OneOf, Read, Repair, WaitForCommit, WaitMs, Write};
-use super::script::{Cast, Step};
+use super::script::{RoleAssignment, Step};
 use super::simulation::Simulation;
 
 /// The number of continuations that [`find_consequence`] tries.
@@ -32,7 +32,7 @@ const MAX_INTERVENTIONS: u64 = 3;
 /// After the first harm, this many more continuations are tried in the hope of a shorter one.
 const EXTRA_CONTINUATIONS: u32 = 6;
 /// How long a continuation runs after its last intervention.
-const RUN_OUT: Micros = Micros::from_millis(800);
+const SETTLE_TIME: Micros = Micros::from_millis(800);
 
 /// The pause before an intervention.
 const PAUSE: Step = OneOf(&[&[], &[], &[WaitForCommit], &[WaitMs(80)], &[WaitMs(250)]]);
@@ -127,7 +127,7 @@ pub fn find_consequence(decision: &Decision, choice: usize) -> Option<Consequenc
     Some(harmful.unwrap_or_else(|| Consequence {
         from: decision.at,
         actions: overrides.clone(),
-        until: question.arrives_at.saturating_add(RUN_OUT),
+        until: question.arrives_at.saturating_add(SETTLE_TIME),
         outcome: Outcome::NoHarmFound {
             continuations: search.continuations,
             is_refusal: choice != YES,
@@ -200,10 +200,10 @@ impl<'a> HarmSearch<'a> {
         let mut trial = self.start.trial(self.overrides);
         trial.run_until(self.arrives_at);
         for _ in 0..interventions {
-            let cast = Cast::random(protocol.size(), &mut rng);
-            trial.play(&[PAUSE, intervention], &cast, &mut rng);
+            let roles = RoleAssignment::random(protocol.size(), &mut rng);
+            trial.play(&[PAUSE, intervention], &roles, &mut rng);
         }
-        trial.run_until(trial.now().saturating_add(RUN_OUT));
+        trial.run_until(trial.now().saturating_add(SETTLE_TIME));
         trial
     }
 
@@ -230,7 +230,7 @@ impl<'a> HarmSearch<'a> {
     /// the scenario has unsafe settings or an earlier wrong choice.
     fn is_caused_by_choice(&mut self, consequence: &Consequence) -> bool {
         let interventions = consequence.actions.get(self.overrides.len()..);
-        let until = consequence.until.saturating_add(RUN_OUT);
+        let until = consequence.until.saturating_add(SETTLE_TIME);
         interventions.is_some_and(|actions| self.replay(actions, until).is_none())
     }
 

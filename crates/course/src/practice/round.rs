@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 use super::consequence::{Consequence, HarmSearch, SIMPLE_CONTINUATIONS};
 use super::drills::Drill;
 use super::question::{Decision, YES};
-use super::script::{Cast, random_index, shuffle};
+use super::script::{RoleAssignment, random_index, shuffle};
 use super::simulation::{Delivery, Simulation};
 use super::topic::Topic;
 
@@ -74,8 +74,8 @@ pub fn generate(request: &QuestionRequest) -> Option<PreparedQuestion> {
     let mut rng = request.rng(1 + u64::from(request.index));
     drills.into_iter().find_map(|drill| {
         (0..MAX_RUNS_PER_DRILL).find_map(|_| match answer {
-            Answer::Yes => try_consent(request, drill, &mut rng),
-            Answer::No => try_refusal(request, drill, &mut rng),
+            Answer::Yes => find_yes_question(request, drill, &mut rng),
+            Answer::No => find_no_question(request, drill, &mut rng),
         })
     })
 }
@@ -145,7 +145,7 @@ impl QuestionRequest {
 }
 
 /// One run of a drill.
-struct History {
+struct DrillRun {
     /// The scenario, without the actions of the drill's main script.
     scenario: Scenario,
     /// The state after the drill's setup.
@@ -154,8 +154,8 @@ struct History {
     end: Simulation,
 }
 
-impl History {
-    fn simulate(request: &QuestionRequest, drill: &Drill, rng: &mut KeyedRng) -> History {
+impl DrillRun {
+    fn simulate(request: &QuestionRequest, drill: &Drill, rng: &mut KeyedRng) -> DrillRun {
         let nodes = request.nodes.clamp(DEFAULT_NODES, MAX_NODES);
         let mut scenario = catalog::default_for_protocol(request.topic.id());
         scenario.schedule.clear();
@@ -166,14 +166,14 @@ impl History {
         }
         scenario.clients.count = 2;
 
-        let cast = Cast::random(nodes, rng);
+        let roles = RoleAssignment::random(nodes, rng);
         let mut start = Simulation::new(&scenario).expect("a drill's scenario is valid");
         start.run_until(SCRIPT_START);
-        start.play(drill.setup, &cast, rng);
+        start.play(drill.setup, &roles, rng);
         scenario.schedule.clone_from(&start.schedule);
         let mut end = start.trial(&[]);
-        end.play(drill.script, &cast, rng);
-        History {
+        end.play(drill.script, &roles, rng);
+        DrillRun {
             scenario,
             start,
             end,
@@ -198,24 +198,24 @@ impl History {
 }
 
 /// Simulates one run and looks for a decision in which the drill's rule fails.
-fn try_refusal(
+fn find_no_question(
     request: &QuestionRequest,
     drill: &Drill,
     rng: &mut KeyedRng,
 ) -> Option<PreparedQuestion> {
-    let history = History::simulate(request, drill, rng);
+    let run = DrillRun::simulate(request, drill, rng);
     let point = drill.rule.decision_point();
     let fails = |delivery: &Delivery| {
         let record = delivery.record(point);
         record.is_some_and(|record| record.failed_rules().contains(&drill.rule))
     };
-    let mut refusals: Vec<Delivery> = history.deliveries().filter(fails).collect();
+    let mut refusals: Vec<Delivery> = run.deliveries().filter(fails).collect();
     // Ask when a situation arises, not when a heartbeat or a retransmission repeats it.
     refusals.dedup_by(|later, earlier| later.record(point) == earlier.record(point));
     let delivery = pick(refusals, rng)?;
     let mut consequences = Vec::new();
     if drill.is_harmful {
-        let mut start = history.start.trial(&history.end.schedule);
+        let mut start = run.start.trial(&run.end.schedule);
         start.run_until(delivery.ask_at);
         let overrides = delivery.record(point)?.overrides_for_yes();
         let overrides = delivery.step.override_actions(&overrides);
@@ -223,28 +223,28 @@ fn try_refusal(
         consequences.push((YES, search.run(SIMPLE_CONTINUATIONS)?));
     }
     Some(PreparedQuestion {
-        decision: history.decision(&delivery, drill.rule),
+        decision: run.decision(&delivery, drill.rule),
         consequences,
     })
 }
 
 /// Simulates one run and looks for a decision in which the drill's rule is checked and the node says
 /// yes. The run may come from any drill of the topic, so its faults do not give the answer away.
-fn try_consent(
+fn find_yes_question(
     request: &QuestionRequest,
     drill: &Drill,
     rng: &mut KeyedRng,
 ) -> Option<PreparedQuestion> {
     let drills = request.topic.drills();
-    let history = History::simulate(request, &drills[random_index(drills.len(), rng)], rng);
-    let consents = |delivery: &Delivery| {
+    let run = DrillRun::simulate(request, &drills[random_index(drills.len(), rng)], rng);
+    let says_yes = |delivery: &Delivery| {
         let record = delivery.record(drill.rule.decision_point());
         record.is_some_and(|record| record.answer() == Some(true))
-            && !delivery.is_background(&history.start.world.protocol)
+            && !delivery.is_background(&run.start.world.protocol)
     };
-    let delivery = pick(history.deliveries().filter(consents).collect(), rng)?;
+    let delivery = pick(run.deliveries().filter(says_yes).collect(), rng)?;
     Some(PreparedQuestion {
-        decision: history.decision(&delivery, drill.rule),
+        decision: run.decision(&delivery, drill.rule),
         consequences: Vec::new(),
     })
 }
@@ -263,7 +263,7 @@ mod tests {
         for topic in Topic::ALL {
             let request = QuestionRequest::new(topic, 0, 0);
             for drill in topic.drills() {
-                for attempt in [try_consent, try_refusal] {
+                for attempt in [find_yes_question, find_no_question] {
                     let mut rng = request.rng(1);
                     let mut runs = 0..MAX_RUNS_PER_DRILL;
                     let succeeds = runs.any(|_| attempt(&request, drill, &mut rng).is_some());

@@ -55,19 +55,19 @@ pub(super) enum Step {
 pub(super) type Script = &'static [Step];
 
 /// An assignment of nodes to roles.
-pub(super) struct Cast {
+pub(super) struct RoleAssignment {
     /// Indexed by role. A group is empty only in a cluster of fewer than three nodes.
     groups: [NodeSet; 3],
 }
 
-impl Cast {
-    pub fn random(node_count: u8, rng: &mut KeyedRng) -> Cast {
+impl RoleAssignment {
+    pub fn random(node_count: u8, rng: &mut KeyedRng) -> RoleAssignment {
         let mut nodes: Vec<NodeId> = NodeSet::all(node_count).iter().collect();
         shuffle(&mut nodes, rng);
         let (b, rest) = nodes.split_at(1);
         let (c, a) = rest.split_at(rest.len() / 2);
         let groups = [a, b, c].map(|group| group.iter().copied().collect());
-        Cast { groups }
+        RoleAssignment { groups }
     }
 
     fn nodes(&self, role: Role) -> NodeSet {
@@ -88,22 +88,22 @@ impl Cast {
 
 impl Simulation {
     /// Executes a script, appending its actions to the schedule.
-    pub(super) fn play(&mut self, script: &[Step], cast: &Cast, rng: &mut KeyedRng) {
+    pub(super) fn play(&mut self, script: &[Step], roles: &RoleAssignment, rng: &mut KeyedRng) {
         for step in script {
-            self.play_step(*step, cast, rng);
+            self.play_step(*step, roles, rng);
         }
     }
 
-    fn play_step(&mut self, step: Step, cast: &Cast, rng: &mut KeyedRng) {
+    fn play_step(&mut self, step: Step, roles: &RoleAssignment, rng: &mut KeyedRng) {
         let key = self.detector.current_key();
         match step {
             Step::Repair => self.repair(),
             Step::Isolate(role) => {
                 self.repair();
-                self.act(Action::Partition(cast.nodes(role)));
+                self.act(Action::Partition(roles.nodes(role)));
             }
             Step::Cut(first, second) => {
-                for (from, to) in cast.links(first, second) {
+                for (from, to) in roles.links(first, second) {
                     let (from, to, both) = (from.into(), to.into(), true);
                     self.act(Action::Cut { from, to, both });
                 }
@@ -113,21 +113,21 @@ impl Simulation {
                     slow_percent: Some(SLOW_LINK_PERCENT),
                     loss_permille: None,
                 };
-                for (a, b) in cast.links(first, second) {
+                for (a, b) in roles.links(first, second) {
                     let (a, b) = (a.into(), b.into());
                     self.act(Action::Degrade { a, b, settings });
                 }
             }
             Step::Campaign(role) => {
-                if let Some(node) = cast.first_node(role) {
+                if let Some(node) = roles.first_node(role) {
                     self.fire_election_timer(node);
                 }
             }
             Step::Write(role) => {
                 let value = self.detector.unused_value();
-                self.request(cast.first_node(role), Command::Write { key, value });
+                self.request(roles.first_node(role), Command::Write { key, value });
             }
-            Step::Read(role) => self.request(cast.first_node(role), Command::Read { key }),
+            Step::Read(role) => self.request(roles.first_node(role), Command::Read { key }),
             Step::WaitMs(millis) => {
                 let jitter = millis * WAIT_JITTER_PERCENT / 100;
                 let wait = Micros::from_millis(rng.between(millis - jitter, millis + jitter));
@@ -138,7 +138,9 @@ impl Simulation {
                 let committed = self.detector.committed_writes;
                 while self.detector.committed_writes == committed && self.step(until) {}
             }
-            Step::OneOf(scripts) => self.play(scripts[random_index(scripts.len(), rng)], cast, rng),
+            Step::OneOf(scripts) => {
+                self.play(scripts[random_index(scripts.len(), rng)], roles, rng)
+            }
         }
     }
 

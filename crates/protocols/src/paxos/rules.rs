@@ -145,7 +145,7 @@ pub(super) fn has_accept_quorum(
 }
 
 /// Returns whether a single-decree proposer may propose `own_value`.
-pub(super) fn is_key_free(
+pub(super) fn may_propose_own_value(
     out: &mut Outbox<impl Protocol>,
     config: &Config,
     highest: Option<AcceptedValue>,

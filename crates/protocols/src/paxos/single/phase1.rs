@@ -111,7 +111,7 @@ impl StepContext<'_, SinglePaxos> {
         });
         match (own_value, highest_accepted) {
             (Some(own_value), _)
-                if rules::is_key_free(self.out, config, highest_accepted, own_value) =>
+                if rules::may_propose_own_value(self.out, config, highest_accepted, own_value) =>
             {
                 self.propose(key, own_value);
             }
