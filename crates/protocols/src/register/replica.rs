@@ -34,10 +34,12 @@ impl StepContext<'_, Register> {
         } else {
             let is_newer = self.is_version_newer(key, versioned);
             let siblings = &mut self.durable.values[key_index(key)];
-            if is_newer {
-                siblings.replace_newest(versioned);
-            } else {
+            if !is_newer {
                 siblings.keep_if_concurrent(versioned);
+            } else if self.config.defects.skip_version_check {
+                siblings.overwrite(versioned);
+            } else {
+                siblings.replace_newest(versioned);
             }
             self.out.persist();
         }
@@ -49,7 +51,7 @@ impl StepContext<'_, Register> {
     pub(super) fn store_local(&mut self, key: Key, versioned: VersionedValue) {
         let siblings = &mut self.durable.values[key_index(key)];
         if self.config.defects.skip_version_check {
-            siblings.replace_newest(versioned);
+            siblings.overwrite(versioned);
         } else {
             siblings.merge(versioned);
         }

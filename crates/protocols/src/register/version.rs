@@ -68,7 +68,12 @@ impl SiblingSet {
         self.version() < Some(versioned.version)
     }
 
-    /// Makes `versioned` the value that reads see, even if a newer one is stored.
+    /// Replaces all stored values without comparing versions.
+    pub(crate) fn overwrite(&mut self, versioned: VersionedValue) {
+        self.0 = vec![versioned];
+    }
+
+    /// Makes `versioned` the value that reads see, even if a newer one is stored. Keeps its siblings.
     pub(crate) fn replace_newest(&mut self, versioned: VersionedValue) {
         self.0.retain(|stored| stored.is_sibling_of(versioned));
         self.0.insert(0, versioned);
@@ -138,6 +143,14 @@ mod tests {
             [8, 7, 6],
             "at most three values are kept"
         );
+    }
+
+    #[test]
+    fn overwrite_keeps_no_sibling() {
+        let mut siblings = SiblingSet::default();
+        siblings.merge(versioned(1, 0, 7));
+        siblings.overwrite(versioned(1, 2, 8));
+        assert_eq!(siblings.0, [versioned(1, 2, 8)]);
     }
 
     #[test]
