@@ -19,10 +19,14 @@ enum Paper {
     Viewstamped,
     /// Attiya, Bar-Noy and Dolev, "Sharing Memory Robustly in Message-Passing Systems", 1995.
     Abd,
+    /// A rule that is adapted from [`Paper::Abd`] and not stated there.
+    AfterAbd,
     /// DeCandia et al., "Dynamo: Amazon's Highly Available Key-value Store", 2007.
     Dynamo,
     /// Castro and Liskov, "Practical Byzantine Fault Tolerance", 1999.
     Pbft,
+    /// A rule that is adapted from [`Paper::Pbft`] and not stated there.
+    AfterPbft,
 }
 
 impl Paper {
@@ -32,8 +36,10 @@ impl Paper {
             Paper::Paxos => msg!("paper.paxos", section = section),
             Paper::Viewstamped => msg!("paper.viewstamped", section = section),
             Paper::Abd => msg!("paper.abd", section = section),
+            Paper::AfterAbd => msg!("paper.after_abd", section = section),
             Paper::Dynamo => msg!("paper.dynamo", section = section),
             Paper::Pbft => msg!("paper.pbft", section = section),
+            Paper::AfterPbft => msg!("paper.after_pbft", section = section),
         }
     }
 }
@@ -148,7 +154,7 @@ define_rules! {
         "rules.register_read_quorum.purpose";
     RegisterOwnValueNewest: Abd "4", "rules.register_own_value_newest",
         "rules.register_own_value_newest.purpose";
-    RegisterValueOnWriteQuorum: Abd "4", "rules.register_value_on_write_quorum",
+    RegisterValueOnWriteQuorum: AfterAbd "4", "rules.register_value_on_write_quorum",
         "rules.register_value_on_write_quorum.purpose";
     RegisterWriteQuorum: Dynamo "4.5", "rules.register_write_quorum",
         "rules.register_write_quorum.purpose";
@@ -161,7 +167,7 @@ define_rules! {
     PbftHonestReplicaAhead: Pbft "4.5.2", "rules.pbft_honest_replica_ahead";
     PbftViewNotEntered: Pbft "4.4", "rules.pbft_view_not_entered";
     PbftViewChangeQuorum: Pbft "4.4", "rules.pbft_view_change_quorum";
-    PbftCheckpointReached: Pbft "4.4", "rules.pbft_checkpoint_reached";
+    PbftCheckpointReached: AfterPbft "4.4", "rules.pbft_checkpoint_reached";
 }
 
 impl Rule {
