@@ -2,7 +2,7 @@ use quorate_core::i18n::{Lang, render};
 
 use super::*;
 
-const RULE: &str = "raft.log_up_to_date";
+const RULE: &str = "raft_log_up_to_date";
 
 /// A file as written by the first version of the format. It must always load.
 const VERSION_1: &str = r#"{
@@ -14,7 +14,7 @@ const VERSION_1: &str = r#"{
   "solved_tasks": ["nap"],
   "programs": {"nap": "x = 1\n"},
   "own_program": "y = 2\n",
-  "practice": [{"round": 7, "rule": "raft.log_up_to_date", "right": 1, "wrong": 1}]
+  "practice": [{"round": 7, "rule": "raft_log_up_to_date", "right": 1, "wrong": 1}]
 }"#;
 
 fn example() -> Progress {
