@@ -1,8 +1,10 @@
 //! Generates the questions of a round, one at a time.
 //!
-//! The seed fixes the plan of the round: in which three questions the node must say no, and which
-//! drill each question uses. A question is found by playing its drill with new roles and message
+//! The seed fixes the plan of the round: in which questions the node must say no, and which drill
+//! each question uses. A question is found by playing its drill with new roles and message
 //! delays until the rule fails (or holds) and, for a refusal, until saying yes leads to harm.
+
+use std::ops::RangeInclusive;
 
 use quorate_core::ids::Micros;
 use quorate_protocols::params::ParamValue;
@@ -19,16 +21,14 @@ use super::simulation::{Delivery, Simulation};
 use super::topic::Topic;
 
 /// The number of questions in a round.
-pub const ROUND_LENGTH: u8 = ANSWERS.len() as u8;
+pub const ROUND_LENGTH: u8 = 6;
 
-/// The correct responses of a round, before shuffling.
-const ANSWERS: [Answer; 6] = {
-    use Answer::{No, Yes};
-    [Yes, Yes, Yes, No, No, No]
-};
+/// The number of questions in a round whose answer is no. It varies, so that counting earlier
+/// answers rarely reveals the next one.
+const REFUSALS_PER_ROUND: RangeInclusive<usize> = 2..=4;
 
-/// The zero-based number of a round's last refusal. Only that one may be harmless to get wrong.
-const LAST_REFUSAL: usize = 2;
+/// The first this many refusals of a round must be harmful to get wrong.
+const MIN_HARMFUL_REFUSALS: usize = 2;
 
 const DEFAULT_NODES: u8 = 3;
 const MAX_NODES: u8 = 5;
@@ -101,8 +101,7 @@ impl QuestionRequest {
     /// Returns the correct response to this question and its drills, in order of preference.
     fn plan(&self) -> Option<(Answer, Vec<&'static Drill>)> {
         let mut rng = self.rng(0);
-        let mut answers = ANSWERS;
-        shuffle(&mut answers, &mut rng);
+        let answers = random_answers(&mut rng);
         let answer = *answers.get(usize::from(self.index))?;
         let earlier = answers.iter().take(self.index.into());
         let ordinal = earlier.filter(|other| **other == answer).count();
@@ -114,17 +113,19 @@ impl QuestionRequest {
             return Some((answer, for_yes));
         }
         // Move harmless drills behind those of the refusals that must be harmful.
-        while let Some(index) = for_no[..LAST_REFUSAL].iter().position(|d| !d.is_harmful) {
+        let is_harmless = |drill: &&Drill| !drill.is_harmful;
+        while let Some(index) = for_no[..MIN_HARMFUL_REFUSALS].iter().position(is_harmless) {
             for_no[index..].rotate_left(1);
         }
         for_no.rotate_left(ordinal);
-        for_no.retain(|drill| drill.is_harmful || ordinal == LAST_REFUSAL);
+        for_no.retain(|drill| drill.is_harmful || ordinal >= MIN_HARMFUL_REFUSALS);
         let position = |rule: &Rule| for_no.iter().position(|drill| drill.rule == *rule);
         let mut missed = self.missed.iter().filter_map(position);
+        // The last refusal repeats the latest mistake, and the second repeats the oldest.
         let repeated = match ordinal {
-            0 => None,
-            LAST_REFUSAL => missed.next(),
-            _ => missed.next_back(),
+            _ if ordinal + 1 == count_refusals(&answers) => missed.next(),
+            1 => missed.next_back(),
+            _ => None,
         };
         for_no.swap(0, repeated.unwrap_or(0));
         Some((answer, for_no))
@@ -142,6 +143,25 @@ impl QuestionRequest {
         }
         distinct
     }
+}
+
+/// Returns the correct responses of a round. Every permitted sequence is equally likely.
+fn random_answers(rng: &mut KeyedRng) -> [Answer; ROUND_LENGTH as usize] {
+    let options = [Answer::Yes, Answer::No];
+    loop {
+        let answers: [Answer; ROUND_LENGTH as usize] =
+            std::array::from_fn(|_| options[random_index(options.len(), rng)]);
+        if REFUSALS_PER_ROUND.contains(&count_refusals(&answers)) {
+            return answers;
+        }
+    }
+}
+
+fn count_refusals(answers: &[Answer]) -> usize {
+    answers
+        .iter()
+        .filter(|answer| **answer == Answer::No)
+        .count()
 }
 
 /// One run of a drill.
@@ -256,6 +276,22 @@ fn pick(mut deliveries: Vec<Delivery>, rng: &mut KeyedRng) -> Option<Delivery> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn number_of_refusals_varies_and_no_fixed_answer_scores_above_60_percent() {
+        for topic in Topic::ALL {
+            let refusals = |seed| {
+                let plans = (0..ROUND_LENGTH)
+                    .filter_map(|index| QuestionRequest::new(topic, seed, index).plan());
+                plans.filter(|(answer, _)| *answer == Answer::No).count()
+            };
+            let counts: Vec<usize> = (0..200).map(refusals).collect();
+            assert!((2..=4).all(|count| counts.contains(&count)), "{topic:?}");
+            let questions = counts.len() * usize::from(ROUND_LENGTH);
+            let no_percent = 100 * counts.iter().sum::<usize>() / questions;
+            assert!((40..60).contains(&no_percent), "{topic:?}: {no_percent}%");
+        }
+    }
 
     /// `generate` hides a drill that has stopped working, by moving on to the next.
     #[test]

@@ -101,8 +101,9 @@ fn assert_key_matches_real_step(question: &Question) {
     assert!(run.cursor().monitor.election_safety.is_none());
 }
 
-/// Checks a round, and records the answer key of everything shown in `keys`.
-fn check_round(request: &QuestionRequest, keys: &mut BTreeMap<String, Vec<Verdict>>) {
+/// Checks a round, and records the answer key of everything shown in `keys`. Returns the number
+/// of questions whose answer is no.
+fn check_round(request: &QuestionRequest, keys: &mut BTreeMap<String, Vec<Verdict>>) -> usize {
     let round = round(request);
     let mut harmful = 0;
     for (prepared, question) in &round {
@@ -118,22 +119,31 @@ fn check_round(request: &QuestionRequest, keys: &mut BTreeMap<String, Vec<Verdic
         harmful += usize::from(!prepared.consequences.is_empty());
     }
     assert!(harmful >= 2, "only {harmful} harmful decisions");
+    let refusals = count_refusals(&round);
+    assert!((2..=4).contains(&refusals), "{refusals} answers are no");
+    refusals
+}
 
-    // No fixed position scores more than "yes" or "no for any reason" does.
-    let is_yes = |question: &Question| question.choices[0].verdict == Verdict::Correct;
-    let yes = round
-        .iter()
-        .filter(|(_, question)| is_yes(question))
-        .count();
-    let best_score_percent = 100 * yes.max(round.len() - yes) / round.len();
-    assert!(best_score_percent <= 60, "{yes} answers are yes");
+fn count_refusals(round: &[(PreparedQuestion, Question)]) -> usize {
+    let questions = round.iter().map(|(_, question)| question);
+    questions
+        .filter(|question| question.choices[0].verdict != Verdict::Correct)
+        .count()
 }
 
 fn check_rounds(topic: Topic) {
     let mut keys = BTreeMap::new();
+    let (mut questions, mut refusals) = (0, 0);
     for seed in tier::seeds(8, 1_000) {
-        check_round(&QuestionRequest::new(topic, seed as u32, 0), &mut keys);
+        refusals += check_round(&QuestionRequest::new(topic, seed as u32, 0), &mut keys);
+        questions += usize::from(ROUND_LENGTH);
     }
+    // No fixed position scores more than "yes" or "no for any reason" does.
+    let best_score = refusals.max(questions - refusals);
+    assert!(
+        100 * best_score <= 60 * questions,
+        "{refusals} of {questions} answers are no"
+    );
     for seed in tier::seeds(1, 20) {
         let request = QuestionRequest {
             nodes: 5,
@@ -166,11 +176,15 @@ fn raft_rounds_are_fair_and_show_harm() {
 #[test]
 fn every_missed_rule_is_asked_again() {
     for topic in Topic::ALL {
+        // A round with only two refusals has no room for a rule that is harmless to ignore.
+        let mut requests = (1..).map(|seed| QuestionRequest::new(topic, seed, 0));
+        let base = requests.find(|request| count_refusals(&round(request)) > 2);
+        let base = base.expect("the seeds do not run out");
         for rule in topic.rules() {
             let request = QuestionRequest {
                 // The first rule is not in any topic.
                 missed: vec![Rule::RaftNoLiveLeader, rule],
-                ..QuestionRequest::new(topic, 1, 0)
+                ..base.clone()
             };
             let fails = |question: &Question| question.record.failed_rules().contains(&rule);
             let round = round(&request);
