@@ -66,6 +66,7 @@ pub struct Choice {
     /// The feedback for a student who makes this choice.
     pub explanation: LocalizedMsg,
     /// The rules that such a student has applied correctly or, for any other verdict, misjudged.
+    /// Empty for a correct "yes", which does not show that the student can tell when a rule fails.
     pub rules: Vec<Rule>,
     /// The actions that force the node to make this choice. Empty unless the verdict is
     /// [`Verdict::Wrong`].
@@ -173,7 +174,7 @@ fn choices(delivery: &Delivery, record: &DecisionRecord) -> Option<Vec<Choice>> 
             text: msg!("practice.yes"),
             verdict: Verdict::Correct,
             explanation: msg!("practice.explain.yes"),
-            rules: rules.clone().collect(),
+            rules: Vec::new(),
             overrides: Vec::new(),
         },
         Some(rule) => Choice {

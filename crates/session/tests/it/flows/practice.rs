@@ -196,6 +196,25 @@ fn missed_rule_is_stored_and_requested_in_next_round() {
 }
 
 #[test]
+fn only_correct_refusal_is_credited_to_a_rule() {
+    let storage = Rc::<MemoryStorage>::default();
+    let mut user = Launch {
+        query: &ROUND,
+        storage: storage.clone(),
+        ..Launch::default()
+    }
+    .open();
+    user.run_jobs();
+    for _ in 0..ROUND_LENGTH {
+        let is_yes = user.turn().question().record.answer() == Some(true);
+        let before = stored_results(&storage);
+        user.choose(Verdict::Correct);
+        assert_eq!(stored_results(&storage) == before, is_yes);
+        user.go_to_next_question();
+    }
+}
+
+#[test]
 fn round_resumes_after_reload_and_back() {
     let mut user = open_round();
     user.choose(Verdict::Correct);
