@@ -1,6 +1,6 @@
 //! The results of "Be a node" practice, in which a student applies a protocol's rules by hand.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde::{Deserialize, Serialize};
 
@@ -78,6 +78,20 @@ impl PracticeResults {
                 None => self.entries.push(imported),
             }
         }
+    }
+
+    /// Returns the ids of the rules that need review, most recently answered first.
+    pub fn rules_to_review(&self) -> Vec<&str> {
+        let mut seen = BTreeSet::new();
+        let latest = self
+            .entries
+            .iter()
+            .rev()
+            .filter(|entry| seen.insert(entry.rule.as_str()));
+        latest
+            .filter(|entry| entry.wrong > 0)
+            .map(|entry| entry.rule.as_str())
+            .collect()
     }
 
     /// Returns the totals by rule id.

@@ -115,6 +115,17 @@ fn starter_program_gives_way_to_work_on_either_side() {
 }
 
 #[test]
+fn rules_to_review_are_listed_most_recent_first() {
+    let mut results = PracticeResults::default();
+    for rule in ["b", "a", "corrected", "c"] {
+        results.record(1, rule, Answer::Wrong);
+    }
+    results.record(2, "corrected", Answer::Right);
+    results.record(2, "b", Answer::Wrong);
+    assert_eq!(results.rules_to_review(), ["b", "c", "a"]);
+}
+
+#[test]
 fn practice_on_two_devices_adds_up() {
     let (mut laptop, mut phone) = (example().practice, example().practice);
     assert!(laptop.by_rule()[RULE].needs_review);

@@ -35,13 +35,15 @@ pub(crate) fn record(round_seed: u32, result: &DecisionResult, storage: &dyn Sto
     storage.set(PRACTICE_KEY, &json);
 }
 
-/// Returns the topic's rules that the user got wrong in the latest round that asked about them.
+/// Returns the topic's rules that the user got wrong in the latest round that asked about them,
+/// most recent first.
 pub(crate) fn missed_rules(topic: Topic, storage: &dyn Storage) -> Vec<Rule> {
     let results = load(storage);
-    let records = results.by_rule();
-    let needs_review = |rule: &Rule| {
-        let record = records.get(rule_id(*rule).as_str());
-        record.is_some_and(|record| record.needs_review)
-    };
-    topic.rules().into_iter().filter(needs_review).collect()
+    let rules = topic.rules();
+    let find_rule = |id: &str| rules.iter().copied().find(|rule| rule_id(*rule) == id);
+    results
+        .rules_to_review()
+        .into_iter()
+        .filter_map(find_rule)
+        .collect()
 }
