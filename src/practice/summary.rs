@@ -30,7 +30,7 @@ pub(super) fn summary(round: &Round, context: &AppContext) -> Html {
         <>
             <h2 class="verdict" data-testid="practice-score">{ render(&heading, context.lang) }</h2>
             <ol class="rule-list">{ for results.iter().map(|result| result_item(result, context)) }</ol>
-            if wrong > 0 {
+            if round.will_repeat_missed_rule() {
                 <p class="aside">{ context.t(key!("play.will_repeat")) }</p>
             }
             <div class="practice-buttons">

@@ -71,6 +71,7 @@ const ONE_WRITE: Script = &[Write(A), SETTLE];
 #[rustfmt::skip]
 pub(super) const RAFT: &[Drill] = &[
     drill(Rule::RaftNotVotedYet, ELECT_A, RIVAL_CANDIDATES),
+    drill(Rule::RaftVoteGranted, ELECT_A, RIVAL_CANDIDATES),
     drill(Rule::RaftVoteQuorum, ELECT_A, RIVAL_CANDIDATES),
     Drill { is_harmful: false, ..drill(Rule::RaftCandidateTermCurrent, ELECT_A, LATE_VOTE_REQUEST) },
     // The candidate has missed a committed write.

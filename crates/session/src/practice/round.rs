@@ -68,6 +68,18 @@ impl Round {
         self.results.len() == usize::from(ROUND_LENGTH)
     }
 
+    /// Returns `true` if a rule that was missed in this round is one that later rounds ask about.
+    pub fn will_repeat_missed_rule(&self) -> bool {
+        let repeatable = self.topic.rules();
+        let mistakes = self
+            .results
+            .iter()
+            .filter(|result| result.is_correct == Some(false));
+        mistakes
+            .flat_map(|result| &result.rules)
+            .any(|rule| repeatable.contains(rule))
+    }
+
     /// Returns `true` if the next question could not be prepared.
     pub fn has_failed(&self) -> bool {
         self.next == Some(NextQuestion::Failed)
