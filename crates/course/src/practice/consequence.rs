@@ -18,7 +18,7 @@ use super::harm::Harm;
 use super::question::{Decision, Question, YES};
 use super::script::Role::{A, B};
 use super::script::Step::{Campaign, Isolate, OneOf, Read, Repair, WaitForCommit, WaitMs, Write};
-use super::script::{RoleAssignment, Step};
+use super::script::{RoleAssignment, Script, Step};
 use super::simulation::Simulation;
 
 /// The number of continuations that [`find_consequence`] tries.
@@ -44,6 +44,16 @@ const LEADER_CHANGES: Step = OneOf(&[
     &[Isolate(A), Write(B)],
     &[Repair, Write(B)],
 ]);
+
+/// Reads from an isolated leader after its successor has acknowledged a write. Only the wrong choice
+/// can elect a successor this early, because a node does not campaign during a lease.
+#[rustfmt::skip]
+const READ_FROM_OLD_LEADER: Script = &[
+    Isolate(A), WaitMs(120), Write(B), WaitForCommit, WaitMs(120), Read(A),
+];
+
+/// The interventions for Raft, whose leader may answer a read without consulting the others.
+const LEADER_CHANGES_AND_READS: Step = OneOf(&[&[LEADER_CHANGES], READ_FROM_OLD_LEADER]);
 
 /// The interventions for protocols in which any node may propose a value.
 const RIVAL_WRITES: Step = OneOf(&[&[Isolate(A)], &[Isolate(A), Write(B)]]);
@@ -195,6 +205,9 @@ impl<'a> HarmSearch<'a> {
         let intervention = match protocol {
             AnyProtocol::Register(_) => REGISTER_OPERATIONS,
             AnyProtocol::SinglePaxos(_) | AnyProtocol::BallotlessVote(_) => RIVAL_WRITES,
+            AnyProtocol::Raft(_) if self.continuations > SIMPLE_CONTINUATIONS => {
+                LEADER_CHANGES_AND_READS
+            }
             _ => LEADER_CHANGES,
         };
         let mut trial = self.start.trial(self.overrides);

@@ -167,6 +167,9 @@ pub(super) struct HarmDetector {
     replicated: Replicated,
     /// Whether a term may have only one leader. In Multi-Paxos, two ballots can share a round.
     has_exclusive_terms: bool,
+    /// Whether a read returns the key's latest value. The majority vote and single-decree Paxos
+    /// only decide values.
+    serves_reads: bool,
     now: Micros,
     /// The latest leader of each term.
     leaders: BTreeMap<u32, NodeId>,
@@ -187,6 +190,10 @@ impl HarmDetector {
                 _ => Replicated::Log,
             },
             has_exclusive_terms: !matches!(protocol, AnyProtocol::MultiPaxos(_)),
+            serves_reads: matches!(
+                protocol,
+                AnyProtocol::Register(_) | AnyProtocol::Raft(_) | AnyProtocol::MultiPaxos(_)
+            ),
             now: Micros::ZERO,
             leaders: BTreeMap::new(),
             decisions: BTreeMap::new(),
@@ -267,6 +274,10 @@ impl HarmDetector {
             let operations = self.operations.iter();
             operations.filter(|op| op.command.key() == Some(key))
         };
+        // The value that an append or a compare-and-swap leaves behind is not tracked.
+        if same_key().any(|op| is_write(op.command) && op.value.is_none()) {
+            return None;
+        }
         let written_by = match read.value {
             None => Micros::ZERO,
             Some(value) => {
@@ -338,8 +349,8 @@ impl Observer<AnyProtocol> for HarmDetector {
             return;
         };
         operation.completed_at = Some(self.now);
-        // The other protocols serve a stale value only after conflicting decisions.
-        if let (Command::Read { key }, Replicated::Register) = (operation.command, self.replicated)
+        if let Command::Read { key } = operation.command
+            && self.serves_reads
         {
             operation.value = value;
             let read = *operation;

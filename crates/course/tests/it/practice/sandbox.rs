@@ -5,7 +5,7 @@ use quorate_course::practice::{
     Harm, Outcome, Question, Verdict, find_consequence, is_playable, next_question,
 };
 use quorate_protocols::params::ParamValue;
-use quorate_protocols::rules::DecisionPoint;
+use quorate_protocols::rules::{DecisionPoint, Rule};
 use quorate_run::open;
 use quorate_run::view_model::MessageId;
 use quorate_sim::action::{Action, TimedAction};
@@ -112,6 +112,37 @@ fn early_commit_loses_the_write_even_if_a_node_must_be_restarted() {
         "{consequence:?}"
     );
     assert_replays(&question.decision, &consequence);
+}
+
+#[test]
+fn vote_during_a_lease_causes_a_stale_read() {
+    let mut scenario = scenario("raft", None);
+    scenario.set_param("reads", ParamValue::Text("lease".to_owned()));
+    // The default lease ends before a successor can acknowledge a write.
+    scenario.set_param("timeout_ms", ParamValue::Number(1_500));
+    // A leader has been elected by then. Cutting one of its links makes that follower campaign.
+    let at = Micros::from_millis(20_000);
+    let wrong_vote = (0..3).find_map(|voter| {
+        let [from, to] = [1, 2].map(|offset| NodeId((voter + offset) % 3).into());
+        let action = Action::Cut {
+            from,
+            to,
+            both: true,
+        };
+        scenario.schedule = vec![TimedAction { at, action }];
+        let mut run = open(&scenario).expect("the scenario is valid");
+        run.advance_to(at);
+        let question = next_question(&run, NodeId(voter))
+            .filter(|question| question.record.failed_rules() == [Rule::RaftNoLiveLeader])?;
+        let consequence = find_consequence(&question.decision, YES).expect("the choice is wrong");
+        Some((question.decision, consequence))
+    });
+    let (decision, consequence) = wrong_vote.expect("a follower is asked for its vote");
+    assert!(
+        matches!(consequence.harm(), Some(Harm::StaleRead { .. })),
+        "{consequence:?}"
+    );
+    assert_replays(&decision, &consequence);
 }
 
 #[test]
