@@ -98,7 +98,7 @@ pub(crate) fn ProgramPanel(props: &ProgramPanelProps) -> Html {
     {
         let shows_program = shows_program.setter();
         use_effect_with(props.replaying, move |replaying| {
-            shows_program.set(!replaying)
+            shows_program.set(!replaying);
         });
     }
     let on_watch = {
