@@ -28,7 +28,8 @@ for (const { name, details, viewports, axe } of TIERS) {
       for (const lang of languages) {
         await waitForStableLayout(page);
         const description = `${state} at ${viewport.width}x${viewport.height} in ${lang}`;
-        expect.soft(await findUnreachableControls(page), description).toEqual([]);
+        // The stage is laid out again a few frames after the viewport changes.
+        await expect.configure({ soft: true }).poll(() => findUnreachableControls(page), { message: description, timeout: 5_000 }).toEqual([]);
         if (languages.length > 1) await press(page, "l");
       }
     }
