@@ -57,7 +57,7 @@ pub(super) struct RandomRuns {
     #[serde(default)]
     pub faults: Faults,
     #[serde(default)]
-    pub progress: Option<Progress>,
+    pub progress: Option<LivenessRequirement>,
     /// Makes clients retry writes even if those of the task's scenario do not.
     #[serde(skip)]
     pub forces_retries: bool,
@@ -153,7 +153,7 @@ pub(super) enum MaxDown {
 /// The requirement that requests get a result.
 #[derive(Clone, Copy, PartialEq, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Progress {
+pub(super) struct LivenessRequirement {
     /// The time allowed for a request, including its further attempts.
     pub within: Micros,
     /// How often a client tries before the lack of a result counts as a failure.

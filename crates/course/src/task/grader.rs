@@ -15,7 +15,7 @@ use super::Task;
 use super::check::{Method, RandomRuns};
 use super::report::{Bounds, CheckResult, Failure, FailureKind, Replay, Report};
 use super::scenario_checks::{run_example, run_slow_network};
-use super::trial::{self, Dice, EVENT_COST, Omissions, Trial, Violation};
+use super::trial::{self, EVENT_COST, GraderRng, Omissions, Trial, Violation};
 
 /// The seed of the checks in the app, and on the command line unless another is given.
 pub const DEFAULT_SEED: u64 = 1;
@@ -77,7 +77,7 @@ impl Task {
             Ok(_) => unreachable!("a valid task uses the Python protocol"),
             Err(reason) => return CheckResult::rejected(FailureKind::DoesNotCompile, reason),
         };
-        let seeds = Dice::new(seed, index as u64, 0);
+        let seeds = GraderRng::new(seed, index as u64, 0);
         match &self.checks[index].method {
             Method::Example(expect) => run_example(&protocol, scenario, expect),
             Method::Random(check) => run_random(&protocol, &scenario, check, seeds),
@@ -121,7 +121,7 @@ fn run_random(
     protocol: &ScriptedProtocol,
     scenario: &Scenario,
     check: &RandomRuns,
-    mut seeds: Dice,
+    mut seeds: GraderRng,
 ) -> CheckResult {
     let pass_percent = check.progress.map_or(100, |progress| progress.pass_percent);
     let allowed_stalls = |runs: u32| runs * u32::from(100 - pass_percent) / 100;

@@ -13,8 +13,8 @@ use quorate_sim::scenario::validate::ensure_field;
 use serde::Deserialize;
 
 use super::check::{
-    DEFAULT_MAX_EVENTS, Faults, MaxDown, NetworkModel, Progress, Property, RandomRuns, Requests,
-    ScriptedRequest, implied_name,
+    DEFAULT_MAX_EVENTS, Faults, LivenessRequirement, MaxDown, NetworkModel, Property, RandomRuns,
+    Requests, ScriptedRequest, implied_name,
 };
 use super::unknown_name;
 
@@ -31,7 +31,7 @@ const PROPERTIES: [PropertyId; 5] = [
 ];
 
 /// The meaning of the property `answered`: clients that keep trying eventually get some result.
-const EVENTUALLY_ANSWERED: Progress = Progress {
+const EVENTUALLY_ANSWERED: LivenessRequirement = LivenessRequirement {
     within: Micros::from_millis(60_000),
     attempts: 20,
     accept_false: true,

@@ -21,7 +21,7 @@ use quorate_sim::scenario::validate::CLIENT_TIMEOUT_RANGE;
 use quorate_sim::world::World;
 
 use super::report::{Bounds, CheckResult, Failure, FailureKind, Replay};
-use super::trial::{Dice, EVENT_COST, cost_of_input};
+use super::trial::{EVENT_COST, GraderRng, excess_input_cost};
 
 const SEEDS: u32 = 5;
 /// How much longer than the program's longest pause a message takes.
@@ -104,7 +104,7 @@ pub(super) fn run_example(
 pub(super) fn run_slow_network(
     protocol: &ScriptedProtocol,
     scenario: &Scenario,
-    mut seeds: Dice,
+    mut seeds: GraderRng,
 ) -> CheckResult {
     let mut bounds = Bounds::default();
     let mut scenario = scenario.clone();
@@ -207,7 +207,7 @@ impl Observer<ScriptedProtocol> for Recorder {
         (_, volatile): (&DurableState, &Volatile),
         input: &Input<ScriptedProtocol>,
     ) {
-        self.work += cost_of_input(volatile);
+        self.work += excess_input_cost(volatile);
         let Input::Timeout(timer) = input else { return };
         let mut timers = volatile.memory.timers.iter();
         let Some(fired) = timers.find(|pending| pending.timer == *timer) else {

@@ -12,7 +12,10 @@ fn assert_labels(select: impl Fn(&str, Verdict) -> bool) {
     let mut submissions = Vec::new();
     for (_, task) in &tasks {
         for path in list_repo_dir(format!("tests/fixtures/submissions/{}", task.id)) {
-            let name = path.file_name().unwrap().to_string_lossy();
+            let name = path
+                .file_name()
+                .expect("the path names a file")
+                .to_string_lossy();
             let label = match name.split('_').next() {
                 Some("right") => Verdict::Passed,
                 Some("wrong") => Verdict::Wrong,
@@ -25,7 +28,7 @@ fn assert_labels(select: impl Fn(&str, Verdict) -> bool) {
     }
     assert!(!submissions.is_empty());
     let mismatches = par_map(submissions, |(task, path, label)| {
-        let program = std::fs::read_to_string(&path).unwrap();
+        let program = std::fs::read_to_string(&path).expect("the file is readable");
         let report = task.grade_until_failure(&program, DEFAULT_SEED);
         let reason = report
             .first_failure()

@@ -22,7 +22,7 @@ pub(in crate::task) const EVENT_COST: u64 = 4_000;
 const MAX_ACTIONS: usize = 1_500;
 
 /// Returns how much more the node's last input cost than a typical event.
-pub(in crate::task) fn cost_of_input(volatile: &Volatile) -> u64 {
+pub(in crate::task) fn excess_input_cost(volatile: &Volatile) -> u64 {
     u64::from(volatile.memory.last_input_cost).saturating_sub(EVENT_COST)
 }
 
@@ -65,14 +65,14 @@ pub(super) struct Sent {
 
 /// What has happened since the trial last looked.
 #[derive(Default)]
-pub(super) struct Log {
+pub(super) struct ObservationBuffer {
     pub observations: Vec<Observation>,
     pub sent: Vec<Sent>,
     /// The node that handled the last input.
     pub active_node: Option<NodeId>,
 }
 
-impl Log {
+impl ObservationBuffer {
     pub fn has_calls_from(&self, node: NodeId) -> bool {
         self.sent
             .iter()
@@ -82,7 +82,7 @@ impl Log {
 
 pub(super) struct Cluster {
     pub world: World<ScriptedProtocol>,
-    pub log: Log,
+    pub buffer: ObservationBuffer,
     /// The actions applied so far. Together with the initial scenario, they reproduce the run.
     pub schedule: Vec<TimedAction>,
     /// The cost of the run so far, in work units.
@@ -93,9 +93,9 @@ pub(super) struct Cluster {
 
 impl Cluster {
     pub fn new(protocol: ScriptedProtocol, scenario: &Scenario) -> Cluster {
-        let mut log = Log::default();
-        let world = World::new(Rc::new(protocol), scenario, &mut log);
-        let start_cost = |volatile| EVENT_COST + cost_of_input(volatile);
+        let mut buffer = ObservationBuffer::default();
+        let world = World::new(Rc::new(protocol), scenario, &mut buffer);
+        let start_cost = |volatile| EVENT_COST + excess_input_cost(volatile);
         let work = world
             .nodes
             .iter()
@@ -108,23 +108,23 @@ impl Cluster {
         Cluster {
             disks: disks.collect(),
             world,
-            log,
+            buffer,
             schedule: Vec::new(),
             work,
         }
     }
 
     pub fn step(&mut self) {
-        self.log.active_node = None;
-        self.world.step(&mut self.log);
+        self.buffer.active_node = None;
+        self.world.step(&mut self.buffer);
         self.work += EVENT_COST;
-        if let Some(node) = self.log.active_node {
+        if let Some(node) = self.buffer.active_node {
             self.after_input(node);
         }
     }
 
     fn after_input(&mut self, node: NodeId) {
-        self.work += cost_of_input(self.volatile(node));
+        self.work += excess_input_cost(self.volatile(node));
         let disk = &self.world.nodes[node.index()].durable.heap;
         let (known, changed_at) = &mut self.disks[node.index()];
         if known != disk {
@@ -136,7 +136,7 @@ impl Cluster {
     /// Applies an action, unless the simulator rejects it. All events at the current time must
     /// have been processed, because that is when a replay applies it.
     pub fn apply(&mut self, action: Action) {
-        if self.world.apply_action(action, &mut self.log).is_err() {
+        if self.world.apply_action(action, &mut self.buffer).is_err() {
             return;
         }
         self.schedule.push(TimedAction {
@@ -247,7 +247,7 @@ fn kind_of(message: &Message) -> MessageKind {
     }
 }
 
-impl Observer<ScriptedProtocol> for Log {
+impl Observer<ScriptedProtocol> for ObservationBuffer {
     fn on_send(&mut self, message: SentMessage<'_, ScriptedProtocol>) {
         let key = message.key;
         match (key.from, key.to, message.body) {

@@ -2,7 +2,7 @@
 
 use quorate_core::op::{Command, Key, Response};
 
-use super::{Dice, Stream};
+use super::{GraderRng, Stream};
 use crate::task::check::{CommandKind, Property, RandomRuns, Requests};
 
 /// The share of runs on a key-value store in which the same few values are written repeatedly.
@@ -20,7 +20,7 @@ const MATCHING_SWAP_PERCENT: u64 = 70;
 
 pub(super) struct Commands<'a> {
     requests: &'a Requests,
-    dice: Dice,
+    rng: GraderRng,
     keys: Vec<Key>,
     last_key: Key,
     max_value: u64,
@@ -34,27 +34,27 @@ pub(super) struct Commands<'a> {
 impl<'a> Commands<'a> {
     pub fn new(seed: u64, check: &'a RandomRuns) -> Commands<'a> {
         let requests = &check.requests;
-        let mut dice = Stream::Commands.dice(seed);
+        let mut rng = Stream::Commands.rng(seed);
         let keys: Vec<Key> = if requests.keys == 1 {
             vec![Key(0)]
         } else {
             // Most bugs need several requests for one key, so prefer few keys.
             let fewest = if requests.overwrite { 1 } else { 2 };
-            let count = dice.pick(&[fewest, fewest, 2, requests.keys]);
-            let first = dice.between(0, (Key::COUNT - 1).into()) as u8;
+            let count = rng.pick(&[fewest, fewest, 2, requests.keys]);
+            let first = rng.between(0, (Key::COUNT - 1).into()) as u8;
             (first..first + count)
                 .map(|key| Key(key % Key::COUNT))
                 .collect()
         };
         let repeats_values = check.has(Property::Linearizable)
             && !check.has(Property::Consensus)
-            && dice.chance(REPEATED_VALUES_PERCENT);
+            && rng.chance(REPEATED_VALUES_PERCENT);
         Commands {
             requests,
             last_key: keys[0],
             keys,
-            max_value: dice.pick(&MAX_DRAWN_VALUES),
-            dice,
+            max_value: rng.pick(&MAX_DRAWN_VALUES),
+            rng,
             repeats_values,
             written: Vec::new(),
             latest: Default::default(),
@@ -62,13 +62,13 @@ impl<'a> Commands<'a> {
     }
 
     pub fn generate(&mut self) -> Command {
-        if !self.dice.chance(SAME_KEY_PERCENT) {
-            self.last_key = self.dice.pick(&self.keys);
+        if !self.rng.chance(SAME_KEY_PERCENT) {
+            self.last_key = self.rng.pick(&self.keys);
         }
         let key = self.last_key;
         let may_write = self.requests.overwrite || self.values_of(key).next().is_none();
-        let mut kind = self.dice.pick(&self.requests.commands);
-        if self.written.is_empty() && self.dice.chance(FIRST_COMMAND_PERCENT) {
+        let mut kind = self.rng.pick(&self.requests.commands);
+        if self.written.is_empty() && self.rng.chance(FIRST_COMMAND_PERCENT) {
             kind = self.requests.commands[0];
         }
         match kind {
@@ -77,11 +77,11 @@ impl<'a> Commands<'a> {
                 value: self.new_value(key),
             },
             CommandKind::Swap if may_write => {
-                let from = if self.dice.chance(MATCHING_SWAP_PERCENT) {
+                let from = if self.rng.chance(MATCHING_SWAP_PERCENT) {
                     self.latest[usize::from(key.0)]
                 } else {
                     let earlier: Vec<_> = self.values_of(key).map(Some).chain([None]).collect();
-                    self.dice.pick(&earlier)
+                    self.rng.pick(&earlier)
                 };
                 Command::CompareAndSwap {
                     key,
@@ -127,7 +127,7 @@ impl<'a> Commands<'a> {
         } else {
             self.max_value
         };
-        let mut value = self.dice.between(1, max) as u32;
+        let mut value = self.rng.between(1, max) as u32;
         while !self.repeats_values && self.written.iter().any(|(_, taken)| *taken == value) {
             value += 1;
         }

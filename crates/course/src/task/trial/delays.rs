@@ -9,7 +9,7 @@ use quorate_sim::action::MessageKey;
 use quorate_sim::delay::MAX_DELAY;
 
 use super::cluster::{Cluster, MessageKind, Sent};
-use super::{Dice, Stream};
+use super::{GraderRng, Stream};
 
 /// The possible time scales of a run. The longest outlasts any wait that a client would tolerate.
 const SCALES_MS: [u64; 10] = [
@@ -86,31 +86,31 @@ pub(super) struct Delays {
 
 impl Delays {
     pub fn new(seed: u64, range: DelayRange) -> Delays {
-        let mut dice = Stream::Delays.dice(seed);
+        let mut rng = Stream::Delays.rng(seed);
         let longest_ms = match range {
             DelayRange::Bounded => MAX_BOUNDED_DELAY_MS,
             DelayRange::Unbounded => MAX_DELAY.0 / 1_000,
         };
         let outages = |scope, percent| Strategy::Outages { scope, percent };
-        let strategy = match dice.between(1, 12) {
+        let strategy = match rng.between(1, 12) {
             1 => Strategy::Independent {
-                percent: dice.pick(&[15, 30, 50]),
+                percent: rng.pick(&[15, 30, 50]),
             },
-            2 => outages(Scope::Link, dice.pick(&[30, 50])),
+            2 => outages(Scope::Link, rng.pick(&[30, 50])),
             3 => outages(Scope::Node, 35),
-            4 => outages(Scope::Method, dice.pick(&[25, 40])),
+            4 => outages(Scope::Method, rng.pick(&[25, 40])),
             5..=7 => Strategy::StarvedMethods,
             _ => Strategy::BareQuorums {
-                stall_percent: dice.pick(&[10, 20, 30]),
+                stall_percent: rng.pick(&[10, 20, 30]),
             },
         };
         Delays {
             seed,
             strategy,
-            scale_ms: dice.pick(&SCALES_MS).min(longest_ms),
+            scale_ms: rng.pick(&SCALES_MS).min(longest_ms),
             longest: Micros::from_millis(longest_ms),
-            longest_percent: dice.pick(&[0, 50, 100, 100]),
-            quorum_choices: dice.pick(&QUORUM_CHOICES),
+            longest_percent: rng.pick(&[0, 50, 100, 100]),
+            quorum_choices: rng.pick(&QUORUM_CHOICES),
         }
     }
 
@@ -118,7 +118,7 @@ impl Delays {
     pub fn choose(&self, cluster: &Cluster) -> Vec<(MessageKey, Micros)> {
         let mut delays = Vec::new();
         for batch in cluster
-            .log
+            .buffer
             .sent
             .chunk_by(|a, b| (a.from, a.kind) == (b.from, b.kind))
         {
@@ -142,12 +142,12 @@ impl Delays {
         cluster: &Cluster,
         is_in_quorum: impl FnOnce() -> bool,
     ) -> Option<Micros> {
-        let mut dice = self.dice_for(Stream::Message, message);
+        let mut rng = self.rng_for(Stream::Message, message);
         let stall_percent = match self.strategy {
             Strategy::Independent { percent } => {
-                return dice
+                return rng
                     .chance(percent)
-                    .then(|| self.delay(&mut dice, self.longest_percent / 2));
+                    .then(|| self.delay(&mut rng, self.longest_percent / 2));
             }
             Strategy::Outages { scope, percent } => {
                 return self.outage(message, scope, percent, cluster.now());
@@ -161,18 +161,18 @@ impl Delays {
             Strategy::BareQuorums { stall_percent } => stall_percent,
         };
         if !is_in_quorum() {
-            return Some(self.delay(&mut dice, self.longest_percent));
+            return Some(self.delay(&mut rng, self.longest_percent));
         }
         // Any of a quorum's messages can stall it, so share the probability among them.
         let percent = stall_percent / u64::from(cluster.size() / 2).max(1);
-        dice.chance(percent).then(|| self.delay(&mut dice, 0))
+        rng.chance(percent).then(|| self.delay(&mut rng, 0))
     }
 
-    fn delay(&self, dice: &mut Dice, longest_percent: u64) -> Micros {
-        if dice.chance(longest_percent) {
+    fn delay(&self, rng: &mut GraderRng, longest_percent: u64) -> Micros {
+        if rng.chance(longest_percent) {
             self.longest
         } else {
-            dice.duration(self.scale_ms / 8, self.scale_ms)
+            rng.duration(self.scale_ms / 8, self.scale_ms)
         }
     }
 
@@ -183,15 +183,15 @@ impl Delays {
         if recipients.len() <= size || broadcast[0].kind == MessageKind::Reply {
             return recipients;
         }
-        let mut dice = self.dice_for(Stream::Quorum, &broadcast[0]);
+        let mut rng = self.rng_for(Stream::Quorum, &broadcast[0]);
         let running = recipients.intersection(cluster.running());
-        let time = match dice.pick(self.quorum_choices) {
-            QuorumChoice::Random => return dice.subset(running, size),
+        let time = match rng.pick(self.quorum_choices) {
+            QuorumChoice::Random => return rng.subset(running, size),
             QuorumChoice::Stalest => Micros::ZERO,
             QuorumChoice::LikeSender => cluster.disk_changed_at(broadcast[0].from),
         };
         (0..size).fold(NodeSet::EMPTY, |chosen, _| {
-            let next = dice.node(cluster.changed_closest_to(time, running.difference(chosen)));
+            let next = rng.node(cluster.changed_closest_to(time, running.difference(chosen)));
             next.map_or(chosen, |node| chosen.with(node))
         })
     }
@@ -202,19 +202,19 @@ impl Delays {
             return None;
         };
         let period = cluster.now().0 / self.longest.0;
-        let mut dice = Dice::new(self.seed, Stream::Outage.subject([method.0, 0]), period);
-        dice.chance(STARVED_PERCENT).then(|| {
-            let count = dice.between(0, cluster.minority().into()) as u8;
-            dice.subset(cluster.nodes(), count)
+        let mut rng = GraderRng::new(self.seed, Stream::Outage.subject([method.0, 0]), period);
+        rng.chance(STARVED_PERCENT).then(|| {
+            let count = rng.between(0, cluster.minority().into()) as u8;
+            rng.subset(cluster.nodes(), count)
         })
     }
 
     fn outage(&self, message: &Sent, scope: Scope, percent: u64, now: Micros) -> Option<Micros> {
         let period = Micros::from_millis(self.scale_ms).0;
         let delay_of_group = |group: [u16; 2]| {
-            let mut dice = Dice::new(self.seed, Stream::Outage.subject(group), now.0 / period);
-            dice.chance(percent).then(|| {
-                if dice.chance(self.longest_percent / 2) {
+            let mut rng = GraderRng::new(self.seed, Stream::Outage.subject(group), now.0 / period);
+            rng.chance(percent).then(|| {
+                if rng.chance(self.longest_percent / 2) {
                     self.longest
                 } else {
                     Micros(period - now.0 % period)
@@ -230,8 +230,8 @@ impl Delays {
         }
     }
 
-    fn dice_for(&self, stream: Stream, message: &Sent) -> Dice {
-        Dice::new(
+    fn rng_for(&self, stream: Stream, message: &Sent) -> GraderRng {
+        GraderRng::new(
             self.seed,
             stream.subject(message.link()),
             message.key.number.into(),

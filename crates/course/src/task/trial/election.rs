@@ -56,7 +56,7 @@ impl Election {
         &mut self,
         cluster: &Cluster,
         observation: Observation,
-        calm_since: Micros,
+        last_fault_or_delay_at: Micros,
     ) -> Result<(), Violation> {
         match observation {
             Observation::Received { node, from, kind } => {
@@ -74,7 +74,7 @@ impl Election {
                 return self.on_lead(cluster, node, term);
             }
             Observation::Answered(node, client, Response::Done { .. }) => {
-                return self.on_acknowledged(cluster, node, client, calm_since);
+                return self.on_acknowledged(cluster, node, client, last_fault_or_delay_at);
             }
             _ => {}
         }
@@ -108,7 +108,7 @@ impl Election {
         cluster: &Cluster,
         node: NodeId,
         client: ClientId,
-        calm_since: Micros,
+        last_fault_or_delay_at: Micros,
     ) -> Result<(), Violation> {
         let leadership_of = |node: NodeId| Some((node, self.nodes[node.index()].leadership?));
         let involved = self.nodes[node.index()].repliers[client.index()].with(node);
@@ -120,7 +120,10 @@ impl Election {
             return Err(Violation::new(msg!("grader.not_leader", node = node), None));
         };
         let is_established = |led: &Leadership| {
-            led.since.max(calm_since).saturating_add(GRACE_PERIOD) < cluster.now()
+            led.since
+                .max(last_fault_or_delay_at)
+                .saturating_add(GRACE_PERIOD)
+                < cluster.now()
         };
         let mut leaders = cluster.running().iter().filter_map(leadership_of);
         let Some((successor, led)) =

@@ -8,7 +8,7 @@ use quorate_sim::action::{Action, TimedAction};
 
 use super::clients::Clients;
 use super::cluster::Cluster;
-use super::{Dice, Stream};
+use super::{GraderRng, Stream};
 use crate::task::check::{Faults, MaxDown, Requests};
 
 /// The share of runs in which nodes are down from the start.
@@ -51,7 +51,7 @@ enum FaultKind {
 }
 
 pub(super) struct FaultInjector {
-    dice: Dice,
+    rng: GraderRng,
     /// The faults that may still be injected.
     remaining: Faults,
     /// The probability of a fault after each input, in thousandths.
@@ -67,27 +67,27 @@ pub(super) struct FaultInjector {
 
 impl FaultInjector {
     pub fn new(seed: u64, faults: Faults, nodes: u8, requests: &Requests) -> FaultInjector {
-        let mut dice = Stream::Faults.dice(seed);
+        let mut rng = Stream::Faults.rng(seed);
         let amnesia = CrashStyle::Amnesia {
-            percent: dice.pick(&[25, 60, 100]),
+            percent: rng.pick(&[25, 60, 100]),
         };
         let style = match faults.max_down {
             MaxDown::All if faults.restarts == 0 => CrashStyle::Mixed,
-            MaxDown::All if requests.concurrency == 1 => dice.pick(&[CrashStyle::Mixed, amnesia]),
-            MaxDown::All => dice.pick(&[CrashStyle::Mixed, amnesia, CrashStyle::Interruption]),
+            MaxDown::All if requests.concurrency == 1 => rng.pick(&[CrashStyle::Mixed, amnesia]),
+            MaxDown::All => rng.pick(&[CrashStyle::Mixed, amnesia, CrashStyle::Interruption]),
             MaxDown::Minority => CrashStyle::Mixed,
         };
-        let early_timer_percent = dice.pick(&[0, 15, 25, 25, 30, 30]);
+        let early_timer_percent = rng.pick(&[0, 15, 25, 25, 30, 30]);
         FaultInjector {
             // A larger cluster needs more inputs for the same work.
-            rate_permille: dice.pick(&[120, 300, 750]) / u64::from(nodes),
+            rate_permille: rng.pick(&[120, 300, 750]) / u64::from(nodes),
             early_timer_percent: if faults.early_timers {
                 early_timer_percent
             } else {
                 0
             },
             style,
-            dice,
+            rng,
             remaining: faults,
             repairs: Vec::new(),
             last_change_at: Micros::ZERO,
@@ -96,7 +96,7 @@ impl FaultInjector {
 
     /// Possibly crashes a minority before the first request, in a check that is about tolerating one.
     pub fn start(&mut self, cluster: &mut Cluster, clients: &mut Clients<'_>) {
-        if self.remaining.max_down == MaxDown::Minority && self.dice.chance(INITIAL_CRASH_PERCENT) {
+        if self.remaining.max_down == MaxDown::Minority && self.rng.chance(INITIAL_CRASH_PERCENT) {
             for _ in 0..cluster.minority() {
                 self.crash(cluster, clients, None);
             }
@@ -126,7 +126,7 @@ impl FaultInjector {
         let action_count = cluster.schedule.len();
         self.crash_in_style(cluster, clients, active);
         self.fire_timers_early(cluster);
-        if self.dice.between(0, 999) < self.rate_permille {
+        if self.rng.between(0, 999) < self.rate_permille {
             self.inject_any_fault(cluster, clients, active, leader);
         }
         if cluster.schedule.len() > action_count {
@@ -137,11 +137,13 @@ impl FaultInjector {
     fn crash_in_style(&mut self, cluster: &mut Cluster, clients: &mut Clients<'_>, active: NodeId) {
         let percent = match self.style {
             CrashStyle::Amnesia { percent } if !cluster.awaits_replies(active) => percent,
-            CrashStyle::Interruption if cluster.log.has_calls_from(active) => INTERRUPTION_PERCENT,
+            CrashStyle::Interruption if cluster.buffer.has_calls_from(active) => {
+                INTERRUPTION_PERCENT
+            }
             _ => return,
         };
         if self.remaining.crashes > 0
-            && self.dice.chance(percent)
+            && self.rng.chance(percent)
             && self.victims(cluster, clients).contains(active)
         {
             self.crash(cluster, clients, Some(active));
@@ -162,12 +164,12 @@ impl FaultInjector {
             return;
         };
         let target = self
-            .dice
+            .rng
             .chance(TARGETED_PERCENT)
             .then(|| leader.unwrap_or(active));
         match kind {
             FaultKind::Crash if self.style != CrashStyle::Mixed => {}
-            FaultKind::Crash if self.dice.chance(MASS_CRASH_PERCENT) => {
+            FaultKind::Crash if self.rng.chance(MASS_CRASH_PERCENT) => {
                 for _ in 0..cluster.size() {
                     self.crash(cluster, clients, target);
                 }
@@ -175,13 +177,13 @@ impl FaultInjector {
             FaultKind::Crash => self.crash(cluster, clients, target),
             FaultKind::Partition => self.partition(cluster, target.unwrap_or(active)),
             FaultKind::Drop => {
-                if let Some(message) = cluster.log.sent.pop() {
+                if let Some(message) = cluster.buffer.sent.pop() {
                     self.remaining.drops -= 1;
                     cluster.apply(Action::Drop(message.key));
                 }
             }
             FaultKind::Duplicate => {
-                if let Some(key) = cluster.log.sent.last().map(|message| message.key) {
+                if let Some(key) = cluster.buffer.sent.last().map(|message| message.key) {
                     self.remaining.duplicates -= 1;
                     cluster.apply(Action::Duplicate(key));
                 }
@@ -195,7 +197,7 @@ impl FaultInjector {
             FaultKind::Byzantine => {
                 self.remaining.byzantine -= 1;
                 let deceived = self
-                    .dice
+                    .rng
                     .subset(cluster.nodes().without(active), cluster.size() / 2);
                 let to = deceived.iter().map(Endpoint::Node).collect();
                 cluster.apply(Action::Equivocate { node: active, to });
@@ -204,12 +206,12 @@ impl FaultInjector {
     }
 
     fn fire_timers_early(&mut self, cluster: &mut Cluster) {
-        while self.dice.chance(self.early_timer_percent)
+        while self.rng.chance(self.early_timer_percent)
             && cluster.has_room_for_actions()
-            && let Some(node) = self.dice.node(cluster.running())
+            && let Some(node) = self.rng.node(cluster.running())
         {
             let timer_count = cluster.world.nodes[node.index()].timers.len() as u64;
-            let timer = self.dice.between(0, timer_count.saturating_sub(1)) as u8;
+            let timer = self.rng.between(0, timer_count.saturating_sub(1)) as u8;
             cluster.apply(Action::FireTimer { node, timer });
         }
     }
@@ -226,7 +228,7 @@ impl FaultInjector {
         ];
         let available = budgets.into_iter().filter(|(_, budget)| *budget > 0);
         let kinds: Vec<FaultKind> = available.map(|(kind, _)| kind).collect();
-        (!kinds.is_empty()).then(|| self.dice.pick(&kinds))
+        (!kinds.is_empty()).then(|| self.rng.pick(&kinds))
     }
 
     fn crash(&mut self, cluster: &mut Cluster, clients: &mut Clients<'_>, target: Option<NodeId>) {
@@ -248,7 +250,7 @@ impl FaultInjector {
         let victims = self.victims(cluster, clients);
         target
             .filter(|node| victims.contains(*node))
-            .or_else(|| self.dice.node(victims))
+            .or_else(|| self.rng.node(victims))
     }
 
     /// Returns the nodes that may crash now.
@@ -276,15 +278,15 @@ impl FaultInjector {
         let is_mixed = self.style == CrashStyle::Mixed;
         let may_stay_down = is_majority_up && is_mixed;
         if self.remaining.restarts == 0
-            || (may_stay_down && self.dice.chance(PERMANENT_CRASH_PERCENT))
+            || (may_stay_down && self.rng.chance(PERMANENT_CRASH_PERCENT))
         {
             return;
         }
         self.remaining.restarts -= 1;
-        let downtime = if !is_mixed || self.dice.chance(QUICK_RESTART_PERCENT) {
-            self.dice.duration(1, MAX_QUICK_DOWNTIME_MS)
+        let downtime = if !is_mixed || self.rng.chance(QUICK_RESTART_PERCENT) {
+            self.rng.duration(1, MAX_QUICK_DOWNTIME_MS)
         } else {
-            self.dice.duration(1, MAX_DOWNTIME_MS)
+            self.rng.duration(1, MAX_DOWNTIME_MS)
         };
         let at = cluster.now().saturating_add(downtime);
         self.repairs.push(TimedAction {
@@ -299,12 +301,12 @@ impl FaultInjector {
             return;
         }
         self.remaining.partitions -= 1;
-        let companions = self.dice.between(0, u64::from(cluster.minority() - 1)) as u8;
-        let group: NodeSet = self.dice.subset(cluster.nodes().without(node), companions);
+        let companions = self.rng.between(0, u64::from(cluster.minority() - 1)) as u8;
+        let group: NodeSet = self.rng.subset(cluster.nodes().without(node), companions);
         cluster.apply(Action::Partition(group.with(node)));
         let at = cluster
             .now()
-            .saturating_add(self.dice.duration(1, MAX_PARTITION_MS));
+            .saturating_add(self.rng.duration(1, MAX_PARTITION_MS));
         self.repairs.push(TimedAction {
             at,
             action: Action::HealAll,

@@ -51,12 +51,12 @@ impl Judge {
         self.answer_lines[client.index()]
     }
 
-    /// Judges one observation. `calm_since` is the time of the last fault or delayed message.
+    /// Judges one observation. `last_fault_or_delay_at` is the time of the last fault or delayed message.
     pub fn observe(
         &mut self,
         cluster: &Cluster,
         observation: Observation,
-        calm_since: Micros,
+        last_fault_or_delay_at: Micros,
     ) -> Result<(), Violation> {
         match observation {
             Observation::Event(node, event) => self.on_event(cluster, node, event)?,
@@ -89,7 +89,7 @@ impl Judge {
             verdict.map_err(|reason| Violation::new(reason, line()))?;
         }
         if let Some(election) = &mut self.election {
-            let verdict = election.observe(cluster, observation, calm_since);
+            let verdict = election.observe(cluster, observation, last_fault_or_delay_at);
             verdict.map_err(|violation| Violation {
                 line: line(),
                 ..violation

@@ -9,10 +9,10 @@ mod cluster;
 mod commands;
 mod consensus;
 mod delays;
-mod dice;
 mod election;
 mod faults;
 mod judge;
+mod rng;
 
 use quorate_core::ids::{MAX_CLIENTS, Micros};
 use quorate_core::localized::LocalizedMsg;
@@ -26,11 +26,11 @@ use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario};
 
 use self::clients::Clients;
 use self::cluster::{Cluster, Observation};
-pub(super) use self::cluster::{EVENT_COST, cost_of_input};
+pub(super) use self::cluster::{EVENT_COST, excess_input_cost};
 use self::delays::{DelayRange, Delays};
-pub(super) use self::dice::Dice;
 use self::faults::FaultInjector;
 use self::judge::Judge;
+pub(super) use self::rng::GraderRng;
 use super::check::{Faults, NetworkModel, RandomRuns};
 use super::report::{Failure, FailureKind, Replay};
 
@@ -45,7 +45,7 @@ const TIMELY_SCALE_MS: u64 = 1_500;
 
 /// The work after which a run without a progress requirement is cut off, in events.
 const MAX_SAFETY_EVENTS: u64 = 1_500;
-/// The work after which a request that is still owed a result counts as stalled, in events.
+/// The work after which a request that still needs a result counts as stalled, in events.
 const MAX_PROGRESS_EVENTS: u64 = 30_000;
 /// How long ordinary requests may remain unanswered before the final ones begin anyway.
 const MAX_WAIT_FOR_RECOVERY: Micros = Micros::from_millis(10_000);
@@ -64,8 +64,8 @@ enum Stream {
 }
 
 impl Stream {
-    fn dice(self, seed: u64) -> Dice {
-        Dice::new(seed, self as u64, 0)
+    fn rng(self, seed: u64) -> GraderRng {
+        GraderRng::new(seed, self as u64, 0)
     }
 }
 
@@ -198,14 +198,14 @@ impl Trial<'_> {
 
     /// Returns the trial's scenario without its parameters and actions.
     fn settings(&self) -> Scenario {
-        let mut dice = Stream::Network.dice(self.seed);
+        let mut rng = Stream::Network.rng(self.seed);
         let is_constant = match self.check.network {
-            NetworkModel::Timely => dice.chance(CONSTANT_DELAY_PERCENT),
+            NetworkModel::Timely => rng.chance(CONSTANT_DELAY_PERCENT),
             NetworkModel::Constant => true,
             NetworkModel::Asynchronous => false,
         };
         let delay = if is_constant {
-            Delay::Fixed(dice.duration(2 * MIN_DELAY_MS, MAX_DELAY_MS))
+            Delay::Fixed(rng.duration(2 * MIN_DELAY_MS, MAX_DELAY_MS))
         } else {
             let [min, max] = [MIN_DELAY_MS, MAX_DELAY_MS].map(Micros::from_millis);
             Delay::Uniform { min, max }
@@ -275,7 +275,7 @@ impl Driver<'_> {
                 return self.clients.check_decided(&self.judge);
             }
         }
-        if self.clients.is_owed_a_result() {
+        if self.clients.awaits_required_result() {
             return Err(Violation::stall(msg!("exercise.too_many_messages"), None));
         }
         Ok(())
@@ -286,7 +286,7 @@ impl Driver<'_> {
         let (cluster, clients) = (&mut self.cluster, &mut self.clients);
         clients.check_deadlines(cluster, self.faults.last_change_at)?;
         self.faults.apply_due_repairs(cluster);
-        if let (Some(active), Phase::Requests) = (cluster.log.active_node.take(), self.phase) {
+        if let (Some(active), Phase::Requests) = (cluster.buffer.active_node.take(), self.phase) {
             self.faults
                 .after_input(cluster, clients, active, self.judge.latest_leader);
         }
@@ -317,7 +317,7 @@ impl Driver<'_> {
     }
 
     /// Returns the time of the last fault, repair or delayed message.
-    fn calm_since(&self) -> Micros {
+    fn last_fault_or_delay_at(&self) -> Micros {
         let next_repair = self.faults.next_repair_at().unwrap_or_default();
         self.faults
             .last_change_at
@@ -335,7 +335,7 @@ impl Driver<'_> {
                     .saturating_add(MAX_WAIT_FOR_RECOVERY);
                 self.check.recovery_pause().map(|_| end)
             }
-            Phase::Recovery { pause } => Some(self.calm_since().saturating_add(pause)),
+            Phase::Recovery { pause } => Some(self.last_fault_or_delay_at().saturating_add(pause)),
             Phase::FinalRequests => None,
         }
     }
@@ -380,20 +380,21 @@ impl Driver<'_> {
                 }
             }
         }
-        self.cluster.log.sent.clear();
+        self.cluster.buffer.sent.clear();
     }
 
     fn judge_observations(&mut self) -> Result<(), Violation> {
-        let calm_since = self.calm_since();
-        let mut observations = std::mem::take(&mut self.cluster.log.observations);
+        let last_fault_or_delay_at = self.last_fault_or_delay_at();
+        let mut observations = std::mem::take(&mut self.cluster.buffer.observations);
         for observation in observations.drain(..) {
-            self.judge.observe(&self.cluster, observation, calm_since)?;
+            self.judge
+                .observe(&self.cluster, observation, last_fault_or_delay_at)?;
             if let Observation::Completed(id, response) = observation {
                 self.clients
                     .on_completed(id.client, response, self.cluster.now(), &self.judge)?;
             }
         }
-        self.cluster.log.observations = observations;
+        self.cluster.buffer.observations = observations;
         Ok(())
     }
 }

@@ -9,11 +9,11 @@ use quorate_sim::scenario::validate::CLIENT_TIMEOUT_RANGE;
 
 use super::cluster::Cluster;
 use super::commands::Commands;
-use super::{Dice, MAX_DELAY_MS, Stream};
-use crate::task::check::{Progress, RandomRuns, ScriptedRequest};
+use super::{GraderRng, MAX_DELAY_MS, Stream};
+use crate::task::check::{LivenessRequirement, RandomRuns, ScriptedRequest};
 
-/// The share of requests that start once an earlier one has ended or stalled, for each run to
-/// choose from.
+/// Each run draws one of these as the share of requests that wait for an earlier one to end or
+/// stall, instead of starting after a random pause.
 const AFTER_RESPONSE_PERCENTS: [u64; 3] = [0, 40, 100];
 /// A request that has taken this long is probably stalled.
 const STALL_TIME: Micros = Micros::from_millis(350);
@@ -33,14 +33,14 @@ struct Pending {
     /// The time of the next attempt, while the client is between two.
     retry_at: Option<Micros>,
     /// The progress requirement, if it applies to this request.
-    owed: Option<Progress>,
+    liveness: Option<LivenessRequirement>,
     /// The nodes that have been down at some time during the request.
-    disturbed: NodeSet,
+    nodes_down: NodeSet,
 }
 
 pub(super) struct Clients<'a> {
     check: &'a RandomRuns,
-    dice: Dice,
+    rng: GraderRng,
     commands: Commands<'a>,
     /// Unanswered requests are sent again to other nodes, by the simulator's clients.
     fails_over: bool,
@@ -63,7 +63,7 @@ pub(super) struct Clients<'a> {
     after_response_percent: u64,
     sent_count: u32,
     pub last_sent_at: Micros,
-    /// A client that was owed a result and was refused, unless a crash may explain the refusal.
+    /// A client that needed a result and was refused, unless a crash may explain the refusal.
     refused_client: Option<ClientId>,
     /// A request has been lost in a crash since the final requests began, or since the start.
     has_lost_request: bool,
@@ -71,12 +71,12 @@ pub(super) struct Clients<'a> {
 
 impl<'a> Clients<'a> {
     pub fn new(seed: u64, check: &'a RandomRuns, cluster: &Cluster, scale_ms: u64) -> Clients<'a> {
-        let mut dice = Stream::Clients.dice(seed);
+        let mut rng = Stream::Clients.rng(seed);
         Clients {
             check,
-            max_gap_ms: dice.pick(&[0, 100, 300, 300, scale_ms / 2, scale_ms]),
-            after_response_percent: dice.pick(&AFTER_RESPONSE_PERCENTS),
-            dice,
+            max_gap_ms: rng.pick(&[0, 100, 300, 300, scale_ms / 2, scale_ms]),
+            after_response_percent: rng.pick(&AFTER_RESPONSE_PERCENTS),
+            rng,
             commands: Commands::new(seed, check),
             fails_over: cluster.world.protocol.retry_writes,
             unsent_count: check.requests.count,
@@ -101,8 +101,10 @@ impl<'a> Clients<'a> {
             && self.final_nodes.is_none_or(NodeSet::is_empty)
     }
 
-    pub fn is_owed_a_result(&self) -> bool {
-        self.pending.iter().any(|request| request.owed.is_some())
+    pub fn awaits_required_result(&self) -> bool {
+        self.pending
+            .iter()
+            .any(|request| request.liveness.is_some())
     }
 
     /// Returns the times at which the clients may have something to do.
@@ -158,7 +160,7 @@ impl<'a> Clients<'a> {
         self.has_lost_request |= !lost.is_empty();
         if let Some((_, command)) = lost.first()
             && self.check.requests.overwrite
-            && self.dice.chance(REPEAT_AFTER_CRASH_PERCENT)
+            && self.rng.chance(REPEAT_AFTER_CRASH_PERCENT)
         {
             self.next_command = Some(self.commands.for_next_attempt(*command));
             self.next_node = Some(node);
@@ -171,9 +173,9 @@ impl<'a> Clients<'a> {
         self.pending
             .retain(|request| lost.iter().all(|(id, _)| id.client != request.client));
         for request in &mut self.pending {
-            request.disturbed.insert(node);
-            if request.disturbed.len() > cluster.minority() {
-                request.owed = None;
+            request.nodes_down.insert(node);
+            if request.nodes_down.len() > cluster.minority() {
+                request.liveness = None;
             }
         }
     }
@@ -190,7 +192,7 @@ impl<'a> Clients<'a> {
                 let running = cluster.running();
                 let request = &mut self.pending[index];
                 if !running.contains(request.node) {
-                    request.node = self.dice.node(running).unwrap_or(request.node);
+                    request.node = self.rng.node(running).unwrap_or(request.node);
                 }
                 request.attempt += 1;
                 request.command = self.commands.for_next_attempt(request.command);
@@ -207,9 +209,9 @@ impl<'a> Clients<'a> {
             && (self.awaits_response_until <= now || self.pending.is_empty())
             && let Some((client, node, command)) = self.next_request(cluster)
         {
-            let is_owed = self.final_nodes.is_some() || self.check.recovery_pause().is_none();
-            let disturbed = cluster.nodes().difference(cluster.running());
-            let has_majority = self.fails_over || disturbed.len() <= cluster.minority();
+            let needs_result = self.final_nodes.is_some() || self.check.recovery_pause().is_none();
+            let nodes_down = cluster.nodes().difference(cluster.running());
+            let has_majority = self.fails_over || nodes_down.len() <= cluster.minority();
             let request = Pending {
                 client,
                 node,
@@ -217,8 +219,8 @@ impl<'a> Clients<'a> {
                 sent_at: now,
                 attempt: 1,
                 retry_at: None,
-                owed: self.check.progress.filter(|_| is_owed && has_majority),
-                disturbed,
+                liveness: self.check.progress.filter(|_| needs_result && has_majority),
+                nodes_down,
             };
             let action = self.action_for(&request);
             if cluster.world.validate_action(&action).is_err() {
@@ -236,10 +238,10 @@ impl<'a> Clients<'a> {
 
     /// Decides how much the next request may overlap the one that has just been sent.
     fn plan_next_request(&mut self, sent: Command, now: Micros) {
-        if !self.dice.chance(self.after_response_percent) {
+        if !self.rng.chance(self.after_response_percent) {
             return self.pause(now);
         }
-        let is_patient = matches!(sent, Command::Read { .. }) && self.dice.chance(PATIENT_PERCENT);
+        let is_patient = matches!(sent, Command::Read { .. }) && self.rng.chance(PATIENT_PERCENT);
         let wait = if is_patient {
             CLIENT_TIMEOUT_RANGE.1
         } else {
@@ -249,7 +251,7 @@ impl<'a> Clients<'a> {
     }
 
     fn pause(&mut self, now: Micros) {
-        self.not_before = now.saturating_add(self.dice.duration(0, self.max_gap_ms));
+        self.not_before = now.saturating_add(self.rng.duration(0, self.max_gap_ms));
     }
 
     fn action_for(&self, request: &Pending) -> Action {
@@ -302,7 +304,7 @@ impl<'a> Clients<'a> {
             .map(ClientId)
             .filter(|client| self.is_free(cluster, *client));
         let free: Vec<ClientId> = free.take(2).collect();
-        let client = (!free.is_empty()).then(|| self.dice.pick(&free))?;
+        let client = (!free.is_empty()).then(|| self.rng.pick(&free))?;
         match &mut self.final_nodes {
             Some(nodes) => nodes.remove(node),
             None => self.unsent_count -= 1,
@@ -316,12 +318,12 @@ impl<'a> Clients<'a> {
         if let Some(node) = self.next_node.take().filter(|node| nodes.contains(*node)) {
             return Some(node);
         }
-        let preferred = match self.dice.between(1, 3) {
+        let preferred = match self.rng.between(1, 3) {
             1 => cluster.changed_closest_to(Micros::ZERO, nodes),
             2 => cluster.changed_closest_to(cluster.now(), nodes),
             _ => nodes,
         };
-        self.dice.node(preferred)
+        self.rng.node(preferred)
     }
 
     fn next_scripted_request(&mut self, cluster: &Cluster) -> Option<(ClientId, NodeId, Command)> {
@@ -340,7 +342,7 @@ impl<'a> Clients<'a> {
                     .all(|earlier| earlier.client != request.client)
         };
         let ready: Vec<usize> = (0..script.len()).filter(is_ready).collect();
-        let index = (!ready.is_empty()).then(|| self.dice.pick(&ready))?;
+        let index = (!ready.is_empty()).then(|| self.rng.pick(&ready))?;
         let request = self.unsent_script.remove(index);
         Some((request.client, node_of(&request), request.command))
     }

@@ -33,11 +33,11 @@ impl Clients<'_> {
         let mut request = self.pending.remove(index);
         self.commands.on_completed(request.command, response);
         self.awaits_response_until = now;
-        if self.dice.chance(PAUSE_AFTER_RESPONSE_PERCENT) {
+        if self.rng.chance(PAUSE_AFTER_RESPONSE_PERCENT) {
             self.pause(now);
         }
         let has_succeeded = matches!(response, Response::Done { .. } | Response::Swapped { .. });
-        let Some(progress) = request.owed.filter(|_| !has_succeeded) else {
+        let Some(progress) = request.liveness.filter(|_| !has_succeeded) else {
             // A request with an unknown outcome is concurrent with all later ones.
             if response == Response::Indeterminate && self.check.has(Property::Linearizable) {
                 self.unsent_script
@@ -133,7 +133,7 @@ impl Pending {
         Some(
             self.sent_at
                 .max(last_fault_at)
-                .saturating_add(self.owed?.within),
+                .saturating_add(self.liveness?.within),
         )
     }
 }

@@ -3,12 +3,12 @@
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 
-pub(in crate::task) struct Dice(KeyedRng);
+pub(in crate::task) struct GraderRng(KeyedRng);
 
-impl Dice {
+impl GraderRng {
     /// Creates a generator. Those with a different `subject` or `counter` are independent.
-    pub fn new(seed: u64, subject: u64, counter: u64) -> Dice {
-        Dice(KeyedRng::new(seed, RngPurpose::Grading, subject, counter))
+    pub fn new(seed: u64, subject: u64, counter: u64) -> GraderRng {
+        GraderRng(KeyedRng::new(seed, RngPurpose::Grading, subject, counter))
     }
 
     /// Returns a seed for a run, short enough to type.
