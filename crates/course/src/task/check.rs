@@ -16,6 +16,8 @@ const MAX_EVENTS: u32 = 2_000_000;
 pub(super) const DEFAULT_MAX_EVENTS: u32 = 100_000;
 const MAX_REQUESTS: u32 = 100;
 const MAX_CONCURRENCY: u32 = 8;
+/// The most runs that a pass rate may excuse. They do not count toward the work limit.
+const MAX_STALLED_RUNS: u32 = 20;
 const MAX_ATTEMPTS: u32 = 50;
 
 /// One named part of a task's specification. A program must pass all of them.
@@ -251,7 +253,10 @@ impl RandomRuns {
         let pause = progress.after_faults.unwrap_or_default();
         ensure_time_in_range("/progress/after_faults", pause, Micros::ZERO, max_wait)?;
         ensure_count("/progress/attempts", progress.attempts, MAX_ATTEMPTS)?;
-        ensure_count("/progress/pass_percent", progress.pass_percent, 100)
+        ensure_count("/progress/pass_percent", progress.pass_percent, 100)?;
+        let excused_percent = u32::from(100 - progress.pass_percent);
+        let max_runs = (MAX_STALLED_RUNS * 100).checked_div(excused_percent);
+        ensure_count("/runs", self.runs, max_runs.unwrap_or(MAX_RUNS))
     }
 }
 

@@ -23,6 +23,10 @@ pub const DEFAULT_SEED: u64 = 1;
 /// The work spent on simplifying a counterexample, in events.
 const MAX_SHRINK_EVENTS: u64 = 20_000;
 
+/// A program fails if its computation reduces both the runs and the events of a check by more than
+/// this factor. Otherwise it could hide a bug by using up the work limit.
+const MAX_COVERAGE_REDUCTION: u32 = 4;
+
 /// Compiles a program without running it.
 #[expect(clippy::result_large_err, reason = "called once per program")]
 pub fn check_syntax(program: &str) -> Result<(), Failure> {
@@ -156,7 +160,21 @@ fn run_random(
             Some(_) => return CheckResult::Failed(shrink(&trial, outcome)),
         }
     }
-    let allowed = allowed_stalls(check.runs);
+    let has_few_runs = bounds.runs < check.runs / MAX_COVERAGE_REDUCTION;
+    let has_few_events = bounds.events < u64::from(check.max_events / MAX_COVERAGE_REDUCTION);
+    if bounds.hit_work_limit && has_few_runs && has_few_events {
+        let reason = msg!(
+            "grader.too_much_work",
+            runs = bounds.runs,
+            planned = check.runs
+        );
+        return CheckResult::rejected(FailureKind::Wrong, reason);
+    }
+    let allowed = allowed_stalls(if bounds.hit_work_limit {
+        bounds.runs
+    } else {
+        check.runs
+    });
     match first_stall {
         Some((trial, outcome)) if stalls > allowed => {
             let mut failure = shrink(&trial, outcome);

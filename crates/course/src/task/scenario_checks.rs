@@ -8,8 +8,7 @@ use quorate_core::msg;
 use quorate_core::op::Response;
 use quorate_protocols::PropertyId;
 use quorate_protocols::scripted::{ScriptedProtocol, Volatile};
-use quorate_protocols::{Input, MessageBody};
-use quorate_python::error::ErrorCategory;
+use quorate_protocols::{Input, MessageBody, Protocol};
 use quorate_python::vm::{DurableState, Timer};
 use quorate_run::expect::check_expectations;
 use quorate_run::{first_new_violation, open};
@@ -75,11 +74,9 @@ pub(super) fn run_example(
     }
     let unmet = check_expectations(&mut run, expect).into_iter().next();
     if let Some(status) = first_new_violation(&[], &run.properties()) {
-        let kind = if uses_unsupported_feature(protocol, &run.scenario(), expect.until) {
-            FailureKind::Unsupported
-        } else {
-            FailureKind::Wrong
-        };
+        let (world, _) = simulate(protocol, &run.scenario(), expect.until);
+        let kind =
+            runtime_error(&world, &run.scenario()).map_or(FailureKind::Wrong, |error| error.kind);
         let line = status
             .violated_at
             .and_then(|position| run.blame_line(position));
@@ -114,6 +111,9 @@ pub(super) fn run_slow_network(
         scenario.seed = seeds.seed();
         scenario.network.delay = usual_delay;
         let (world, usual) = simulate(protocol, &scenario, CLIENT_TIMEOUT_RANGE.1);
+        if let Some(failure) = runtime_error(&world, &scenario) {
+            return CheckResult::Failed(failure);
+        }
         bounds.add_run(protocol.nodes, world.steps());
         let Some(longest) = usual.pauses.values().flatten().flatten().max() else {
             continue;
@@ -121,6 +121,9 @@ pub(super) fn run_slow_network(
         let delay = longest.saturating_add(EXTRA_DELAY).min(MAX_DELAY);
         scenario.network.delay = Delay::Fixed(delay);
         let (world, slow) = simulate(protocol, &scenario, Micros(delay.0 * HORIZON_DELAYS));
+        if let Some(failure) = runtime_error(&world, &scenario) {
+            return CheckResult::Failed(failure);
+        }
         bounds.add_run(protocol.nodes, world.steps());
         if let Some(pause) = slow.constant_pause().filter(|_| !slow.has_answered) {
             return CheckResult::Failed(Failure {
@@ -137,18 +140,23 @@ pub(super) fn run_slow_network(
     CheckResult::Passed(bounds)
 }
 
-/// Returns whether a node reaches an unsupported Python feature in the scenario.
-fn uses_unsupported_feature(
-    protocol: &ScriptedProtocol,
-    scenario: &Scenario,
-    until: Micros,
-) -> bool {
-    let (world, _) = simulate(protocol, scenario, until);
-    let mut errors = world
+/// Returns the failure for a node's runtime error or failed assertion, if there is one.
+fn runtime_error(world: &World<ScriptedProtocol>, scenario: &Scenario) -> Option<Failure> {
+    let durable = &world
         .nodes
         .iter()
-        .filter_map(|node| node.durable.error.as_ref());
-    errors.any(|error| error.category == ErrorCategory::Unsupported)
+        .find(|node| node.durable.error.is_some())?
+        .durable;
+    let error = durable.error.as_ref()?;
+    Some(Failure {
+        kind: FailureKind::of_runtime_error(error.category),
+        reason: world.protocol.invariant_violation(durable)?,
+        line: Some(world.protocol.program.line_column(error.offset.0).0 as u32),
+        replay: Some(Replay {
+            scenario: scenario.clone(),
+            at: world.now(),
+        }),
+    })
 }
 
 fn simulate(

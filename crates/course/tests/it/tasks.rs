@@ -173,17 +173,25 @@ fn verdict_distinguishes_unsupported_from_wrong() {
 }
 
 #[test]
-fn expensive_program_ends_a_check_at_the_work_limit() {
+fn polling_program_passes_with_fewer_runs() {
     let task = load_task("nap");
-    let busy = "for i in range(3000): pass\n        self.disk[";
-    let program = task.solution.replacen("self.disk[", busy, 1);
-    let bounds = |program| match task.run_check(1, program, DEFAULT_SEED) {
-        CheckResult::Passed(bounds) => bounds,
-        CheckResult::Failed(failure) => panic!("{}", render(&failure.reason, Lang::En)),
-    };
-    let (full, limited) = (bounds(&task.solution), bounds(&program));
-    assert!(!full.hit_work_limit && limited.hit_work_limit);
-    assert!(limited.runs < full.runs);
+    let start = "    def start(self):\n        while True:\n            sleep(10)\n";
+    let result = task.run_check(1, &format!("{}{start}", task.solution), DEFAULT_SEED);
+    assert!(
+        matches!(result, CheckResult::Passed(bounds) if bounds.hit_work_limit),
+        "{result:?}"
+    );
+}
+
+#[test]
+fn computation_cannot_use_up_the_work_limit() {
+    let task = load_task("nap");
+    let start = "    def start(self):\n        for i in range(10000):\n            pass\n";
+    let result = task.run_check(1, &format!("{}{start}", task.solution), DEFAULT_SEED);
+    assert_eq!(
+        result.message().key,
+        quorate_core::key!("grader.too_much_work")
+    );
 }
 
 #[test]

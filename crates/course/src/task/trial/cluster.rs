@@ -87,6 +87,8 @@ pub(super) struct Cluster {
     pub schedule: Vec<TimedAction>,
     /// The cost of the run so far, in work units.
     pub work: u64,
+    /// The number of messages and timers processed.
+    pub event_count: u64,
     /// Each node's disk, and the time at which it last changed.
     disks: Vec<(Vec<Obj>, Micros)>,
 }
@@ -111,12 +113,14 @@ impl Cluster {
             buffer,
             schedule: Vec::new(),
             work,
+            event_count: 0,
         }
     }
 
     pub fn step(&mut self) {
         self.buffer.active_node = None;
         self.world.step(&mut self.buffer);
+        self.event_count += 1;
         self.work += EVENT_COST;
         if let Some(node) = self.buffer.active_node {
             self.after_input(node);

@@ -14,8 +14,10 @@ use super::Violation;
 use super::cluster::{Cluster, MessageKind, Observation};
 use crate::task::check::NetworkModel;
 
-/// How long a replaced leader may go on while there are no faults. On a timely network, this is also
-/// the longest that an election may take.
+/// How long a message counts toward a new leader's majority on a timely network. This is shorter
+/// than the longest partition.
+const MAX_CONTACT_AGE: Micros = Micros::from_millis(5_000);
+/// How long a replaced leader may go on while there are no faults.
 const GRACE_PERIOD: Micros = Micros::from_millis(10_000);
 
 #[derive(Clone, Copy)]
@@ -91,7 +93,8 @@ impl Election {
         }
         record.leadership = Some(Leadership { term, since: now });
         let is_recent = |at: &&Micros| {
-            self.network == NetworkModel::Asynchronous || now.saturating_sub(**at) <= GRACE_PERIOD
+            self.network == NetworkModel::Asynchronous
+                || now.saturating_sub(**at) <= MAX_CONTACT_AGE
         };
         let heard_count = record.heard_at.iter().flatten().filter(is_recent).count();
         if heard_count < usize::from(cluster.size() / 2) {

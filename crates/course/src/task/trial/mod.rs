@@ -43,10 +43,12 @@ const CONSTANT_DELAY_PERCENT: u64 = 35;
 /// The time scale for pauses between requests on a timely network.
 const TIMELY_SCALE_MS: u64 = 1_500;
 
-/// The work after which a run without a progress requirement is cut off, in events.
+/// The number of events after which a run without a progress requirement is cut off. It does not
+/// depend on their cost, so a program cannot end a run early by computing a lot.
 const MAX_SAFETY_EVENTS: u64 = 1_500;
-/// The work after which a request that still needs a result counts as stalled, in events.
-const MAX_PROGRESS_EVENTS: u64 = 30_000;
+/// The work after which any run is cut off, in events. A request that still needs a result then
+/// counts as stalled.
+const MAX_RUN_WORK_EVENTS: u64 = 30_000;
 /// How long ordinary requests may remain unanswered before the final ones begin anyway.
 const MAX_WAIT_FOR_RECOVERY: Micros = Micros::from_millis(10_000);
 
@@ -261,13 +263,9 @@ struct Driver<'a> {
 
 impl Driver<'_> {
     fn run(&mut self) -> Result<(), Violation> {
-        let max_events = match self.check.progress {
-            Some(_) => MAX_PROGRESS_EVENTS,
-            None => MAX_SAFETY_EVENTS,
-        };
         self.judge_observations()?;
         self.faults.start(&mut self.cluster, &mut self.clients);
-        while self.cluster.work < max_events * EVENT_COST {
+        while !self.is_cut_off() {
             self.act()?;
             let awaits_final_requests =
                 self.check.recovery_pause().is_some() && self.phase != Phase::FinalRequests;
@@ -279,6 +277,11 @@ impl Driver<'_> {
             return Err(Violation::stall(msg!("exercise.too_many_messages"), None));
         }
         Ok(())
+    }
+
+    fn is_cut_off(&self) -> bool {
+        self.cluster.work >= MAX_RUN_WORK_EVENTS * EVENT_COST
+            || (self.check.progress.is_none() && self.cluster.event_count >= MAX_SAFETY_EVENTS)
     }
 
     /// Applies the faults, requests and delays of the current moment.
@@ -309,7 +312,7 @@ impl Driver<'_> {
             return Ok(false);
         };
         self.cluster.world.advance_to(next);
-        while self.cluster.world.next_event_time() == Some(next) {
+        while self.cluster.world.next_event_time() == Some(next) && !self.is_cut_off() {
             self.cluster.step();
             self.judge_observations()?;
         }
