@@ -49,7 +49,7 @@ fn check_tests(entry: Entry, format: &Format) -> Vec<Value> {
         }
         json!({
             "name": format!("{title}: {}", check.name.in_lang(format.lang)),
-            "score": u32::from(result.is_passed()),
+            "score": entry.points_for(result),
             "max_score": 1,
             "status": if result.is_passed() { "passed" } else { "failed" },
             "output": output,

@@ -152,9 +152,14 @@ impl<'a> Entry<'a> {
         self.verdict() == Some(Verdict::Passed)
     }
 
-    /// Returns the number of checks passed, or `None` if the grader failed.
+    /// Returns the points for all checks, or `None` if the grader failed.
     pub fn score(&self) -> Option<u32> {
-        self.report.ok().map(|report| report.passed_count() as u32)
+        self.report.ok().map(|report| report.score())
+    }
+
+    /// Returns the points for one of the results of [`Self::checks`].
+    pub fn points_for(&self, result: &CheckResult) -> u32 {
+        self.report.map_or(0, |report| report.points_for(result))
     }
 
     /// Returns each check with its result, or nothing if the grader failed.

@@ -143,10 +143,7 @@ impl Gradebook {
         {
             notes.push(msg!("gradebook.note.unsupported", task = id));
         }
-        reports
-            .iter()
-            .map(|report| report.passed_count() as u32)
-            .max()
+        reports.iter().map(|report| report.score()).max()
     }
 }
 
@@ -168,7 +165,7 @@ fn score_cells(entry: Entry, check_columns: Option<&[Check]>, lang: Lang) -> Vec
         Cell::Number(max_score(entry.task)),
     ];
     let scores = entry.checks();
-    let scores = scores.map(|(check, result)| (check, u32::from(result.is_passed())));
+    let scores = scores.map(|(check, result)| (check, entry.points_for(result)));
     if check_columns.is_some() {
         cells.extend(scores.map(|(_, score)| Cell::Number(score)));
     } else {

@@ -49,7 +49,7 @@ fn progress_file(student: Option<&str>, task_ids: &[&str]) -> String {
     progress.to_json()
 }
 
-/// Returns a report in which only the first check may fail.
+/// Returns a report in which only the second check may fail.
 fn report(task_id: &str, failure_kind: Option<FailureKind>) -> Report {
     let task = task::find(task_id).unwrap();
     let passed = CheckResult::Passed(Bounds {
@@ -61,7 +61,7 @@ fn report(task_id: &str, failure_kind: Option<FailureKind>) -> Report {
     });
     let mut results = vec![passed; task.checks.len()];
     if let Some(kind) = failure_kind {
-        results[0] = CheckResult::Failed(Failure {
+        results[1] = CheckResult::Failed(Failure {
             kind,
             reason: msg!("file.missing"),
             line: None,
@@ -192,7 +192,7 @@ fn table_of_one_task_has_a_column_per_check() {
         bob[..4],
         ["bob", "bob.py", "captain", "wrong"].map(Cell::text)
     );
-    assert_eq!(bob[4..8], [max - 1, max, 0, 1].map(Cell::Number));
+    assert_eq!(bob[4..8], [max - 1, max, 1, 0].map(Cell::Number));
     assert!(matches!(bob.last(), Some(Cell::Link(url)) if url.starts_with(FORMAT.page_url)));
     assert_eq!(skipped[..4], ["", "c.txt", "", "skipped"].map(Cell::text));
     assert_eq!(
@@ -242,7 +242,7 @@ fn gradescope_results_include_tasks_without_a_submission() {
         sum("max_score"),
         u64::from(out_of("captain") + out_of("nap"))
     );
-    assert_eq!(tests[0]["status"], "failed");
-    assert!(tests[0]["output"].as_str().unwrap().contains("/#s="));
+    assert_eq!(tests[1]["status"], "failed");
+    assert!(tests[1]["output"].as_str().unwrap().contains("/#s="));
     assert!(results["output"].as_str().unwrap().starts_with("a.txt: "));
 }

@@ -88,11 +88,17 @@ impl Report {
         failures.min_by_key(|(_, failure)| failure.kind != FailureKind::Unsupported)
     }
 
-    pub fn passed_count(&self) -> usize {
+    /// Returns the points for one of the results. Nothing counts unless the first check passes,
+    /// because a program that never answers passes every check of safety alone.
+    pub fn points_for(&self, result: &CheckResult) -> u32 {
+        u32::from(result.is_passed() && self.results.first().is_some_and(CheckResult::is_passed))
+    }
+
+    pub fn score(&self) -> u32 {
         self.results
             .iter()
-            .filter(|result| result.is_passed())
-            .count()
+            .map(|result| self.points_for(result))
+            .sum()
     }
 }
 

@@ -132,12 +132,20 @@ fn counterexamples_replay_the_violation_from_a_link() {
 fn report_survives_a_worker_message() {
     let task = load_task("nap");
     let report = task.grade(&task.starter.program, DEFAULT_SEED);
-    assert_eq!((report.passed_count(), report.results.len()), (1, 2));
+    assert_eq!((report.score(), report.results.len()), (1, 2));
     let bytes = quorate_run::worker_protocol::to_bytes(&report);
     assert_eq!(
         quorate_run::worker_protocol::from_bytes::<Report>(&bytes),
         Some(report)
     );
+}
+
+#[test]
+fn program_that_never_answers_scores_nothing() {
+    let program = "class Node:\n    def write(self, key, value):\n        pass\n";
+    let report = load_task("last-seat").grade(program, DEFAULT_SEED);
+    assert!(report.results.iter().any(CheckResult::is_passed));
+    assert_eq!(report.score(), 0);
 }
 
 #[test]
@@ -174,7 +182,7 @@ fn verdict_distinguishes_unsupported_from_wrong() {
 
 #[test]
 fn polling_program_passes_with_fewer_runs() {
-    let task = load_task("nap");
+    let task = load_task("three-towers");
     let start = "    def start(self):\n        while True:\n            sleep(10)\n";
     let result = task.run_check(1, &format!("{}{start}", task.solution), DEFAULT_SEED);
     assert!(
