@@ -192,5 +192,5 @@ fn symbolic_link_is_reported_instead_of_graded() {
     std::os::unix::fs::symlink("ann.py", directory.path().join("class/bob.py")).unwrap();
     grade(&directory, &["nap", "class"])
         .code(2)
-        .stderr(contains("not a regular file"));
+        .stdout(contains("not a regular file"));
 }
