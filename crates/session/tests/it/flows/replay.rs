@@ -9,7 +9,7 @@ use quorate_run::view_model::RunPosition;
 use quorate_session::files::FilesIntent;
 use quorate_session::share::embed::EmbedCommand;
 use quorate_session::share::url::UrlFragment;
-use quorate_session::{Intent, Session, Theme, Tool};
+use quorate_session::{Intent, LearnIntent, Session, Theme, Tool};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::catalog;
 
@@ -188,4 +188,16 @@ fn file_with_a_late_question_opens_unchecked_and_replays() {
     assert!(user.session.active_run().is_replaying());
     user.wait_for("the question", |session| session.lesson().is_asking());
     assert_eq!(user.now(), END);
+}
+
+#[test]
+fn playback_started_during_replay_stops_at_the_question() {
+    let mut user = open_with_query(&[("lesson", "insync"), ("view", "present")]);
+    slow_down_clock();
+    user.dispatch(Intent::Learn(LearnIntent::GoToSlide(3)));
+    assert!(user.session.active_run().is_replaying());
+    user.dispatch(Intent::Play(true));
+    finish_replay(&mut user);
+    assert!(user.session.lesson().is_asking());
+    assert!(!user.session.active_run().playing);
 }
