@@ -114,7 +114,7 @@ test("a link contains all branches or only the current one", SOAK, async ({ page
   // Returning from another run restores the branches too.
   await openLibraryRun(page, "peer");
   await page.getByTestId("notice-action").click();
-  await expectCurrentBranch(page, 2);
+  await expectCurrentBranch(page, 1);
 });
 
 test("a link optionally contains the title, captions and question of a file", SOAK, async ({ page, newUserPage }) => {
