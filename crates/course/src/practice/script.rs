@@ -139,7 +139,7 @@ impl Simulation {
                 while self.detector.committed_writes == committed && self.step(until) {}
             }
             Step::OneOf(scripts) => {
-                self.play(scripts[random_index(scripts.len(), rng)], roles, rng)
+                self.play(scripts[random_index(scripts.len(), rng)], roles, rng);
             }
         }
     }
