@@ -1,4 +1,4 @@
-//! What the path of a submitted file says about its task and its author.
+//! Infers a submission's task and author from its path.
 //!
 //! Paths use `/` on every platform. Common layouts are `ann.py`, `ann_nap.py`, `ann/nap.py` and
 //! `nap/ann.py`.
@@ -43,7 +43,7 @@ pub(super) fn task_in<'a>(path: &str, task_ids: &[&'a str]) -> Option<&'a str> {
     found.map(|(id, _)| id)
 }
 
-/// What is left of a path without task ids and the default name of a progress file.
+/// The parts of a path that may name its author: all but task ids and the default progress file name.
 pub(super) struct AuthorHints {
     pub folder: String,
     pub file: String,

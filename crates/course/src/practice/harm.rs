@@ -138,7 +138,7 @@ impl Harm {
     }
 }
 
-/// What a protocol keeps consistent, which determines the harms that apply to it.
+/// The kind of state that a protocol replicates, which determines the applicable safety violations.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Replicated {
     Log,

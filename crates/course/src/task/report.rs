@@ -32,7 +32,7 @@ pub enum CheckResult {
     Failed(Failure),
 }
 
-/// What a passed check covered.
+/// The coverage of a passed check.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Bounds {
     pub runs: u32,

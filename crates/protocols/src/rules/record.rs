@@ -1,4 +1,4 @@
-//! What a step checked: its decision points, their rules and the values that the rules read.
+//! Records a step's decision points, their rules and the values that the rules read.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::NodeSet;

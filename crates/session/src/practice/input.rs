@@ -1,4 +1,4 @@
-//! What keys, a clicker (a presenter's remote control) and other commands do in "Be a node".
+//! Handles keys, a clicker (a presenter's remote control) and other commands in "Be a node".
 
 use super::{FeedbackStatus, Phase, Practice, PracticeIntent, Response};
 use crate::{Intent, LearnIntent, Tool};

@@ -71,7 +71,7 @@ impl From<Turn> for PreparedQuestion {
     }
 }
 
-/// What the user did with a question.
+/// The user's response to a question.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Response {
     /// Answered with the choice at this index.

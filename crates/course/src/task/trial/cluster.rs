@@ -63,7 +63,7 @@ pub(super) struct Sent {
     pub kind: MessageKind,
 }
 
-/// What has happened since the trial last looked.
+/// Simulator events that the trial has not processed yet.
 #[derive(Default)]
 pub(super) struct ObservationBuffer {
     pub observations: Vec<Observation>,

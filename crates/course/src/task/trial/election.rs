@@ -1,5 +1,5 @@
-//! What leader election requires besides one leader per term, which nodes could satisfy without
-//! communicating by taking turns at the term numbers.
+//! Leader election properties beyond one leader per term. Nodes could satisfy that property alone
+//! without communicating, by taking turns at the term numbers.
 //!
 //! A new leader must have heard from a majority. Only a leader may acknowledge a write, either
 //! itself or through a node that forwarded the write to it. And a leader that has been replaced must
