@@ -191,7 +191,7 @@ fn status_line_reports_blocked_and_voting() {
 
 #[test]
 fn status_line_leads_with_violation() {
-    let entry = catalog::EMBEDDED_SCENARIOS
+    let entry = catalog::BUILT_IN_SCENARIOS
         .iter()
         .find(|entry| entry.id == "count-replies-only");
     let scenario = entry.expect("the scenario is in the catalog").scenario();

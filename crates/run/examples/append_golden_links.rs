@@ -52,7 +52,7 @@ fn append(table: &str, line: &str) -> io::Result<()> {
 /// Returns named sample links for each format version.
 fn samples() -> [Vec<(String, String)>; 4] {
     let named = |name: &str, link: String| (name.to_owned(), link);
-    let mut basic: Vec<_> = catalog::EMBEDDED_SCENARIOS
+    let mut basic: Vec<_> = catalog::BUILT_IN_SCENARIOS
         .iter()
         .map(|entry| named(entry.id, permalink::encode(&entry.scenario())))
         .filter(|(_, link)| link.starts_with("AQ"))

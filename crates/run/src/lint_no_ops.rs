@@ -174,7 +174,7 @@ mod tests {
 
     #[test]
     fn bundled_scenarios_have_no_warnings() {
-        for entry in quorate_sim::scenario::catalog::EMBEDDED_SCENARIOS {
+        for entry in quorate_sim::scenario::catalog::BUILT_IN_SCENARIOS {
             assert_eq!(
                 find_no_ops(&entry.file(), Deadline::NEVER),
                 [],

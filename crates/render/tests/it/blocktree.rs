@@ -14,7 +14,7 @@ use quorate_render::stage::{GroupKind, draw_cluster};
 use quorate_render::viewport::Viewport;
 use quorate_run::{Run, open};
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::catalog::{self, EMBEDDED_SCENARIOS};
+use quorate_sim::scenario::catalog::{self, BUILT_IN_SCENARIOS};
 
 /// Stage sizes in pixels, from a phone to a projector.
 const STAGE_SIZES: [(f64, f64); 7] = [
@@ -33,7 +33,7 @@ const END: Micros = Micros::from_millis(9_000);
 /// Returns the named blockchain scenarios from the catalog and the lessons, plus default ones of
 /// several sizes.
 fn chain_scenarios() -> Vec<(String, Scenario)> {
-    let from_catalog = EMBEDDED_SCENARIOS
+    let from_catalog = BUILT_IN_SCENARIOS
         .iter()
         .map(|entry| (entry.id.to_owned(), entry.scenario()));
     let lessons = lesson::all().iter().flat_map(|lesson| {

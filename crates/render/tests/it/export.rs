@@ -10,7 +10,7 @@ use quorate_render::geometry::Rect;
 use quorate_render::picture::{Anchor, Shape, Theme};
 use quorate_render::text_metrics::text_width;
 use quorate_run::{Run, open};
-use quorate_sim::scenario::catalog::{EMBEDDED_SCENARIOS, default_scenario};
+use quorate_sim::scenario::catalog::{BUILT_IN_SCENARIOS, default_scenario};
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::tier;
 
@@ -36,7 +36,7 @@ fn for_each_export(formats: &[ExportFormat], check: impl Fn(&Run, ExportFormat, 
     let combinations =
         [Lang::En, Lang::Zh].map(|lang| appearances.map(|appearance| (lang, appearance)));
     let combinations = combinations.as_flattened();
-    for (index, entry) in EMBEDDED_SCENARIOS.iter().enumerate() {
+    for (index, entry) in BUILT_IN_SCENARIOS.iter().enumerate() {
         let run = run_until(&entry.scenario(), 3_000);
         let selected = combinations.iter().cycle().skip(index);
         for &(lang, (theme, layout)) in selected.take(tier::quick_or_soak(1, combinations.len())) {
@@ -83,7 +83,7 @@ fn svg_is_well_formed_and_shows_every_node() {
 
 #[test]
 fn diagram_labels_do_not_overlap() {
-    for entry in EMBEDDED_SCENARIOS {
+    for entry in BUILT_IN_SCENARIOS {
         for until_ms in [300, 3_000] {
             let run = run_until(&entry.scenario(), until_ms);
             for lang in [Lang::En, Lang::Zh] {
@@ -189,7 +189,7 @@ fn sequence_diagram_shows_default_scenario() {
 
 #[test]
 fn heartbeats_can_be_collapsed_into_notes() {
-    let entry = EMBEDDED_SCENARIOS
+    let entry = BUILT_IN_SCENARIOS
         .iter()
         .find(|entry| entry.id == "raft-figure-8");
     let run = run_until(
@@ -221,7 +221,7 @@ fn heartbeats_can_be_collapsed_into_notes() {
 /// as well as by color.
 #[test]
 fn stage_export_shows_property_violation() {
-    let entry = EMBEDDED_SCENARIOS
+    let entry = BUILT_IN_SCENARIOS
         .iter()
         .find(|entry| entry.id == "raft-figure-8");
     let run = run_until(

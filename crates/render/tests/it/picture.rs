@@ -19,7 +19,7 @@ use quorate_run::view_model::ClusterView;
 use quorate_run::view_model::status_line::merge_status;
 use quorate_run::{Run, open};
 use quorate_sim::action::{Action, LinkOverride};
-use quorate_sim::scenario::catalog::{self, EMBEDDED_SCENARIOS};
+use quorate_sim::scenario::catalog::{self, BUILT_IN_SCENARIOS};
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::tier;
 
@@ -236,7 +236,7 @@ fn check_all_layouts(run: &Run, context: &str) -> BTreeSet<String> {
 #[test]
 fn view_model_is_fully_drawn_and_exported() {
     let mut kinds = BTreeSet::new();
-    for entry in EMBEDDED_SCENARIOS
+    for entry in BUILT_IN_SCENARIOS
         .iter()
         .step_by(tier::quick_or_soak(10, 1))
     {

@@ -16,7 +16,7 @@ use quorate_run::view_model::sequence::{
 use quorate_run::{Run, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::catalog::{self, EMBEDDED_SCENARIOS};
+use quorate_sim::scenario::catalog::{self, BUILT_IN_SCENARIOS};
 use quorate_test_support::tier;
 
 const VIEWPORT_HEIGHT: f64 = 400.0;
@@ -192,7 +192,7 @@ fn heartbeats_and_lost_retries_do_not_push_a_write_out_of_view() {
 
 #[test]
 fn without_folding_every_ended_message_has_exactly_one_arrow() {
-    for entry in EMBEDDED_SCENARIOS.iter().step_by(tier::quick_or_soak(5, 1)) {
+    for entry in BUILT_IN_SCENARIOS.iter().step_by(tier::quick_or_soak(5, 1)) {
         let mut run = open(&entry.scenario()).expect("the scenario is valid");
         advance_ms(&mut run, 1_500);
         let now = run.position().at;
@@ -215,7 +215,7 @@ fn without_folding_every_ended_message_has_exactly_one_arrow() {
 
 #[test]
 fn rows_do_not_depend_on_how_the_cursor_got_there() {
-    for entry in EMBEDDED_SCENARIOS.iter().step_by(tier::quick_or_soak(5, 1)) {
+    for entry in BUILT_IN_SCENARIOS.iter().step_by(tier::quick_or_soak(5, 1)) {
         let mut run = open(&entry.scenario()).expect("the scenario is valid");
         let mut diagram = SequenceDiagram::default();
         let assert_matches_fresh = |diagram: &mut SequenceDiagram, run: &Run| {

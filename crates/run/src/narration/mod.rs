@@ -181,7 +181,7 @@ mod tests {
             ("zab-old-read", key!("narration.stale_read")),
             ("register-stale-read", key!("narration.stale_read")),
         ] {
-            let entry = catalog::EMBEDDED_SCENARIOS
+            let entry = catalog::BUILT_IN_SCENARIOS
                 .iter()
                 .find(|entry| entry.id == id);
             let file = entry.expect("the scenario is in the catalog").file();
@@ -199,7 +199,7 @@ mod tests {
 
     #[test]
     fn every_catalog_scenario_has_ordered_stops() {
-        for entry in catalog::EMBEDDED_SCENARIOS {
+        for entry in catalog::BUILT_IN_SCENARIOS {
             let file = entry.file();
             let until = file
                 .expect

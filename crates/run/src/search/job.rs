@@ -240,7 +240,7 @@ mod tests {
 
     #[test]
     fn default_budgets_cover_disabled_rules() {
-        for entry in catalog::EMBEDDED_SCENARIOS {
+        for entry in catalog::BUILT_IN_SCENARIOS {
             let scenario = entry.scenario();
             let job = SearchJob::for_scenario(&scenario, Micros::ZERO)
                 .expect("catalog scenarios are valid");

@@ -162,7 +162,7 @@ fn link_restores_grafted_branch() {
 
 #[test]
 fn scenario_link_decodes_as_single_branch_tree() {
-    for entry in catalog::EMBEDDED_SCENARIOS {
+    for entry in catalog::BUILT_IN_SCENARIOS {
         let scenario = entry.scenario();
         let tree = permalink::decode_tree(&permalink::encode(&scenario)).expect("the link decodes");
         assert_eq!(tree, BranchTree::from_scenario(scenario), "{}", entry.id);
@@ -315,8 +315,8 @@ fn any_navigation() -> impl Strategy<Value = Navigation> {
 }
 
 fn any_scenario() -> impl Strategy<Value = Scenario> {
-    let bundled = (0..catalog::EMBEDDED_SCENARIOS.len())
-        .prop_map(|i| catalog::EMBEDDED_SCENARIOS[i].scenario());
+    let bundled = (0..catalog::BUILT_IN_SCENARIOS.len())
+        .prop_map(|i| catalog::BUILT_IN_SCENARIOS[i].scenario());
     let busy = prop_oneof![Just("vote"), Just("register"), Just("paxos"), Just("raft")];
     let busy = busy.prop_map(|protocol| {
         let mut scenario = catalog::default_for_protocol(protocol);

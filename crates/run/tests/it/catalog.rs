@@ -8,7 +8,7 @@ use quorate_protocols::view_model::StatusKind;
 use quorate_run::expect::check_expectations;
 use quorate_run::view_model::{MarkerKind, PropertyStatus};
 use quorate_run::{Run, open};
-use quorate_sim::scenario::catalog::EMBEDDED_SCENARIOS;
+use quorate_sim::scenario::catalog::BUILT_IN_SCENARIOS;
 use quorate_sim::scenario::{Scenario, parse};
 use quorate_test_support::list_repo_dir;
 
@@ -33,7 +33,7 @@ fn violated_properties(run: &Run) -> Vec<PropertyId> {
 #[test]
 fn bundled_scenarios_meet_their_expectations() {
     let mut violations = 0;
-    for entry in EMBEDDED_SCENARIOS {
+    for entry in BUILT_IN_SCENARIOS {
         let file = entry.file();
         let scenario = file.scenario();
         let mut run = open(&scenario).expect("the scenario is valid");
@@ -87,7 +87,7 @@ fn regression_scenarios_meet_their_expectations() {
 /// Shows that the disabled rule is the cause of each violation.
 #[test]
 fn enabling_all_rules_removes_violations() {
-    let scenarios = EMBEDDED_SCENARIOS
+    let scenarios = BUILT_IN_SCENARIOS
         .iter()
         .map(|entry| (entry.id, entry.scenario()));
     for (id, scenario) in scenarios
@@ -111,7 +111,7 @@ fn enabling_all_rules_removes_violations() {
 
 #[test]
 fn tied_vote_is_retried_until_both_writes_commit() {
-    let entry = EMBEDDED_SCENARIOS
+    let entry = BUILT_IN_SCENARIOS
         .iter()
         .find(|entry| entry.id == "even-split")
         .expect("the scenario exists");
@@ -148,7 +148,7 @@ fn tied_vote_is_retried_until_both_writes_commit() {
 /// The caption below a node shows both the winning version and the concurrent version that lost.
 #[test]
 fn caption_shows_concurrent_versions() {
-    let entry = EMBEDDED_SCENARIOS
+    let entry = BUILT_IN_SCENARIOS
         .iter()
         .find(|entry| entry.id == "register-sloppy");
     let run = run_to_end(&entry.expect("the scenario exists").scenario());
@@ -172,7 +172,7 @@ fn caption_shows_concurrent_versions() {
 /// violates a property that the protocol claims to satisfy.
 #[test]
 fn known_failure_flag_matches_behavior() {
-    for entry in EMBEDDED_SCENARIOS {
+    for entry in BUILT_IN_SCENARIOS {
         let file = entry.file();
         let mut run = open(&file.scenario()).expect("the scenario is valid");
         let until = file.expect.expect("the file has expectations").until;

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use quorate_core::ids::{Endpoint, Micros};
 use quorate_run::view_model::spacetime::{CausalRelation, DiagramEventKind, Spacetime};
 use quorate_run::{Run, open};
-use quorate_sim::scenario::catalog::EMBEDDED_SCENARIOS;
+use quorate_sim::scenario::catalog::BUILT_IN_SCENARIOS;
 
 type VectorClock = BTreeMap<Endpoint, u64>;
 
@@ -47,7 +47,7 @@ fn clocks(diagram: &Spacetime) -> BTreeMap<u64, (Endpoint, VectorClock)> {
 #[test]
 fn happens_before_matches_vector_clocks() {
     let mut relation_counts = [0usize; 4];
-    for entry in EMBEDDED_SCENARIOS {
+    for entry in BUILT_IN_SCENARIOS {
         let mut run = open(&entry.scenario()).expect("the scenario is valid");
         run.advance_to(Micros::from_millis(1_200));
         let diagram = full_diagram(&run);
@@ -95,7 +95,7 @@ fn happens_before_matches_vector_clocks() {
 
 #[test]
 fn delivered_messages_end_at_their_receive_event() {
-    let mut run = open(&EMBEDDED_SCENARIOS[0].scenario()).expect("the scenario is valid");
+    let mut run = open(&BUILT_IN_SCENARIOS[0].scenario()).expect("the scenario is valid");
     run.advance_to(Micros::from_millis(900));
     let diagram = full_diagram(&run);
     let event = |step: u64| diagram.events.iter().find(|event| event.step == step);

@@ -77,7 +77,7 @@ fn phase_chart_visits_every_phase_and_finishes() {
 #[test]
 fn status_line_and_stage_show_the_same_count() {
     let mut counts_checked = 0;
-    for entry in catalog::EMBEDDED_SCENARIOS
+    for entry in catalog::BUILT_IN_SCENARIOS
         .iter()
         .step_by(tier::quick_or_soak(4, 1))
     {

@@ -317,7 +317,7 @@ fn restored_branch_is_not_evicted() {
 /// the second.
 #[test]
 fn view_does_not_depend_on_later_events() {
-    for entry in catalog::EMBEDDED_SCENARIOS.iter() {
+    for entry in catalog::BUILT_IN_SCENARIOS.iter() {
         let scenario = entry.scenario();
         let mut simulated = open(&scenario).expect("the scenario is valid");
         simulated.advance_to(millis(3_000));

@@ -55,7 +55,7 @@ impl PartialEq for Presets {
 
 impl Presets {
     pub(crate) fn all() -> Presets {
-        let entries = catalog::EMBEDDED_SCENARIOS.iter();
+        let entries = catalog::BUILT_IN_SCENARIOS.iter();
         let entries: Vec<_> = entries.map(|entry| (entry.id, entry.file())).collect();
         let localize = |key| LocalizedString {
             en: t(Lang::En, key).to_owned(),

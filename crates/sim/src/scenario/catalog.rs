@@ -130,7 +130,7 @@ pub fn write_at(millis: u64, value: u32) -> TimedAction {
 
 /// A scenario file embedded in the binary.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct EmbeddedScenario {
+pub struct BuiltInScenario {
     /// The file name without its extension.
     pub id: &'static str,
     /// The JSON contents of the file.
@@ -138,21 +138,21 @@ pub struct EmbeddedScenario {
 }
 
 /// All files in `static/scenarios`, as listed by the build script.
-pub const EMBEDDED_SCENARIOS: &[EmbeddedScenario] =
+pub const BUILT_IN_SCENARIOS: &[BuiltInScenario] =
     include!(concat!(env!("OUT_DIR"), "/scenarios.rs"));
 
 /// Called by the code that the build script generates.
-const fn embed(id: &'static str, json: &'static str) -> EmbeddedScenario {
-    EmbeddedScenario { id, text: json }
+const fn embed(id: &'static str, json: &'static str) -> BuiltInScenario {
+    BuiltInScenario { id, text: json }
 }
 
 /// Returns the embedded scenario with this id.
 pub fn by_id(id: &str) -> Option<Scenario> {
-    let entry = EMBEDDED_SCENARIOS.iter().find(|entry| entry.id == id)?;
+    let entry = BUILT_IN_SCENARIOS.iter().find(|entry| entry.id == id)?;
     Some(entry.scenario())
 }
 
-impl EmbeddedScenario {
+impl BuiltInScenario {
     pub fn file(&self) -> ScenarioFile {
         parse_bundled(self.id, self.text)
     }

@@ -15,7 +15,7 @@ use quorate_protocols::params::Params;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::assertions::{Assertions, PropertyStatus, validate_assertions};
-use super::catalog::EMBEDDED_SCENARIOS;
+use super::catalog::BUILT_IN_SCENARIOS;
 use super::quiz::Quiz;
 #[cfg(feature = "schema")]
 use super::schema;
@@ -242,7 +242,7 @@ impl ScenarioFile {
         };
         check_count("/params", self.params.len(), MAX_NAMES)?;
         check_count("/disabled_rules", self.disabled_rules.len(), MAX_NAMES)?;
-        let is_known = |id: &String| EMBEDDED_SCENARIOS.iter().any(|entry| entry.id == id);
+        let is_known = |id: &String| BUILT_IN_SCENARIOS.iter().any(|entry| entry.id == id);
         ensure_field(
             "/compare_with",
             self.compare_with.as_ref().is_none_or(is_known),

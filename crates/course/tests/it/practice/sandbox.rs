@@ -175,7 +175,7 @@ fn harm_that_unsafe_settings_cause_anyway_is_not_blamed_on_the_choice() {
 /// The library has crashes, membership changes, disabled rules and clusters of many sizes.
 #[test]
 fn consequences_can_be_played_in_library_scenarios() {
-    let library = catalog::EMBEDDED_SCENARIOS.iter();
+    let library = catalog::BUILT_IN_SCENARIOS.iter();
     let sample = library.step_by(tier::quick_or_soak(10, 1));
     let resized = [1, 2, 4, 31].map(|nodes| catalog::vote("coordinator", nodes));
     let resized = resized.map(|scenario| Scenario {

@@ -8,7 +8,7 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::Micros;
 use quorate_run::open;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
-use quorate_sim::scenario::catalog::{EMBEDDED_SCENARIOS, default_scenario};
+use quorate_sim::scenario::catalog::{BUILT_IN_SCENARIOS, default_scenario};
 use quorate_sim::scenario::{Scenario, parse, permalink};
 use quorate_test_support::{malformed_files, read_repo_file, tier};
 
@@ -64,7 +64,7 @@ fn try_run(scenario: &Scenario) -> bool {
 
 #[test]
 fn corrupted_links_are_rejected_or_run() {
-    let mut corpus: Vec<Vec<u8>> = EMBEDDED_SCENARIOS
+    let mut corpus: Vec<Vec<u8>> = BUILT_IN_SCENARIOS
         .iter()
         .map(|entry| permalink::encode(&entry.scenario()))
         .map(|link| URL_SAFE_NO_PAD.decode(link).expect("the link is base64"))
@@ -145,7 +145,7 @@ fn mutate_token(bytes: &mut Vec<u8>, rng: &mut KeyedRng) {
 #[test]
 fn corrupted_files_are_rejected_or_run() {
     let read_file = |id: &str| read_repo_file(format!("static/scenarios/{id}.json")).into_bytes();
-    let corpus: Vec<Vec<u8>> = EMBEDDED_SCENARIOS
+    let corpus: Vec<Vec<u8>> = BUILT_IN_SCENARIOS
         .iter()
         .map(|entry| read_file(entry.id))
         .collect();

@@ -8,7 +8,7 @@ use quorate_run::view_model::BranchId;
 use quorate_run::{open, restore_run};
 use quorate_sim::action::Action;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
-use quorate_sim::scenario::catalog::EMBEDDED_SCENARIOS;
+use quorate_sim::scenario::catalog::BUILT_IN_SCENARIOS;
 use quorate_sim::scenario::permalink;
 use quorate_sim::scenario::tree::BranchTree;
 use quorate_test_support::tier;
@@ -19,7 +19,7 @@ use super::mutate_bytes;
 fn tree_corpus() -> Vec<Vec<u8>> {
     let kill = |node| Action::Kill(NodeId(node));
     let links = ["majority-survives", "raft-returns", "register-sloppy"].map(|id| {
-        let entry = EMBEDDED_SCENARIOS.iter().find(|entry| entry.id == id);
+        let entry = BUILT_IN_SCENARIOS.iter().find(|entry| entry.id == id);
         let mut run =
             open(&entry.expect("the scenario exists").scenario()).expect("the scenario is valid");
         run.advance_to(Micros::from_millis(900));

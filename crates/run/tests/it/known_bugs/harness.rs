@@ -73,7 +73,7 @@ pub fn small_cluster(protocol: &str, nodes: u32, params: &[(&str, &str)]) -> Che
 impl CheckCase {
     /// Starts from the state of a bundled scenario at `from_ms`.
     pub fn from_catalog_at_ms(id: &str, from_ms: u64) -> CheckCase {
-        let mut entries = catalog::EMBEDDED_SCENARIOS.iter();
+        let mut entries = catalog::BUILT_IN_SCENARIOS.iter();
         let entry = entries.find(|entry| entry.id == id);
         CheckCase {
             scenario: entry.expect("the scenario exists").scenario(),

@@ -20,7 +20,7 @@ mod vote;
 mod zab;
 
 use quorate_core::i18n::TextKey;
-use quorate_sim::scenario::catalog::EMBEDDED_SCENARIOS;
+use quorate_sim::scenario::catalog::BUILT_IN_SCENARIOS;
 
 /// Every rule must be covered by a test in its protocol's file, which either disables the rule by
 /// name or starts from a bundled scenario that disables it.
@@ -51,7 +51,7 @@ fn every_rule_has_a_counterexample_test() {
     for (protocol, rule) in rules {
         let file = files.iter().find(|(name, _)| *name == protocol);
         let (_, source) = file.unwrap_or_else(|| panic!("{protocol} has no file"));
-        let by_scenario = EMBEDDED_SCENARIOS.iter().any(|entry| {
+        let by_scenario = BUILT_IN_SCENARIOS.iter().any(|entry| {
             let disables_rule = || entry.scenario().disabled_rules.iter().any(|id| id == rule);
             source.contains(&format!("\"{}\"", entry.id)) && disables_rule()
         });

@@ -5,7 +5,7 @@ use quorate_protocols::PropertyId;
 use quorate_protocols::params::ParamValue;
 use quorate_run::search::{CounterexampleSearch, SearchJob, verification_jobs};
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::catalog::{EMBEDDED_SCENARIOS, by_id, default_for_protocol};
+use quorate_sim::scenario::catalog::{BUILT_IN_SCENARIOS, by_id, default_for_protocol};
 use quorate_test_support::{list_repo_dir, par_map, read_repo_file, tier};
 
 /// Returns the first property that is found to be violated in a bundled example.
@@ -92,7 +92,7 @@ fn buggy_examples_violate_the_expected_property() {
         ("own-two-phase", PropertyId::RequestsAnswered),
         ("own-vote-document", PropertyId::Linearizable),
     ];
-    let examples = EMBEDDED_SCENARIOS
+    let examples = BUILT_IN_SCENARIOS
         .iter()
         .filter(|entry| entry.id.starts_with("own-"));
     assert_eq!(examples.count(), expected.len() + CORRECT_EXAMPLES.len());

@@ -129,7 +129,7 @@ fn assert_counterexample(buggy: &Scenario, from: Micros, property: PropertyId, s
 }
 
 fn from_catalog(id: &str) -> Scenario {
-    let mut entries = catalog::EMBEDDED_SCENARIOS.iter();
+    let mut entries = catalog::BUILT_IN_SCENARIOS.iter();
     let entry = entries.find(|entry| entry.id == id);
     entry.expect("the scenario exists").scenario()
 }

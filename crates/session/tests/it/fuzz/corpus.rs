@@ -35,9 +35,9 @@ impl Corpus {
         let defaults = PROTOCOLS
             .iter()
             .map(|(id, ..)| catalog::default_for_protocol(id));
-        let scripted = catalog::EMBEDDED_SCENARIOS
+        let scripted = catalog::BUILT_IN_SCENARIOS
             .iter()
-            .map(catalog::EmbeddedScenario::scenario);
+            .map(catalog::BuiltInScenario::scenario);
         let programs = task::all()
             .iter()
             .flat_map(|task| [task.starter.program.clone(), task_solution(&task.id)]);

@@ -99,7 +99,7 @@ mod tests {
     use quorate_core::i18n::{Lang, render};
 
     use super::*;
-    use crate::scenario::catalog::EMBEDDED_SCENARIOS;
+    use crate::scenario::catalog::BUILT_IN_SCENARIOS;
 
     #[test]
     fn warns_about_missing_unit_and_translation() {
@@ -125,7 +125,7 @@ mod tests {
 
     #[test]
     fn bundled_scenarios_have_no_warnings() {
-        for entry in EMBEDDED_SCENARIOS {
+        for entry in BUILT_IN_SCENARIOS {
             let file = serde_json::to_vec(&entry.file()).expect("a scenario file is serializable");
             assert_eq!(lint(&file), [], "{}", entry.id);
         }
