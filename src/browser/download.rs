@@ -58,7 +58,7 @@ fn request_chinese() -> Option<JsFuture> {
 
 async fn install_chinese(request: Option<JsFuture>) -> Result<(), JsValue> {
     if let Some(request) = request {
-        i18n::install_chinese(&read_text(request).await?).map_err(|error| error.to_string())?;
+        i18n::install_chinese(read_text(request).await?).map_err(|error| error.to_string())?;
     }
     Ok(())
 }

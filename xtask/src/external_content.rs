@@ -1,12 +1,14 @@
 //! The files that a release build downloads after its first screen instead of embedding them: the
 //! Chinese messages and the course. `src/browser/download.rs` finds them through `<meta>` tags.
 
+#[path = "../../crates/core/build/locale_file.rs"]
+mod locale_file;
 #[path = "../../crates/course/build/pack.rs"]
 mod pack;
 
 use std::path::Path;
 
-use anyhow::{Result, ensure};
+use anyhow::{Error, Result, ensure};
 use xshell::Shell;
 
 use crate::{paths, service_worker};
@@ -19,8 +21,10 @@ pub const META_PREFIX: &str = "quorate-";
 /// Writes the files into `dist` and adds their names to its `index.html`.
 pub fn write(sh: &Shell, dist: &Path) -> Result<()> {
     let static_dir = paths::root().join("static");
+    let chinese = sh.read_file(static_dir.join("locales/zh.txt"))?;
+    let chinese = locale_file::parse(&chinese).map_err(Error::msg)?;
     let files = [
-        ("chinese", sh.read_file(static_dir.join("locales/zh.txt"))?),
+        ("chinese", locale_file::template_lines(&chinese)),
         ("course", pack::pack(&static_dir)?),
     ];
     let mut tags = String::new();

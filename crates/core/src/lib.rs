@@ -6,6 +6,7 @@
 //! - `serde_ids` and `expected`: how ids and times are written in files, and the errors for
 //!   invalid ones.
 
+mod download;
 pub mod expected;
 pub mod i18n;
 pub mod ids;
@@ -14,3 +15,5 @@ pub mod op;
 #[cfg(feature = "schema")]
 mod schema;
 pub mod serde_ids;
+
+pub use download::InvalidDownloadError;

@@ -3,10 +3,10 @@
 //! It is normally embedded. With the `external-content` feature only the first lesson is, and the
 //! other content appears once the web app has downloaded the bundle and called [`install`].
 
-use std::fmt;
 use std::ops::Deref;
 use std::sync::OnceLock;
 
+use quorate_core::InvalidDownloadError;
 use quorate_sim::scenario::parse::parse_bundled;
 use serde::de::DeserializeOwned;
 
@@ -16,25 +16,13 @@ const FILE_COUNT: usize = include!(concat!(env!("OUT_DIR"), "/file_count.rs"));
 
 static DOWNLOADED: OnceLock<String> = OnceLock::new();
 
-/// A downloaded bundle is damaged or belongs to another version of the app.
-#[derive(Debug, PartialEq, Eq)]
-pub struct InvalidBundleError;
-
-impl fmt::Display for InvalidBundleError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("the course bundle does not match this build")
-    }
-}
-
-impl std::error::Error for InvalidBundleError {}
-
 /// Returns whether all built-in content is embedded or has been installed.
 pub fn is_complete() -> bool {
     !cfg!(feature = "external-content") || DOWNLOADED.get().is_some()
 }
 
 /// Installs a downloaded bundle. Only the first successful call has an effect.
-pub fn install(bundle: String) -> Result<(), InvalidBundleError> {
+pub fn install(bundle: String) -> Result<(), InvalidDownloadError> {
     validate(&bundle)?;
     DOWNLOADED.get_or_init(|| bundle);
     Ok(())
@@ -46,9 +34,9 @@ pub fn downloaded() -> Option<&'static str> {
 }
 
 /// Rejects a truncated file, or a page that a host or proxy sent in its place.
-fn validate(bundle: &str) -> Result<(), InvalidBundleError> {
+fn validate(bundle: &str) -> Result<(), InvalidDownloadError> {
     let is_valid = bundle.starts_with(EMBEDDED) && bundle.matches('\n').count() == FILE_COUNT;
-    is_valid.then_some(()).ok_or(InvalidBundleError)
+    is_valid.then_some(()).ok_or(InvalidDownloadError)
 }
 
 /// Parses the available files whose path, such as `lessons/01-copies`, starts with `prefix`.
@@ -106,7 +94,7 @@ mod tests {
     fn only_the_whole_bundle_is_valid() {
         assert_eq!(validate(EMBEDDED), Ok(()));
         for damaged in [EMBEDDED.trim_end(), "<!doctype html>\n", ""] {
-            assert_eq!(validate(damaged), Err(InvalidBundleError));
+            assert_eq!(validate(damaged), Err(InvalidDownloadError));
         }
     }
 

@@ -5,16 +5,13 @@
 
 use std::fmt;
 use std::hash::{Hash, Hasher};
-use std::sync::OnceLock;
+use std::sync::{LazyLock, OnceLock};
 
-use super::{Lang, locale_file};
+use super::Lang;
+use crate::InvalidDownloadError;
 
 struct Entry {
     name: &'static str,
-    english: &'static str,
-    /// The Chinese template. `None` with the `external-content` feature, which downloads it
-    /// instead.
-    chinese: Option<&'static str>,
     /// The placeholder names, which are the same in every language.
     placeholders: &'static [&'static str],
 }
@@ -22,41 +19,41 @@ struct Entry {
 /// All messages, sorted by name. Generated from `static/locales` by the build script.
 static CATALOG: &[Entry] = include!(concat!(env!("OUT_DIR"), "/catalog.rs"));
 
-/// The Chinese templates in the order of [`CATALOG`], if they were downloaded.
-static DOWNLOADED_CHINESE: OnceLock<Vec<String>> = OnceLock::new();
-
-/// A downloaded locale file is damaged or belongs to another version of the app.
-#[derive(Debug, PartialEq, Eq)]
-pub struct InvalidLocaleError;
-
-impl fmt::Display for InvalidLocaleError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("the locale file does not match the message catalog")
-    }
-}
-
-impl std::error::Error for InvalidLocaleError {}
+// A template file has one line for each entry of `CATALOG`.
+const ENGLISH_FILE: &str = include_str!(concat!(env!("OUT_DIR"), "/en.txt"));
+const CHINESE_FILE: &str = include_str!(concat!(env!("OUT_DIR"), "/zh.txt"));
+static DOWNLOADED_CHINESE_FILE: OnceLock<String> = OnceLock::new();
 
 /// Returns whether the messages of a language are embedded or have been installed.
 pub fn is_available(lang: Lang) -> bool {
-    lang == Lang::En || !cfg!(feature = "external-content") || DOWNLOADED_CHINESE.get().is_some()
+    lang == Lang::En || chinese_file().is_some()
 }
 
-/// Installs the contents of `static/locales/zh.txt`. Only the first successful call has an effect.
-pub fn install_chinese(file: &str) -> Result<(), InvalidLocaleError> {
-    let templates = parse_templates(file)?;
-    DOWNLOADED_CHINESE.get_or_init(|| templates);
+/// Installs the downloaded Chinese templates. Only the first successful call has an effect.
+pub fn install_chinese(file: String) -> Result<(), InvalidDownloadError> {
+    if file.matches('\n').count() != CATALOG.len() {
+        return Err(InvalidDownloadError);
+    }
+    DOWNLOADED_CHINESE_FILE.get_or_init(|| file);
     Ok(())
 }
 
-/// Returns the templates of a locale file in the order of [`CATALOG`].
-fn parse_templates(file: &str) -> Result<Vec<String>, InvalidLocaleError> {
-    let messages = locale_file::parse(file).map_err(|_| InvalidLocaleError)?;
-    let names = messages.iter().map(|(name, _)| name.as_str());
-    if !names.eq(CATALOG.iter().map(|entry| entry.name)) {
-        return Err(InvalidLocaleError);
+fn chinese_file() -> Option<&'static str> {
+    if cfg!(feature = "external-content") {
+        DOWNLOADED_CHINESE_FILE.get().map(String::as_str)
+    } else {
+        Some(CHINESE_FILE)
     }
-    Ok(messages.into_iter().map(|(_, template)| template).collect())
+}
+
+/// Returns a language's templates in the order of [`CATALOG`].
+fn templates(lang: Lang) -> &'static [&'static str] {
+    static ENGLISH: LazyLock<Vec<&str>> = LazyLock::new(|| ENGLISH_FILE.lines().collect());
+    static CHINESE: OnceLock<Vec<&str>> = OnceLock::new();
+    match (lang, chinese_file()) {
+        (Lang::Zh, Some(file)) => CHINESE.get_or_init(|| file.lines().collect()).as_slice(),
+        (Lang::En, _) | (Lang::Zh, None) => ENGLISH.as_slice(),
+    }
 }
 
 /// The key of a message that exists in every language.
@@ -110,12 +107,7 @@ impl TextKey {
     }
 
     pub(super) fn template(self, lang: Lang) -> &'static str {
-        let entry = self.entry();
-        let downloaded = || Some(DOWNLOADED_CHINESE.get()?[usize::from(self.0)].as_str());
-        match lang {
-            Lang::En => entry.english,
-            Lang::Zh => entry.chinese.or_else(downloaded).unwrap_or(entry.english),
-        }
+        templates(lang)[usize::from(self.0)]
     }
 
     const fn entry(self) -> &'static Entry {
@@ -195,6 +187,7 @@ const fn contains(mut names: &[&str], name: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::i18n::format;
 
     #[test]
     fn every_key_is_found_by_its_name() {
@@ -203,23 +196,26 @@ mod tests {
         }
     }
 
-    const CHINESE_FILE: &str = include_str!("../../../../static/locales/zh.txt");
-
     #[test]
-    fn downloaded_templates_equal_embedded_ones() {
-        let embedded: Vec<&str> = TextKey::all().map(|key| key.template(Lang::Zh)).collect();
-        assert_eq!(
-            parse_templates(CHINESE_FILE).expect("the file is valid"),
-            embedded
-        );
+    fn every_template_has_the_placeholders_of_its_key() {
+        for lang in Lang::ALL {
+            assert_eq!(templates(lang).len(), CATALOG.len());
+            for key in TextKey::all() {
+                let placeholders = format::placeholders(key.template(lang)).unwrap();
+                assert_eq!(placeholders, key.entry().placeholders, "{key}");
+            }
+        }
     }
 
     #[test]
-    fn truncated_or_foreign_locale_file_is_rejected() {
-        let first_lines: Vec<&str> = CHINESE_FILE.lines().take(100).collect();
-        for file in [&first_lines.join("\n"), "<!doctype html>", ""] {
-            assert_eq!(parse_templates(file), Err(InvalidLocaleError));
+    fn only_a_whole_template_file_is_installed() {
+        for damaged in [CHINESE_FILE.trim_end(), "<!doctype html>\n", ""] {
+            assert_eq!(
+                install_chinese(damaged.to_owned()),
+                Err(InvalidDownloadError)
+            );
         }
+        assert_eq!(install_chinese(CHINESE_FILE.to_owned()), Ok(()));
     }
 
     #[test]

@@ -5,7 +5,6 @@
 
 mod catalog;
 pub mod format;
-mod locale_file;
 
 use serde::{Deserialize, Serialize};
 
@@ -13,7 +12,7 @@ use crate::ids::{Micros, NodeSet};
 use crate::localized::{LocalizedMsg, LocalizedString, MsgArg};
 use crate::op::{Command, Key};
 use crate::{key, msg};
-pub use catalog::{InvalidLocaleError, TextKey, install_chinese, is_available};
+pub use catalog::{TextKey, install_chinese, is_available};
 use format::Segment;
 
 /// The largest node set that is listed without ranges.

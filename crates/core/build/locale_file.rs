@@ -1,10 +1,12 @@
-//! Parser for the files in `static/locales`. The build script includes this module, so it may
-//! depend only on `std` and `format`.
+//! Parser for the files in `static/locales`. Used by the build script, and by `cargo xtask build` for
+//! the file that the web app downloads.
 
-use super::format;
+use std::collections::BTreeMap;
 
-/// Parses a locale file into `(key, template)` pairs, sorted by key.
-pub(crate) fn parse(file: &str) -> Result<Vec<(String, String)>, String> {
+/// The message templates of one language, by key.
+pub type Locale = BTreeMap<String, String>;
+
+pub fn parse(file: &str) -> Result<Locale, String> {
     let mut entries: Vec<(String, String)> = Vec::new();
     for (index, line) in file.lines().enumerate() {
         let line_error = |problem: &str| format!("line {}: {problem}", index + 1);
@@ -27,16 +29,19 @@ pub(crate) fn parse(file: &str) -> Result<Vec<(String, String)>, String> {
         }
         entries.push((key.to_owned(), text.trim().to_owned()));
     }
-    entries.sort();
-    for pair in entries.windows(2) {
-        if pair[0].0 == pair[1].0 {
-            return Err(format!("duplicate key {}", pair[0].0));
+    let mut locale = Locale::new();
+    for (key, text) in entries {
+        if locale.contains_key(&key) {
+            return Err(format!("duplicate key {key}"));
         }
+        locale.insert(key, text);
     }
-    for (key, text) in &entries {
-        format::placeholders(text).map_err(|error| format!("{key}: {error} in {text:?}"))?;
-    }
-    Ok(entries)
+    Ok(locale)
+}
+
+/// Returns one template per line in key order, which is the format that the catalog reads.
+pub fn template_lines(locale: &Locale) -> String {
+    locale.values().flat_map(|text| [text, "\n"]).collect()
 }
 
 /// Appends a continuation line to a template.
