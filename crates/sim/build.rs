@@ -1,4 +1,4 @@
-//! Embeds every file of `static/scenarios` in the scenario catalog.
+//! Lists the files of `static/scenarios` for the scenario catalog, and embeds their contents.
 
 use std::error::Error;
 use std::fmt::Write as _;
@@ -6,6 +6,8 @@ use std::path::Path;
 use std::{env, fs};
 
 const SCENARIOS: &str = "../../static/scenarios";
+/// The scenario of the web app's first screen, which cannot wait for a download.
+const INTRO_ID: &str = "one-number";
 
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed={SCENARIOS}");
@@ -17,11 +19,16 @@ fn main() -> Result<(), Box<dyn Error>> {
     });
     paths.sort();
 
+    let embeds_all = env::var_os("CARGO_FEATURE_EXTERNAL_CONTENT").is_none();
     let mut entries = String::new();
     for path in paths {
         let id = path.file_stem().unwrap_or_default().to_string_lossy();
         let text = fs::read_to_string(&path)?;
-        writeln!(entries, "embed({id:?}, {text:?}),")?;
+        let embedded = (embeds_all || id == INTRO_ID).then_some(text);
+        writeln!(
+            entries,
+            "BuiltInScenario {{ id: {id:?}, embedded: {embedded:?} }},"
+        )?;
     }
     let out = Path::new(&env::var("OUT_DIR")?).join("scenarios.rs");
     Ok(fs::write(out, format!("&[{entries}]"))?)

@@ -1,10 +1,12 @@
-//! Downloads the content that a release build does not embed: the Chinese messages and the course.
-//! In other builds nothing is missing, and nothing is downloaded.
+//! Downloads the content that a release build does not embed. In other builds nothing is missing,
+//! and nothing is downloaded.
 
 use gloo::utils::{document, window};
+use quorate_core::InvalidDownloadError;
 use quorate_core::i18n::{self, Lang};
 use quorate_course::bundle;
 use quorate_session::download::url_needs_course;
+use quorate_sim::scenario::catalog;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{Response, Storage};
@@ -14,8 +16,46 @@ use super::{prefs, url};
 /// The start of every key that the app uses in browser storage.
 const STORAGE_KEY_PREFIX: &str = "quorate-";
 
+/// A file that `cargo xtask build` writes next to the app.
+#[derive(Clone, Copy)]
+enum Part {
+    Chinese,
+    Scenarios,
+    Course,
+}
+
+impl Part {
+    /// The course comes after the scenarios, because it refers to them.
+    const ALL: [Part; 3] = [Part::Chinese, Part::Scenarios, Part::Course];
+
+    fn is_installed(self) -> bool {
+        match self {
+            Part::Chinese => i18n::is_available(Lang::Zh),
+            Part::Scenarios => catalog::is_complete(),
+            Part::Course => bundle::is_complete(),
+        }
+    }
+
+    /// Returns the name of the `<meta>` tag that holds the file's URL.
+    fn meta_name(self) -> &'static str {
+        match self {
+            Part::Chinese => "quorate-chinese",
+            Part::Scenarios => "quorate-scenarios",
+            Part::Course => "quorate-course",
+        }
+    }
+
+    fn install(self, text: String) -> Result<(), InvalidDownloadError> {
+        match self {
+            Part::Chinese => i18n::install_chinese(text),
+            Part::Scenarios => catalog::install(&text),
+            Part::Course => bundle::install(text),
+        }
+    }
+}
+
 pub(crate) fn is_complete() -> bool {
-    bundle::is_complete() && i18n::is_available(Lang::Zh)
+    Part::ALL.into_iter().all(Part::is_installed)
 }
 
 /// Downloads the content that the first screen needs.
@@ -28,7 +68,7 @@ pub async fn for_first_screen() -> Result<(), JsValue> {
     if is_returning || is_needed_by_url() {
         everything().await
     } else if prefs::language() == Lang::Zh {
-        install_chinese(request_chinese()).await
+        download(&[Part::Chinese]).await
     } else {
         Ok(())
     }
@@ -42,30 +82,22 @@ pub(crate) fn is_needed_by_url() -> bool {
 
 /// Downloads all missing content.
 pub(crate) async fn everything() -> Result<(), JsValue> {
-    // Both requests start before either is awaited.
-    let chinese = request_chinese();
-    let course = (!bundle::is_complete()).then(|| request("quorate-course"));
-    install_chinese(chinese).await?;
-    if let Some(course) = course {
-        bundle::install(read_text(course).await?).map_err(|error| error.to_string())?;
+    download(&Part::ALL).await
+}
+
+/// Requests the missing parts in parallel, and installs them in order.
+async fn download(parts: &[Part]) -> Result<(), JsValue> {
+    let missing = parts.iter().filter(|part| !part.is_installed());
+    let requests: Vec<_> = missing.map(|&part| (part, request(part))).collect();
+    for (part, request) in requests {
+        let text = read_text(request).await?;
+        part.install(text).map_err(|error| error.to_string())?;
     }
     Ok(())
 }
 
-fn request_chinese() -> Option<JsFuture> {
-    (!i18n::is_available(Lang::Zh)).then(|| request("quorate-chinese"))
-}
-
-async fn install_chinese(request: Option<JsFuture>) -> Result<(), JsValue> {
-    if let Some(request) = request {
-        i18n::install_chinese(read_text(request).await?).map_err(|error| error.to_string())?;
-    }
-    Ok(())
-}
-
-/// Starts fetching the URL in the `<meta>` tag with this name, which `cargo xtask build` adds.
-fn request(meta_name: &str) -> JsFuture {
-    let tag = document().query_selector(&format!("meta[name={meta_name}]"));
+fn request(part: Part) -> JsFuture {
+    let tag = document().query_selector(&format!("meta[name={}]", part.meta_name()));
     let url = tag
         .ok()
         .flatten()

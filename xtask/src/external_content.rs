@@ -1,5 +1,6 @@
 //! The files that a release build downloads after its first screen instead of embedding them: the
-//! Chinese messages and the course. `src/browser/download.rs` finds them through `<meta>` tags.
+//! Chinese messages, the course and the scenarios. `src/browser/download.rs` finds them through
+//! `<meta>` tags.
 
 #[path = "../../crates/core/build/locale_file.rs"]
 mod locale_file;
@@ -25,7 +26,8 @@ pub fn write(sh: &Shell, dist: &Path) -> Result<()> {
     let chinese = locale_file::parse(&chinese).map_err(Error::msg)?;
     let files = [
         ("chinese", locale_file::template_lines(&chinese)),
-        ("course", pack::pack(&static_dir)?),
+        ("course", pack::pack(&static_dir, &pack::FOLDERS)?),
+        ("scenarios", pack::pack(&static_dir, &["scenarios"])?),
     ];
     let mut tags = String::new();
     for (name, text) in files {

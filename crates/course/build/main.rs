@@ -14,7 +14,7 @@ fn main() -> Result<(), Box<dyn Error>> {
             static_dir.join(folder).display()
         );
     }
-    let bundle = pack::pack(static_dir)?;
+    let bundle = pack::pack(static_dir, &pack::FOLDERS)?;
     let file_count = bundle.lines().count();
     let embedded = match env::var_os("CARGO_FEATURE_EXTERNAL_CONTENT") {
         // Always embed the first lesson, because the app needs a current lesson before the download

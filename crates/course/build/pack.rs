@@ -1,5 +1,5 @@
 //! Packs the built-in lessons, tasks and library entries into the format that `src/bundle.rs` reads.
-//! Used by the build script, and by `cargo xtask build` for the file that the web app downloads.
+//! Used by the build script, and by `cargo xtask build` for the files that the web app downloads.
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -10,10 +10,11 @@ use serde_json::Value;
 /// The folders of `static` that make up the bundle.
 pub const FOLDERS: [&str; 3] = ["lessons", "library", "tasks"];
 
-/// Returns one line for each JSON file, in path order: `folder/name`, a space and the minified file.
-pub fn pack(static_dir: &Path) -> io::Result<String> {
+/// Returns one line for each JSON file in `folders`, in path order: `folder/name`, a space and the
+/// minified file.
+pub fn pack(static_dir: &Path, folders: &[&str]) -> io::Result<String> {
     let mut bundle = String::new();
-    for folder in FOLDERS {
+    for &folder in folders {
         let entries = fs::read_dir(static_dir.join(folder))?.map(|entry| Ok(entry?.path()));
         let mut paths = entries.collect::<io::Result<Vec<_>>>()?;
         paths.retain(|path| {

@@ -221,10 +221,7 @@ fn resolve_demo(name: &str) -> Option<DemoRef> {
     if name.contains('/') {
         return StepIndex::from_name(name).map(DemoRef::LessonStep);
     }
-    let entry = catalog::BUILT_IN_SCENARIOS
-        .iter()
-        .find(|entry| entry.id == name)?;
-    Some(DemoRef::Scenario(Rc::new(entry.scenario())))
+    Some(DemoRef::Scenario(Rc::new(catalog::by_id(name)?)))
 }
 
 #[cfg(test)]

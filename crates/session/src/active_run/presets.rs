@@ -41,7 +41,8 @@ pub struct PresetGroup {
     pub scenarios: Vec<Preset>,
 }
 
-/// All presets, grouped by protocol. Built once per session, so equality is by address.
+/// All presets, grouped by protocol. Built at start-up and after the download of the remaining content,
+/// so equality is by address.
 #[derive(Clone)]
 pub struct Presets {
     pub groups: Vec<PresetGroup>,
@@ -55,7 +56,7 @@ impl PartialEq for Presets {
 
 impl Presets {
     pub(crate) fn all() -> Presets {
-        let entries = catalog::BUILT_IN_SCENARIOS.iter();
+        let entries = catalog::available();
         let entries: Vec<_> = entries.map(|entry| (entry.id, entry.file())).collect();
         let localize = |key| LocalizedString {
             en: t(Lang::En, key).to_owned(),

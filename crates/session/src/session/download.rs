@@ -10,7 +10,7 @@ use crate::download::{DownloadIntent, DownloadStatus};
 use crate::{BrowserEffect, Intent, ToastKind};
 
 impl Session {
-    /// Returns `true` unless the course or the Chinese messages are still to be downloaded.
+    /// Returns `true` unless some content is still to be downloaded.
     pub fn has_all_content(&self) -> bool {
         self.download.status == DownloadStatus::Complete
     }
@@ -46,8 +46,7 @@ impl Session {
             }
             DownloadIntent::Finished => {
                 self.download.status = DownloadStatus::Complete;
-                // Rebuild the list of built-in scenarios, which stores their names in both
-                // languages.
+                // More scenarios, and their names in Chinese, have become available.
                 self.presets = Rc::new(Presets::all());
                 if let Some(intent) = self.download.waiting.take() {
                     self.apply(intent);

@@ -1,10 +1,15 @@
-//! The built-in scenarios: defaults for each protocol and the files embedded from
-//! `static/scenarios`.
+//! The built-in scenarios: defaults for each protocol and the files in `static/scenarios`.
+//!
+//! The files are normally embedded. With the `external-content` feature, most become available only
+//! once the web app has downloaded them and called [`install`].
+
+use std::collections::BTreeMap;
+use std::sync::OnceLock;
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Micros};
-use quorate_core::key;
 use quorate_core::op::{Command, Key};
+use quorate_core::{InvalidDownloadError, key};
 use quorate_protocols::params::{ParamValue, Params};
 
 use super::file::ScenarioFile;
@@ -128,36 +133,103 @@ pub fn write_at(millis: u64, value: u32) -> TimedAction {
     }
 }
 
-/// A scenario file embedded in the binary.
+/// A file in `static/scenarios`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct BuiltInScenario {
     /// The file name without its extension.
     pub id: &'static str,
-    /// The JSON contents of the file.
-    text: &'static str,
+    /// The JSON contents of the file, unless they have to be downloaded.
+    embedded: Option<&'static str>,
 }
 
 /// All files in `static/scenarios`, as listed by the build script.
 pub const BUILT_IN_SCENARIOS: &[BuiltInScenario] =
     include!(concat!(env!("OUT_DIR"), "/scenarios.rs"));
 
-/// Called by the code that the build script generates.
-const fn embed(id: &'static str, json: &'static str) -> BuiltInScenario {
-    BuiltInScenario { id, text: json }
+/// The JSON contents of the downloaded files, by id.
+static DOWNLOADED: OnceLock<BTreeMap<String, String>> = OnceLock::new();
+
+/// Returns the files that are embedded or have been installed.
+pub fn available() -> impl Iterator<Item = &'static BuiltInScenario> {
+    BUILT_IN_SCENARIOS
+        .iter()
+        .filter(|entry| entry.json().is_some())
 }
 
-/// Returns the embedded scenario with this id.
+/// Returns whether all files are embedded or have been installed.
+pub fn is_complete() -> bool {
+    available().count() == BUILT_IN_SCENARIOS.len()
+}
+
+/// Installs the downloaded files. Each line of `text` is `scenarios/ID`, a space and the JSON. Only
+/// the first successful call has an effect.
+pub fn install(text: &str) -> Result<(), InvalidDownloadError> {
+    let mut files = BTreeMap::new();
+    for line in text.lines() {
+        let file = line
+            .strip_prefix("scenarios/")
+            .and_then(|line| line.split_once(' '));
+        let (id, json) = file.ok_or(InvalidDownloadError)?;
+        files.insert(id.to_owned(), json.to_owned());
+    }
+    let has_all = BUILT_IN_SCENARIOS
+        .iter()
+        .all(|entry| files.contains_key(entry.id));
+    if !has_all || !text.ends_with('\n') {
+        return Err(InvalidDownloadError);
+    }
+    DOWNLOADED.get_or_init(|| files);
+    Ok(())
+}
+
+/// Returns the available scenario with this id.
 pub fn by_id(id: &str) -> Option<Scenario> {
-    let entry = BUILT_IN_SCENARIOS.iter().find(|entry| entry.id == id)?;
-    Some(entry.scenario())
+    available()
+        .find(|entry| entry.id == id)
+        .map(BuiltInScenario::scenario)
 }
 
 impl BuiltInScenario {
+    /// Parses the file.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the file is not [`available`].
     pub fn file(&self) -> ScenarioFile {
-        parse_bundled(self.id, self.text)
+        parse_bundled(
+            self.id,
+            self.json().expect("the file is embedded or installed"),
+        )
     }
 
+    /// Returns the scenario in [`BuiltInScenario::file`].
     pub fn scenario(&self) -> Scenario {
         self.file().scenario()
+    }
+
+    fn json(&self) -> Option<&'static str> {
+        self.embedded
+            .or_else(|| Some(DOWNLOADED.get()?.get(self.id)?.as_str()))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_whole_download_is_installed() {
+        let line = |entry: &BuiltInScenario| format!("scenarios/{} {{}}\n", entry.id);
+        let lines: Vec<String> = BUILT_IN_SCENARIOS.iter().map(line).collect();
+        let whole = lines.concat();
+        for damaged in [
+            whole.trim_end(),
+            &lines[1..].concat(),
+            "<!doctype html>\n",
+            "",
+        ] {
+            assert_eq!(install(damaged), Err(InvalidDownloadError));
+        }
+        assert_eq!(install(&whole), Ok(()));
     }
 }
