@@ -2,19 +2,23 @@
 //!
 //! The *stage* is the drawing of the cluster.
 
+use std::iter;
+
 use quorate_core::i18n::{Lang, TextKey, render, t};
+use quorate_core::ids::NodeId;
 use quorate_core::{key, msg};
 use quorate_protocols::view_model::{NodeStatus, SemanticColor};
 use quorate_run::view_model::{ClusterView, NodeDetail};
 
 use super::labels::LabelPlacer;
-use super::{CaptionSlot, Side, StageLayout};
+use super::{CaptionSlot, Disc, Side, StageLayout};
 use crate::geometry::{Point, Rect, point};
 use crate::text_metrics::text_width;
 
 pub(crate) const CAPTION_FONT_SIZE: f64 = 13.0;
 /// The factor by which a caption may exceed its slot's width if it then overlaps nothing.
 const MAX_OVERFLOW: f64 = 1.3;
+const LINE_HEIGHT: f64 = CAPTION_FONT_SIZE + 3.0;
 
 #[derive(Clone, PartialEq, Debug)]
 pub(crate) struct CaptionLine {
@@ -44,11 +48,12 @@ impl CaptionLine {
     }
 }
 
-/// Returns each node's caption lines, omitting those that would overlap a node, a client or another
-/// caption.
+/// Returns each node's caption lines, omitting those that would overlap a node, a client, another
+/// caption or another node's ring in `vote_rings`.
 pub(crate) fn captions(
     cluster: &ClusterView,
     layout: &StageLayout,
+    vote_rings: &[(NodeId, Disc)],
     lang: Lang,
 ) -> Vec<Vec<CaptionLine>> {
     let mut placer = LabelPlacer::default();
@@ -67,27 +72,48 @@ pub(crate) fn captions(
         let Some(slot) = layout.captions.get(node.id.index()).copied().flatten() else {
             continue;
         };
-        let mut texts = caption_texts(node, is_coordinator(&node), lang);
+        let texts = caption_texts(node, is_coordinator(&node), lang);
         let is_free = |line: &CaptionLine| {
             let bounds = line.bounds();
+            let mut other_rings = vote_rings.iter().filter(|(owner, _)| *owner != node.id);
             placer.is_free(bounds)
+                && other_rings.all(|(_, ring)| bounds.distance(ring.center) >= ring.r)
                 && (bounds.w <= slot.max_width || layout.viewport.bounds().contains_rect(bounds))
         };
-        let mut lines = position_lines(&fit(&texts, slot, slot.max_width * MAX_OVERFLOW), slot);
-        if !lines.iter().all(is_free) {
-            texts = fit(&texts, slot, slot.max_width);
-            lines = position_lines(&texts, slot);
-        }
-        while !lines.iter().all(is_free) {
-            texts.pop();
-            lines = position_lines(&texts, slot);
-        }
+        let lines = placements(&texts, slot, layout.center)
+            .find(|lines| lines.iter().all(is_free))
+            .unwrap_or_default();
         for line in &lines {
             placer.reserve(line.bounds());
         }
         captions[node.id.index()] = lines;
     }
     captions
+}
+
+/// Returns the ways to place a caption, best first: with long lines, with lines that fit the slot,
+/// and with fewer lines. A caption beside its node can also move vertically, away from `center`.
+fn placements(
+    texts: &[(String, bool)],
+    slot: CaptionSlot,
+    center: Point,
+) -> impl Iterator<Item = Vec<CaptionLine>> {
+    let shifts: &[f64] = match slot.side {
+        Side::Left | Side::Right => &[0.0, 0.5, 1.0],
+        Side::Above | Side::Below => &[0.0],
+    };
+    let outward = point(0.0, LINE_HEIGHT.copysign(slot.anchor.y - center.y));
+    let long = fit(texts, slot, slot.max_width * MAX_OVERFLOW);
+    let short = fit(texts, slot, slot.max_width);
+    let prefixes = (1..=short.len())
+        .rev()
+        .map(move |count| short[..count].to_vec());
+    iter::once(long).chain(prefixes).flat_map(move |texts| {
+        shifts.iter().map(move |&shift| {
+            let anchor = slot.anchor + outward * shift;
+            position_lines(&texts, CaptionSlot { anchor, ..slot })
+        })
+    })
 }
 
 /// Returns `(text, is_role)` pairs: the node's role or status if notable, then the protocol's own
@@ -142,13 +168,12 @@ fn fit(texts: &[(String, bool)], slot: CaptionSlot, max_width: f64) -> Vec<(Stri
 
 fn position_lines(texts: &[(String, bool)], slot: CaptionSlot) -> Vec<CaptionLine> {
     let count = texts.len() as f64;
-    let line_height = CAPTION_FONT_SIZE + 3.0;
     let line = |(index, (text, is_role)): (usize, &(String, bool))| {
         let index = index as f64;
         let dy = match slot.side {
-            Side::Below => 11.0 + index * line_height,
-            Side::Above => -5.0 - (count - 1.0 - index) * line_height,
-            Side::Right | Side::Left => 4.5 + (index - (count - 1.0) / 2.0) * line_height,
+            Side::Below => 11.0 + index * LINE_HEIGHT,
+            Side::Above => -5.0 - (count - 1.0 - index) * LINE_HEIGHT,
+            Side::Right | Side::Left => 4.5 + (index - (count - 1.0) / 2.0) * LINE_HEIGHT,
         };
         CaptionLine {
             text: text.clone(),

@@ -7,7 +7,7 @@ use quorate_core::key;
 use quorate_protocols::view_model::{NodeStatus, SemanticColor, Tally};
 use quorate_run::view_model::{ClusterView, NodeDetail, QuorumState};
 
-use super::vote_arcs::{VoteArcs, VoteState};
+use super::vote_arcs::{self, VoteArcs, VoteState};
 use super::{Badge, GroupKind, ShapeGroup, blocktree};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
@@ -22,7 +22,15 @@ pub(crate) fn draw_all(cluster: &ClusterView, layout: &StageLayout, lang: Lang) 
     let deciding_nodes = decisions.fold(NodeSet::EMPTY, |nodes, vote_count| {
         nodes.union(vote_count.members)
     });
-    let nodes = cluster.nodes.iter().zip(captions(cluster, layout, lang));
+    let ids = cluster.nodes.iter().map(|node| node.id);
+    let collectors = ids.filter(|&id| cluster.open_tally(id).is_some());
+    let vote_rings: Vec<_> = collectors
+        .filter_map(|id| Some((id, vote_arcs::extent(layout.node(id)?))))
+        .collect();
+    let nodes = cluster
+        .nodes
+        .iter()
+        .zip(captions(cluster, layout, &vote_rings, lang));
     let mut groups = Vec::with_capacity(4 * cluster.nodes.len());
     for (node, lines) in nodes {
         let Some(disc) = layout.node(node.id) else {

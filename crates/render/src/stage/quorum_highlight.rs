@@ -31,6 +31,8 @@ const RIPPLE_TIME: Micros = Micros::from_millis(16);
 /// The duration of the animation in which a failed quorum stretches towards another node and
 /// retracts.
 const STRETCH_TIME: Micros = Micros::from_millis(26);
+/// The margin by which a label's background extends beyond its text.
+const LABEL_PADDING: f64 = 3.0;
 
 /// The highlights at one point in time.
 #[derive(Default, PartialEq)]
@@ -261,7 +263,7 @@ impl HighlightPainter<'_> {
             _ => color,
         };
         // Hide the links behind the label.
-        let backing = Outline::Rect(rect.inflate(3.0), 6.0);
+        let backing = Outline::Rect(rect.inflate(LABEL_PADDING), 6.0);
         shapes.push(Shape::Path(backing, Paint::fill(soft_color)));
         let mut push_text = |position, text, size| {
             let style = TextStyle::new(size, Anchor::Middle, color).bold().halo(0.0);
@@ -359,11 +361,14 @@ impl HighlightPainter<'_> {
         };
         let mut nodes = self.layout.nodes.iter();
         let is_clear = |disc: &Disc| {
-            rect.distance(disc.center) > disc.r + 3.0
+            rect.distance(disc.center) > disc.r + LABEL_PADDING
                 && !(avoid_captions && caption_area(disc).overlaps(rect))
         };
         let mut obstacles = self.occupied.iter().chain(&self.layout.clients);
-        self.layout.viewport.bounds().contains_rect(rect)
+        self.layout
+            .viewport
+            .bounds()
+            .contains_rect(rect.inflate(LABEL_PADDING))
             && nodes.all(is_clear)
             && !obstacles.any(|other| other.overlaps(rect))
     }

@@ -31,13 +31,14 @@ pub(crate) struct VoteArcs {
 /// With more votes than this, adjacent equal votes are merged into one arc.
 const MAX_SEPARATE_ARCS: usize = 24;
 const TOP_ANGLE: f64 = -TAU / 4.0;
+/// The distance from the middle of the ring to the outer end of the notch, in stroke widths.
+const NOTCH_OVERHANG: f64 = 1.4;
 
 impl VoteArcs {
     pub(crate) fn around(disc: Disc, tally: &Tally) -> VoteArcs {
         let votes = ordered_votes(tally);
         let count = votes.len().max(1) as f64;
-        let width = (disc.r * 0.15).clamp(2.5, 5.0);
-        let radius = disc.r + 2.5 + width;
+        let (radius, width) = ring_size(disc);
         let angle = |index: usize| TOP_ANGLE + TAU * index as f64 / count;
         // Round caps extend each arc by half the stroke width at both ends.
         let gap = if votes.len() > 1 {
@@ -66,11 +67,26 @@ impl VoteArcs {
             arcs,
             notch: (
                 Point::polar(disc.center, notch, radius - width),
-                Point::polar(disc.center, notch, radius + width * 1.4),
+                Point::polar(disc.center, notch, radius + width * NOTCH_OVERHANG),
             ),
             width,
         }
     }
+}
+
+/// Returns the area that a node and its ring of votes may cover.
+pub(crate) fn extent(disc: Disc) -> Disc {
+    let (radius, width) = ring_size(disc);
+    Disc {
+        r: radius + width * NOTCH_OVERHANG,
+        ..disc
+    }
+}
+
+/// Returns the radius and the stroke width of the ring around a node.
+fn ring_size(disc: Disc) -> (f64, f64) {
+    let width = (disc.r * 0.15).clamp(2.5, 5.0);
+    (disc.r + 2.5 + width, width)
 }
 
 /// Returns the votes in drawing order: yes, pending, unavailable, no. A weighted node appears once per

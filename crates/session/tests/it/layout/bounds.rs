@@ -6,15 +6,13 @@ use quorate_core::i18n::Lang;
 use quorate_core::ids::Endpoint;
 use quorate_render::geometry::outline::Outline;
 use quorate_render::geometry::{Point, Rect};
-use quorate_render::layout::{Arrangement, StageLayout};
+use quorate_render::layout::{Arrangement, Disc, StageLayout};
 use quorate_render::picture::Shape;
 use quorate_render::stage::{
-    DrawContext, GroupKind, GroupOwner, MessageLayer, NetworkView, draw_stage, occupied_areas,
-    quorum_highlight,
+    DrawContext, GroupKind, GroupOwner, MessageLayer, NetworkView, ShapeGroup, draw_stage,
+    occupied_areas, quorum_highlight,
 };
 use quorate_render::viewport::Viewport;
-
-use quorate_session::View;
 
 use crate::layout::screens::Screen;
 
@@ -30,6 +28,30 @@ const MAX_UNCROWDED_NODES: usize = 9;
 /// Padding included in text bounds, which is allowed to overlap.
 const TEXT_PADDING: f64 = 2.0;
 
+/// The part of the page that shows the stage. Sizes are in pixels.
+#[derive(Clone, Copy)]
+pub struct DrawingArea {
+    pub width: f64,
+    pub height: f64,
+    pub font_size: f64,
+    pub has_client_buttons: bool,
+}
+
+impl DrawingArea {
+    pub fn new((width, height): (f64, f64)) -> DrawingArea {
+        DrawingArea {
+            width,
+            height,
+            font_size: 16.0,
+            has_client_buttons: false,
+        }
+    }
+
+    pub fn is_phone(self) -> bool {
+        self.width < 600.0
+    }
+}
+
 struct TextBox {
     content: String,
     bounds: Rect,
@@ -41,19 +63,18 @@ pub struct RenderedScreen {
     layout: StageLayout,
     texts: Vec<TextBox>,
     partition_lines: Vec<Vec<Point>>,
+    /// The circles on which votes are drawn, and the nodes that collect them.
+    vote_rings: Vec<(GroupOwner, Disc)>,
 }
 
 impl RenderedScreen {
-    /// Renders a screen. `size` is `((width, height), font_size)` in pixels.
-    pub fn render(screen: &Screen, size: ((f64, f64), f64), lang: Lang) -> RenderedScreen {
-        let ((width, height), font_size) = size;
+    pub fn render(screen: &Screen, area: DrawingArea, lang: Lang) -> RenderedScreen {
         let (session, active) = (screen.session, &screen.session.active_run());
         let (panels, cluster) = (&active.panels, &active.panels.cluster);
-        let mut viewport =
-            Viewport::from_pixels(width, height).with_font_scale(font_size / BASE_FONT_SIZE);
-        if session.view() == View::Explore {
-            let is_phone = width < 600.0;
-            let button_height = if is_phone {
+        let mut viewport = Viewport::from_pixels(area.width, area.height)
+            .with_font_scale(area.font_size / BASE_FONT_SIZE);
+        if area.has_client_buttons {
+            let button_height = if area.is_phone() {
                 TOUCH_BUTTON_HEIGHT
             } else {
                 BUTTON_HEIGHT
@@ -133,6 +154,7 @@ impl RenderedScreen {
             layout,
             texts,
             partition_lines,
+            vote_rings: groups.iter().filter_map(vote_ring).collect(),
         }
     }
 
@@ -158,6 +180,13 @@ impl RenderedScreen {
                     == GroupOwner::Endpoint(Endpoint::Node(quorate_core::ids::NodeId(node)));
                 if !is_owner && text.bounds.distance(disc.center) < disc.r - 1.0 {
                     problems.push(format!("“{content}” overlaps node {}", node + 1));
+                }
+            }
+            for (owner, ring) in &self.vote_rings {
+                // Message labels move, and may pass over a ring.
+                let is_other_caption = ![*owner, GroupOwner::Stage].contains(&text.owner);
+                if is_other_caption && text.bounds.distance(ring.center) < ring.r {
+                    problems.push(format!("“{content}” overlaps the votes of {owner:?}"));
                 }
             }
             for (client, client_box) in self.layout.clients.iter().enumerate() {
@@ -188,6 +217,19 @@ impl RenderedScreen {
             }
         }
         problems
+    }
+}
+
+fn vote_ring(group: &ShapeGroup) -> Option<(GroupOwner, Disc)> {
+    match (group.kind, group.shapes.first()?) {
+        (GroupKind::Votes, Shape::Path(Outline::CircularArc(arc), _)) => Some((
+            group.owner,
+            Disc {
+                center: arc.center,
+                r: arc.r,
+            },
+        )),
+        _ => None,
     }
 }
 

@@ -1,8 +1,8 @@
 //! Layout tests for every lesson question and answer, every slide of the built-in lecture, every
 //! real-system example and the partition demo, at several window sizes and in both languages.
 //!
-//! They check that no text overlaps other text or a node, that nothing is clipped, and that the
-//! status headline and the lesson card mention the same values.
+//! They check that no text overlaps other text, a node or its ring of votes, that nothing is
+//! clipped, and that the status headline and the lesson card mention the same values.
 
 mod bounds;
 mod demo;
@@ -10,7 +10,7 @@ mod screens;
 
 use std::collections::BTreeMap;
 
-use bounds::RenderedScreen;
+use bounds::{DrawingArea, RenderedScreen};
 use quorate_core::i18n::Lang;
 use quorate_session::View;
 use screens::{Screen, ScreenCallback, visit_all};
@@ -23,8 +23,10 @@ struct Window {
     learn: (f64, f64),
     /// The size of the drawing in the Explore view.
     explore: (f64, f64),
-    /// The size of the drawing in the Present view.
+    /// The size of the drawing in the Present view, beside a slide's text.
     present: (f64, f64),
+    /// The size of the drawing in the Present view, for a run without slides.
+    present_sandbox: (f64, f64),
 }
 
 /// Sizes as laid out by the browser. On a phone, the drawing gets the space that the lesson card
@@ -36,6 +38,7 @@ const WINDOWS: [Window; 4] = [
         learn: (1020.0, 541.0),
         explore: (877.0, 357.0),
         present: (1067.0, 448.0),
+        present_sandbox: (1366.0, 387.0),
     },
     Window {
         name: "1920×1080",
@@ -43,6 +46,7 @@ const WINDOWS: [Window; 4] = [
         learn: (1568.0, 907.0),
         explore: (1420.0, 703.0),
         present: (1423.0, 755.0),
+        present_sandbox: (1920.0, 650.0),
     },
     Window {
         name: "1280×595",
@@ -50,6 +54,7 @@ const WINDOWS: [Window; 4] = [
         learn: (934.0, 486.0),
         explore: (791.0, 302.0),
         present: (1006.0, 403.0),
+        present_sandbox: (1280.0, 352.0),
     },
     Window {
         name: "390×844",
@@ -57,43 +62,61 @@ const WINDOWS: [Window; 4] = [
         learn: (390.0, 338.0),
         explore: (390.0, 532.0),
         present: (390.0, 338.0),
+        present_sandbox: (390.0, 422.0),
     },
 ];
 
 impl Window {
-    /// Returns the size of the drawing and its font size, in pixels.
-    fn drawing_size(&self, view: View) -> ((f64, f64), f64) {
-        match view {
-            View::Learn => (self.learn, 16.0),
-            View::Explore => (self.explore, 16.0),
-            View::Present if self.present.0 < 600.0 => (self.present, 16.0),
-            View::Present => (self.present, self.height * 0.026),
+    /// Returns the drawing area for the view that `screen` is in.
+    fn area_for(&self, screen: &Screen) -> DrawingArea {
+        match screen.session.view() {
+            View::Learn => DrawingArea::new(self.learn),
+            View::Explore => DrawingArea {
+                has_client_buttons: true,
+                ..DrawingArea::new(self.explore)
+            },
+            View::Present => self.presented(self.present),
+        }
+    }
+
+    /// Returns a drawing area of the Present view, whose font scales with the window.
+    fn presented(&self, size: (f64, f64)) -> DrawingArea {
+        let area = DrawingArea::new(size);
+        if area.is_phone() {
+            return area;
+        }
+        DrawingArea {
+            font_size: self.height * 0.026,
+            ..area
         }
     }
 }
 
 #[test]
 fn course_text_neither_overlaps_nor_is_clipped() {
-    assert_no_layout_problems(visit_all);
+    assert_no_layout_problems(visit_all, Window::area_for);
 }
 
 #[test]
 fn demo_text_neither_overlaps_nor_is_clipped() {
-    assert_no_layout_problems(demo::visit_demos);
+    assert_no_layout_problems(demo::visit_demos, Window::area_for);
 }
 
-fn assert_no_layout_problems(visit: fn(ScreenCallback)) {
+#[test]
+fn presented_demo_text_neither_overlaps_nor_is_clipped() {
+    assert_no_layout_problems(demo::visit_demos, |window, _| {
+        window.presented(window.present_sandbox)
+    });
+}
+
+fn assert_no_layout_problems(visit: fn(ScreenCallback), area: fn(&Window, &Screen) -> DrawingArea) {
     let mut problems: BTreeMap<String, Vec<String>> = BTreeMap::new();
     let mut screen_count = 0;
     visit(&mut |screen: &Screen| {
         screen_count += 1;
         for lang in Lang::ALL {
             for window in &WINDOWS {
-                let rendered = RenderedScreen::render(
-                    screen,
-                    window.drawing_size(screen.session.view()),
-                    lang,
-                );
+                let rendered = RenderedScreen::render(screen, area(window, screen), lang);
                 for problem in rendered.problems() {
                     let variant = format!("{} {lang:?}", window.name);
                     let variants = problems
