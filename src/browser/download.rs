@@ -5,7 +5,7 @@ use gloo::utils::{document, window};
 use quorate_core::InvalidDownloadError;
 use quorate_core::i18n::{self, Lang};
 use quorate_course::bundle;
-use quorate_session::download::url_needs_course;
+use quorate_session::download::url_needs_download;
 use quorate_sim::scenario::catalog;
 use wasm_bindgen::{JsCast as _, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -77,7 +77,7 @@ pub async fn for_first_screen() -> Result<(), JsValue> {
 /// Returns `true` if the current URL may refer to content that is still missing.
 pub(crate) fn is_needed_by_url() -> bool {
     let query = window().location().search().unwrap_or_default();
-    !is_complete() && url_needs_course(&query, &url::fragment())
+    !is_complete() && url_needs_download(&query, &url::fragment())
 }
 
 /// Downloads all missing content.

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-/// A downloaded file is damaged or belongs to another version of the app.
+/// A downloaded file is incomplete, or is something else, such as a proxy's error page.
 #[derive(Debug, PartialEq, Eq)]
 pub struct InvalidDownloadError;
 

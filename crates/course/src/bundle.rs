@@ -22,6 +22,8 @@ pub fn is_complete() -> bool {
 }
 
 /// Installs a downloaded bundle. Only the first successful call has an effect.
+///
+/// Library entries refer to the built-in scenarios, which must be installed before they are used.
 pub fn install(bundle: String) -> Result<(), InvalidDownloadError> {
     validate(&bundle)?;
     DOWNLOADED.get_or_init(|| bundle);

@@ -35,8 +35,8 @@ pub(crate) struct ContentDownload {
 }
 
 impl ContentDownload {
-    /// Returns `true` if `intent` may show or create a lesson, a task, a library entry or text in
-    /// another language, and these are still missing.
+    /// Returns `true` if `intent` may show or create a lesson, a task, a library entry, an example
+    /// program or text in another language, and these are still missing.
     pub(crate) fn must_wait(&self, intent: &Intent) -> bool {
         self.status != DownloadStatus::Complete
             && matches!(
@@ -48,6 +48,7 @@ impl ContentDownload {
                         Tool::Library | Tool::Files | Tool::Slides | Tool::Progress | Tool::Grading
                     )
                     | Intent::OpenProgramEditor
+                    | Intent::OpenSandbox("python")
                     | Intent::Files(
                         FilesIntent::Read(_) | FilesIntent::ReadProgram(_) | FilesIntent::Export(_)
                     )
@@ -59,8 +60,8 @@ impl ContentDownload {
     }
 }
 
-/// Returns `true` if a URL with this query and fragment may refer to course content, which is
+/// Returns `true` if a URL with this query and fragment may refer to downloaded content, which is
 /// assumed for every URL except those of the intro and the sandbox.
-pub fn url_needs_course(query: &str, fragment: &str) -> bool {
+pub fn url_needs_download(query: &str, fragment: &str) -> bool {
     !fragment.is_empty() || !matches!(query, "" | "?view=explore")
 }

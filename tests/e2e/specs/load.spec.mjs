@@ -52,6 +52,22 @@ test("a Chinese visit waits for its messages and can retry their download", asyn
   await expectText(page.getByTestId("library"), CHINESE_TEXT);
 });
 
+test("the sandbox works without the scenarios, and example programs appear after a retry", async ({ page, server, pageErrors }) => {
+  const scenariosFile = await findInDist("scenarios-");
+  server.overrides.set(scenariosFile, null);
+  await page.goto(EXPLORE);
+  const retry = page.getByRole("button", { name: "Retry" });
+  await expect(retry).toBeVisible();
+  await page.getByTestId("write-A").click();
+  await expectText(page.getByTestId("status-headline"), "Committed");
+  pageErrors.splice(0);
+
+  server.overrides.delete(scenariosFile);
+  await page.getByTestId("cluster-protocol").selectOption("python");
+  await expect(page.locator(".examples option[value=own-one-one]")).toBeAttached();
+  await expect(retry).toBeHidden();
+});
+
 test("a slow replay shows its progress and can be canceled", async ({ page }) => {
   await openApp(page, LINKS.raft);
   await page.getByTestId("replay-cancel").click();

@@ -1,4 +1,4 @@
-//! Using the app while the course and the Chinese messages are still being downloaded.
+//! Using the app while some of its content is still being downloaded.
 //!
 //! The *intro* is the interactive page shown on a first visit.
 
@@ -57,4 +57,15 @@ fn failed_download_offers_retry_and_keeps_the_request() {
 
     user.dispatch(Intent::Download(DownloadIntent::Finished));
     assert_eq!((user.session.lang(), user.toast_key()), (Lang::Zh, None));
+}
+
+#[test]
+fn python_sandbox_waits_for_its_example_programs() {
+    let mut user = first_visit();
+    user.dispatch(Intent::View(View::Explore));
+    user.dispatch(Intent::OpenSandbox("python"));
+    assert_eq!(user.session.active_run().program(), None);
+
+    user.dispatch(Intent::Download(DownloadIntent::Finished));
+    assert!(user.session.active_run().program().is_some());
 }
