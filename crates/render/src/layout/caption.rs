@@ -48,8 +48,8 @@ impl CaptionLine {
     }
 }
 
-/// Returns each node's caption lines, omitting those that would overlap a node, a client, another
-/// caption or another node's ring in `vote_rings`.
+/// Returns each node's caption lines. They are moved, shortened or omitted so that they overlap no
+/// node, client or other caption, and no other node's ring in `vote_rings`.
 pub(crate) fn captions(
     cluster: &ClusterView,
     layout: &StageLayout,
@@ -80,7 +80,7 @@ pub(crate) fn captions(
                 && other_rings.all(|(_, ring)| bounds.distance(ring.center) >= ring.r)
                 && (bounds.w <= slot.max_width || layout.viewport.bounds().contains_rect(bounds))
         };
-        let lines = placements(&texts, slot, layout.center)
+        let lines = placements(&texts, slot, layout)
             .find(|lines| lines.iter().all(is_free))
             .unwrap_or_default();
         for line in &lines {
@@ -92,26 +92,30 @@ pub(crate) fn captions(
 }
 
 /// Returns the ways to place a caption, best first: with long lines, with lines that fit the slot,
-/// and with fewer lines. A caption beside its node can also move vertically, away from `center`.
+/// and with fewer lines. A caption beside its node can also move vertically, away from the center
+/// of the stage, as long as it stays visible.
 fn placements(
     texts: &[(String, bool)],
     slot: CaptionSlot,
-    center: Point,
+    layout: &StageLayout,
 ) -> impl Iterator<Item = Vec<CaptionLine>> {
     let shifts: &[f64] = match slot.side {
         Side::Left | Side::Right => &[0.0, 0.5, 1.0],
         Side::Above | Side::Below => &[0.0],
     };
-    let outward = point(0.0, LINE_HEIGHT.copysign(slot.anchor.y - center.y));
+    let outward = point(0.0, LINE_HEIGHT.copysign(slot.anchor.y - layout.center.y));
+    let viewport = layout.viewport.bounds();
     let long = fit(texts, slot, slot.max_width * MAX_OVERFLOW);
     let short = fit(texts, slot, slot.max_width);
     let prefixes = (1..=short.len())
         .rev()
         .map(move |count| short[..count].to_vec());
     iter::once(long).chain(prefixes).flat_map(move |texts| {
-        shifts.iter().map(move |&shift| {
+        shifts.iter().filter_map(move |&shift| {
             let anchor = slot.anchor + outward * shift;
-            position_lines(&texts, CaptionSlot { anchor, ..slot })
+            let lines = position_lines(&texts, CaptionSlot { anchor, ..slot });
+            let is_visible = |line: &CaptionLine| viewport.contains_rect(line.bounds());
+            (shift == 0.0 || lines.iter().all(is_visible)).then_some(lines)
         })
     })
 }

@@ -74,10 +74,10 @@ pub enum Side {
 /// The space available for a node's caption.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct CaptionSlot {
-    /// The midpoint of the caption's edge that faces the node.
+    /// The preferred midpoint of the caption's edge that faces the node.
     pub anchor: Point,
     pub side: Side,
-    /// Longer text is truncated.
+    /// Longer text is shortened or omitted.
     pub max_width: f64,
     /// Either 1 or 2.
     pub max_lines: u8,

@@ -22,10 +22,17 @@ pub(crate) fn draw_all(cluster: &ClusterView, layout: &StageLayout, lang: Lang) 
     let deciding_nodes = decisions.fold(NodeSet::EMPTY, |nodes, vote_count| {
         nodes.union(vote_count.members)
     });
-    let ids = cluster.nodes.iter().map(|node| node.id);
-    let collectors = ids.filter(|&id| cluster.open_tally(id).is_some());
-    let vote_rings: Vec<_> = collectors
-        .filter_map(|id| Some((id, vote_arcs::extent(layout.node(id)?))))
+    // The block tree layout shows votes through blocks instead of rings.
+    let ring_tally = |id| {
+        cluster
+            .open_tally(id)
+            .filter(|_| layout.block_tree.is_none())
+    };
+    let vote_ring = |id| ring_tally(id).and(layout.node(id)).map(vote_arcs::extent);
+    let vote_rings: Vec<_> = cluster
+        .nodes
+        .iter()
+        .filter_map(|node| Some((node.id, vote_ring(node.id)?)))
         .collect();
     let nodes = cluster
         .nodes
@@ -39,11 +46,7 @@ pub(crate) fn draw_all(cluster: &ClusterView, layout: &StageLayout, lang: Lang) 
         let has_decided = deciding_nodes.contains(node.id);
         let branch_color = blocktree::node_border_color(layout, cluster, node.id);
         groups.push(draw_body(node, disc, branch_color, has_decided));
-        // The block tree layout shows votes through blocks instead.
-        let tally = cluster
-            .open_tally(node.id)
-            .filter(|_| branch_color.is_none());
-        groups.extend(tally.map(|tally| draw_votes(node, disc, tally)));
+        groups.extend(ring_tally(node.id).map(|tally| draw_votes(node, disc, tally)));
         // Hide the check marks of late voters after a decision, because they would contradict the
         // decision's vote count. Nodes in the block tree layout have no check marks either.
         let is_decided = cluster
