@@ -5,7 +5,7 @@
 import { expect } from "../support/app.mjs";
 import { median, report, withNewPage } from "./common.mjs";
 
-const SAMPLE_COUNT = 3;
+const SAMPLE_COUNT = 9;
 const SAMPLE_DURATION_MS = 3_000;
 const WARM_UP_MS = 1_500;
 
