@@ -64,7 +64,7 @@ test("the sandbox works without the scenarios, and example programs appear after
 
   server.overrides.delete(scenariosFile);
   await page.getByTestId("cluster-protocol").selectOption("python");
-  await expect(page.locator(".examples option[value=own-one-one]")).toBeAttached();
+  await expect(page.getByTestId("program-examples").locator("option").nth(1)).toBeAttached();
   await expect(retry).toBeHidden();
 });
 
