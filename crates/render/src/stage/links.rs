@@ -11,9 +11,10 @@ use quorate_core::msg;
 use quorate_run::view_model::{ClusterView, LinkFault, QuorumState};
 use quorate_sim::action::LinkOverride;
 
-use super::{GroupKind, GroupOwner, ShapeGroup, partitions};
+use super::{GroupKind, GroupOwner, ShapeGroup, partitions, vote_arcs};
 use crate::geometry::outline::Outline;
 use crate::geometry::{Point, Rect, point};
+use crate::layout::labels::LabelPlacer;
 use crate::layout::{Arrangement, StageLayout};
 use crate::picture::{Anchor, ColorToken, Paint, TextStyle};
 use crate::text_metrics::text_width;
@@ -57,6 +58,7 @@ enum LinkCondition {
 const MAX_NODES_FOR_ALL_CUTS: usize = 15;
 /// With more faulty links than this, cut marks are omitted to avoid clutter.
 const MAX_CUT_MARKS: usize = 14;
+const LABEL_FONT_SIZE: f64 = 12.0;
 /// In larger clusters, the mesh is so dense that any click would hit a link.
 const MAX_CLICKABLE_MESH_NODES: usize = 12;
 
@@ -188,7 +190,10 @@ impl NetworkView {
         });
         // Draw all lines before any marks, so that no line crosses out a label.
         groups.extend(faulty.clone().map(|fault| draw_faulty_link(layout, *fault)));
-        groups.extend(faulty.filter_map(|fault| self.draw_fault_mark(layout, *fault, lang)));
+        let mut labels = LabelPlacer::default();
+        groups.extend(
+            faulty.filter_map(|fault| self.draw_fault_mark(layout, *fault, &mut labels, lang)),
+        );
         groups.extend(draw_own_vote_link(layout));
         groups.extend(partitions::draw_overlay(layout, self, lang));
         groups
@@ -199,6 +204,7 @@ impl NetworkView {
         &self,
         layout: &StageLayout,
         (link, condition): (LinkEnds, LinkCondition),
+        labels: &mut LabelPlacer,
         lang: Lang,
     ) -> Option<ShapeGroup> {
         let (midpoint, tangent) = layout.link_midpoint(link.0, link.1)?;
@@ -209,24 +215,11 @@ impl NetworkView {
             }
             let mut label =
                 ShapeGroup::new(GroupOwner::Link(link.0, link.1), GroupKind::DegradedLink);
-            let style = TextStyle::new(12.0, Anchor::Middle, ColorToken::Pending)
+            let style = TextStyle::new(LABEL_FONT_SIZE, Anchor::Middle, ColorToken::Pending)
                 .bold()
                 .halo(7.0);
             let text = degradation_label(degradation, lang);
-            // Prefer the midpoint, but move along the link if another node is in the way.
-            let candidates = [0.0, 1.0, -1.0, 2.0, -2.0].map(|distance| {
-                let offset = tangent * (distance * 0.8 * layout.node_radius());
-                midpoint + offset + point(0.0, -6.0)
-            });
-            let is_free = |position: &Point| {
-                let bounds = Rect::from_center(*position, text_width(&text, 12.0), 14.0);
-                let mut nodes = layout.nodes.iter();
-                nodes.all(|disc| bounds.distance(disc.center) > disc.r + 4.0)
-            };
-            let position = candidates
-                .into_iter()
-                .find(is_free)
-                .unwrap_or(candidates[0]);
+            let position = place_link_label(layout, labels, &text, (midpoint, tangent));
             label.text(position, text, style);
             return Some(label);
         }
@@ -237,6 +230,40 @@ impl NetworkView {
         let mark = || draw_cut_mark(layout, link, condition, midpoint, tangent);
         (!has_partition_line && !is_cluttered).then(mark)
     }
+}
+
+/// Reserves space for a link's label and returns its baseline position: at the link's midpoint, or
+/// else nearby, clear of other labels, nodes and the rings of votes that nodes may get. If there is no
+/// such place, it takes the least crowded one.
+fn place_link_label(
+    layout: &StageLayout,
+    labels: &mut LabelPlacer,
+    text: &str,
+    (midpoint, tangent): (Point, Point),
+) -> Point {
+    let step = 0.8 * layout.node_radius();
+    let preferred = midpoint + point(0.0, -6.0);
+    let candidates = [0.0, 0.5, -0.5, 1.0, -1.0].into_iter().flat_map(|across| {
+        [0.0, 1.0, -1.0, 2.0, -2.0]
+            .map(|along| preferred + (tangent * along + tangent.perp() * across) * step)
+    });
+    let width = text_width(text, LABEL_FONT_SIZE);
+    let bounds = |baseline: Point| {
+        Rect::from_center(baseline + point(0.0, -4.0), width, LABEL_FONT_SIZE + 2.0)
+    };
+    let overlap = |baseline: Point| {
+        let rings = layout.nodes.iter().map(|&disc| vote_arcs::extent(disc));
+        rings
+            .map(|ring| ring.r - bounds(baseline).distance(ring.center))
+            .fold(0.0, f64::max)
+    };
+    let position = candidates
+        .filter(|&baseline| labels.is_free(bounds(baseline)))
+        // Of several equal candidates, `min_by` returns the first.
+        .min_by(|&a, &b| overlap(a).total_cmp(&overlap(b)))
+        .unwrap_or(preferred);
+    labels.reserve(bounds(position));
+    position
 }
 
 fn draw_faulty_link(

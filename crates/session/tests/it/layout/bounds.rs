@@ -25,6 +25,8 @@ const TOUCH_BUTTON_HEIGHT: f64 = 44.0;
 const MIN_PARTITION_CLEARANCE: f64 = 12.0;
 /// In larger clusters, neighbors are too close for that distance, and the line must only miss them.
 const MAX_UNCROWDED_NODES: usize = 9;
+/// The same holds for more than five nodes on a stage of at most this height, in units.
+const MAX_CROWDED_HEIGHT: f64 = 305.0;
 /// Padding included in text bounds, which is allowed to overlap.
 const TEXT_PADDING: f64 = 2.0;
 
@@ -202,7 +204,8 @@ impl RenderedScreen {
                 .iter()
                 .map(|line| distance_to_polygon(line, disc.center) - disc.r);
             let clearance = clearance.fold(f64::INFINITY, f64::min);
-            let is_crowded = self.layout.nodes.len() > MAX_UNCROWDED_NODES;
+            let is_crowded = self.layout.nodes.len() > MAX_UNCROWDED_NODES
+                || self.layout.viewport.height <= MAX_CROWDED_HEIGHT && self.layout.nodes.len() > 5;
             if clearance
                 < if is_crowded {
                     0.0

@@ -11,15 +11,15 @@ use quorate_test_support::tier;
 use super::screens::{Screen, ScreenCallback, advance_frame, open_with_query};
 
 const PROTOCOLS: [&str; 4] = ["vote", "raft", "paxos", "register"];
-const CLUSTER_SIZES: [u8; 4] = [3, 7, 15, 31];
+pub const CLUSTER_SIZES: [u8; 4] = [3, 7, 15, 31];
 const FRAMES_PER_SCREEN: usize = 25;
 /// Enough for the outcome of a write to appear, or for the nodes to converge after healing.
 const SCREENS_PER_STEP: usize = 12;
 
 /// Plays the demo for each protocol and cluster size.
-pub fn visit_demos(on_screen: ScreenCallback) {
+pub fn visit_demos(cluster_sizes: &[u8], on_screen: ScreenCallback) {
     for protocol in &PROTOCOLS[..tier::quick_or_soak(2, PROTOCOLS.len())] {
-        for node_count in CLUSTER_SIZES {
+        for &node_count in cluster_sizes {
             let mut session = open_with_query(&[("view", "explore")]);
             session.update(Intent::OpenSandbox(protocol));
             let mut step = |session: &mut Session, name: &str, intent: Intent| {

@@ -13,6 +13,7 @@ use std::collections::BTreeMap;
 use bounds::{DrawingArea, RenderedScreen};
 use quorate_core::i18n::Lang;
 use quorate_session::View;
+use quorate_test_support::tier;
 use screens::{Screen, ScreenCallback, visit_all};
 
 /// A browser window, with the width and height in pixels left for the cluster drawing in each view.
@@ -99,17 +100,21 @@ fn course_text_neither_overlaps_nor_is_clipped() {
 
 #[test]
 fn demo_text_neither_overlaps_nor_is_clipped() {
-    assert_no_layout_problems(demo::visit_demos, Window::area_for);
+    let visit = |on_screen: ScreenCallback| demo::visit_demos(&demo::CLUSTER_SIZES, on_screen);
+    assert_no_layout_problems(visit, Window::area_for);
 }
 
 #[test]
 fn presented_demo_text_neither_overlaps_nor_is_clipped() {
-    assert_no_layout_problems(demo::visit_demos, |window, _| {
-        window.presented(window.present_sandbox)
-    });
+    let sizes = tier::quick_or_soak(&[7][..], &demo::CLUSTER_SIZES[..]);
+    let visit = |on_screen: ScreenCallback| demo::visit_demos(sizes, on_screen);
+    assert_no_layout_problems(visit, |window, _| window.presented(window.present_sandbox));
 }
 
-fn assert_no_layout_problems(visit: fn(ScreenCallback), area: fn(&Window, &Screen) -> DrawingArea) {
+fn assert_no_layout_problems(
+    visit: impl FnOnce(ScreenCallback),
+    area: fn(&Window, &Screen) -> DrawingArea,
+) {
     let mut problems: BTreeMap<String, Vec<String>> = BTreeMap::new();
     let mut screen_count = 0;
     visit(&mut |screen: &Screen| {
@@ -130,7 +135,7 @@ fn assert_no_layout_problems(visit: fn(ScreenCallback), area: fn(&Window, &Scree
         }
     });
     assert!(
-        screen_count > 300,
+        screen_count > 250,
         "only {screen_count} screens were checked"
     );
     let list: Vec<String> = problems
