@@ -86,7 +86,9 @@ pub(crate) fn is_free(layout: &StageLayout, rect: Rect) -> bool {
             return false;
         }
     }
-    !layout.clients.iter().any(|client| client.overlaps(rect))
+    let coordinator = layout.chart.map(|chart| chart.coordinator_bounds());
+    let mut obstacles = layout.clients.iter().chain(&coordinator);
+    !obstacles.any(|obstacle| obstacle.overlaps(rect))
 }
 
 #[cfg(test)]

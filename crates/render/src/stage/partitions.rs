@@ -155,6 +155,9 @@ pub(crate) fn draw_overlay(
     for caption in layout.captions.iter().flatten().filter(is_beside_node) {
         placer.reserve(caption.typical_bounds());
     }
+    if let Some(chart) = layout.chart {
+        placer.reserve(chart.coordinator_bounds());
+    }
     let is_free = |group: &ShapeGroup| {
         let text_bounds = group.shapes.iter().filter_map(Shape::text_bounds);
         let text_bounds: Vec<Rect> = text_bounds.collect();
