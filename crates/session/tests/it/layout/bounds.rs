@@ -65,7 +65,7 @@ pub struct RenderedScreen {
     layout: StageLayout,
     texts: Vec<TextBox>,
     partition_lines: Vec<Vec<Point>>,
-    /// The circles on which votes are drawn, and the nodes that collect them.
+    /// The nodes that are collecting votes, and the areas in which these are drawn.
     vote_rings: Vec<(GroupOwner, Disc)>,
 }
 
@@ -223,17 +223,22 @@ impl RenderedScreen {
     }
 }
 
+/// Returns the circle around a ring of votes, including the notch that is drawn last.
 fn vote_ring(group: &ShapeGroup) -> Option<(GroupOwner, Disc)> {
-    match (group.kind, group.shapes.first()?) {
-        (GroupKind::Votes, Shape::Path(Outline::CircularArc(arc), _)) => Some((
-            group.owner,
-            Disc {
-                center: arc.center,
-                r: arc.r,
-            },
-        )),
-        _ => None,
-    }
+    let (
+        GroupKind::Votes,
+        [
+            Shape::Path(Outline::CircularArc(arc), _),
+            ..,
+            Shape::Path(Outline::Lines(notch), _),
+        ],
+    ) = (group.kind, &group.shapes[..])
+    else {
+        return None;
+    };
+    let (center, (_, notch_tip)) = (arc.center, notch[0]);
+    let r = center.distance(notch_tip);
+    Some((group.owner, Disc { center, r }))
 }
 
 /// Returns the distance from a point to the boundary of a polygon.
