@@ -219,7 +219,7 @@ impl NetworkView {
                 .bold()
                 .halo(7.0);
             let text = degradation_label(degradation, lang);
-            let position = place_link_label(layout, labels, &text, (midpoint, tangent));
+            let position = place_link_label(layout, labels, &text, (midpoint, tangent))?;
             label.text(position, text, style);
             return Some(label);
         }
@@ -233,18 +233,18 @@ impl NetworkView {
 }
 
 /// Reserves space for a link's label and returns its baseline position: at the link's midpoint, or
-/// else nearby, clear of other labels, nodes and the rings of votes that nodes may get. If there is no
-/// such place, it takes the least crowded one.
+/// else nearby, as clear as possible of the nodes and the rings of votes that they may get. Returns
+/// `None` if other labels leave no space.
 fn place_link_label(
     layout: &StageLayout,
     labels: &mut LabelPlacer,
     text: &str,
     (midpoint, tangent): (Point, Point),
-) -> Point {
+) -> Option<Point> {
     let step = 0.8 * layout.node_radius();
     let preferred = midpoint + point(0.0, -6.0);
     let candidates = [0.0, 0.5, -0.5, 1.0, -1.0].into_iter().flat_map(|across| {
-        [0.0, 1.0, -1.0, 2.0, -2.0]
+        [0.0, 0.5, -0.5, 1.0, -1.0, 1.5, -1.5, 2.0, -2.0]
             .map(|along| preferred + (tangent * along + tangent.perp() * across) * step)
     });
     let width = text_width(text, LABEL_FONT_SIZE);
@@ -260,10 +260,9 @@ fn place_link_label(
     let position = candidates
         .filter(|&baseline| labels.is_free(bounds(baseline)))
         // Of several equal candidates, `min_by` returns the first.
-        .min_by(|&a, &b| overlap(a).total_cmp(&overlap(b)))
-        .unwrap_or(preferred);
+        .min_by(|&a, &b| overlap(a).total_cmp(&overlap(b)))?;
     labels.reserve(bounds(position));
-    position
+    Some(position)
 }
 
 fn draw_faulty_link(
