@@ -115,7 +115,7 @@ pub struct ChartLayout {
 impl ChartLayout {
     /// Returns the area of the coordinator's position and the text to its right.
     pub(crate) fn coordinator_bounds(&self) -> Rect {
-        const TEXT_WIDTH: f64 = 130.0;
+        const TEXT_WIDTH: f64 = 170.0;
         let Disc { center, r } = self.coordinator;
         let half_height = r.max(CAPTION_LINE_HEIGHT);
         Rect::from_corners(
