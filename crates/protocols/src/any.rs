@@ -22,7 +22,6 @@ use crate::register::Register;
 use crate::rules::DecisionPoint;
 use crate::scripted::ScriptedProtocol;
 use crate::view_model::ProtocolInfo;
-use crate::view_model::input::LastDecision;
 use crate::vote::ballotless::BallotlessVote;
 use crate::vote::coordinator::CoordinatorVote;
 use crate::zab::Zab;
@@ -283,12 +282,6 @@ macro_rules! any_protocol {
                         AnyVoteSubject::$name(subject),
                     ) => protocol.vote_in(message, subject),)*
                     _ => unreachable!("{SAME_PROTOCOL}"),
-                }
-            }
-
-            fn decision_subject(&self, decision: &LastDecision) -> Option<AnyVoteSubject> {
-                match self {
-                    $(Self::$name(protocol) => protocol.decision_subject(decision).map(AnyVoteSubject::$name)),*
                 }
             }
 

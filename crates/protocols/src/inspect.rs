@@ -14,7 +14,6 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, RequestId};
 
 use crate::extensions::{DecisionLabels, LogLabels};
-use crate::view_model::input::LastDecision;
 use crate::view_model::{PropertyInfo, ProtocolInfo, SemanticColor};
 use crate::{PropertyId, Protocol, Slot};
 
@@ -61,12 +60,6 @@ pub trait Inspect: Protocol {
 
     /// Returns whether `message` is a vote for or against `subject`, or `None` if it is unrelated.
     fn vote_in(&self, message: &Self::Message, subject: &Self::VoteSubject) -> Option<bool>;
-
-    /// Returns the subject of the vote that led to a decision, if votes that arrive after the
-    /// decision can be distinguished from other messages.
-    fn decision_subject(&self, _decision: &LastDecision) -> Option<Self::VoteSubject> {
-        None
-    }
 
     /// Returns the quorums for `subject` as explicit sets of nodes. The vote succeeds once every
     /// member of one set has voted yes. Empty if any set with enough votes is a quorum.

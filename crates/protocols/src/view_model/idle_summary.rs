@@ -1,6 +1,6 @@
 //! Builds the cluster summary while no node is collecting votes.
 
-use quorate_core::ids::{Endpoint, NodeId, NodeSet};
+use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::msg;
 
 use super::input::{ClusterSnapshot, LastDecision, Payload};
@@ -25,6 +25,7 @@ pub(super) fn idle_summary<P: Inspect>(
         detail: None,
     };
     let message_progress = PhaseChartState::from_messages(protocol, &info.phases, cluster);
+    let mut stored = None;
     let (progress, status) = match &cluster.last_decision {
         _ if info.has_leader && leader.is_none() => {
             let (headline, body) = (msg!("status.no_leader"), msg!("status.no_leader.body"));
@@ -33,7 +34,6 @@ pub(super) fn idle_summary<P: Inspect>(
         }
         Some(decision) => {
             let command = decision.log_command.command;
-            let late = late_voters(protocol, decision, info.commit_quorum_size, cluster);
             let may_lose_commits = info.may_lose_commits();
             let body = match decision.holders {
                 NodeSet::EMPTY if info.has_opaque_storage => {
@@ -46,7 +46,7 @@ pub(super) fn idle_summary<P: Inspect>(
                     msg!("status.at_risk", command = command, holders = holders)
                 }
                 holders => {
-                    let holders = holders.difference(late);
+                    stored = Some((command, holders));
                     msg!(
                         "status.committed.body",
                         command = command,
@@ -98,6 +98,7 @@ pub(super) fn idle_summary<P: Inspect>(
         decision.and_then(|decision| provisional_status(protocol, &decision, cluster));
     ClusterSummary {
         progress,
+        stored: stored.filter(|_| status.kind == StatusKind::Committed && provisional.is_none()),
         status: provisional.unwrap_or(status),
         tally: None,
         coordinator: leader,
@@ -122,36 +123,6 @@ fn provisional_status<P: Inspect>(
         body: msg!("status.provisional.body", command = command, have = count),
         detail: None,
     })
-}
-
-/// Returns the nodes whose vote for the last decision has not yet reached the node that answered
-/// the client. The status line omits these nodes, so that it agrees with the displayed vote count.
-fn late_voters<P: Inspect>(
-    protocol: &P,
-    decision: &LastDecision,
-    quorum_size: u8,
-    cluster: &ClusterSnapshot<'_, P>,
-) -> NodeSet {
-    let Some(subject) = protocol.decision_subject(decision) else {
-        return NodeSet::EMPTY;
-    };
-    let in_flight = || cluster.in_flight.iter();
-    let responses = in_flight().filter(|envelope| matches!(envelope.payload, Payload::Response(_)));
-    let responders: Vec<Endpoint> = responses.map(|envelope| envelope.from).collect();
-    let late = in_flight().filter(|envelope| match envelope.payload {
-        Payload::Protocol(message) if responders.contains(&envelope.to) => {
-            protocol.vote_in(message, &subject) == Some(true)
-        }
-        _ => false,
-    });
-    let late: NodeSet = late.filter_map(|envelope| envelope.from.node()).collect();
-    // A vote in flight may be a retransmission of one that was already counted. That must be the
-    // case if the remaining voters are not a quorum, so then treat no vote as late.
-    if decision.holders.difference(late).len() >= quorum_size {
-        late.intersection(decision.holders)
-    } else {
-        NodeSet::EMPTY
-    }
 }
 
 /// Adjusts an idle summary to show pending requests for which no vote has started. If there are
@@ -218,6 +189,7 @@ pub(super) fn with_pending_requests<P: Inspect>(
                     (msg!("status.waiting"), body)
                 }
             };
+            summary.stored = None;
             summary.status = StatusLine {
                 kind: StatusKind::Working,
                 headline,

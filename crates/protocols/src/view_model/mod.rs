@@ -11,7 +11,7 @@ pub mod summary;
 pub mod tally;
 
 use quorate_core::i18n::TextKey;
-use quorate_core::ids::{Micros, NodeId};
+use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
@@ -149,6 +149,8 @@ pub struct ClusterSummary {
     /// The current position in [`ProtocolInfo::phases`].
     pub progress: PhaseChartState,
     pub status: StatusLine,
+    /// The committed command and the nodes that store it, if the protocol's status lists them.
+    pub stored: Option<(Command, NodeSet)>,
     /// The vote in progress that the status line describes.
     pub tally: Option<Tally>,
     /// The node that collects the votes in `tally`. The flowchart layout draws it as the

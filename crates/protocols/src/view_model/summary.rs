@@ -83,6 +83,7 @@ pub fn summarize<P: Inspect>(protocol: &P, cluster: &ClusterSnapshot<'_, P>) -> 
             },
             None => vote_status(headline, &tally, cluster.connected_to(node)),
         },
+        stored: None,
         tally: Some(tally),
         coordinator: Some(node),
     }
@@ -97,6 +98,7 @@ fn all_down_summary() -> ClusterSummary {
             body: msg!("status.all_down"),
             detail: None,
         },
+        stored: None,
         tally: None,
         coordinator: None,
     }

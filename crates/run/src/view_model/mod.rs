@@ -170,6 +170,8 @@ pub struct QuorumVoteCount {
     /// The total weight of all voters.
     pub total: u8,
     pub state: QuorumState,
+    /// The command that the quorum decided, if any.
+    pub command: Option<Command>,
     /// The protocol's word for a decision, such as "chosen", if the quorum decided a value.
     pub decision_verb: Option<TextKey>,
     /// The time of the vote that led to this state.

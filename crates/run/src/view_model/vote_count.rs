@@ -183,6 +183,11 @@ impl Run {
             quorum_size: vote.quorum_size,
             total: vote.total,
             state,
+            command: match self.decision(vote) {
+                Some(ProtocolEvent::WriteCommitted { command }) => Some(command),
+                Some(ProtocolEvent::Decided { log_command, .. }) => Some(log_command.command),
+                _ => None,
+            },
             decision_verb: (state == QuorumState::Decided)
                 .then(|| self.protocol.info().decision_verb),
             since: vote.at,
@@ -308,6 +313,7 @@ fn open_vote_count(collector: NodeId, tally: &Tally) -> QuorumVoteCount {
         } else {
             QuorumState::Unreachable
         },
+        command: None,
         decision_verb: None,
         since: Micros::ZERO,
     }
@@ -358,18 +364,28 @@ impl ClusterView {
     /// Makes the status line report a completed quorum for as long as the cluster drawing shows
     /// that quorum. Otherwise the status line would move on to late votes or to the next phase.
     pub(super) fn match_status_to_quorum(&mut self) {
-        let is_counting =
-            self.summary.tally.is_some() && self.summary.status.kind == StatusKind::Working;
-        if let Some(quorum) = self
-            .current_vote_count()
-            .filter(|quorum| is_counting && quorum.votes >= quorum.quorum_size)
-        {
+        let shown = self.current_vote_count();
+        let Some(quorum) = shown.filter(|quorum| quorum.votes >= quorum.quorum_size) else {
+            return;
+        };
+        if self.summary.tally.is_some() && self.summary.status.kind == StatusKind::Working {
             self.summary.status.body = msg!(
                 "status.quorum_reached",
                 count = quorum.votes,
                 total = quorum.total
             );
             self.summary.tally = None;
+        } else if let Some((command, holders)) = self.summary.stored
+            && quorum.command == Some(command)
+            && quorum.members != holders
+            && quorum.members.difference(holders).is_empty()
+        {
+            self.summary.status.body = msg!(
+                "status.committed.beyond_quorum",
+                members = quorum.members,
+                command = command,
+                others = holders.difference(quorum.members).len()
+            );
         }
     }
 }

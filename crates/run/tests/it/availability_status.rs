@@ -154,6 +154,39 @@ fn request_in_progress_is_reported() {
 }
 
 #[test]
+fn committed_status_names_the_nodes_of_the_highlighted_quorum() {
+    let votes = ["coordinator", "peer", "leaderless"].map(|mode| vote(mode, "majority"));
+    let others = ["raft", "paxos", "register", "zab"].map(catalog::default_for_protocol);
+    for mut scenario in votes.into_iter().chain(others) {
+        scenario.schedule.clear();
+        let mut run = run_until_ms(&scenario, 2_000);
+        submit_write(&mut run);
+        let mut checked = 0;
+        for _ in 0..200 {
+            advance_ms(&mut run, 3);
+            let cluster = run.cluster_view();
+            let status = &cluster.summary.status;
+            let quorum = cluster.current_vote_count();
+            let Some(quorum) = quorum
+                .filter(|quorum| quorum.command.is_some() && status.kind == StatusKind::Committed)
+            else {
+                continue;
+            };
+            let mut args = status.body.args.iter().map(|(_, arg)| arg);
+            assert!(
+                args.any(|arg| *arg == MsgArg::Nodes(quorum.members)),
+                "{}: {:?} is highlighted, but the status is “{}”",
+                scenario.protocol,
+                quorum.members,
+                render(&status.body, Lang::En)
+            );
+            checked += 1;
+        }
+        assert!(checked > 0, "{} commits nothing", scenario.protocol);
+    }
+}
+
+#[test]
 fn replica_count_is_monotonic_with_delayed_messages() {
     for mode in ["coordinator", "leaderless"] {
         let mut run = run_until_ms(&vote(mode, "majority"), 1_000);
@@ -174,19 +207,8 @@ fn replica_count_is_monotonic_with_delayed_messages() {
                     .expect("the message is in flight");
                 delayed = true;
             }
-            let summary = run.cluster_view().summary;
-            let holders = summary
-                .status
-                .body
-                .args
-                .iter()
-                .find_map(|(_, arg)| match arg {
-                    MsgArg::Nodes(holders) if summary.status.kind == StatusKind::Committed => {
-                        Some(holders.len())
-                    }
-                    _ => None,
-                });
-            let count = holders.unwrap_or(previous);
+            let stored = run.cluster_view().summary.stored;
+            let count = stored.map_or(previous, |(_, holders)| holders.len());
             assert!(count >= previous, "{mode}: from {previous} to {count}");
             previous = count;
         }

@@ -8,7 +8,6 @@ use quorate_core::op::LogCommand;
 use super::{BallotlessVote, Durable, Message, Timer, Volatile};
 use crate::Slot;
 use crate::inspect::{BACKGROUND, Inspect, MessageReport, NodeReport, message_report};
-use crate::view_model::input::LastDecision;
 use crate::view_model::{ProtocolInfo, SemanticColor};
 use crate::vote::inspect::{
     BUILD_QUORUM, COLLECT, COMMIT, CONFIRM, EXECUTE, JOIN, SEND, shared_info, vote_count,
@@ -127,10 +126,6 @@ impl Inspect for BallotlessVote {
             }
             _ => None,
         }
-    }
-
-    fn decision_subject(&self, decision: &LastDecision) -> Option<(Slot, LogCommand)> {
-        Some((decision.slot?, decision.log_command))
     }
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {

@@ -11,7 +11,6 @@ use crate::common::quorum::majority;
 use crate::inspect::{
     BACKGROUND, Inspect, LogView, MessageReport, NodeReport, VoteCount, message_report,
 };
-use crate::view_model::input::LastDecision;
 use crate::view_model::{ProtocolInfo, SemanticColor};
 use crate::vote::MAX_ELECTION_PERCENT;
 use crate::vote::inspect::{COLLECT, COMMIT, shared_info, vote_count, voter_report};
@@ -130,10 +129,6 @@ impl Inspect for CoordinatorVote {
             _ => return None,
         };
         (voted_on == *subject).then_some(is_yes)
-    }
-
-    fn decision_subject(&self, decision: &LastDecision) -> Option<CoordinatorSubject> {
-        Some(CoordinatorSubject::Proposal(decision.slot?))
     }
 
     fn timer_label(&self, timer: Timer) -> LocalizedMsg {
