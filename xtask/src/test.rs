@@ -57,7 +57,10 @@ const RUSTDOC: Phase = Phase {
     requirements: &[],
     waits_for: None,
     run: |sh, _| {
+        // Including the examples enables the dev-dependencies. Their features then match those of
+        // the clippy phase, so that no dependency is checked twice.
         let doc = cmd!(sh, "cargo doc --locked --workspace --no-deps --keep-going");
+        let doc = doc.args(["--lib", "--bin=quorate", "--bin=xtask", "--examples"]);
         Ok(doc.env("RUSTDOCFLAGS", "-Dwarnings").run()?)
     },
 };
