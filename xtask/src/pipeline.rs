@@ -1,7 +1,7 @@
 //! Runs the phases of `test` and `soak`, and prints their summary.
 //!
-//! Installing packages and building the release (link-time optimization, wasm-opt) mostly use a
-//! single core, so they run on a background thread while the native phases compile.
+//! Installing packages and building the release and the browser tests mostly use a single core, so
+//! they run on a background thread during the native phases.
 
 use std::process::ExitCode;
 use std::sync::LazyLock;
@@ -14,7 +14,7 @@ use xshell::Shell;
 use crate::step::{self, step};
 use crate::system::{self, Requirement};
 use crate::test_counts::TestCounts;
-use crate::{e2e, print_error, shell, tools};
+use crate::{e2e, print_error, shell, test, tools};
 
 #[derive(Clone, Copy)]
 pub struct Phase {
@@ -27,7 +27,7 @@ pub struct Phase {
 /// Something that the background thread produces.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Artifact {
-    WasmTestRunner,
+    BrowserTests,
     ReleaseBuild,
 }
 
@@ -54,7 +54,7 @@ pub fn run(sh: &Shell, phases: &[Phase], note: Option<&str>) -> Result<ExitCode>
     let tools_installed = LazyLock::new(|| {
         let sh = shell()?;
         system::install(&sh, &requirements)?;
-        if is_needed(Artifact::WasmTestRunner) {
+        if is_needed(Artifact::BrowserTests) {
             tools::wasm_bindgen_cli(&sh)?;
         }
         anyhow::Ok(())
@@ -67,13 +67,26 @@ pub fn run(sh: &Shell, phases: &[Phase], note: Option<&str>) -> Result<ExitCode>
         Ok(())
     });
 
+    let browser_tests_built = LazyLock::new(|| {
+        wait_for(&tools_installed)?;
+        if is_needed(Artifact::BrowserTests) {
+            test::browser_tests(&shell()?)?
+                .args(["--no-run", "--quiet"])
+                .run()?;
+        }
+        Ok(())
+    });
+
     let mut counts = TestCounts::default();
     let mut errors = Vec::new();
     thread::scope(|scope| {
-        scope.spawn(|| LazyLock::force(&release_built));
+        scope.spawn(|| {
+            LazyLock::force(&release_built);
+            LazyLock::force(&browser_tests_built);
+        });
         for phase in phases {
             let ready = match phase.waits_for {
-                Some(Artifact::WasmTestRunner) => wait_for(&tools_installed),
+                Some(Artifact::BrowserTests) => wait_for(&browser_tests_built),
                 Some(Artifact::ReleaseBuild) => wait_for(&release_built),
                 None => Ok(()),
             };

@@ -76,16 +76,11 @@ const NATIVE: Phase = Phase {
     },
 };
 
-/// Uses the dev profile: these tests compute little, so optimizing would only add build time.
 const BROWSER: Phase = Phase {
     name: "Browser tests",
     requirements: WASM_TEST_REQUIREMENTS,
-    waits_for: Some(Artifact::WasmTestRunner),
-    run: |sh, counts| {
-        let runner = tools::wasm_bindgen_cli(sh)?;
-        let test = wasm_cargo(sh, "test", &runner)?.args(["--profile=dev", "--test=browser"]);
-        counts.run(test, libtest)
-    },
+    waits_for: Some(Artifact::BrowserTests),
+    run: |sh, counts| counts.run(browser_tests(sh)?, libtest),
 };
 
 pub const E2E: Phase = Phase {
@@ -94,6 +89,13 @@ pub const E2E: Phase = Phase {
     waits_for: Some(Artifact::ReleaseBuild),
     run: e2e::test,
 };
+
+/// Returns the command that builds and runs the browser tests. It uses the dev profile: these tests
+/// compute little, so optimizing would only add build time.
+pub fn browser_tests(sh: &Shell) -> Result<Cmd<'_>> {
+    let runner = tools::wasm_bindgen_cli(sh)?;
+    Ok(wasm_cargo(sh, "test", &runner)?.args(["--profile=dev", "--test=browser"]))
+}
 
 pub fn run(sh: &Shell, args: &Args) -> Result<ExitCode> {
     let is_selected = |part| args.parts.is_empty() || args.parts.contains(&part);
