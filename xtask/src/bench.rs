@@ -112,16 +112,11 @@ fn wasm_throughput(sh: &Shell) -> Result<Vec<Row>> {
     tools::wasm_target(sh)?;
     let runner = tools::wasm_bindgen_cli(sh)?;
     let mut rows = Vec::new();
-    for (profile, rustflags, metrics) in [
-        (
-            "page",
-            build::page_rustflags()?,
-            bench_targets::WASM_AS_SHIPPED,
-        ),
-        ("release", String::new(), bench_targets::WASM_OPT_LEVEL_3),
+    for (profile, metrics) in [
+        ("page", bench_targets::WASM_AS_SHIPPED),
+        ("release", bench_targets::WASM_OPT_LEVEL_3),
     ] {
         let bench = test::wasm_cargo(sh, "test", &runner)?
-            .env("CARGO_ENCODED_RUSTFLAGS", rustflags)
             .args(["--profile", profile, "--bench", "wasm_throughput"])
             .args(["--", "--nocapture"]);
         let name = format!("Measure wasm with the {profile} profile");

@@ -25,11 +25,6 @@ const INPUTS: [&str; 10] = [
 /// Separates the flags in `CARGO_ENCODED_RUSTFLAGS`.
 const RUSTFLAGS_SEPARATOR: &str = "\x1f";
 
-/// Stops LLVM from inlining functions that need stack space. Otherwise it merges every function that
-/// has a single caller into that caller. The resulting large functions compress worse, and the browser
-/// has to compile all of one to run any part of it. See `docs/performance.md` for the effect.
-const LIMIT_INLINING: &str = "-Cllvm-args=-inline-max-stacksize=0";
-
 #[derive(Default, Hash, clap::Args)]
 pub struct Args {
     /// The path that the app is served from [default: relative URLs, which work under any path]
@@ -66,7 +61,7 @@ pub fn release(sh: &Shell, args: &Args) -> Result<()> {
             "--public-url={}/",
             public_url.trim_end_matches('/')
         ))
-        .env("CARGO_ENCODED_RUSTFLAGS", page_rustflags()?)
+        .env("CARGO_ENCODED_RUSTFLAGS", remap_path_flags()?)
         .arg("--dist")
         .arg(&dist);
     step("Release build", || {
@@ -111,23 +106,17 @@ pub fn trunk<'a>(sh: &'a Shell, subcommand: &str, mode: TrunkMode) -> Result<Cmd
         .env("TRUNK_SKIP_VERSION_CHECK", "true"))
 }
 
-/// Returns the value of `CARGO_ENCODED_RUSTFLAGS` for the `page` profile.
-pub fn page_rustflags() -> Result<String> {
-    let mut flags = Vec::from(remap_path_flags()?);
-    flags.push(LIMIT_INLINING.to_owned());
-    Ok(flags.join(RUSTFLAGS_SEPARATOR))
-}
-
 /// Returns rustc flags that remove the build machine's directories from panic locations.
 ///
 /// Workspace sources have relative paths already. Leaving the workspace root out of the flags lets
 /// checkouts that share a target directory reuse each other's compiled dependencies.
-fn remap_path_flags() -> Result<[String; 2]> {
+fn remap_path_flags() -> Result<String> {
     let mappings = [
         (paths::cargo_home()?.join("registry/src"), "crates"),
         (paths::target(), "target"),
     ];
-    Ok(mappings.map(|(from, to)| format!("--remap-path-prefix={}={to}", from.display())))
+    let flags = mappings.map(|(from, to)| format!("--remap-path-prefix={}={to}", from.display()));
+    Ok(flags.join(RUSTFLAGS_SEPARATOR))
 }
 
 /// Removes the CSP nonce placeholders, which only Trunk's development server fills in.
