@@ -135,7 +135,7 @@ fn assert_no_layout_problems(
         }
     });
     assert!(
-        screen_count > 250,
+        screen_count > 300,
         "only {screen_count} screens were checked"
     );
     let list: Vec<String> = problems
