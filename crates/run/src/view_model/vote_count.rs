@@ -108,9 +108,7 @@ impl Run {
                 other_slot == slot && other_command != log_command
             })
         });
-        others
-            .next()
-            .map(|vote| self.completed_vote_count(vote, QuorumState::Decided))
+        others.next().map(|vote| self.completed_vote_count(vote))
     }
 
     /// Returns `true` if there has been a decision and no request since.
@@ -157,12 +155,7 @@ impl Run {
         if !last.yes_voters.difference(component).is_empty() || self.has_voter_crashed(last) {
             return None;
         }
-        let state = if decides {
-            QuorumState::Decided
-        } else {
-            QuorumState::Reached
-        };
-        Some(self.completed_vote_count(last, state))
+        Some(self.completed_vote_count(last))
     }
 
     fn has_voter_crashed(&self, vote: &Vote) -> bool {
@@ -174,7 +167,8 @@ impl Run {
         })
     }
 
-    fn completed_vote_count(&self, vote: &Vote, state: QuorumState) -> QuorumVoteCount {
+    fn completed_vote_count(&self, vote: &Vote) -> QuorumVoteCount {
+        let decision = self.decision(vote);
         QuorumVoteCount {
             collector: vote.collector,
             members: vote.yes_voters,
@@ -182,14 +176,16 @@ impl Run {
             votes: vote.yes_weight,
             quorum_size: vote.quorum_size,
             total: vote.total,
-            state,
-            command: match self.decision(vote) {
+            state: match decision {
+                Some(_) => QuorumState::Decided,
+                None => QuorumState::Reached,
+            },
+            command: match decision {
                 Some(ProtocolEvent::WriteCommitted { command }) => Some(command),
                 Some(ProtocolEvent::Decided { log_command, .. }) => Some(log_command.command),
                 _ => None,
             },
-            decision_verb: (state == QuorumState::Decided)
-                .then(|| self.protocol.info().decision_verb),
+            decision_verb: decision.map(|_| self.protocol.info().decision_verb),
             since: vote.at,
         }
     }
