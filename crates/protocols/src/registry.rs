@@ -32,7 +32,11 @@ pub const PROTOCOLS: &[(&str, TextKey, Constructor)] = &[
     ("blockchain", key!("blockchain.name"), nakamoto::build),
     ("lock", key!("lock.name"), fenced_lock::build),
     ("queue", key!("queue.name"), queue::build),
-    ("python", key!("scripted.name"), scripted::build),
+    (
+        scripted::PROTOCOL_ID,
+        key!("scripted.name"),
+        scripted::build,
+    ),
 ];
 
 /// Constructs the protocol with the given id. Fails on an unknown id or invalid parameters.

@@ -5,6 +5,8 @@
 //! The *intro* is the interactive page shown on a first visit. A *sandbox* is a run that starts as
 //! an idle cluster, for free experimentation.
 
+use quorate_protocols::scripted;
+
 use crate::course::grading::GradingIntent;
 use crate::files::FilesIntent;
 use crate::{Intent, Tool, View};
@@ -48,7 +50,7 @@ impl ContentDownload {
                         Tool::Library | Tool::Files | Tool::Slides | Tool::Progress | Tool::Grading
                     )
                     | Intent::OpenProgramEditor
-                    | Intent::OpenSandbox("python")
+                    | Intent::OpenSandbox(scripted::PROTOCOL_ID)
                     | Intent::Files(
                         FilesIntent::Read(_) | FilesIntent::ReadProgram(_) | FilesIntent::Export(_)
                     )

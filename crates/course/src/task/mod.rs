@@ -16,6 +16,7 @@ use std::rc::Rc;
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::msg;
 use quorate_protocols::params::ParamValue;
+use quorate_protocols::scripted;
 use quorate_run::protocol_info;
 use quorate_sim::scenario::file::{Expectations, ScenarioFile};
 use quorate_sim::scenario::validate::{ensure_field, validate_version};
@@ -35,8 +36,6 @@ pub use report::{Bounds, CheckResult, Failure, FailureKind, Replay, Report, Verd
 /// The maximum number of checks, and also of requirements.
 const MAX_CHECKS: usize = 32;
 
-/// The id of the protocol that runs programs.
-const PROTOCOL: &str = "python";
 /// The scenario parameter that holds the program's source.
 const PROGRAM_PARAM: &str = "program";
 
@@ -254,9 +253,13 @@ impl Task {
             check_markup(&format!("/hints/{index}"), hint, MAX_CARD_LEN)?;
         }
         check_scenario(&self.scenario)?;
-        if self.scenario.protocol != PROTOCOL {
+        if self.scenario.protocol != scripted::PROTOCOL_ID {
             let protocol = &self.scenario.protocol;
-            return Err(unknown_name("/run/protocol", protocol, &[PROTOCOL]));
+            return Err(unknown_name(
+                "/run/protocol",
+                protocol,
+                &[scripted::PROTOCOL_ID],
+            ));
         }
         let scenario_file = ScenarioFile {
             expect: self.expect.clone(),

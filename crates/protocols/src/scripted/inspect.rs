@@ -10,7 +10,7 @@ use quorate_python::introspect::{PendingRpc, ReplyFilter};
 use quorate_python::value::{Obj, Packet, Val, display_string, is_truthy, write_display};
 use quorate_python::vm::{DurableState, Timer, WaitState};
 
-use super::{Message, ScriptedProtocol, SharedProgram, Volatile};
+use super::{Message, PROTOCOL_ID, ScriptedProtocol, SharedProgram, Volatile};
 use crate::any::AnyProtocol;
 use crate::extensions::{DecisionLabels, NodeRef, SourceView};
 use crate::inspect::{
@@ -134,7 +134,7 @@ impl Inspect for ScriptedProtocol {
             supports_append: has_method("append"),
             has_leader: false,
             has_opaque_storage: true,
-            id: "python",
+            id: PROTOCOL_ID,
             ..protocol_info!(scripted)
         }
     }

@@ -31,6 +31,9 @@ use crate::{
 pub use inspect::build;
 pub use source::SharedProgram;
 
+/// The id of this protocol in scenario files.
+pub const PROTOCOL_ID: &str = "python";
+
 /// A protocol written in Python by the user, and the configuration of the cluster that runs it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct ScriptedProtocol {

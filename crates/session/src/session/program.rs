@@ -6,6 +6,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_course::program_file::{self, Header};
 use quorate_course::task;
+use quorate_protocols::scripted;
 use quorate_run::Run;
 use quorate_sim::scenario::{Scenario, catalog};
 
@@ -208,5 +209,5 @@ impl Session {
 }
 
 fn default_scenario() -> Scenario {
-    catalog::default_for_protocol("python")
+    catalog::default_for_protocol(scripted::PROTOCOL_ID)
 }
