@@ -11,6 +11,7 @@ const INTRO_ID: &str = "one-number";
 
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed={SCENARIOS}");
+    println!("cargo::rustc-env=INTRO_SCENARIO_ID={INTRO_ID}");
     let files = fs::read_dir(SCENARIOS)?.map(|entry| Ok(entry?.path()));
     let mut paths = files.collect::<std::io::Result<Vec<_>>>()?;
     paths.retain(|path| {

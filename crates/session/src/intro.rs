@@ -99,7 +99,7 @@ impl IntroPrompt {
 
 /// Opens the intro's run.
 pub fn open(position: CoursePosition) -> ActiveRun {
-    let scenario = catalog::by_id("one-number").expect("the intro scenario is built in");
+    let scenario = catalog::intro_scenario();
     let mut run = quorate_run::open(&scenario).expect("built-in scenarios are valid");
     run.advance_bounded(START_TIME);
     let mut active = ActiveRun::new(Rc::new(scenario), run, position);

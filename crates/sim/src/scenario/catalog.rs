@@ -190,6 +190,11 @@ pub fn by_id(id: &str) -> Option<Scenario> {
         .map(BuiltInScenario::scenario)
 }
 
+/// Returns the scenario of the web app's first screen, which is always embedded.
+pub fn intro_scenario() -> Scenario {
+    by_id(env!("INTRO_SCENARIO_ID")).expect("the build script embeds the intro scenario")
+}
+
 impl BuiltInScenario {
     /// Parses the file.
     ///
