@@ -6,7 +6,10 @@
 
 use quorate_core::ids::NodeId;
 
-use super::{Arrangement, CaptionSlot, ChartLayout, Disc, MAX_CAPTIONED_NODES, Side, StageLayout};
+use super::{
+    Arrangement, CAPTION_LINE_HEIGHT, CaptionSlot, ChartLayout, Disc, MAX_CAPTIONED_NODES, Side,
+    StageLayout,
+};
 use crate::geometry::{Rect, point};
 use crate::viewport::Viewport;
 
@@ -17,9 +20,24 @@ const MARGIN: f64 = 10.0;
 const ARC_CLEARANCE: f64 = 12.0;
 /// Space for a caption below a node.
 const CAPTION_HEIGHT: f64 = 34.0;
+const MAX_CAPTION_WIDTH: f64 = 150.0;
+/// The distance from the coordinator's edge to the caption on its right.
+const COORDINATOR_CAPTION_GAP: f64 = ARC_CLEARANCE + 4.0;
 const COMMIT_HEIGHT: f64 = 40.0;
 /// Wide enough for "51 of 101 · quorum reached".
 const COMMIT_WIDTH: f64 = 260.0;
+
+impl ChartLayout {
+    /// Returns the area of the coordinator's position and the caption to its right.
+    pub(crate) fn coordinator_bounds(&self) -> Rect {
+        let Disc { center, r } = self.coordinator;
+        let half_height = r.max(CAPTION_LINE_HEIGHT);
+        Rect::from_corners(
+            center - point(r, half_height),
+            center + point(r + COORDINATOR_CAPTION_GAP + MAX_CAPTION_WIDTH, half_height),
+        )
+    }
+}
 
 /// The grid of voters and their radius.
 struct VoterGrid {
@@ -97,18 +115,18 @@ pub(crate) fn chart_layout(
                 // Put the coordinator's caption beside it, above its link to the outermost voter.
                 CaptionSlot {
                     anchor: point(
-                        disc.center.x + disc.r + ARC_CLEARANCE + 4.0,
+                        disc.center.x + disc.r + COORDINATOR_CAPTION_GAP,
                         disc.center.y - 9.0,
                     ),
                     side: Side::Right,
-                    max_width: 150.0,
+                    max_width: MAX_CAPTION_WIDTH,
                     max_lines: 2,
                 }
             } else {
                 CaptionSlot {
                     anchor: point(disc.center.x, disc.center.y + disc.r + ARC_CLEARANCE - 3.0),
                     side: Side::Below,
-                    max_width: (column_spacing * 0.95).clamp(50.0, 150.0),
+                    max_width: (column_spacing * 0.95).clamp(50.0, MAX_CAPTION_WIDTH),
                     max_lines: if has_captions { 2 } else { 1 },
                 }
             };

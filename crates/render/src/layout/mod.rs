@@ -112,19 +112,6 @@ pub struct ChartLayout {
     pub commit_box: Rect,
 }
 
-impl ChartLayout {
-    /// Returns the area of the coordinator's position and the text to its right.
-    pub(crate) fn coordinator_bounds(&self) -> Rect {
-        const TEXT_WIDTH: f64 = 170.0;
-        let Disc { center, r } = self.coordinator;
-        let half_height = r.max(CAPTION_LINE_HEIGHT);
-        Rect::from_corners(
-            center - point(r, half_height),
-            center + point(r + TEXT_WIDTH, half_height),
-        )
-    }
-}
-
 /// The positions of everything on the stage.
 #[derive(Clone, PartialEq, Debug)]
 pub struct StageLayout {
