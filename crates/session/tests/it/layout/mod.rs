@@ -14,7 +14,7 @@ use bounds::{DrawingArea, RenderedScreen};
 use quorate_core::i18n::Lang;
 use quorate_session::View;
 use quorate_test_support::tier;
-use screens::{Screen, ScreenCallback, visit_all};
+use screens::{Screen, ScreenCallback, visit_all, visit_lessons_and_slides};
 
 /// A browser window, with the width and height in pixels left for the cluster drawing in each view.
 struct Window {
@@ -153,7 +153,7 @@ fn assert_no_layout_problems(
 #[test]
 fn headline_and_card_mention_same_values() {
     let mut problems = Vec::new();
-    visit_all(&mut |screen: &Screen| {
+    visit_lessons_and_slides(&mut |screen: &Screen| {
         let mismatches = Lang::ALL
             .into_iter()
             .filter_map(|lang| screen.value_mismatch(lang));

@@ -84,6 +84,11 @@ fn settle(session: &mut Session) {
 }
 
 pub fn visit_all(on_screen: ScreenCallback) {
+    visit_lessons_and_slides(on_screen);
+    visit_library(on_screen);
+}
+
+pub fn visit_lessons_and_slides(on_screen: ScreenCallback) {
     for lesson in lesson::all() {
         let mut session = open_with_query(&[("lesson", &lesson.id)]);
         for number in 1..=lesson.steps.len() {
@@ -109,7 +114,6 @@ pub fn visit_all(on_screen: ScreenCallback) {
             );
         }
     }
-    visit_library(on_screen);
 }
 
 /// Visits a step at its question, during playback, and at its answer.
