@@ -81,14 +81,16 @@ pub struct Estimate {
 
 #[cfg(test)]
 mod tests {
+    use quorate_test_support::tier;
+
     use super::*;
 
     /// The allowed distance of an estimate from the exact curve, in standard errors.
     const TOLERANCE: f64 = 4.5;
-    const RUNS_PER_POINT: u64 = 500;
 
     #[test]
     fn simulations_match_exact_formulas() {
+        let runs_per_point = tier::quick_or_soak(150, 500);
         let mut mismatches = Vec::new();
         for experiment in &EXPERIMENTS {
             let params: Vec<u32> = experiment
@@ -101,7 +103,7 @@ mod tests {
             for x in (experiment.x_values)(&params).into_iter().step_by(3) {
                 let sweep = (experiment.simulation.sweep)(&params, x);
                 let run = |seed| sweep.run(seed).expect("the scenario is valid");
-                let outcomes: Vec<_> = (1..=RUNS_PER_POINT).map(run).collect();
+                let outcomes: Vec<_> = (1..=runs_per_point).map(run).collect();
                 let Estimate {
                     value,
                     standard_error,

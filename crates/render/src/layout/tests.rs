@@ -3,6 +3,7 @@
 //! The *stage* is the drawing of the cluster.
 
 use quorate_core::ids::{ClientId, MAX_CLIENTS, MAX_NODES};
+use quorate_test_support::tier;
 
 use super::*;
 
@@ -64,9 +65,12 @@ fn assert_no_overlap(layout: &StageLayout, context: &str) {
 
 #[test]
 fn layouts_fit_without_overlap_at_every_size() {
+    // Large clusters take most of the time, so the quick tier samples them.
+    let large = (33..=usize::from(MAX_NODES)).rev();
+    let node_counts = (1..33).chain(large.step_by(tier::quick_or_soak(17, 1)));
     for (width, height) in STAGE_SIZES {
         let viewport = Viewport::from_pixels(width, height);
-        for nodes in 1..=usize::from(MAX_NODES) {
+        for nodes in node_counts.clone() {
             for clients in [0, 1, 2, 5, usize::from(MAX_CLIENTS)] {
                 for arrangement in [
                     Arrangement::Ring,
