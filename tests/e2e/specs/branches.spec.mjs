@@ -18,7 +18,7 @@ test.beforeEach(async ({ page }) => {
   await expect(page.getByTestId("branch-1")).toBeVisible();
 });
 
-test("a branch can be renamed, deleted and restored", async ({ page }) => {
+test("a branch can be renamed, deleted and restored", SOAK, async ({ page }) => {
   await page.emulateMedia({ colorScheme: "dark" });
   const row = page.getByTestId("branch-1");
   const original = await readRun(page);

@@ -44,14 +44,8 @@ test("Mermaid renders a saved sequence diagram", async ({ page, newUserPage }) =
 });
 
 // One eventful scenario per protocol.
-for (const [scenario, details] of [
-  ["raft-figure-8", {}],
-  ["forget-on-restart", SOAK],
-  ["paxos-leader", SOAK],
-  ["register-sloppy", SOAK],
-  ["insync-unclean", SOAK],
-]) {
-  test(`Mermaid parses both diagrams of ${scenario} in both languages`, details, async ({ page, newUserPage }) => {
+for (const scenario of ["raft-figure-8", "forget-on-restart", "paxos-leader", "register-sloppy", "insync-unclean"]) {
+  test(`Mermaid parses both diagrams of ${scenario} in both languages`, SOAK, async ({ page, newUserPage }) => {
     const viewer = await loadMermaid(await newUserPage());
     await openApp(page);
     await setMaxSpeed(page);
@@ -121,7 +115,7 @@ test("'Make a picture' from a lesson opens the export dialog", async ({ page }) 
   expect((await save(page)).name).toMatch(/^quorate-.+-stage\.svg$/);
 });
 
-test("an animation is a GIF of the selected interval, and encoding can be canceled", async ({ page }) => {
+test("an animation is a GIF of the selected interval, and encoding can be canceled", SOAK, async ({ page }) => {
   await openExportDialog(page, "film");
   await page.getByTestId("export-range-between").click();
   await setOption(page, "from", "50");

@@ -137,7 +137,7 @@ test("an invalid file is rejected with a reason and leaves the run unchanged", S
   expect(await readRun(page)).toEqual(before);
 });
 
-test("lessons and scenarios hosted next to the app open by URL", async ({ page, server, pageErrors }) => {
+test("lessons and scenarios hosted next to the app open by URL", SOAK, async ({ page, server, pageErrors }) => {
   const lesson = { ...readRepositoryJson("static/lessons/04-even.json"), title: { en: "Week 6", zh: "第六周" } };
   const scenario = readRepositoryJson("static/scenarios/register-stale-read.json");
   server.overrides.set("week6.json", JSON.stringify(lesson));

@@ -75,7 +75,7 @@ test("a check can be stopped, and repeated after its workers have failed", SOAK,
   await expectAccessible(page);
 });
 
-test("programs and progress move to another device as files", async ({ page, newUserPage }) => {
+test("programs and progress move to another device as files", SOAK, async ({ page, newUserPage }) => {
   await openApp(page, TASK_URL);
   const editor = page.getByTestId("program");
   await editor.fill(TASK.solution);
@@ -102,7 +102,7 @@ test("programs and progress move to another device as files", async ({ page, new
   await expect(phone.getByTestId("program")).toHaveValue(TASK.solution);
 });
 
-test("two tabs keep each other's program and lecture notes", async ({ page, context }) => {
+test("two tabs keep each other's program and lecture notes", SOAK, async ({ page, context }) => {
   const tabs = { first: page, second: await context.newPage() };
   const programOf = (name) => `# ${name}\n${TASK.solution}`;
   for (const tab of Object.values(tabs)) await openApp(tab, TASK_URL);

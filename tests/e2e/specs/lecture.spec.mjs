@@ -92,7 +92,7 @@ test("a lecture can be presented with a clicker", async ({ page }) => {
   await expectView(page, "learn");
 });
 
-test("the speaker window mirrors and controls the presentation", async ({ page }) => {
+test("the speaker window mirrors and controls the presentation", SOAK, async ({ page }) => {
   await openBuiltInLecture(page);
   const speaker = await openSpeakerWindow(page);
   const slideNumber = speaker.getByTestId("speaker-slide");

@@ -31,7 +31,7 @@ test("protocols from the library commit a write and show their documentation", a
   }
 });
 
-test("Raft handles a forced timeout, a leadership transfer and client requests", async ({ page }) => {
+test("Raft handles a forced timeout, a leadership transfer and client requests", SOAK, async ({ page }) => {
   await openApp(page);
   await openLibraryRun(page, "raft");
   await pause(page);

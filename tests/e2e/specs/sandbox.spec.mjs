@@ -53,7 +53,7 @@ async function tabTo(page, target) {
 
 // Each protocol's id, and the first letters of its name, which select it in the list.
 for (const [protocol, typed] of [["vote", "Maj"], ["raft", "Raft"], ["paxos", "Paxos"], ["register", "Read"]]) {
-  test(`the partition demo works by keyboard alone: ${protocol}`, protocol === "vote" ? {} : SOAK, async ({ page }) => {
+  test(`the partition demo works by keyboard alone: ${protocol}`, SOAK, async ({ page }) => {
     const activate = async (target) => {
       await tabTo(page, target);
       await press(page, "Enter");

@@ -4,7 +4,7 @@ import { pathToFileURL } from "node:url";
 import {
   SINGLE_WRITE, closeDialog, expectSearchStatus, expectVerdict, openApp, openLibraryRun, pause, press, shareLink,
 } from "../support/app.mjs";
-import { expect, test } from "../support/fixtures.mjs";
+import { SOAK, expect, test } from "../support/fixtures.mjs";
 import { checkProgram, readTasks } from "../support/homework.mjs";
 
 test.skip(!process.env.ONE_FILE, "ONE_FILE is not set; `cargo xtask test e2e` builds the file and sets it");
@@ -27,7 +27,7 @@ test("the single file plays a run, searches in a worker and shares links", async
   await expect(page).toHaveURL(/^file:.+\?lesson=/);
 });
 
-test("the single file checks a task's program in workers", async ({ page }) => {
+test("the single file checks a task's program in workers", SOAK, async ({ page }) => {
   const [{ id, solution }] = readTasks();
   await openApp(page, `${pathToFileURL(process.env.ONE_FILE).href}?task=${id}`);
   await page.getByTestId("program").fill(solution);

@@ -53,7 +53,7 @@ test.describe("the quorum register", () => {
     await expect(page.locator("[data-property=linearizable]")).toHaveAttribute("data-status", "holds");
   }
 
-  test("returns a stale read with R + W <= N, but not with R = W = 2", async ({ page }) => {
+  test("returns a stale read with R + W <= N, but not with R = W = 2", SOAK, async ({ page }) => {
     await playToViolation(page, "register-stale-read");
     await expectText(page.getByTestId("status-body"), "B read x = 4, although A had already written x = 7");
     await expectQuorumsIntersect(page, false);
