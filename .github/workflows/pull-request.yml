@@ -19,6 +19,7 @@ jobs:
       - uses: ./.github/actions/setup
       - uses: ./.github/actions/browsers
       - run: cargo xtask test
+      - run: cargo xtask soak docs
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

@@ -26,6 +26,8 @@ pub struct Args {
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Part {
+    /// rustdoc, with warnings denied
+    Docs,
     /// All native tests, with randomized tests at full size
     Native,
     /// The injected bugs in tests/mutants.txt
@@ -33,6 +35,19 @@ enum Part {
     /// All end-to-end tests, including the exhaustive ones and Firefox
     Browser,
 }
+
+const RUSTDOC: Phase = Phase {
+    name: "rustdoc",
+    requirements: &[],
+    waits_for: None,
+    run: |sh, _| {
+        // Including the examples enables the dev-dependencies. Their features then match those in
+        // `cargo xtask test lint`, so that no dependency is checked twice.
+        let doc = cmd!(sh, "cargo doc --locked --workspace --no-deps --keep-going");
+        let doc = doc.args(["--lib", "--bin=quorate", "--bin=xtask", "--examples"]);
+        Ok(doc.env("RUSTDOCFLAGS", "-Dwarnings").run()?)
+    },
+};
 
 /// Shares all artifacts with a plain `cargo test --workspace`.
 const NATIVE: Phase = Phase {
@@ -77,6 +92,7 @@ pub fn run(sh: &Shell, args: &Args) -> Result<ExitCode> {
     println!("{note}");
 
     let all = [
+        (Part::Docs, RUSTDOC),
         (Part::Native, NATIVE),
         (Part::Mutants, MUTANTS),
         (Part::Browser, BROWSER),

@@ -21,7 +21,7 @@ pub struct Args {
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 enum Part {
-    /// rustfmt, clippy and rustdoc, with warnings denied
+    /// rustfmt and clippy, with warnings denied
     Lint,
     /// Unit, integration and documentation tests
     Native,
@@ -49,19 +49,6 @@ const CLIPPY: Phase = Phase {
     run: |sh, _| {
         let clippy = cmd!(sh, "cargo clippy --locked --workspace --all-targets");
         Ok(clippy.args(["--keep-going", "--", "-Dwarnings"]).run()?)
-    },
-};
-
-const RUSTDOC: Phase = Phase {
-    name: "rustdoc",
-    requirements: &[],
-    waits_for: None,
-    run: |sh, _| {
-        // Including the examples enables the dev-dependencies. Their features then match those of
-        // the clippy phase, so that no dependency is checked twice.
-        let doc = cmd!(sh, "cargo doc --locked --workspace --no-deps --keep-going");
-        let doc = doc.args(["--lib", "--bin=quorate", "--bin=xtask", "--examples"]);
-        Ok(doc.env("RUSTDOCFLAGS", "-Dwarnings").run()?)
     },
 };
 
@@ -105,7 +92,6 @@ pub fn run(sh: &Shell, args: &Args) -> Result<ExitCode> {
     let all = [
         (Part::Lint, RUSTFMT),
         (Part::Lint, CLIPPY),
-        (Part::Lint, RUSTDOC),
         (Part::Native, NATIVE),
         (Part::Browser, BROWSER),
         (Part::E2e, E2E),
