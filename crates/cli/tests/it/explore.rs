@@ -53,12 +53,18 @@ fn memory_limit_stops_search_and_reports_coverage() {
 #[cfg(target_os = "linux")]
 #[test]
 fn default_memory_limit_respects_ulimit() {
-    let script = r#"ulimit -v 100000; exec "$0" explore 2pc --set rms=12"#;
-    assert_cmd::Command::new("sh")
-        .args(["-c", script, crate::support::BINARY])
-        .assert()
-        .success()
-        .stdout(contains("incomplete, reached the memory limit"));
+    let explore_within = |kib: &str| {
+        let script = r#"ulimit -v "$1"; exec "$0" explore 2pc --set rms=12"#;
+        assert_cmd::Command::new("sh")
+            .args(["-c", script, crate::support::BINARY, kib])
+            .assert()
+            .success()
+            .stdout(contains("incomplete, reached the memory limit"))
+    };
+    // This leaves nothing once the helper threads have their address space.
+    explore_within("100000").stdout(contains("limit of 0 B"));
+    explore_within("160000");
+    explore_within("220000").stdout(contains("depth 7"));
 }
 
 #[test]

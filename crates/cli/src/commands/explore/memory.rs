@@ -5,6 +5,10 @@ use std::fs;
 /// The default limit where the available memory is unknown.
 const FALLBACK_LIMIT: u64 = 4 << 30;
 
+/// The address space of the threads that handle Ctrl-C and draw the spinner. Each has a stack of
+/// 2 MiB, and glibc reserves a heap of 64 MiB for each.
+const HELPER_THREADS_ADDRESS_SPACE: u64 = 2 * (66 << 20);
+
 /// Returns the resident set size of this process, in bytes.
 pub fn resident() -> Option<u64> {
     number_after("VmRSS:", "/proc/self/status").map(|kib| kib * 1024)
@@ -17,6 +21,8 @@ pub fn peak_resident() -> Option<u64> {
 
 /// Returns 75% of the memory that this process can get: the least of the machine's available
 /// memory, the control group's limit and what `ulimit -v` leaves.
+///
+/// Call this before starting any thread, or the result depends on how far that thread has got.
 pub fn default_limit() -> u64 {
     let machine = number_after("MemAvailable:", "/proc/meminfo").map(|kib| kib * 1024);
     [machine, cgroup_limit(), free_address_space()]
@@ -44,7 +50,7 @@ fn cgroup_limit() -> Option<u64> {
 fn free_address_space() -> Option<u64> {
     let limit = number_after("Max address space", "/proc/self/limits")?;
     let used = number_after("VmSize:", "/proc/self/status")? * 1024;
-    Some(limit.saturating_sub(used))
+    Some(limit.saturating_sub(used + HELPER_THREADS_ADDRESS_SPACE))
 }
 
 /// Returns the number that follows `label` at the start of a line of a file.

@@ -46,10 +46,10 @@ pub fn check<M: Model>(
     default_states: u32,
     describe: impl Fn(&M, M::Transition) -> TraceStep,
 ) -> Result<(Report, ModelChecker<M>)> {
-    interrupt::install_handler()?;
     let memory_limit = args
         .max_memory
         .map_or_else(memory::default_limit, |size| size.as_u64());
+    interrupt::install_handler()?;
     let resident_before = memory::resident();
     let started = Instant::now();
     let mut checker = ModelChecker::new(model, args.strategy(), args.limits(default_states));
