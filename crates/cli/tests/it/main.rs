@@ -1,7 +1,6 @@
 //! Tests of the `quorate` binary.
 
 mod check;
-mod compat;
 mod explore;
 mod export;
 mod formula;

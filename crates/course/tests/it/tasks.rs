@@ -58,12 +58,6 @@ fn grader_gives_each_program_its_documented_verdict() {
 
 #[test]
 #[ignore = "soak"]
-fn tasks_with_searches_keep_their_verdicts() {
-    assert_verified(load_tasks_in("tests/fixtures/compat/tasks"));
-}
-
-#[test]
-#[ignore = "soak"]
 fn only_correct_mutants_of_the_solutions_survive() {
     let inspected = read_repo_file("tests/fixtures/surviving_mutants.txt");
     par_map(load_tasks(), |(_, task)| {

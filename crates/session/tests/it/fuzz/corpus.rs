@@ -29,8 +29,7 @@ impl Corpus {
             "static/lessons",
             "static/lectures",
             "static/tasks",
-            "tests/fixtures/compat/lectures",
-            "tests/fixtures/compat/scenarios/coverage",
+            "tests/fixtures/scenarios",
         ];
         let defaults = PROTOCOLS
             .iter()
