@@ -7,7 +7,7 @@ use std::{env, fs};
 
 const SCENARIOS: &str = "../../static/scenarios";
 /// The scenario of the web app's first screen, which cannot wait for a download.
-const INTRO_ID: &str = "one-number";
+const INTRO_ID: &str = "raft-basic";
 
 fn main() -> Result<(), Box<dyn Error>> {
     println!("cargo::rerun-if-changed={SCENARIOS}");

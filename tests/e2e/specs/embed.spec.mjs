@@ -157,7 +157,7 @@ test("invalid commands are rejected with a reason", SOAK, async ({ host }) => {
 test("the open command loads a run, which links to the full app and plays to its end", SOAK, async ({ host, baseURL, newUserPage }) => {
   const author = await newUserPage();
   await openApp(author);
-  await openLibraryRun(author, "paxos-back-off");
+  await openLibraryRun(author, "paxos-backoff");
   await pause(author);
   await press(author, ...repeat("ArrowRight", 12));
   const link = await shareLink(author);

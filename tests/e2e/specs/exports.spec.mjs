@@ -44,7 +44,7 @@ test("Mermaid renders a saved sequence diagram", async ({ page, newUserPage }) =
 });
 
 // One eventful scenario per protocol.
-for (const scenario of ["raft-figure-8", "forget-on-restart", "paxos-leader", "register-sloppy", "insync-unclean"]) {
+for (const scenario of ["raft-figure-8", "vote-forget-on-restart", "paxos-leader-crash", "register-sloppy-quorum", "kafka-unclean-election"]) {
   test(`Mermaid parses both diagrams of ${scenario} in both languages`, SOAK, async ({ page, newUserPage }) => {
     const viewer = await loadMermaid(await newUserPage());
     await openApp(page);

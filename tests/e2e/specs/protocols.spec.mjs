@@ -63,7 +63,7 @@ test("Raft handles a forced timeout, a leadership transfer and client requests",
 
 test("compared runs share faults and time, are labeled by their differences, and can be linked", SOAK, async ({ page }) => {
   await openApp(page);
-  await openLibraryRun(page, "raft-returns");
+  await openLibraryRun(page, "raft-disruptive-server");
   await pause(page);
   await press(page, "c");
   const [first, second] = [page.getByTestId("side-first"), page.getByTestId("side-second")];

@@ -16,7 +16,7 @@ async function expectViolated(page, property) {
 
 test("a counterexample is found, played, shared and undone", async ({ page, newUserPage }) => {
   await openApp(page);
-  await openLibraryRun(page, "count-replies-only-leaderless");
+  await openLibraryRun(page, "vote-count-replies-only-leaderless");
   await pause(page);
   await press(page, "Home");
   const start = await expectRun(page, { at: 0 });

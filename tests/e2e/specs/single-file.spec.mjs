@@ -13,7 +13,7 @@ test("the single file plays a run, searches in a worker and shares links", async
   await openApp(page, pathToFileURL(process.env.ONE_FILE).href + SINGLE_WRITE);
   await expectVerdict(page, "committed");
   await pause(page);
-  await openLibraryRun(page, "count-replies-only-leaderless");
+  await openLibraryRun(page, "vote-count-replies-only-leaderless");
   await pause(page);
   await press(page, "Home");
   await page.getByTestId("search-open").click();

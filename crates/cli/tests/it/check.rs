@@ -19,7 +19,7 @@ fn check_directory(files: &[(&str, &str)]) -> Assert {
 
 #[test]
 fn valid_scenario_and_lesson_pass() {
-    quorate(&["check", &scenario("even-split")])
+    quorate(&["check", &scenario("vote-even-split")])
         .arg(repo_path(LESSON))
         .assert()
         .success()

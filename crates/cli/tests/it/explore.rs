@@ -79,7 +79,7 @@ fn violation_in_model_comes_with_counterexample_and_exits_with_1() {
 
 #[test]
 fn counterexample_in_scenario_includes_faults() {
-    let file = scenario("forget-on-restart");
+    let file = scenario("vote-forget-on-restart");
     let options = ["--first", "--budget", "timeouts=0"];
     let report = explore(&[&[&*file], &options[..]].concat()).code(1).json();
     let step = &report["findings"][0]["trace"][4];
@@ -98,7 +98,7 @@ fn counterexample_in_scenario_includes_faults() {
 fn saved_counterexample_replays_the_violation() {
     let directory = directory_with(&[]);
     let saved = directory.path().join("bug.json").display().to_string();
-    let file = scenario("forget-on-restart");
+    let file = scenario("vote-forget-on-restart");
     explore(&[&file, "--first", "--budget", "timeouts=0", "--save", &saved]).code(1);
     quorate(&["run", &saved]).assert().code(1);
     quorate(&["run", &saved, "--check"]).assert().success();
@@ -107,13 +107,13 @@ fn saved_counterexample_replays_the_violation() {
 /// The scenario sends a request to node 4.
 #[test]
 fn requests_to_missing_nodes_are_ignored() {
-    let file = scenario("majority-survives");
+    let file = scenario("vote-partition");
     explore(&[&file, "--set", "nodes=1", "--states", "500"]).success();
 }
 
 #[test]
 fn invalid_arguments_exit_with_2_and_a_reason() {
-    let file = scenario("majority-survives");
+    let file = scenario("vote-partition");
     let cases: [(&[&str], &str); 12] = [
         (&["3pc"], "unknown model '3pc'"),
         (&[&file, "--property", "luck"], "unknown property 'luck'"),

@@ -9,7 +9,7 @@ use predicates::str::contains;
 use crate::support::{AssertExt, directory_with, quorate, read, scenario};
 
 fn export() -> Command {
-    quorate(&["export", &scenario("even-split"), "--format", "json"])
+    quorate(&["export", &scenario("vote-even-split"), "--format", "json"])
 }
 
 fn expected() -> String {
@@ -62,7 +62,7 @@ mod unix {
         let script =
             r#"ulimit -c 0; ulimit -f 1; exec "$0" export "$1" --format json --out run.json"#;
         Command::new("sh")
-            .args(["-c", script, BINARY, &scenario("even-split")])
+            .args(["-c", script, BINARY, &scenario("vote-even-split")])
             .current_dir(directory.path())
             .assert()
             .failure();

@@ -31,7 +31,7 @@ const CHECK: &[&str] = &["check", "."];
 /// Creates inputs that keep each of the commands above busy for a long time.
 fn workload() -> TempDir {
     let directory = directory_with(&[
-        ("scenario.json", &read(scenario("majority-survives"))),
+        ("scenario.json", &read(scenario("vote-partition"))),
         ("history.jsonl", &hard_history()),
         ("0.py", &task_solution("01-nap")),
         ("0.json", &read(repo_path("static/tasks/01-nap.json"))),
@@ -173,7 +173,7 @@ fn interrupted_sweep_reports_a_prefix_of_the_seeds() {
     let first = 11; // as in `SWEEP`
     let last = first - 1 + result.json()["runs"].as_u64().unwrap();
     let result = result.stderr(contains(format!("seeds {}..10000000 ", last + 1)));
-    quorate(&["sweep", &scenario("majority-survives"), "--json"])
+    quorate(&["sweep", &scenario("vote-partition"), "--json"])
         .arg(format!("--seeds={first}..{last}"))
         .assert()
         .stdout(result.text());

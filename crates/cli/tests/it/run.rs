@@ -7,7 +7,7 @@ use crate::support::{AssertExt, parse_json, quorate, read, scenario};
 
 #[test]
 fn violation_is_reported_and_exits_with_1() {
-    let run = quorate(&["run", &scenario("believe-leaders"), "--json"]).assert();
+    let run = quorate(&["run", &scenario("vote-unelected-leader"), "--json"]).assert();
     let report = run.code(1).json();
     assert_eq!(report["properties"][0]["id"], "agreement");
     assert_eq!(report["properties"][0]["status"], "violated");
@@ -30,7 +30,7 @@ fn check_flag_compares_run_with_expectations() {
         let mut command = quorate(&["run", "-", "--check"]);
         command.write_stdin(text).assert()
     };
-    let text = read(scenario("believe-leaders"));
+    let text = read(scenario("vote-unelected-leader"));
     check(text.clone()).success();
     check(text.replace("\"violated\"", "\"holds\""))
         .code(1)
@@ -43,14 +43,14 @@ fn check_flag_compares_run_with_expectations() {
 
 #[test]
 fn output_is_deterministic() {
-    let file = scenario("majority-survives");
+    let file = scenario("vote-partition");
     let run = || quorate(&["run", &file, "--until", "3000", "--json"]).assert();
     run().success().stdout(run().text());
 }
 
 #[test]
 fn lang_option_selects_chinese() {
-    quorate(&["run", &scenario("majority-survives"), "--lang", "zh"])
+    quorate(&["run", &scenario("vote-partition"), "--lang", "zh"])
         .assert()
         .stdout(contains("已提交"));
 }

@@ -67,10 +67,10 @@ fn merged_shards_equal_unsharded_sweep() {
 fn merging_preserves_violations_stale_reads_and_blocks() {
     for (name, statistic) in [
         ("raft-figure-8", "most_leaders_seed"),
-        ("believe-leaders", "violating_seed"),
+        ("vote-unelected-leader", "violating_seed"),
         ("register-stale-read", "stale_reads"),
-        ("chain-double-spend", "reverting_runs"),
-        ("chain-selfish", "attacker_blocks"),
+        ("blockchain-double-spend", "reverting_runs"),
+        ("blockchain-selfish-mining", "attacker_blocks"),
     ] {
         let file = scenario(name);
         let shard = |seeds| quorate(&["sweep", &file, "--json", "--seeds", seeds]).assert();
@@ -128,7 +128,7 @@ fn output_does_not_depend_on_jobs() {
 
 #[test]
 fn latency_is_omitted_if_no_request_succeeds() {
-    let file = scenario("majority-survives");
+    let file = scenario("vote-partition");
     let sweep =
         |percent| quorate(&["sweep", &file, "--seeds", "3", "--availability", percent]).assert();
     sweep("100").stdout(contains("latency:").and(contains("highest latency")));
@@ -137,7 +137,7 @@ fn latency_is_omitted_if_no_request_succeeds() {
 
 #[test]
 fn invalid_arguments_exit_with_2_and_a_reason() {
-    let file = scenario("even-split");
+    let file = scenario("vote-even-split");
     for (option, reason) in [
         ("--vary=nodes=9..1", "FIRST must not exceed LAST"),
         ("--vary=nodes=0..1", "nodes"),

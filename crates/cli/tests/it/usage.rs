@@ -60,14 +60,14 @@ fn reference_documents_every_command_and_option() {
 
 #[test]
 fn option_value_may_follow_equals_sign() {
-    let file = scenario("majority-survives");
+    let file = scenario("vote-partition");
     let run = quorate(&["run", &file, "--until=300", "--json"]).assert();
     assert_eq!(run.json()["at_us"], 300_000);
 }
 
 #[test]
 fn typos_exit_with_2_and_a_suggestion() {
-    let file = scenario("majority-survives");
+    let file = scenario("vote-partition");
     let cases: [(&[&str], &str); 9] = [
         (&["swep"], "'sweep'"),
         (&["run", &file, "--untill", "5"], "'--until'"),
@@ -86,7 +86,7 @@ fn typos_exit_with_2_and_a_suggestion() {
 
 #[test]
 fn dash_reads_scenario_from_stdin() {
-    let file = scenario("majority-survives");
+    let file = scenario("vote-partition");
     let commands: [&[&str]; 4] = [
         &["run"],
         &["link"],
@@ -106,7 +106,7 @@ fn dash_reads_scenario_from_stdin() {
 
 #[test]
 fn closed_pipe_is_silent_and_keeps_exit_code() {
-    let file = scenario("believe-leaders");
+    let file = scenario("vote-unelected-leader");
     let cases: [(&[&str], i32); 3] = [
         (&["run", &file, "--json"], 1),
         (&["export", &file, "--format", "json"], 0),
@@ -123,7 +123,7 @@ fn closed_pipe_is_silent_and_keeps_exit_code() {
 #[cfg(target_os = "linux")]
 #[test]
 fn write_error_exits_with_2() {
-    let file = scenario("majority-survives");
+    let file = scenario("vote-partition");
     let commands: [&[&str]; 10] = [
         &["run", &file],
         &["sweep", &file, "--seeds", "1"],

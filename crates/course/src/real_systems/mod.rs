@@ -251,7 +251,7 @@ mod tests {
     fn simulated_histories_match_real_servers() {
         /// This scenario depends on unlucky timing that did not occur on the real servers, as its
         /// description notes.
-        const TIMING_DEPENDENT: &str = "zab-sync-late";
+        const TIMING_DEPENDENT: &str = "zab-sync-deposed-leader";
         for (scenario, recorded) in RECORDINGS
             .iter()
             .filter(|(_, recording)| recording.scenario != TIMING_DEPENDENT)

@@ -177,8 +177,8 @@ mod tests {
         for (id, key) in [
             ("redis-sentinel", key!("narration.lost")),
             ("redis-cluster", key!("narration.lost")),
-            ("mongodb-one", key!("narration.lost")),
-            ("zab-old-read", key!("narration.stale_read")),
+            ("mongodb-w1", key!("narration.lost")),
+            ("zab-stale-read", key!("narration.stale_read")),
             ("register-stale-read", key!("narration.stale_read")),
         ] {
             let entry = catalog::BUILT_IN_SCENARIOS

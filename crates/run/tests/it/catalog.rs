@@ -113,7 +113,7 @@ fn enabling_all_rules_removes_violations() {
 fn tied_vote_is_retried_until_both_writes_commit() {
     let entry = BUILT_IN_SCENARIOS
         .iter()
-        .find(|entry| entry.id == "even-split")
+        .find(|entry| entry.id == "vote-even-split")
         .expect("the scenario exists");
     let mut run = run_to_end(&entry.scenario());
     let markers = run.timeline(Micros::ZERO, END).markers;
@@ -150,7 +150,7 @@ fn tied_vote_is_retried_until_both_writes_commit() {
 fn caption_shows_concurrent_versions() {
     let entry = BUILT_IN_SCENARIOS
         .iter()
-        .find(|entry| entry.id == "register-sloppy");
+        .find(|entry| entry.id == "register-sloppy-quorum");
     let run = run_to_end(&entry.expect("the scenario exists").scenario());
     let view = run.cluster_view();
     let captions = view.nodes.iter().map(|node| node.view.caption.as_ref());

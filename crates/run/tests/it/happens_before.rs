@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use quorate_core::ids::{Endpoint, Micros};
 use quorate_run::view_model::spacetime::{CausalRelation, DiagramEventKind, Spacetime};
 use quorate_run::{Run, open};
-use quorate_sim::scenario::catalog::BUILT_IN_SCENARIOS;
+use quorate_sim::scenario::catalog::{BUILT_IN_SCENARIOS, by_id};
 
 type VectorClock = BTreeMap<Endpoint, u64>;
 
@@ -95,7 +95,8 @@ fn happens_before_matches_vector_clocks() {
 
 #[test]
 fn delivered_messages_end_at_their_receive_event() {
-    let mut run = open(&BUILT_IN_SCENARIOS[0].scenario()).expect("the scenario is valid");
+    let scenario = by_id("vote-unelected-leader").expect("the scenario exists");
+    let mut run = open(&scenario).expect("the scenario is valid");
     run.advance_to(Micros::from_millis(900));
     let diagram = full_diagram(&run);
     let event = |step: u64| diagram.events.iter().find(|event| event.step == step);

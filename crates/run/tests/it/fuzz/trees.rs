@@ -18,7 +18,12 @@ use super::mutate_bytes;
 /// Returns the seed corpus: the encoded trees of runs with several branches.
 fn tree_corpus() -> Vec<Vec<u8>> {
     let kill = |node| Action::Kill(NodeId(node));
-    let links = ["majority-survives", "raft-returns", "register-sloppy"].map(|id| {
+    let links = [
+        "vote-partition",
+        "raft-disruptive-server",
+        "register-sloppy-quorum",
+    ]
+    .map(|id| {
         let entry = BUILT_IN_SCENARIOS.iter().find(|entry| entry.id == id);
         let mut run =
             open(&entry.expect("the scenario exists").scenario()).expect("the scenario is valid");

@@ -4,7 +4,7 @@
 use crate::known_bugs::harness::CheckCase;
 
 fn equivocating_sender() -> CheckCase {
-    CheckCase::from_catalog_at_ms("broadcast-two-stories", 20)
+    CheckCase::from_catalog_at_ms("broadcast-equivocation", 20)
 }
 
 #[test]
@@ -17,7 +17,7 @@ fn quorums_sharing_only_a_byzantine_node_violate_agreement() {
 #[test]
 fn delivering_on_f_plus_one_messages_violates_agreement() {
     let buggy =
-        CheckCase::from_catalog_at_ms("broadcast-one-honest", 20).properties(&["agreement"]);
+        CheckCase::from_catalog_at_ms("broadcast-small-quorum", 20).properties(&["agreement"]);
     let correct = buggy.clone().enable_all_rules();
     buggy.assert_counterexample_length("agreement", 6, &correct);
 }

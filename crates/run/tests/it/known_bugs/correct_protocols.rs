@@ -84,7 +84,7 @@ fn raft() {
 /// The sender equivocates to node 3. The depth covers the whole state space.
 #[test]
 fn broadcast() {
-    let case = CheckCase::from_catalog_at_ms("broadcast-two-stories", 20);
+    let case = CheckCase::from_catalog_at_ms("broadcast-equivocation", 20);
     case.properties(&["agreement", "converges"])
         .check_liveness()
         .assert_holds_to_depth(30);
@@ -103,7 +103,8 @@ fn zab() {
 /// longer chain. The third is like the second, but the five have also finalized a payment.
 #[test]
 fn finality() {
-    let even_split = CheckCase::from_catalog_at_ms("chain-half", 2_150).enable_all_rules();
+    let even_split =
+        CheckCase::from_catalog_at_ms("blockchain-half-stake-quorum", 2_150).enable_all_rules();
     even_split
         .properties(SAFETY_PROPERTIES)
         .budget(BudgetKind::Timeout, 2)

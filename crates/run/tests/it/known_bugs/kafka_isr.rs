@@ -21,7 +21,7 @@ fn unclean_election_loses_committed_write() {
 /// Node 1 lacks that write.
 #[test]
 fn rejoining_isr_too_early_violates_agreement() {
-    let buggy = CheckCase::from_catalog_at_ms("insync-rejoin", 2_200)
+    let buggy = CheckCase::from_catalog_at_ms("kafka-early-isr-rejoin", 2_200)
         .properties(&["agreement"])
         .budget(BudgetKind::Timeout, 3);
     let correct = buggy.clone().enable_all_rules();

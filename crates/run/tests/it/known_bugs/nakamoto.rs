@@ -19,7 +19,7 @@ fn unvalidated_payment_is_spent_twice() {
 /// In a 2-2 partition each side mines one more block, and then has half of the votes in its chain.
 #[test]
 fn finalizing_with_half_of_the_votes_violates_agreement() {
-    let buggy = CheckCase::from_catalog_at_ms("chain-half", 2_150)
+    let buggy = CheckCase::from_catalog_at_ms("blockchain-half-stake-quorum", 2_150)
         .properties(&["agreement"])
         .budget(BudgetKind::Timeout, 2);
     let correct = buggy.clone().enable_all_rules();

@@ -92,7 +92,7 @@ fn committing_old_term_entry_by_count_loses_it() {
 /// the leader.
 #[test]
 fn membership_change_before_first_commit_loses_entry() {
-    let buggy = CheckCase::from_catalog_at_ms("raft-early-change", 490)
+    let buggy = CheckCase::from_catalog_at_ms("raft-early-membership-change", 490)
         .properties(&["survival"])
         .budget(BudgetKind::Timeout, 2)
         .budget(BudgetKind::Admin, 1);

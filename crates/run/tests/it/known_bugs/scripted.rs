@@ -67,7 +67,7 @@ fn correct_student_programs_have_no_counterexamples() {
     check_student_programs("tests/fixtures/programs/right", false);
 }
 
-const CORRECT_EXAMPLES: [&str; 3] = ["own-abd", "own-leader", "own-paxos"];
+const CORRECT_EXAMPLES: [&str; 3] = ["python-abd", "python-leader-election", "python-paxos"];
 
 #[test]
 #[ignore = "soak"]
@@ -80,21 +80,21 @@ fn correct_examples_have_no_counterexamples() {
 #[test]
 fn buggy_examples_violate_the_expected_property() {
     let expected = [
-        ("own-backup", PropertyId::Linearizable),
-        ("own-elect-document", PropertyId::RequestsAnswered),
-        ("own-lock", PropertyId::NoProgramFailure),
+        ("python-async-replication", PropertyId::Linearizable),
+        ("python-article-election", PropertyId::RequestsAnswered),
+        ("python-lease-no-fencing", PropertyId::NoProgramFailure),
         // The lock service is a single point of failure.
-        ("own-lock-fenced", PropertyId::RequestsAnswered),
-        ("own-majority-write", PropertyId::Linearizable),
-        ("own-no-write-back", PropertyId::Linearizable),
-        ("own-one-one", PropertyId::Linearizable),
-        ("own-paxos-own-value", PropertyId::Agreement),
-        ("own-two-phase", PropertyId::RequestsAnswered),
-        ("own-vote-document", PropertyId::Linearizable),
+        ("python-lease-fencing", PropertyId::RequestsAnswered),
+        ("python-majority-write", PropertyId::Linearizable),
+        ("python-no-write-back", PropertyId::Linearizable),
+        ("python-stale-read", PropertyId::Linearizable),
+        ("python-paxos-ignore-accepted", PropertyId::Agreement),
+        ("python-two-phase-commit", PropertyId::RequestsAnswered),
+        ("python-article-vote", PropertyId::Linearizable),
     ];
     let examples = BUILT_IN_SCENARIOS
         .iter()
-        .filter(|entry| entry.id.starts_with("own-"));
+        .filter(|entry| entry.id.starts_with("python-"));
     assert_eq!(examples.count(), expected.len() + CORRECT_EXAMPLES.len());
     // Liveness is searched last, after all safety searches have been exhausted.
     let selected = expected

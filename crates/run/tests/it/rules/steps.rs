@@ -25,7 +25,7 @@ fn bundled(id: &str) -> Scenario {
 
 /// Returns the run just after node 3 has become a candidate, and node 2's upcoming step.
 fn before_vote() -> (Run, StepRules) {
-    let mut scenario = bundled("raft-vote-for-anyone");
+    let mut scenario = bundled("raft-no-election-restriction");
     scenario.disabled_rules.clear();
     let mut run = open_scenario(&scenario);
     run.advance_to(millis(700));
@@ -184,7 +184,7 @@ fn leader_repairs_follower_that_deleted_acknowledged_entries() {
 #[test]
 fn disabled_rule_is_shown_as_disabled() {
     let (_, correct) = before_vote();
-    let mut run = open_scenario(&bundled("raft-vote-for-anyone"));
+    let mut run = open_scenario(&bundled("raft-no-election-restriction"));
     run.advance_to(correct.at);
     let step = run.step_rules(correct.step).expect("the step is recorded");
     let vote = decision(&step, DecisionPoint::RaftGrantVote);
@@ -216,7 +216,7 @@ fn refusal_leaves_later_decision_points_unreached() {
 
 #[test]
 fn pbft_checks_all_its_rules_and_allows_no_override() {
-    let mut run = open_scenario(&bundled("pbft-silent-primary"));
+    let mut run = open_scenario(&bundled("pbft-view-change"));
     // A replica with a slow clock joins the view change before its own timer fires.
     let slow_clock = Action::Skew {
         node: NodeId(3),

@@ -183,7 +183,7 @@ fn deep_search_finds_raft_figure_8() {
 
 #[test]
 fn search_checks_linearizability_if_guaranteed() {
-    let buggy = from_catalog("register-no-choosing");
+    let buggy = from_catalog("register-no-version-comparison");
     assert_counterexample(&buggy, Micros::ZERO, PropertyId::Linearizable, 12);
 }
 

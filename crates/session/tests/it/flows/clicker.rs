@@ -41,7 +41,7 @@ fn present_with(open: Intent) -> TestUser {
 }
 
 fn majority_survives() -> Rc<Scenario> {
-    Rc::new(catalog::by_id("majority-survives").expect("the scenario is built in"))
+    Rc::new(catalog::by_id("vote-partition").expect("the scenario is built in"))
 }
 
 /// Clicks through to the end and returns the caption at each stop.

@@ -36,47 +36,64 @@ fn open_feature(query: &str) -> TestUser {
 fn textbook_terms_find_the_entries_that_demonstrate_them() {
     let user = open_with_query(&[]);
     let cases: &[(&str, &[&str])] = &[
-        ("RequestVote", &["run:raft", "run:raft-vote-for-anyone"]),
+        (
+            "RequestVote",
+            &["run:raft", "run:raft-no-election-restriction"],
+        ),
         ("AppendEntries", &["run:raft", "run:raft-figure-8"]),
         ("commitIndex", &["run:raft"]),
         ("joint consensus", &["run:raft"]),
-        ("PreVote", &["run:raft-trial-vote"]),
-        ("Prepare", &["run:paxos", "run:paxos-duel", "run:pbft"]),
+        ("PreVote", &["run:raft-pre-vote"]),
+        ("Prepare", &["run:paxos", "run:paxos-livelock", "run:pbft"]),
         (
             "fencing token",
             &[
                 "run:lock-fencing",
                 "run:lock-no-fencing",
-                "run:own-lock-fenced",
+                "run:python-lease-fencing",
             ],
         ),
         (
             "lease",
-            &["run:lock", "run:own-lock", "run:raft-slow-clock"],
+            &[
+                "run:lock",
+                "run:python-lease-no-fencing",
+                "run:raft-slow-clock",
+            ],
         ),
-        ("hinted handoff", &["run:register", "run:register-sloppy"]),
+        (
+            "hinted handoff",
+            &["run:register", "run:register-sloppy-quorum"],
+        ),
         (
             "lost update",
-            &["run:register-lost-addition", "system:use-counter"],
+            &["run:register-lost-update", "system:use-counter"],
         ),
         (
             "stale read",
-            &["run:register-stale-read", "run:own-one-one"],
+            &["run:register-stale-read", "run:python-stale-read"],
         ),
         ("read repair", &["run:register", "run:register-write-back"]),
         ("anti-entropy", &["run:register"]),
-        ("view change", &["run:pbft", "run:pbft-silent-primary"]),
+        ("view change", &["run:pbft", "run:pbft-view-change"]),
         (
             "unclean leader election",
-            &["run:kafka_isr", "run:insync-unclean"],
+            &["run:kafka_isr", "run:kafka-unclean-election"],
         ),
         (
             "split brain",
-            &["run:half-is-enough", "run:believe-leaders"],
+            &["run:vote-half-quorum", "run:vote-unelected-leader"],
         ),
-        ("two-phase commit", &["run:own-two-phase"]),
-        ("Byzantine", &["run:pbft", "run:vote-liar", "lesson:liars"]),
-        ("脑裂", &["run:half-is-enough"]),
+        ("two-phase commit", &["run:python-two-phase-commit"]),
+        (
+            "Byzantine",
+            &[
+                "run:pbft",
+                "run:vote-byzantine-one-of-three",
+                "lesson:liars",
+            ],
+        ),
+        ("脑裂", &["run:vote-half-quorum"]),
         ("租约", &["run:lock-fencing"]),
         ("读修复", &["run:register"]),
     ];

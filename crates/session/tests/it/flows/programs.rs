@@ -73,7 +73,7 @@ fn type_program(user: &mut TestUser, program: &str) {
 #[test]
 fn edited_program_runs_and_verification_finds_counterexample() {
     let mut user = open_with_query(&[]);
-    let scenario = catalog::by_id("own-one-one").expect("the scenario is built in");
+    let scenario = catalog::by_id("python-stale-read").expect("the scenario is built in");
     user.dispatch(Intent::OpenScenario(Rc::new(scenario)));
     let program = user
         .session
@@ -295,7 +295,7 @@ fn two_phase_preset_opens_with_comparison() {
         assert!(user.session.narration().caption().is_some());
     };
     let mut user = open_with_query(&[("view", "explore")]);
-    user.dispatch(open("own-two-phase"));
+    user.dispatch(open("python-two-phase-commit"));
     assert_comparing(&user);
     let link = user.link();
     let launch = Launch {
@@ -305,7 +305,7 @@ fn two_phase_preset_opens_with_comparison() {
     assert_comparing(&launch.open());
 
     // The side-by-side comparison closes when another built-in scenario is opened.
-    user.dispatch(open("own-abd"));
+    user.dispatch(open("python-abd"));
     assert!(user.session.active_run().comparison.second().is_none());
     assert!(user.session.narration().caption().is_none());
 }
