@@ -14,7 +14,7 @@ use crate::step::step;
 /// Right and wrong programs, in one folder per task.
 const CORPUS: &str = "tests/fixtures/submissions";
 /// Single-decree Paxos. The two Paxos tasks take longest to grade.
-const PAXOS_TASK: &str = "second-vote";
+const PAXOS_TASK: &str = "paxos";
 
 const CLASS_SIZE: usize = 200;
 const JOBS: &str = "2";

@@ -172,7 +172,7 @@ mod tests {
     #[test]
     fn header_round_trips_and_is_not_repeated() {
         let header = Header {
-            task: Some("nap".to_owned()),
+            task: Some("durability".to_owned()),
             student: Some("张三".to_owned()),
         };
         let file = header.prepend_to(PROGRAM);
@@ -183,9 +183,9 @@ mod tests {
     #[test]
     fn header_is_found_below_comments_but_not_below_code() {
         let task_of = |text| Header::split(text).0.task;
-        let task = task_of("#!/usr/bin/python\n\n# Quorate task: nap\n");
-        assert_eq!(task.as_deref(), Some("nap"));
-        assert_eq!(task_of("x = 1\n# Quorate task: nap\n"), None);
+        let task = task_of("#!/usr/bin/python\n\n# Quorate task: durability\n");
+        assert_eq!(task.as_deref(), Some("durability"));
+        assert_eq!(task_of("x = 1\n# Quorate task: durability\n"), None);
     }
 
     #[test]

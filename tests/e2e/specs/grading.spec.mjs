@@ -82,7 +82,7 @@ async function expectNativeVerdicts(page, taskId, names) {
 }
 
 test("verdicts and bounds equal the native ones for a few submissions", ({ page }) =>
-  expectNativeVerdicts(page, "three-towers", ["right_sequential.py", "wrong_const.py", "wrong_offbyone.py"]));
+  expectNativeVerdicts(page, "replication", ["right_sequential.py", "wrong_const.py", "wrong_offbyone.py"]));
 
 for (const { id } of TASKS) {
   test(`verdicts and bounds equal the native ones for every submission to ${id}`, SOAK, ({ page }) => {

@@ -100,7 +100,7 @@ fn output_does_not_depend_on_jobs() {
 
 #[test]
 fn surviving_mutants_are_listed_unless_skipped() {
-    let mut task = parse_json(&read(repo_path("static/tasks/01-nap.json")));
+    let mut task = parse_json(&read(repo_path("static/tasks/01-durability.json")));
     let solution = task["solution"].as_array_mut().unwrap();
     solution.insert(2, "        unused = None".into());
     task["wrong"] = serde_json::json!([]);

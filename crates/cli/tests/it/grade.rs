@@ -12,10 +12,10 @@ use tempfile::TempDir;
 use crate::support::{AssertExt, directory_with, quorate, read, repo_path, task_solution};
 
 fn solution() -> String {
-    task_solution("01-nap")
+    task_solution("01-durability")
 }
 
-/// Returns a program for the task `nap` that acknowledges writes without storing them.
+/// Returns a program for the task `durability` that acknowledges writes without storing them.
 fn forgetful_program() -> String {
     solution().replace("self.disk[key] = value", "pass")
 }
@@ -36,16 +36,23 @@ fn table_explains_failures_and_exits_with_1() {
     ]);
     grade(
         &directory,
-        &["nap", ".", "--jobs", "2", "--page", "https://a.example/"],
+        &[
+            "durability",
+            ".",
+            "--jobs",
+            "2",
+            "--page",
+            "https://a.example/",
+        ],
     )
     .code(1)
     .stdout(starts_with(
-        "Student  File       Task  Result   Score  Out of\n",
+        "Student  File       Task        Result   Score  Out of\n",
     ))
-    .stdout(contains("\nann      ann.py     nap   solved   "))
-    .stdout(contains("\n张三     张三.py    nap   wrong    0"))
+    .stdout(contains("\nann      ann.py     durability  solved   "))
+    .stdout(contains("\n张三     张三.py    durability  wrong    0"))
     .stdout(contains("\n    https://a.example/#s="))
-    .stdout(contains("\n         notes.txt        skipped\n"))
+    .stdout(contains("\n         notes.txt              skipped\n"))
     .stdout(ends_with(
         "1 of 2 submissions solved. 1 file was not graded.\n",
     ));
@@ -61,7 +68,7 @@ fn json_has_one_line_per_program_and_skipped_files_go_to_stderr() {
             &solution().replace("return True", "retrun True"),
         ),
     ]);
-    let result = grade(&directory, &["nap", ".", "--json"]).code(1);
+    let result = grade(&directory, &["durability", ".", "--json"]).code(1);
     let reports = result
         .stderr(starts_with("notes.txt: skipped: "))
         .json_lines();
@@ -84,13 +91,16 @@ fn unreadable_file_exits_with_2_and_others_are_still_graded() {
     let gbk = [b"# Student: \xd5\xc5\xc8\xfd\n", solution().as_bytes()].concat();
     fs::write(directory.path().join("a.py"), b"\xff\xff\xff").unwrap();
     fs::write(directory.path().join("b.py"), gbk).unwrap();
-    grade(&directory, &["nap", "a.py", "b.py", "--format", "csv"])
-        .code(2)
-        .stdout(starts_with(
-            "\u{feff}Student,File,Task,Result,Score,Out of,",
-        ))
-        .stdout(contains("\r\n张三,b.py,nap,solved,"))
-        .stdout(contains("\r\n,a.py,,not graded,"));
+    grade(
+        &directory,
+        &["durability", "a.py", "b.py", "--format", "csv"],
+    )
+    .code(2)
+    .stdout(starts_with(
+        "\u{feff}Student,File,Task,Result,Score,Out of,",
+    ))
+    .stdout(contains("\r\n张三,b.py,durability,solved,"))
+    .stdout(contains("\r\n,a.py,,not graded,"));
 }
 
 #[test]
@@ -98,11 +108,11 @@ fn progress_file_is_graded_by_its_programs_and_tasks_are_detected() {
     let progress = json!({
         "format": "quorate-progress",
         "version": 1,
-        "solved_tasks": ["nap"],
-        "programs": { "nap": forgetful_program() },
+        "solved_tasks": ["durability"],
+        "programs": { "durability": forgetful_program() },
     });
     let directory = directory_with(&[
-        ("class/ann/nap.py", &solution()),
+        ("class/ann/durability.py", &solution()),
         ("class/bob/quorate-progress.json", &progress.to_string()),
     ]);
     let inputs = ["class/bob/quorate-progress.json", "class"];
@@ -110,11 +120,14 @@ fn progress_file_is_graded_by_its_programs_and_tasks_are_detected() {
     grade(&directory, &[&inputs[..], &options].concat())
         .code(1)
         .stdout("");
-    let max = quorate_course::task::find("nap").unwrap().checks.len();
+    let max = quorate_course::task::find("durability")
+        .unwrap()
+        .checks
+        .len();
     assert_eq!(
         read(directory.path().join("totals.csv")),
         format!(
-            "\u{feff}Student,nap,Total,Out of,Notes\r\n\
+            "\u{feff}Student,durability,Total,Out of,Notes\r\n\
              ann,{max},{max},{max},\r\nbob,0,0,{max},\r\n"
         )
     );
@@ -124,7 +137,7 @@ fn progress_file_is_graded_by_its_programs_and_tasks_are_detected() {
 fn replay_link_reaches_the_failure_and_depends_on_the_seed() {
     let directory = directory_with(&[("ann.py", &forgetful_program())]);
     let link_for = |seed| {
-        let report = grade(&directory, &["nap", ".", "--json", "--seed", seed]).json();
+        let report = grade(&directory, &["durability", ".", "--json", "--seed", seed]).json();
         report["checks"][0]["replay"].as_str().unwrap().to_owned()
     };
     let link = link_for("1");
@@ -154,7 +167,8 @@ fn replay_link_reaches_the_failure_and_depends_on_the_seed() {
 
 #[test]
 fn task_is_read_from_a_file_or_stdin() {
-    let task = read(repo_path("static/tasks/01-nap.json")).replace("\"nap\"", "\"week-1\"");
+    let task =
+        read(repo_path("static/tasks/01-durability.json")).replace("\"durability\"", "\"week-1\"");
     let directory = directory_with(&[("class/ann.py", &solution()), ("task.json", &task)]);
     let solved = || contains("ann.py  week-1  solved");
     grade(&directory, &["task.json", "class"])
@@ -168,17 +182,17 @@ fn task_is_read_from_a_file_or_stdin() {
 #[test]
 fn directory_without_programs_exits_with_2() {
     let directory = directory_with(&[("ann.zip", "")]);
-    grade(&directory, &["nap", "."])
+    grade(&directory, &["durability", "."])
         .code(2)
         .stderr(contains("ann.zip: skipped: Unpack"))
         .stderr(contains("no .py files"));
-    let results = grade(&directory, &["nap", ".", "--format", "gradescope"]).code(2);
+    let results = grade(&directory, &["durability", ".", "--format", "gradescope"]).code(2);
     assert_eq!(results.json()["score"], 0);
 }
 
 #[test]
 fn submitted_file_cannot_become_the_task() {
-    let task = read(repo_path("static/tasks/01-nap.json"));
+    let task = read(repo_path("static/tasks/01-durability.json"));
     let directory = directory_with(&[("class/aaron.json", &task), ("class/ann.py", &solution())]);
     grade(&directory, &["class/aaron.json", "class/ann.py"])
         .code(2)
@@ -190,7 +204,7 @@ fn submitted_file_cannot_become_the_task() {
 fn symbolic_link_is_reported_instead_of_graded() {
     let directory = directory_with(&[("class/ann.py", &solution())]);
     std::os::unix::fs::symlink("ann.py", directory.path().join("class/bob.py")).unwrap();
-    grade(&directory, &["nap", "class"])
+    grade(&directory, &["durability", "class"])
         .code(2)
         .stdout(contains("not a regular file"));
 }

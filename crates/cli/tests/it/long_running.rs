@@ -25,7 +25,7 @@ const BUSY_CPU_TICKS: u64 = 15;
 const SWEEP: &[&str] = &["sweep", "scenario.json", "--seeds", "11..10000000"];
 const EXPLORE: &[&str] = &["explore", "2pc", "--set", "rms=12"];
 const LINEARIZE: &[&str] = &["linearize", "history.jsonl", "--model", "cas"];
-const GRADE: &[&str] = &["grade", "nap", "."];
+const GRADE: &[&str] = &["grade", "durability", "."];
 const CHECK: &[&str] = &["check", "."];
 
 /// Creates inputs that keep each of the commands above busy for a long time.
@@ -33,8 +33,11 @@ fn workload() -> TempDir {
     let directory = directory_with(&[
         ("scenario.json", &read(scenario("vote-partition"))),
         ("history.jsonl", &hard_history()),
-        ("0.py", &task_solution("01-nap")),
-        ("0.json", &read(repo_path("static/tasks/01-nap.json"))),
+        ("0.py", &task_solution("01-durability")),
+        (
+            "0.json",
+            &read(repo_path("static/tasks/01-durability.json")),
+        ),
     ]);
     for extension in ["py", "json"] {
         let path = |copy: usize| directory.path().join(format!("{copy}.{extension}"));
@@ -213,7 +216,7 @@ fn interrupted_check_reports_checked_files() {
 
 #[test]
 fn second_sigint_exits_without_results() {
-    let slow_task = repo_path("static/tasks/05-seen-is-seen.json");
+    let slow_task = repo_path("static/tasks/05-read-write-back.json");
     let (mut stderr, writer) = std::io::pipe().unwrap();
     let process = Process::spawn(&["check"], &[slow_task.to_str().unwrap()], writer);
     process.wait_until_busy();

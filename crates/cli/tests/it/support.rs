@@ -54,7 +54,7 @@ pub fn directory_with(files: &[(&str, &str)]) -> TempDir {
     directory
 }
 
-/// Returns the source of the reference solution of a bundled task, such as `01-nap`.
+/// Returns the source of the reference solution of a bundled task, such as `01-durability`.
 pub fn task_solution(file_stem: &str) -> String {
     let task = parse_json(&read(repo_path(&format!("static/tasks/{file_stem}.json"))));
     let lines: Vec<String> =

@@ -77,7 +77,7 @@ fn typos_exit_with_2_and_a_suggestion() {
         (&["explore", "abd", "--set", "server=1"], "'servers'?"),
         (&["explore", &file, "--about", "agrement"], "'agreement'?"),
         (&["formula", "double-spent"], "'double-spend'?"),
-        (&["grade", "three-tower", "."], "'three-towers'?"),
+        (&["grade", "replicaton", "."], "'replication'?"),
     ];
     for (args, suggestion) in cases {
         quorate(args).assert().code(2).stderr(contains(suggestion));

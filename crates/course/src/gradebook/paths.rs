@@ -1,7 +1,7 @@
 //! Infers a submission's task and author from its path.
 //!
-//! Paths use `/` on every platform. Common layouts are `ann.py`, `ann_nap.py`, `ann/nap.py` and
-//! `nap/ann.py`.
+//! Paths use `/` on every platform. Common layouts are `ann.py`, `ann_paxos.py`, `ann/paxos.py` and
+//! `paxos/ann.py`.
 
 use std::ops::Range;
 
@@ -58,7 +58,7 @@ impl AuthorHints {
         let folders: Vec<String> = folders.filter(|name| !name.is_empty()).collect();
         AuthorHints {
             folder: folders.join("/"),
-            // Browsers number downloads of the same name, as in `nap (2).py`.
+            // Browsers number downloads of the same name, as in `paxos (2).py`.
             file: if file.starts_with('(') {
                 file_name.to_owned()
             } else {
@@ -117,15 +117,15 @@ mod tests {
 
     #[test]
     fn task_is_the_innermost_whole_word() {
-        let task_ids = ["nap", "nap-2", "old-key"];
+        let task_ids = ["paxos", "paxos-2", "leader-election"];
         for (path, task) in [
-            ("ann/nap.py", Some("nap")),
-            ("Old Key/ann.py", Some("old-key")),
-            ("nap/ann_OLD_KEY.py", Some("old-key")),
-            ("2024001张三nap.py", Some("nap")),
-            ("ann-nap-2.py", Some("nap-2")),
-            ("ann-nap-20.py", Some("nap")),
-            ("napoleon/snap.py", None),
+            ("ann/paxos.py", Some("paxos")),
+            ("Leader Election/ann.py", Some("leader-election")),
+            ("paxos/ann_LEADER_ELECTION.py", Some("leader-election")),
+            ("2024001张三paxos.py", Some("paxos")),
+            ("ann-paxos-2.py", Some("paxos-2")),
+            ("ann-paxos-20.py", Some("paxos")),
+            ("paxoses/multipaxos.py", None),
         ] {
             assert_eq!(task_in(path, &task_ids), task, "{path}");
         }

@@ -42,7 +42,7 @@ fn progress_file(student: Option<&str>, task_ids: &[&str]) -> String {
     let programs = task_ids.iter().map(|id| ((*id).to_owned(), String::new()));
     let progress = Progress {
         student: student.map(str::to_owned),
-        solved_tasks: BTreeSet::from(["old-key".to_owned()]),
+        solved_tasks: BTreeSet::from(["fencing-tokens".to_owned()]),
         programs: BTreeMap::from_iter(programs),
         ..Progress::default()
     };
@@ -81,14 +81,32 @@ fn out_of(task_id: &str) -> u32 {
 #[test]
 fn student_and_task_are_derived_from_common_layouts() {
     for paths in [
-        ["hw/ann/captain.py", "hw/ann/nap.py", "hw/bob/01-nap.py"],
-        ["hw/captain/ann.py", "hw/nap/ann.py", "hw/nap/bob.PY"],
-        ["ann-captain.py", "ann_nap.py", "nap_bob.py"],
-        ["ann/captain/main.py", "ann/nap/main.py", "bob/nap/main.py"],
+        [
+            "hw/ann/leader-election.py",
+            "hw/ann/durability.py",
+            "hw/bob/01-durability.py",
+        ],
+        [
+            "hw/leader-election/ann.py",
+            "hw/durability/ann.py",
+            "hw/durability/bob.PY",
+        ],
+        [
+            "ann-leader-election.py",
+            "ann_durability.py",
+            "durability_bob.py",
+        ],
+        [
+            "ann/leader-election/main.py",
+            "ann/durability/main.py",
+            "bob/durability/main.py",
+        ],
     ] {
         let gradebook = gradebook(&[], &paths.map(|path| (path, "")));
-        let expected = ["ann: captain", "ann: nap", "bob: nap"];
-        assert_eq!(attributions(&gradebook), expected, "{paths:?}");
+        let mut found = attributions(&gradebook);
+        found.sort();
+        let expected = ["ann: durability", "ann: leader-election", "bob: durability"];
+        assert_eq!(found, expected, "{paths:?}");
     }
 }
 
@@ -97,54 +115,70 @@ fn programs_for_one_task_in_one_folder_are_from_different_students() {
     let paths = [
         "hw/a/ann.py",
         "hw/a/bob.py",
-        "hw/nap (1).py",
-        "hw/nap (2).py",
+        "hw/durability (1).py",
+        "hw/durability (2).py",
     ];
-    let gradebook = gradebook(&["nap"], &paths.map(|path| (path, "")));
+    let gradebook = gradebook(&["durability"], &paths.map(|path| (path, "")));
     let expected = [
-        "a/ann: nap",
-        "a/bob: nap",
-        "nap (1).py: nap",
-        "nap (2).py: nap",
+        "a/ann: durability",
+        "a/bob: durability",
+        "durability (1).py: durability",
+        "durability (2).py: durability",
     ];
     assert_eq!(attributions(&gradebook), expected);
 }
 
 #[test]
 fn header_takes_precedence_over_the_path_and_the_chosen_folder() {
-    let header = "# Quorate task: captain\n# Student: 张三\n";
-    let gradebook = gradebook(&[], &[("nap/1_nap.py", header), ("nap/ann.py", "")]);
-    assert_eq!(attributions(&gradebook), ["张三: captain", "ann: nap"]);
+    let header = "# Quorate task: leader-election\n# Student: 张三\n";
+    let gradebook = gradebook(
+        &[],
+        &[
+            ("durability/1_durability.py", header),
+            ("durability/ann.py", ""),
+        ],
+    );
+    assert_eq!(
+        attributions(&gradebook),
+        ["张三: leader-election", "ann: durability"]
+    );
     assert_eq!(gradebook.submissions()[1].file, "ann.py");
 }
 
 #[test]
 fn assigned_task_applies_unless_a_file_names_only_another() {
-    let other_header = "# Quorate task: captain\n";
+    let other_header = "# Quorate task: leader-election\n";
     let files = [
-        ("captain/ann.py", ""),
-        ("captain/bob.py", other_header),
-        ("captain/cat_nap.py", other_header),
+        ("leader-election/ann.py", ""),
+        ("leader-election/bob.py", other_header),
+        ("leader-election/cat_durability.py", other_header),
     ];
-    let gradebook = gradebook(&["nap"], &files);
-    assert_eq!(attributions(&gradebook), ["ann: nap", "cat: nap"]);
+    let gradebook = gradebook(&["durability"], &files);
+    assert_eq!(
+        attributions(&gradebook),
+        ["ann: durability", "cat: durability"]
+    );
     let skipped = ("bob.py", NoticeKind::Skipped, "gradebook.other_task");
     assert_eq!(notices(&gradebook), [skipped]);
 }
 
 #[test]
 fn progress_file_gives_one_submission_per_program_and_no_credit_for_flags() {
-    let named = progress_file(Some("Ann Lee"), &["captain", "nap"]);
-    let unnamed = progress_file(None, &["captain"]);
+    let named = progress_file(Some("Ann Lee"), &["leader-election", "durability"]);
+    let unnamed = progress_file(None, &["leader-election"]);
     let files = [
         ("a.json", named.as_str()),
         ("bob_quorate-progress.json", &unnamed),
     ];
-    let expected = ["Ann Lee: captain", "Ann Lee: nap", "bob: captain"];
+    let expected = [
+        "Ann Lee: durability",
+        "Ann Lee: leader-election",
+        "bob: leader-election",
+    ];
     assert_eq!(attributions(&gradebook(&[], &files)), expected);
 
-    let gradebook = gradebook(&["nap", "old-key"], &files);
-    assert_eq!(attributions(&gradebook), ["Ann Lee: nap"]);
+    let gradebook = gradebook(&["durability", "fencing-tokens"], &files);
+    assert_eq!(attributions(&gradebook), ["Ann Lee: durability"]);
     let skipped = (files[1].0, NoticeKind::Skipped, "gradebook.no_programs");
     assert_eq!(notices(&gradebook), [skipped]);
 }
@@ -154,22 +188,22 @@ fn every_visible_file_is_graded_or_reported() {
     use NoticeKind::{Skipped, Unreadable};
     let files = [
         (".hw/.git/hook.py", ""),
-        (".hw/__MACOSX/nap.py", ""),
+        (".hw/__MACOSX/durability.py", ""),
         (".hw/a.json", "{}"),
         (".hw/b.json", r#"{"format": "quorate-progress", "#),
         (".hw/c.zip", ""),
         (".hw/d.py", ""),
-        (".hw/e_nap.py", "\0"),
-        (".hw/f_nap.py", ""),
+        (".hw/e_durability.py", "\0"),
+        (".hw/f_durability.py", ""),
     ];
     let gradebook = gradebook(&[], &files);
-    assert_eq!(attributions(&gradebook), ["f: nap"]);
+    assert_eq!(attributions(&gradebook), ["f: durability"]);
     let expected = [
         ("a.json", Skipped, "gradebook.other_file"),
         ("b.json", Unreadable, "progress_file.damaged"),
         ("c.zip", Skipped, "gradebook.archive"),
         ("d.py", Unreadable, "gradebook.no_task"),
-        ("e_nap.py", Unreadable, "program_file.not_text"),
+        ("e_durability.py", Unreadable, "program_file.not_text"),
     ];
     assert_eq!(notices(&gradebook), expected);
 }
@@ -177,12 +211,12 @@ fn every_visible_file_is_graded_or_reported() {
 #[test]
 fn table_of_one_task_has_a_column_per_check() {
     let mut gradebook = gradebook(
-        &["captain"],
+        &["leader-election"],
         &[("ann.py", ""), ("bob.py", ""), ("c.txt", "")],
     );
-    gradebook.record(1, report("captain", Some(FailureKind::Wrong)));
+    gradebook.record(1, report("leader-election", Some(FailureKind::Wrong)));
     let Table { header, rows } = gradebook.table(&FORMAT);
-    let max = out_of("captain");
+    let max = out_of("leader-election");
     assert_eq!(header.len(), 8 + max as usize);
     assert!(rows.iter().all(|row| row.len() == header.len()));
     let [bob, skipped] = &rows[..] else {
@@ -190,7 +224,7 @@ fn table_of_one_task_has_a_column_per_check() {
     };
     assert_eq!(
         bob[..4],
-        ["bob", "bob.py", "captain", "wrong"].map(Cell::text)
+        ["bob", "bob.py", "leader-election", "wrong"].map(Cell::text)
     );
     assert_eq!(bob[4..8], [max - 1, max, 1, 0].map(Cell::Number));
     assert!(matches!(bob.last(), Some(Cell::Link(url)) if url.starts_with(FORMAT.page_url)));
@@ -207,23 +241,23 @@ fn totals_count_the_best_submission_and_note_what_needs_review() {
     let mut gradebook = gradebook(
         &[],
         &[
-            ("1_nap.py", by_ann),
-            ("2_nap.py", by_ann),
-            ("ann_captain.py", ""),
-            ("bob_nap.py", ""),
+            ("1_durability.py", by_ann),
+            ("2_durability.py", by_ann),
+            ("ann_leader-election.py", ""),
+            ("bob_durability.py", ""),
         ],
     );
-    gradebook.record(0, report("nap", None));
-    gradebook.record(1, report("nap", Some(FailureKind::Wrong)));
-    gradebook.record(2, report("captain", Some(FailureKind::Unsupported)));
+    gradebook.record(0, report("durability", None));
+    gradebook.record(1, report("durability", Some(FailureKind::Wrong)));
+    gradebook.record(2, report("leader-election", Some(FailureKind::Unsupported)));
     gradebook.record_error(3, key!("gradebook.grader_failed").into());
-    let (nap, captain) = (out_of("nap"), out_of("captain"));
-    let (max, ann_captain) = (nap + captain, captain - 1);
+    let (durability, election) = (out_of("durability"), out_of("leader-election"));
+    let (max, ann_election) = (durability + election, election - 1);
     let expected = format!(
-        "\u{feff}Student,nap,captain,Total,Out of,Notes\r\n\
-         ann,{nap},{ann_captain},{},{max},nap: the best of 2 submissions counts. \
-         captain: uses unsupported Python and needs to be graded by hand.\r\n\
-         bob,,,0,{max},nap: not graded.\r\n",
+        "\u{feff}Student,durability,leader-election,Total,Out of,Notes\r\n\
+         ann,{durability},{ann_election},{},{max},durability: the best of 2 submissions counts. \
+         leader-election: uses unsupported Python and needs to be graded by hand.\r\n\
+         bob,,,0,{max},durability: not graded.\r\n",
         max - 1
     );
     assert_eq!(gradebook.totals(Lang::En).to_csv(), expected);
@@ -231,16 +265,19 @@ fn totals_count_the_best_submission_and_note_what_needs_review() {
 
 #[test]
 fn gradescope_results_include_tasks_without_a_submission() {
-    let mut gradebook = gradebook(&["captain", "nap"], &[("captain.py", ""), ("a.txt", "")]);
-    gradebook.record(0, report("captain", Some(FailureKind::Wrong)));
+    let mut gradebook = gradebook(
+        &["leader-election", "durability"],
+        &[("leader-election.py", ""), ("a.txt", "")],
+    );
+    gradebook.record(0, report("leader-election", Some(FailureKind::Wrong)));
     let results: Value = serde_json::from_str(&gradebook.to_gradescope(&FORMAT)).unwrap();
     let tests = results["tests"].as_array().unwrap();
     let sum = |field: &str| -> u64 { tests.iter().filter_map(|test| test[field].as_u64()).sum() };
-    assert_eq!(results["score"], out_of("captain") - 1);
+    assert_eq!(results["score"], out_of("leader-election") - 1);
     assert_eq!(results["score"], sum("score"));
     assert_eq!(
         sum("max_score"),
-        u64::from(out_of("captain") + out_of("nap"))
+        u64::from(out_of("leader-election") + out_of("durability"))
     );
     assert_eq!(tests[1]["status"], "failed");
     assert!(tests[1]["output"].as_str().unwrap().contains("/#s="));

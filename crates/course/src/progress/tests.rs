@@ -11,8 +11,8 @@ const VERSION_1: &str = r#"{
   "student": "张三",
   "lessons": ["copies", "split"],
   "resume_at": "even/2",
-  "solved_tasks": ["nap"],
-  "programs": {"nap": "x = 1\n"},
+  "solved_tasks": ["durability"],
+  "programs": {"durability": "x = 1\n"},
   "own_program": "y = 2\n",
   "practice": [{"round": 7, "rule": "raft_log_up_to_date", "right": 1, "wrong": 1}]
 }"#;
@@ -67,7 +67,7 @@ fn invalid_ids_and_oversized_files_are_rejected() {
         ..Progress::default()
     };
     assert!(error_text(&many_lessons.to_json()).starts_with("/lessons: "));
-    let oversized = with_program("nap", &"x".repeat(MAX_FILE_BYTES));
+    let oversized = with_program("durability", &"x".repeat(MAX_FILE_BYTES));
     assert!(error_text(&oversized.to_json()).contains("larger than 4 MB"));
 }
 
@@ -98,16 +98,22 @@ fn merge_keeps_lessons_of_both_sides_and_the_later_step() {
 fn different_program_is_returned_as_a_conflict() {
     let mut progress = example();
     let conflict = ProgramConflict {
-        task: Some("nap".to_owned()),
+        task: Some("durability".to_owned()),
         imported: "x = 2\n".to_owned(),
     };
-    assert_eq!(progress.merge(with_program("nap", "x = 2\n")), [conflict]);
+    assert_eq!(
+        progress.merge(with_program("durability", "x = 2\n")),
+        [conflict]
+    );
     assert_eq!(progress, example());
 }
 
 #[test]
 fn starter_program_gives_way_to_work_on_either_side() {
-    let starter = with_program("nap", &task::find("nap").unwrap().starter.program);
+    let starter = with_program(
+        "durability",
+        &task::find("durability").unwrap().starter.program,
+    );
     for (mut progress, imported) in [(example(), starter.clone()), (starter, example())] {
         assert_eq!(progress.merge(imported), []);
         assert_eq!(progress, example());

@@ -43,8 +43,8 @@ fn assert_labels(select: impl Fn(&str, Verdict) -> bool) {
 #[test]
 fn submissions_that_are_quick_to_grade_get_their_labels() {
     assert_labels(|task, label| match task {
-        "nap" => true,
-        "three-towers" | "one-asleep" | "last-seat" => label == Verdict::Wrong,
+        "durability" => true,
+        "replication" | "majority-quorums" | "one-vote-per-node" => label == Verdict::Wrong,
         _ => false,
     });
 }

@@ -99,7 +99,12 @@ fn solutions_pass_their_first_check() {
 
 #[test]
 fn counterexamples_replay_the_violation_from_a_link() {
-    for id in ["nap", "new-pier", "seen-is-seen", "old-key"] {
+    for id in [
+        "durability",
+        "versioned-values",
+        "read-write-back",
+        "fencing-tokens",
+    ] {
         let task = load_task(id);
         let mut checks = task.checks.iter();
         let index = checks
@@ -124,7 +129,7 @@ fn counterexamples_replay_the_violation_from_a_link() {
 
 #[test]
 fn report_survives_a_worker_message() {
-    let task = load_task("nap");
+    let task = load_task("durability");
     let report = task.grade(&task.starter.program, DEFAULT_SEED);
     assert_eq!((report.score(), report.results.len()), (1, 2));
     let bytes = quorate_run::worker_protocol::to_bytes(&report);
@@ -137,14 +142,14 @@ fn report_survives_a_worker_message() {
 #[test]
 fn program_that_never_answers_scores_nothing() {
     let program = "class Node:\n    def write(self, key, value):\n        pass\n";
-    let report = load_task("last-seat").grade(program, DEFAULT_SEED);
+    let report = load_task("one-vote-per-node").grade(program, DEFAULT_SEED);
     assert!(report.results.iter().any(CheckResult::is_passed));
     assert_eq!(report.score(), 0);
 }
 
 #[test]
 fn seed_determines_the_runs() {
-    let task = load_task("nap");
+    let task = load_task("durability");
     let check = |seed| task.run_check(1, &task.starter.program, seed);
     assert_eq!(check(5), check(5));
     assert_ne!(check(5), check(6));
@@ -152,7 +157,7 @@ fn seed_determines_the_runs() {
 
 #[test]
 fn verdict_distinguishes_unsupported_from_wrong() {
-    let task = load_task("nap");
+    let task = load_task("durability");
     for (statement, verdict, named) in [
         ("with x: pass", Verdict::Unsupported, "with"),
         (
@@ -176,7 +181,7 @@ fn verdict_distinguishes_unsupported_from_wrong() {
 
 #[test]
 fn polling_program_passes_with_fewer_runs() {
-    let task = load_task("three-towers");
+    let task = load_task("replication");
     let start = "    def start(self):\n        while True:\n            sleep(10)\n";
     let result = task.run_check(1, &format!("{}{start}", task.solution), DEFAULT_SEED);
     assert!(
@@ -187,7 +192,7 @@ fn polling_program_passes_with_fewer_runs() {
 
 #[test]
 fn computation_cannot_use_up_the_work_limit() {
-    let task = load_task("nap");
+    let task = load_task("durability");
     let start = "    def start(self):\n        for i in range(10000):\n            pass\n";
     let result = task.run_check(1, &format!("{}{start}", task.solution), DEFAULT_SEED);
     assert_eq!(

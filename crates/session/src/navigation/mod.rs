@@ -58,8 +58,9 @@ mod tests {
 
     #[test]
     fn query_is_decoded_and_ends_at_fragment() {
-        let query =
-            parse_query("https://a.example/q/?embed&lesson=week%202.json&bad=%FF#s=A&task=nap");
+        let query = parse_query(
+            "https://a.example/q/?embed&lesson=week%202.json&bad=%FF#s=A&task=durability",
+        );
         assert_eq!(
             query,
             Query::from([("lesson".to_owned(), "week 2.json".to_owned())])

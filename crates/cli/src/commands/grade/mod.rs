@@ -34,7 +34,7 @@ cannot be graded, 130 if interrupted. Skipped files do not affect the status."
 )]
 pub struct Args {
     /// Files, and folders to search recursively. They may follow a TASK: the id of a built-in task
-    /// such as `three-towers`, a task file, or `-` for standard input
+    /// such as `replication`, a task file, or `-` for standard input
     #[arg(required = true, value_name = "PATH")]
     arguments: Vec<Input>,
     /// A task to grade, instead of a TASK argument. Repeat it for several tasks

@@ -58,10 +58,10 @@ fn undo_after_second_file_restores_run_title_and_question() {
 
 #[test]
 fn undo_after_second_task_file_restores_first_task() {
-    let file = include_str!("../../../../../static/tasks/02-three-towers.json");
+    let file = include_str!("../../../../../static/tasks/02-replication.json");
     let mut user = open_with_query(&[]);
-    open(&mut user, &file.replacen("three-towers", "first", 1));
-    open(&mut user, &file.replacen("three-towers", "second", 1));
+    open(&mut user, &file.replacen("replication", "first", 1));
+    open(&mut user, &file.replacen("replication", "second", 1));
     user.dispatch(Intent::Undo);
     assert_eq!(
         user.session

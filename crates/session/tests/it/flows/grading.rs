@@ -20,9 +20,12 @@ fn class_files() -> Vec<SubmittedFile> {
         contents: Ok(text.into()),
     };
     let starter = &task::all()[0].starter.program;
-    let wrong = (1..=5).map(|student| file(format!("class/{student}/nap.py"), starter));
+    let wrong = (1..=5).map(|student| file(format!("class/{student}/durability.py"), starter));
     let others = [
-        file("class/ann/nap.py".to_owned(), &task_solution("nap")),
+        file(
+            "class/ann/durability.py".to_owned(),
+            &task_solution("durability"),
+        ),
         file("class/ann/notes.pdf".to_owned(), ""),
     ];
     wrong.chain(others).collect()
@@ -107,10 +110,10 @@ fn canceled_and_failed_submissions_can_be_graded_later() {
 fn task_file_opened_in_the_dialog_is_graded_instead_of_started() {
     let mut user = drop_files(vec![SubmittedFile {
         path: "ann.py".to_owned(),
-        contents: Ok(task_solution("nap").into()),
+        contents: Ok(task_solution("durability").into()),
     }]);
-    let file = include_str!("../../../../../static/tasks/01-nap.json");
-    let file = file.replacen("\"nap\"", "\"week-1\"", 1);
+    let file = include_str!("../../../../../static/tasks/01-durability.json");
+    let file = file.replacen("\"durability\"", "\"week-1\"", 1);
     user.dispatch(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
     user.run_jobs();
     assert!(user.session.active_run().mode.task_attempt().is_none());

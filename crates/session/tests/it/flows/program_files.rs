@@ -10,7 +10,7 @@ use quorate_session::program::ProgramIntent;
 
 use super::user::{Launch, TestUser, open_with_query};
 
-const FIRST_TASK: &[(&str, &str)] = &[("task", "nap")];
+const FIRST_TASK: &[(&str, &str)] = &[("task", "durability")];
 const DOWNLOAD_PROGRESS: Intent = Intent::Progress(ProgressIntent::Download);
 
 fn open_program(user: &mut TestUser, file: impl AsRef<[u8]>) {
@@ -28,12 +28,12 @@ fn downloaded_program_opens_in_its_task() {
     let mut laptop = open_with_query(FIRST_TASK);
     let program = laptop.type_line("# mine");
     let (name, file) = laptop.download(Intent::Program(ProgramIntent::Download));
-    assert_eq!(name, "nap.py");
+    assert_eq!(name, "durability.py");
     assert_eq!(laptop.download(Intent::Files(FilesIntent::Save)).1, file);
 
     let mut phone = open_with_query(&[]);
     open_program(&mut phone, file);
-    assert!(phone.url().ends_with("?task=nap"), "{}", phone.url());
+    assert!(phone.url().ends_with("?task=durability"), "{}", phone.url());
     assert_eq!(phone.session.active_run().program(), Some(&*program));
 }
 
@@ -138,7 +138,7 @@ fn full_storage_is_reported_and_the_progress_file_has_the_program() {
     user.storage.full.set(true);
     let typed = user.type_line("# typed");
     assert!(user.session.programs().is_unsaved());
-    assert_eq!(user.session.progress().programs["nap"], typed);
+    assert_eq!(user.session.progress().programs["durability"], typed);
 
     let (_, file) = user.download(DOWNLOAD_PROGRESS);
     open_progress(&mut user, &file);

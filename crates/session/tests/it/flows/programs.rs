@@ -166,7 +166,7 @@ fn worker_failure_does_not_stop_other_searches() {
 
 #[test]
 fn task_opens_by_name_file_and_link() {
-    let user = open_with_query(&[("task", "three-towers")]);
+    let user = open_with_query(&[("task", "replication")]);
     let attempt = user
         .session
         .active_run()
@@ -174,11 +174,11 @@ fn task_opens_by_name_file_and_link() {
         .task_attempt()
         .cloned()
         .expect("the task is active");
-    assert_eq!(attempt.task.id, "three-towers");
+    assert_eq!(attempt.task.id, "replication");
 
     // A lecturer opens a custom task and shares a link to it.
-    let file = include_str!("../../../../../static/tasks/02-three-towers.json");
-    let file = file.replacen("three-towers", "week-6", 1);
+    let file = include_str!("../../../../../static/tasks/02-replication.json");
+    let file = file.replacen("replication", "week-6", 1);
     let mut lecturer = open_with_query(&[]);
     lecturer.dispatch(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
     let task = |user: &TestUser| {

@@ -9,7 +9,7 @@ use quorate_session::{Intent, LearnIntent};
 
 use super::user::{TestUser, open_with_query};
 
-const FIRST_TASK: &[(&str, &str)] = &[("task", "nap")];
+const FIRST_TASK: &[(&str, &str)] = &[("task", "durability")];
 
 #[test]
 fn each_tab_keeps_one_version_of_a_program() {

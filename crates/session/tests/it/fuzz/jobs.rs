@@ -30,7 +30,12 @@ impl Generator<'_> {
         let files = (0..self.below(7)).map(|student| SubmittedFile {
             path: format!(
                 "{student}/{}",
-                self.pick(&["nap.py", "captain.py", "work.py", "notes.pdf"])
+                self.pick(&[
+                    "durability.py",
+                    "leader-election.py",
+                    "work.py",
+                    "notes.pdf"
+                ])
             ),
             contents: Ok(self.program().as_bytes().to_vec()),
         });
