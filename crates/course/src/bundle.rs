@@ -41,7 +41,7 @@ fn validate(bundle: &str) -> Result<(), InvalidDownloadError> {
     is_valid.then_some(()).ok_or(InvalidDownloadError)
 }
 
-/// Parses the available files whose path, such as `lessons/01-copies`, starts with `prefix`.
+/// Parses the available files whose path, such as `lessons/01-replication`, starts with `prefix`.
 pub(crate) fn parse_files<T: DeserializeOwned>(prefix: &str) -> impl Iterator<Item = T> {
     let bundle = downloaded().unwrap_or(EMBEDDED);
     let files = bundle.lines().filter_map(|line| line.split_once(' '));

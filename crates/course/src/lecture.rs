@@ -82,7 +82,7 @@ pub struct Slide {
 /// The content of a slide.
 #[derive(Clone, PartialEq, Debug)]
 pub enum SlideContent {
-    /// A step of a built-in lesson, serialized by name, such as `split/1`.
+    /// A step of a built-in lesson, serialized by name, such as `partitions/1`.
     BuiltIn(StepIndex),
     /// A step defined in the lecture file. Its texts and options are optional.
     Custom(Box<LessonStep>),

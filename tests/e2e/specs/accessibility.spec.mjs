@@ -59,7 +59,7 @@ async function forEachTabStop(page, visit) {
 
 test("reduced motion disables autoplay and CSS animations", async ({ page }) => {
   await page.emulateMedia({ reducedMotion: "reduce" });
-  await page.goto("?lesson=split");
+  await page.goto("?lesson=partitions");
   await expect(page.getByTestId("lesson-title")).toBeVisible();
   await expectPaused(page);
   await page.getByTestId("explore").click();

@@ -138,7 +138,7 @@ test("an invalid file is rejected with a reason and leaves the run unchanged", S
 });
 
 test("lessons and scenarios hosted next to the app open by URL", SOAK, async ({ page, server, pageErrors }) => {
-  const lesson = { ...readRepositoryJson("static/lessons/04-even.json"), title: { en: "Week 6", zh: "第六周" } };
+  const lesson = { ...readRepositoryJson("static/lessons/04-even-cluster-sizes.json"), title: { en: "Week 6", zh: "第六周" } };
   const scenario = readRepositoryJson("static/scenarios/register-stale-read.json");
   server.overrides.set("week6.json", JSON.stringify(lesson));
   server.overrides.set("runs/stale.json", JSON.stringify(scenario));
@@ -154,7 +154,7 @@ test("lessons and scenarios hosted next to the app open by URL", SOAK, async ({ 
 
   await page.goto("?open=missing.json");
   await expectText(page.getByTestId("file-error"), "was not found");
-  await page.goto("?lesson=split&step=3");
-  await expectLessonStep(page, "split", 3);
+  await page.goto("?lesson=partitions&step=3");
+  await expectLessonStep(page, "partitions", 3);
   expect(pageErrors.splice(0).filter((error) => !error.includes("404"))).toEqual([]);
 });

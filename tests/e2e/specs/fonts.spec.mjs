@@ -8,7 +8,7 @@ import { openApp, waitForStableLayout } from "../support/app.mjs";
 import { expect, test } from "../support/fixtures.mjs";
 import { DIST } from "../support/server.mjs";
 
-const LESSON = "?lesson=split";
+const LESSON = "?lesson=partitions";
 
 /** Asks the browser which fonts it used for the title and the question of a lesson. */
 async function expectOnlyBundledFont(page) {

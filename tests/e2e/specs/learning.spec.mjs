@@ -39,7 +39,7 @@ test("the introduction leads from crashes and a partition to the first lesson", 
 
 test("a lesson waits at each question, reveals the answer and records completion", async ({ page }) => {
   await page.setViewportSize(LAPTOP);
-  await page.goto("?lesson=split");
+  await page.goto("?lesson=partitions");
   const next = page.getByTestId("learn-next");
   await expect(page.getByTestId("lesson-title")).toHaveText("Network partitions");
   await setMaxSpeed(page);
@@ -57,7 +57,7 @@ test("a lesson waits at each question, reveals the answer and records completion
   expect((await readRun(page)).at).toBeGreaterThan(question.at);
   await next.click();
 
-  await expectLessonStep(page, "split", 2);
+  await expectLessonStep(page, "partitions", 2);
   await expectVerdict(page, "quiz");
   await page.getByTestId("option-2").click();
   await expectText(page.getByTestId("lesson-answer"), /^No/);
@@ -66,27 +66,27 @@ test("a lesson waits at each question, reveals the answer and records completion
   await next.click();
 
   for (const step of [3, 4]) {
-    await expectLessonStep(page, "split", step);
+    await expectLessonStep(page, "partitions", step);
     await page.getByTestId("learn-reveal").click();
     await expectText(page.getByTestId("lesson-outcome"), /.{21}/);
     await next.click();
   }
   await expectText(next, "Even cluster sizes");
   await page.getByTestId("learn-library").click();
-  await expect(page.locator("[data-testid=lesson-split].lesson.done")).toBeVisible();
-  await page.getByTestId("lesson-even").click();
+  await expect(page.locator("[data-testid=lesson-partitions].lesson.done")).toBeVisible();
+  await page.getByTestId("lesson-even-cluster-sizes").click();
   await expectText(page.getByTestId("lesson-title"), "Even cluster sizes");
 });
 
 test("a lesson can be resumed after changing its run or opening another", SOAK, async ({ page }) => {
-  await page.goto("?lesson=split");
+  await page.goto("?lesson=partitions");
   await skipAnimation(page);
   await page.getByTestId("node-2").click();
   await page.getByTestId("bar-kill").click();
   await expectNodeState(page, 2, "down");
   await page.getByTestId("learn-return").click();
   await expectNodeState(page, 2, "up");
-  await expectLessonStep(page, "split", 1);
+  await expectLessonStep(page, "partitions", 1);
 
   await openLibraryRun(page, "peer");
   await page.getByTestId("write-A").click();
@@ -112,10 +112,10 @@ test.describe("on a small screen in Chinese", () => {
   }
 
   test("a lesson can be completed with the keyboard alone", SOAK, async ({ page }) => {
-    await page.goto("?lesson=split");
+    await page.goto("?lesson=partitions");
     await expect(page.getByTestId("lesson-title")).toHaveText("网络分区");
     for (const [index, answerKey] of ["1", "1", "3", "2"].entries()) {
-      await expectLessonStep(page, "split", index + 1);
+      await expectLessonStep(page, "partitions", index + 1);
       await activateWithKeyboard(page, "learn-skip");
       await expect(page.getByTestId("learn-reveal")).toBeVisible();
       await press(page, answerKey);

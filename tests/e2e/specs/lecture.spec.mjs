@@ -29,7 +29,7 @@ async function openSpeakerWindow(page) {
 }
 
 async function openPartitionLesson(page) {
-  await page.goto("?lesson=split");
+  await page.goto("?lesson=partitions");
   await expect(page.getByTestId("lesson-question")).toBeVisible();
 }
 
@@ -211,7 +211,7 @@ test("a custom lecture is edited, stored, presented, saved and reopened", SOAK, 
     await openPartitionLesson(colleague);
     await press(colleague, "Shift+W");
     await expect(colleague.getByTestId("lecture-empty")).toBeVisible();
-    await openLectureFile(file.text.replace("split/1", "split/99"));
+    await openLectureFile(file.text.replace("partitions/1", "partitions/99"));
     await expectText(colleague.getByTestId("lecture-error"), "/slides/1/content");
     await openLectureFile(file.text);
     await colleague.getByTestId("slide-2").click();
@@ -221,7 +221,7 @@ test("a custom lecture is edited, stored, presented, saved and reopened", SOAK, 
 });
 
 test("a lecture hosted next to the app opens by URL", SOAK, async ({ page, server }) => {
-  const slides = [{ content: "copies/2" }, { content: "even/1", notes: { en: "Ask the last row." } }];
+  const slides = [{ content: "replication/2" }, { content: "even-cluster-sizes/1", notes: { en: "Ask the last row." } }];
   server.overrides.set("week6.json", JSON.stringify({ version: 1, title: { en: "Week 6" }, slides }));
   await page.goto("?lecture=week6.json&step=2");
   await expectSlideQuestion(page, "How many crashes can four nodes tolerate?");

@@ -10,8 +10,8 @@ const LESSONS = readLessons();
 // The lessons in `sample` run by default; the others run only with QUORATE_SOAK=1. The sample
 // covers each kind of exercise, and "majority" has the card that overflows first with a wider font.
 const SETUPS = [
-  { name: "on a laptop in English", lang: "en", locale: "en-GB", viewport: LAPTOP, sample: ["copies", "majority", "yours"] },
-  { name: "on a phone in Chinese", lang: "zh", locale: "zh-CN", viewport: PHONE, sample: ["even"] },
+  { name: "on a laptop in English", lang: "en", locale: "en-GB", viewport: LAPTOP, sample: ["replication", "majority", "real-systems"] },
+  { name: "on a phone in Chinese", lang: "zh", locale: "zh-CN", viewport: PHONE, sample: ["even-cluster-sizes"] },
 ];
 
 const click = (page, testId) => page.getByTestId(testId).click();

@@ -22,9 +22,9 @@ test("Back and Forward move between views and dialogs without losing the run", a
   await expectView(page, "explore");
 
   await page.getByTestId("learn").click();
-  await expectLessonStep(page, "copies", 1);
+  await expectLessonStep(page, "replication", 1);
   await expect(page.getByTestId("lesson-question")).toBeVisible();
-  await expectQuery(page, "?lesson=copies");
+  await expectQuery(page, "?lesson=replication");
   await expect(page).toHaveTitle(`${await page.getByTestId("lesson-title").innerText()} · Quorate`);
 
   // Back returns directly to the previous page: neither a reload nor a closed dialog leaves an
@@ -38,7 +38,7 @@ test("Back and Forward move between views and dialogs without losing the run", a
   await expectView(page, "explore");
   await expectNodeState(page, 2, "down");
   await page.goForward();
-  await expectLessonStep(page, "copies", 1);
+  await expectLessonStep(page, "replication", 1);
 });
 
 test("a presenter can kill, partition and write, and none of it adds history entries", async ({ page }) => {

@@ -50,18 +50,18 @@ test("a reload restores branches, view settings, selection and undo history", as
 });
 
 test("a reload restores the lesson step and the challenge", SOAK, async ({ page }) => {
-  await page.goto("?lesson=split");
+  await page.goto("?lesson=partitions");
   await setMaxSpeed(page);
   await expectVerdict(page, "quiz");
   await page.getByTestId("option-1").click();
   await page.getByTestId("learn-next").click();
   await expectVerdict(page, "quiz");
   await page.reload();
-  await expectLessonStep(page, "split", 2);
+  await expectLessonStep(page, "partitions", 2);
   await expectVerdict(page, "quiz");
 
   // The challenge also survives a restart of its run.
-  await page.goto("?lesson=split&step=4");
+  await page.goto("?lesson=partitions&step=4");
   await revealAnswer(page);
   await page.getByTestId("learn-next").click();
   await page.getByTestId("exercise-start").click();
@@ -75,7 +75,7 @@ test("a reload restores the lesson step and the challenge", SOAK, async ({ page 
 
   // A plain URL resumes the course.
   await page.goto("./");
-  await expectLessonStep(page, "split", 4);
+  await expectLessonStep(page, "partitions", 4);
 });
 
 test("a lesson works when storage is blocked", async ({ page }) => {
@@ -86,6 +86,6 @@ test("a lesson works when storage is blocked", async ({ page }) => {
     Object.defineProperty(window, "sessionStorage", { get });
     Object.defineProperty(window, "localStorage", { get });
   });
-  await page.goto("?lesson=split");
+  await page.goto("?lesson=partitions");
   await revealAnswer(page);
 });

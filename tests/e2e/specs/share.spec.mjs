@@ -142,12 +142,12 @@ test("a link optionally contains the title, captions and question of a file", SO
 });
 
 test("a link from a lesson opens the same step", SOAK, async ({ page, newUserPage }) => {
-  await page.goto("?lesson=split&step=2");
-  await expectLessonStep(page, "split", 2);
+  await page.goto("?lesson=partitions&step=2");
+  await expectLessonStep(page, "partitions", 2);
   const { hash: fragment } = new URL(await shareLink(page));
   const recipient = await newUserPage();
   await openApp(recipient, `./${fragment}`);
-  await expectLessonStep(recipient, "split", 2);
+  await expectLessonStep(recipient, "partitions", 2);
 });
 
 test("a link that is too long for a QR code offers a shorter one", SOAK, async ({ page }) => {

@@ -25,7 +25,7 @@ async function expectNothingObscured(page, viewports, state) {
 for (const { name, details, viewports } of TIERS) {
   test.describe(`on ${name}`, details, () => {
     test("nothing is obscured in a lesson", async ({ page }) => {
-      await page.goto("?lesson=split&step=2");
+      await page.goto("?lesson=partitions&step=2");
       await skipAnimation(page);
       await expect(page.getByTestId("learn-reveal")).toBeVisible();
       await expectNothingObscured(page, viewports, "question");

@@ -6,7 +6,7 @@ use predicates::str::contains;
 
 use crate::support::{AssertExt, directory_with, parse_json, quorate, read, repo_path, scenario};
 
-const LESSON: &str = "static/lessons/03-split.json";
+const LESSON: &str = "static/lessons/03-partitions.json";
 
 fn lesson() -> String {
     read(repo_path(LESSON))
@@ -85,8 +85,8 @@ fn duplicate_ids_and_likely_mistakes_are_reported() {
         .stdout(contains(
             "/steps/0/ask_at: a number without a unit means microseconds",
         ))
-        .stdout(contains("'split' is also used by built-in content"))
-        .stdout(contains("'split' is also used by ./a.json"))
+        .stdout(contains("'partitions' is also used by built-in content"))
+        .stdout(contains("'partitions' is also used by ./a.json"))
         .stdout(contains("links and HTML are not supported"))
         .stdout(contains("/next: The file c.json was not found"));
 }

@@ -88,7 +88,7 @@ pub struct StepIndex {
 }
 
 impl StepIndex {
-    /// Resolves a name such as `split/1`, in which the step number is one-based.
+    /// Resolves a name such as `partitions/1`, in which the step number is one-based.
     pub fn from_name(name: &str) -> Option<StepIndex> {
         let (id, step) = name.split_once('/')?;
         let step = step.parse::<usize>().ok()?.checked_sub(1)?;
@@ -97,7 +97,7 @@ impl StepIndex {
         index.step().map(|_| index)
     }
 
-    /// Returns a name such as `split/1`, or `None` if there is no such built-in lesson.
+    /// Returns a name such as `partitions/1`, or `None` if there is no such built-in lesson.
     pub fn name(self) -> Option<String> {
         let lesson = all().get(self.lesson)?;
         Some(format!("{}/{}", lesson.id, self.step + 1))

@@ -46,10 +46,10 @@ impl Topic {
     /// Returns the topic whose rules a built-in lesson teaches.
     pub fn for_lesson(lesson_id: &str) -> Option<Topic> {
         match lesson_id {
-            "majority" | "split" | "coordinator" => Some(Topic::Vote),
-            "rwn" | "meet" => Some(Topic::Register),
-            "rivals" => Some(Topic::Paxos),
-            "leader" | "logs" | "deposed" => Some(Topic::Raft),
+            "majority" | "partitions" | "coordinator-failure" => Some(Topic::Vote),
+            "read-write-quorums" | "linearizability" => Some(Topic::Register),
+            "paxos" => Some(Topic::Paxos),
+            "leader-election" | "log-replication" | "leases" => Some(Topic::Raft),
             _ => None,
         }
     }

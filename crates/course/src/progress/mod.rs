@@ -39,7 +39,7 @@ pub struct Progress {
     pub student: Option<String>,
     /// The ids of the completed lessons.
     pub lessons: BTreeSet<String>,
-    /// The lesson step to continue at, such as `even/2`.
+    /// The lesson step to continue at, such as `even-cluster-sizes/2`.
     pub resume_at: Option<String>,
     /// The ids of the tasks that the app marks as solved. Grading ignores them.
     pub solved_tasks: BTreeSet<String>,

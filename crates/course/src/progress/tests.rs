@@ -9,8 +9,8 @@ const VERSION_1: &str = r#"{
   "format": "quorate-progress",
   "version": 1,
   "student": "张三",
-  "lessons": ["copies", "split"],
-  "resume_at": "even/2",
+  "lessons": ["replication", "partitions"],
+  "resume_at": "even-cluster-sizes/2",
   "solved_tasks": ["durability"],
   "programs": {"durability": "x = 1\n"},
   "own_program": "y = 2\n",
@@ -47,7 +47,7 @@ fn byte_order_mark_is_ignored() {
 
 #[test]
 fn truncated_file_is_recognized_and_reported_as_damaged() {
-    let (truncated, _) = VERSION_1.split_once("\"split\"").unwrap();
+    let (truncated, _) = VERSION_1.split_once("\"partitions\"").unwrap();
     assert!(is_progress_file(truncated.as_bytes()));
     assert!(error_text(truncated).contains("damaged at line 5"));
     assert!(!is_progress_file(br#"{"version": 2, "protocol": "vote"}"#));
@@ -83,14 +83,14 @@ fn merging_into_a_new_device_copies_everything_once() {
 #[test]
 fn merge_keeps_lessons_of_both_sides_and_the_later_step() {
     let other = Progress {
-        lessons: BTreeSet::from(["even".to_owned()]),
-        resume_at: Some("copies/1".to_owned()),
+        lessons: BTreeSet::from(["even-cluster-sizes".to_owned()]),
+        resume_at: Some("replication/1".to_owned()),
         ..Progress::default()
     };
     for (mut progress, imported) in [(example(), other.clone()), (other, example())] {
         progress.merge(imported);
         assert_eq!(progress.lessons.len(), 3);
-        assert_eq!(progress.resume_at.as_deref(), Some("even/2"));
+        assert_eq!(progress.resume_at.as_deref(), Some("even-cluster-sizes/2"));
     }
 }
 

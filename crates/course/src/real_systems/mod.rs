@@ -216,7 +216,7 @@ fn search_text<const N: usize>(texts: [&LocalizedString; N], keywords: &str) -> 
     parts.join(" ")
 }
 
-/// Resolves a scenario id, or a lesson step name such as `split/1`.
+/// Resolves a scenario id, or a lesson step name such as `partitions/1`.
 fn resolve_demo(name: &str) -> Option<DemoRef> {
     if name.contains('/') {
         return StepIndex::from_name(name).map(DemoRef::LessonStep);

@@ -12,7 +12,8 @@ use crate::lessons::find_lesson;
 /// A slide captured from a live run restores the exact state and continues identically.
 #[test]
 fn captured_slide_round_trips_through_file() {
-    let mut run = open(&find_lesson("split").steps[0].scenario).expect("the scenario is valid");
+    let mut run =
+        open(&find_lesson("partitions").steps[0].scenario).expect("the scenario is valid");
     run.advance_to(Micros::from_millis(620));
     run.act(Action::Kill(NodeId(2))).expect("the node is up");
     run.advance_to(Micros::from_millis(900));
@@ -23,10 +24,10 @@ fn captured_slide_round_trips_through_file() {
     }
     let start = (run.position(), run.hash());
 
-    let title = find_lesson("split").title;
+    let title = find_lesson("partitions").title;
     let mut lecture = Lecture::new(title.clone());
     lecture.slides.push(Slide::from_run(&run, title, &[]));
-    let split_step = lesson::StepIndex::from_name("split/1").expect("the step exists");
+    let split_step = lesson::StepIndex::from_name("partitions/1").expect("the step exists");
     let referenced = Slide::new(SlideContent::BuiltIn(split_step));
     lecture.slides.push(referenced);
     let file = serde_json::to_vec_pretty(&lecture).expect("the lecture serializes");
@@ -41,7 +42,7 @@ fn captured_slide_round_trips_through_file() {
     };
     assert_eq!(
         referenced.content.step().map(|step| &step.prompt),
-        Some(&find_lesson("split").steps[0].prompt)
+        Some(&find_lesson("partitions").steps[0].prompt)
     );
     let step = captured.content.step().expect("the slide embeds its step");
     let mut restored = open(&step.scenario).expect("the scenario is valid");
@@ -69,7 +70,7 @@ fn invalid_lecture_errors_name_the_field() {
     for (file, expected) in [
         (lecture(""), "/slides: "),
         (
-            lecture(r#"{"content":"split/99"}"#),
+            lecture(r#"{"content":"partitions/99"}"#),
             "/slides/0/content: The lesson has no such step",
         ),
         (
@@ -81,11 +82,11 @@ fn invalid_lecture_errors_name_the_field() {
             "/slides/0/content: Expected a step",
         ),
         (
-            lecture(r#"{"content":"split/1","colour":1}"#),
+            lecture(r#"{"content":"partitions/1","colour":1}"#),
             "/slides/0/colour: ",
         ),
         (
-            lecture(&[r#"{"content":"split/1"}"#; lecture::MAX_SLIDES + 1].join(",")),
+            lecture(&[r#"{"content":"partitions/1"}"#; lecture::MAX_SLIDES + 1].join(",")),
             "/slides: The limit is 100",
         ),
         (

@@ -71,7 +71,7 @@ fn bundled_lessons_match_files_in_order() {
 
 #[test]
 fn errors_identify_the_field_or_answer() {
-    let split = find_lesson("split");
+    let split = find_lesson("partitions");
     let text = serde_json::to_string(&split).expect("the lesson serializes");
     let parse_error = |from: &str, to: &str| {
         let changed = text.replacen(from, to, 1);
@@ -245,7 +245,7 @@ fn parameter_choices_pass_the_expected_trials() {
         (4, [false, true]),
     ] {
         assert_eq!(
-            passed(&exercise("copies"), &[votes]),
+            passed(&exercise("replication"), &[votes]),
             expected,
             "{votes} votes"
         );
@@ -253,14 +253,14 @@ fn parameter_choices_pass_the_expected_trials() {
     for (read, write) in (1..=5).flat_map(|read| (1..=5).map(move |write| (read, write))) {
         let expected = [read + write > 5, write < 5];
         assert_eq!(
-            passed(&exercise("rwn"), &[read, write]),
+            passed(&exercise("read-write-quorums"), &[read, write]),
             expected,
             "R = {read}, W = {write}"
         );
     }
     for (min_in_sync, expected) in [(1, [true, false]), (2, [true, true]), (3, [false, true])] {
         assert_eq!(
-            passed(&exercise("insync"), &[min_in_sync]),
+            passed(&exercise("in-sync-replicas"), &[min_in_sync]),
             expected,
             "{min_in_sync} in sync"
         );
@@ -270,7 +270,7 @@ fn parameter_choices_pass_the_expected_trials() {
 /// Checks the figures that the lesson on costs quotes for nodes with 90% uptime.
 #[test]
 fn majority_availability_matches_lesson() {
-    let mut exercise = find_lesson("price")
+    let mut exercise = find_lesson("performance")
         .parameter_exercise
         .expect("the lesson has a parameter exercise");
     let uptime = exercise.trials[0]
@@ -291,7 +291,7 @@ fn majority_availability_matches_lesson() {
 /// The lesson's last step runs Raft, but states the same result for other protocols.
 #[test]
 fn minority_is_blocked_in_paxos_and_register() {
-    let lesson = find_lesson("yours");
+    let lesson = find_lesson("real-systems");
     let raft = &lesson.steps.last().expect("the lesson has steps").scenario;
     let is_acknowledged = |run: &Run, client| {
         let mut newest_first = run.history(usize::MAX).into_iter().rev();

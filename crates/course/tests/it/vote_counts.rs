@@ -19,7 +19,7 @@ fn vote_counts_at(run: &mut Run, millis: u64) -> Vec<QuorumVoteCount> {
 
 #[test]
 fn only_majority_side_forms_a_quorum() {
-    let step_index = StepIndex::from_name("split/1").expect("the lesson step exists");
+    let step_index = StepIndex::from_name("partitions/1").expect("the lesson step exists");
     let mut run = open(&step_index.step().expect("the lesson step exists").scenario)
         .expect("the scenario is valid");
     let [vote_count] = &vote_counts_at(&mut run, 300)[..] else {
@@ -85,7 +85,10 @@ fn vote_count_completes_iff_it_has_enough_votes() {
 
 #[test]
 fn conflicting_quorums_are_both_shown() {
-    for (name, shared) in [("majority/2", nodes(&[])), ("liars/1", nodes(&[2]))] {
+    for (name, shared) in [
+        ("majority/2", nodes(&[])),
+        ("byzantine-faults/1", nodes(&[2])),
+    ] {
         let step = StepIndex::from_name(name).and_then(StepIndex::step);
         let step = step.expect("the lesson step exists");
         let mut run = open(&step.scenario).expect("the scenario is valid");

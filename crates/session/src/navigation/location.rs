@@ -41,7 +41,7 @@ pub(crate) const LOCATION_PARAMS: [&str; 12] = [
 pub(crate) struct Location {
     /// `None` in the intro.
     pub view: Option<View>,
-    /// The parameters that name the lesson, lecture, task or round, such as `lesson=split`. Content that
+    /// The parameters that name the lesson, lecture, task or round, such as `lesson=partitions`. Content that
     /// exists only on the user's device has no name.
     pub content: Option<String>,
     /// The index of the lesson step or lecture slide.

@@ -26,7 +26,7 @@ pub struct UrlFragment {
     pub comparison: Option<String>,
     /// The encoded title, captions and question.
     pub narration: Option<String>,
-    /// A step of a built-in lesson, such as `split/1`.
+    /// A step of a built-in lesson, such as `partitions/1`.
     pub question: Option<String>,
     /// A programming task: the name of a built-in one, or a complete encoded one.
     pub task: Option<String>,
@@ -143,7 +143,7 @@ mod tests {
                     layout,
                     play: comparison.is_some(),
                     narration: comparison.clone(),
-                    question: comparison.as_ref().map(|_| "split/1".to_owned()),
+                    question: comparison.as_ref().map(|_| "partitions/1".to_owned()),
                     task: comparison.clone(),
                     comparison,
                 };

@@ -79,7 +79,7 @@ fn generated_stops_are_counted_and_end_with_the_description() {
 
 #[test]
 fn lesson_on_log_replication_shows_the_logs() {
-    let user = open_with_query(&[("lesson", "logs")]);
+    let user = open_with_query(&[("lesson", "log-replication")]);
     assert_eq!(user.session.active_run().layout, LayoutName::Logs);
 }
 
@@ -192,7 +192,7 @@ fn slide_keeps_captions_of_its_run() {
 fn shared_link_uses_public_url() {
     let mut user = open_example_run();
     user.press_keys(&["q"]);
-    let typed = "https://course.example/q/?lesson=split#at".to_owned();
+    let typed = "https://course.example/q/?lesson=partitions#at".to_owned();
     user.dispatch(Intent::Share(ShareIntent::SetPublicUrl(typed)));
     let share_state = user
         .session

@@ -126,7 +126,7 @@ fn scenario_file_narration_is_played_and_shared() {
 
 #[test]
 fn reload_keeps_the_question_of_an_opened_file_when_the_url_names_a_built_in_lesson() {
-    let query = &[("lesson", "split")];
+    let query = &[("lesson", "partitions")];
     let mut user = open_with_query(query);
     let file = include_bytes!("../../../../../static/lessons/02-majority.json");
     user.dispatch(Intent::Files(FilesIntent::Read(file.as_slice().into())));

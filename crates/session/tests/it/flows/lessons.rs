@@ -64,7 +64,7 @@ fn all_lessons_play_to_completion() {
 
 #[test]
 fn answering_plays_to_the_result_and_pauses() {
-    let mut user = open_with_query(&[("lesson", "split")]);
+    let mut user = open_with_query(&[("lesson", "partitions")]);
     user.wait_for("the question", |session| session.lesson().is_asking());
     user.press_keys(&["1"]);
     assert_eq!(

@@ -90,7 +90,7 @@ fn textbook_terms_find_the_entries_that_demonstrate_them() {
             &[
                 "run:pbft",
                 "run:vote-byzantine-one-of-three",
-                "lesson:liars",
+                "lesson:byzantine-faults",
             ],
         ),
         ("脑裂", &["run:vote-half-quorum"]),

@@ -16,7 +16,7 @@ use super::user::{Launch, TestUser, open_with_query, parse_fragment};
 
 #[test]
 fn link_restores_position_branches_and_question() {
-    let mut user = open_with_query(&[("lesson", "split")]);
+    let mut user = open_with_query(&[("lesson", "partitions")]);
     user.wait_for("the question", |session| session.lesson().is_asking());
     let question_link = user.link();
     let recipient = Launch {

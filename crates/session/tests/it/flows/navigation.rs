@@ -54,15 +54,18 @@ fn every_location_has_a_url_that_opens_it_in_a_fresh_profile() {
         (Intent::View(View::Explore), "?view=explore"),
         (Intent::View(View::Present), "?view=present&sandbox=1"),
         (Intent::View(View::Explore), "?view=explore"),
-        (go_to_step("split/1"), "?lesson=split"),
-        (Intent::Learn(LearnIntent::Next), "?lesson=split&step=2"),
+        (go_to_step("partitions/1"), "?lesson=partitions"),
+        (
+            Intent::Learn(LearnIntent::Next),
+            "?lesson=partitions&step=2",
+        ),
         (
             Intent::View(View::Present),
-            "?lesson=split&view=present&step=2",
+            "?lesson=partitions&view=present&step=2",
         ),
         (
             Intent::Learn(LearnIntent::StartChallenge(0)),
-            "?lesson=split&challenge=1",
+            "?lesson=partitions&challenge=1",
         ),
         (Intent::Task(TaskIntent::Start(0)), &task_query),
         (
@@ -92,11 +95,11 @@ fn every_location_has_a_url_that_opens_it_in_a_fresh_profile() {
 
 #[test]
 fn old_step_parameter_is_rewritten_and_unknown_parameters_are_kept() {
-    let user = open_url("file:///course/quorate.html?from=moodle&lesson=split&beat=3");
+    let user = open_url("file:///course/quorate.html?from=moodle&lesson=partitions&beat=3");
     assert_eq!(user.step_index(), 2);
     assert_eq!(
         user.url(),
-        "file:///course/quorate.html?from=moodle&lesson=split&step=3"
+        "file:///course/quorate.html?from=moodle&lesson=partitions&step=3"
     );
 }
 
@@ -123,7 +126,7 @@ fn learn_opens_a_lesson_and_back_returns_to_the_run() {
 
 #[test]
 fn changes_to_a_lesson_run_stay_in_explore() {
-    let mut user = open_with_query(&[("lesson", "split")]);
+    let mut user = open_with_query(&[("lesson", "partitions")]);
     user.dispatch(Intent::View(View::Explore));
     user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(1))));
     let hash = user.hash();
@@ -137,11 +140,11 @@ fn changes_to_a_lesson_run_stay_in_explore() {
 fn run_survives_a_reload_at_another_entry() {
     let mut user = explore_and_kill_node();
     let hash = user.hash();
-    user.dispatch(go_to_step("split/2"));
+    user.dispatch(go_to_step("partitions/2"));
     let mut user = user.reload();
     assert_eq!(
         (address(&user), user.history.back_count()),
-        ("?lesson=split&step=2", 2)
+        ("?lesson=partitions&step=2", 2)
     );
     user.go_back();
     assert_shows_killed_node(&user, hash);
@@ -154,7 +157,11 @@ fn run_survives_more_visits_than_runs_fit_in_memory() {
     const VISIT_COUNT: usize = 12;
     let mut user = explore_and_kill_node();
     let hash = user.hash();
-    for name in ["split/1", "split/2"].iter().cycle().take(VISIT_COUNT) {
+    for name in ["partitions/1", "partitions/2"]
+        .iter()
+        .cycle()
+        .take(VISIT_COUNT)
+    {
         user.dispatch(go_to_step(name));
     }
     for _ in 0..VISIT_COUNT {
@@ -206,7 +213,7 @@ fn closed_dialog_leaves_no_entry_to_go_back_to() {
     assert_eq!(user.history.back_count(), 0);
 
     user.dispatch(Intent::OpenTool(Tool::Library));
-    user.dispatch(go_to_step("split/1"));
+    user.dispatch(go_to_step("partitions/1"));
     user.go_back();
     assert!(user.session.view() == View::Explore && *user.session.modal() == Modal::None);
 }
@@ -215,12 +222,12 @@ fn closed_dialog_leaves_no_entry_to_go_back_to() {
 fn navigation_waits_until_the_browser_has_gone_back() {
     let mut user = open_with_query(&[("view", "explore")]);
     user.dispatch(Intent::OpenTool(Tool::Help));
-    let intents = [Intent::CloseHelp, go_to_step("split/1")];
+    let intents = [Intent::CloseHelp, go_to_step("partitions/1")];
     let effects = intents.map(|intent| user.session.update(intent)).concat();
     user.perform(effects);
     assert_eq!(
         (address(&user), user.history.back_count()),
-        ("?lesson=split", 1)
+        ("?lesson=partitions", 1)
     );
 }
 
@@ -288,14 +295,14 @@ fn pasted_link_gets_an_entry_of_its_own() {
     let author = explore_and_kill_node();
     let link = author.link();
     let (_, fragment) = link.split_once('#').expect("a link has a fragment");
-    let mut user = open_with_query(&[("lesson", "split")]);
+    let mut user = open_with_query(&[("lesson", "partitions")]);
     let effects = user.history.follow_fragment(fragment, &mut user.session);
     user.perform(effects);
     assert_eq!((user.hash(), user.history.back_count()), (author.hash(), 1));
     user.go_back();
     assert_eq!(
         (user.session.view(), address(&user)),
-        (View::Learn, "?lesson=split")
+        (View::Learn, "?lesson=partitions")
     );
 }
 
@@ -305,7 +312,7 @@ fn embedded_page_leaves_the_history_alone() {
         captures_keys: true,
     });
     let mut user = Launch {
-        query: &[("lesson", "split")],
+        query: &[("lesson", "partitions")],
         embedded,
         ..Launch::default()
     }
@@ -341,7 +348,7 @@ fn actions_on_a_presented_sandbox_stay_after_going_back() {
 
 #[test]
 fn tools_on_a_slide_take_digits_until_the_clicker_is_pressed() {
-    let mut user = open_with_query(&[("lesson", "split"), ("view", "present")]);
+    let mut user = open_with_query(&[("lesson", "partitions"), ("view", "present")]);
     user.dispatch(Intent::ArmTool(PendingTool::Kill));
     user.press_keys(&["1", "2"]);
     assert_eq!(

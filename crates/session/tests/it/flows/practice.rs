@@ -98,7 +98,7 @@ fn stored_results(storage: &MemoryStorage) -> PracticeResults {
 
 #[test]
 fn round_from_library_has_its_own_url_and_ends_with_summary() {
-    let mut user = open_with_query(&[("lesson", "split")]);
+    let mut user = open_with_query(&[("lesson", "partitions")]);
     user.dispatch(Intent::OpenTool(Tool::Library));
     user.dispatch_practice(PracticeIntent::StartRound(Topic::Vote));
     user.run_jobs();

@@ -192,7 +192,7 @@ fn file_with_a_late_question_opens_unchecked_and_replays() {
 
 #[test]
 fn playback_started_during_replay_stops_at_the_question() {
-    let mut user = open_with_query(&[("lesson", "insync"), ("view", "present")]);
+    let mut user = open_with_query(&[("lesson", "in-sync-replicas"), ("view", "present")]);
     slow_down_clock();
     user.dispatch(Intent::Learn(LearnIntent::GoToSlide(3)));
     assert!(user.session.active_run().is_replaying());

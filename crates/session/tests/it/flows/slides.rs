@@ -35,7 +35,7 @@ fn embed_in_slide(author: &mut TestUser) -> (TestUser, String) {
 
 #[test]
 fn embedded_question_waits_for_clicker() {
-    let mut author = open_with_query(&[("lesson", "split")]);
+    let mut author = open_with_query(&[("lesson", "partitions")]);
     author.wait_for("the question", |session| session.lesson().is_asking());
     let asked_at = author.now();
     let (mut slide, code) = embed_in_slide(&mut author);
@@ -91,7 +91,7 @@ fn embedded_lecture_slide_keeps_title_and_captions() {
 
 #[test]
 fn exports_hide_answer_to_open_question() {
-    let mut user = open_with_query(&[("lesson", "split")]);
+    let mut user = open_with_query(&[("lesson", "partitions")]);
     user.wait_for("the question", |session| session.lesson().is_asking());
     let picture = |user: &TestUser, question_time| {
         let run = user.session.active_run().run();
@@ -125,7 +125,7 @@ fn exports_hide_answer_to_open_question() {
 
 #[test]
 fn picture_export_opens_while_a_question_is_unanswered() {
-    let mut user = open_with_query(&[("lesson", "split")]);
+    let mut user = open_with_query(&[("lesson", "partitions")]);
     user.dispatch(Intent::Files(FilesIntent::Export(ExportKind::Stage)));
     assert!(*user.session.modal() == Modal::Files);
 

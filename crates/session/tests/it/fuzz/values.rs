@@ -25,7 +25,7 @@ const TEXTS: &[&str] = &[
     "法定人数",
     "one\ntwo\n\nthree\nfour",
     "**<b>\"{n}\" & `",
-    "https://course.example/q/?lesson=split#at",
+    "https://course.example/q/?lesson=partitions#at",
 ];
 
 impl<'a> Generator<'a> {

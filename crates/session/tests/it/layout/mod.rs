@@ -158,7 +158,7 @@ fn headline_and_card_mention_same_values() {
             .into_iter()
             .filter_map(|lang| screen.value_mismatch(lang));
         // A double spend involves two different payments by definition.
-        problems.extend(mismatches.filter(|_| !screen.name.starts_with("chains/2")));
+        problems.extend(mismatches.filter(|_| !screen.name.starts_with("blockchains/2")));
     });
     assert!(problems.is_empty(), "{}", problems.join("\n"));
 }
