@@ -270,17 +270,18 @@ macro_rules! phase {
 }
 
 // The properties that protocols can list. `PropertyId` documents each of them.
-pub(crate) const ONE_LEADER: PropertyInfo = property!(one_leader, OneLeader);
+pub(crate) const ELECTION_SAFETY: PropertyInfo = property!(election_safety, ElectionSafety);
 pub(crate) const AGREEMENT: PropertyInfo = property!(agreement, Agreement);
-pub(crate) const DECISION_DURABILITY: PropertyInfo = property!(survival, DecisionDurability);
-pub(crate) const NO_DOUBLE_SPEND: PropertyInfo = property!(spent_once, NoDoubleSpend);
-pub(crate) const NO_STALE_TOKEN_WRITE: PropertyInfo = property!(fenced, NoStaleTokenWrite);
-pub(crate) const AT_MOST_ONCE_EFFECT: PropertyInfo = property!(once, AtMostOnceEffect);
-pub(crate) const NO_PROGRAM_FAILURE: PropertyInfo = property!(asserted, NoProgramFailure);
-pub(crate) const PAYMENT_FINALITY: PropertyInfo = property!(final, PaymentFinality);
+pub(crate) const DECISION_DURABILITY: PropertyInfo = property!(durability, DecisionDurability);
+pub(crate) const NO_DOUBLE_SPEND: PropertyInfo = property!(no_double_spend, NoDoubleSpend);
+pub(crate) const NO_STALE_TOKEN_WRITE: PropertyInfo = property!(fencing, NoStaleTokenWrite);
+pub(crate) const AT_MOST_ONCE_EFFECT: PropertyInfo = property!(at_most_once, AtMostOnceEffect);
+pub(crate) const NO_PROGRAM_FAILURE: PropertyInfo = property!(no_program_failure, NoProgramFailure);
+pub(crate) const PAYMENT_FINALITY: PropertyInfo = property!(finality, PaymentFinality);
 pub(crate) const LINEARIZABLE: PropertyInfo = property!(linearizable, Linearizable);
 pub(crate) const SEQUENTIALLY_CONSISTENT: PropertyInfo =
-    property!(sequential, SequentiallyConsistent);
-pub(crate) const REPLICAS_CONVERGE: PropertyInfo = property!(converges, ReplicasConverge);
-pub(crate) const REQUESTS_ANSWERED: PropertyInfo = property!(answered, RequestsAnswered);
-pub(crate) const SOME_VALUE_COMMITTED: PropertyInfo = property!(commits, SomeValueCommitted);
+    property!(sequentially_consistent, SequentiallyConsistent);
+pub(crate) const REPLICAS_CONVERGE: PropertyInfo = property!(convergence, ReplicasConverge);
+pub(crate) const REQUESTS_ANSWERED: PropertyInfo = property!(termination, RequestsAnswered);
+pub(crate) const SOME_VALUE_COMMITTED: PropertyInfo =
+    property!(some_value_committed, SomeValueCommitted);

@@ -48,37 +48,37 @@ properties! {
     /// No two nodes decide different values for one slot.
     Agreement = "agreement", Always;
     /// Every quorum contains a copy of every decided value.
-    DecisionDurability = "survival", Always;
+    DecisionDurability = "durability", Always;
     /// Every request is answered.
-    RequestsAnswered = "answered", Eventually;
+    RequestsAnswered = "termination", Eventually;
     /// Some value is committed.
-    SomeValueCommitted = "commits", Sometimes;
+    SomeValueCommitted = "some_value_committed", Sometimes;
     /// Each term has at most one leader.
-    OneLeader = "one_leader", Always;
+    ElectionSafety = "election_safety", Always;
     /// No chain spends a coin twice.
-    NoDoubleSpend = "spent_once", Always;
+    NoDoubleSpend = "no_double_spend", Always;
     /// No write with a stale fencing token is accepted.
-    NoStaleTokenWrite = "fenced", Always;
+    NoStaleTokenWrite = "fencing", Always;
     /// No job takes effect twice.
-    AtMostOnceEffect = "once", Always;
+    AtMostOnceEffect = "at_most_once", Always;
     /// A user's program neither fails an assertion nor stops with an error.
-    NoProgramFailure = "asserted", Always;
+    NoProgramFailure = "no_program_failure", Always;
     /// No confirmed payment is reverted. Monitor only.
-    PaymentFinality = "final", Always;
+    PaymentFinality = "finality", Always;
     /// The client history is linearizable.
     Linearizable = "linearizable", Always;
     /// The client history is sequentially consistent. Monitor only.
-    SequentiallyConsistent = "sequential", Always;
+    SequentiallyConsistent = "sequentially_consistent", Always;
     /// All running replicas store the same values.
-    ReplicasConverge = "converges", Eventually;
+    ReplicasConverge = "convergence", Eventually;
     /// Some client is sent a value. Model checker only.
-    SomeValueReturned = "value_seen", Sometimes;
+    SomeValueReturned = "some_value_returned", Sometimes;
     /// Elections stop. Model checker only.
-    StableLeader = "steady", Eventually;
+    StableLeader = "stable_leader", Eventually;
     /// A working leader that can reach a quorum is not deposed. Model checker only.
-    NoLeaderDisruption = "undisturbed", Eventually;
+    NoLeaderDisruption = "no_leader_disruption", Eventually;
     /// No participant commits while another aborts. Two-phase commit model only.
-    AtomicCommitment = "consistent", Always;
+    AtomicCommitment = "atomic_commitment", Always;
     /// All participants abort. Two-phase commit model only.
     AllAbort = "all_abort", Sometimes;
     /// All participants commit. Two-phase commit model only.

@@ -24,14 +24,14 @@ test("a counterexample is found, played, shared and undone", async ({ page, newU
   await expectSearchStatus(page, "configuring");
   await page.getByTestId("search-start").click();
   await expectSearchStatus(page, "found");
-  const counterexample = page.locator("[data-testid=counterexample][data-property=survival]");
+  const counterexample = page.locator("[data-testid=counterexample][data-property=durability]");
   await expectText(counterexample, "3 steps");
 
   const caption = page.getByTestId("search-caption");
   await counterexample.getByTestId("search-replay").click();
   await expectText(caption, /Step \d of 3/);
   await expectVerdict(page, "broken");
-  await expectViolated(page, "survival");
+  await expectViolated(page, "durability");
   await expectText(caption, /Step 3 of 3.+timer/);
   await expectPaused(page);
 
@@ -41,7 +41,7 @@ test("a counterexample is found, played, shared and undone", async ({ page, newU
   const recipient = await newUserPage();
   await openApp(recipient, link);
   await expectRun(recipient, { hash });
-  await expectViolated(recipient, "survival");
+  await expectViolated(recipient, "durability");
 
   await clickMenuItem(page, "menu-undo");
   await expectRun(page, { at: 0, hash: start.hash });

@@ -17,7 +17,7 @@ pub(super) fn is_supported(property: PropertyId) -> bool {
         | PropertyId::DecisionDurability
         | PropertyId::RequestsAnswered
         | PropertyId::SomeValueCommitted
-        | PropertyId::OneLeader
+        | PropertyId::ElectionSafety
         | PropertyId::NoDoubleSpend
         | PropertyId::NoStaleTokenWrite
         | PropertyId::AtMostOnceEffect
@@ -58,7 +58,7 @@ impl TrackedHistory {
                 PropertyId::SomeValueCommitted,
                 PropertyId::NoLeaderDisruption,
             ]),
-            leaders: checks_any(&[PropertyId::OneLeader, PropertyId::NoLeaderDisruption]),
+            leaders: checks_any(&[PropertyId::ElectionSafety, PropertyId::NoLeaderDisruption]),
             client_ops: checks_any(&[PropertyId::Linearizable]),
             active_leader: checks_any(&[PropertyId::NoLeaderDisruption]),
         }
@@ -83,7 +83,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
             let holds = match self.properties[index] {
                 PropertyId::Agreement => results.agreement,
                 PropertyId::DecisionDurability => self.survives(),
-                PropertyId::OneLeader => results.election_safety,
+                PropertyId::ElectionSafety => results.election_safety,
                 PropertyId::NoDoubleSpend
                 | PropertyId::NoStaleTokenWrite
                 | PropertyId::AtMostOnceEffect
@@ -120,7 +120,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
                 PropertyId::Agreement
                 | PropertyId::DecisionDurability
                 | PropertyId::SomeValueCommitted
-                | PropertyId::OneLeader
+                | PropertyId::ElectionSafety
                 | PropertyId::NoDoubleSpend
                 | PropertyId::NoStaleTokenWrite
                 | PropertyId::AtMostOnceEffect

@@ -200,7 +200,7 @@ impl Monitor {
                 step: world.steps(),
                 at: world.now(),
                 message: msg!(
-                    "violation.final",
+                    "violation.finality",
                     node = node,
                     command = log_command.command,
                     position = label
@@ -232,7 +232,7 @@ impl Monitor {
                 step: world.steps(),
                 at: world.now(),
                 message: msg!(
-                    "violation.one_leader",
+                    "violation.election_safety",
                     node = first,
                     other_node = node,
                     term = term
@@ -392,13 +392,13 @@ impl Monitor {
         let command = decision.value.command;
         let message = if holders.is_empty() {
             msg!(
-                "violation.survival.none",
+                "violation.durability.none",
                 command = command,
                 position = world.protocol.labels().slot_label(slot)
             )
         } else {
             msg!(
-                "violation.survival",
+                "violation.durability",
                 command = command,
                 position = world.protocol.labels().slot_label(slot),
                 holders = holders,

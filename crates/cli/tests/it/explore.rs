@@ -90,7 +90,7 @@ fn counterexample_in_scenario_includes_faults() {
         .write_stdin(read(&file))
         .assert()
         .code(1)
-        .stdout(contains("property survival is violated"))
+        .stdout(contains("property durability is violated"))
         .stdout(contains("5. node 1 restarts"));
 }
 

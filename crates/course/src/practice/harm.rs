@@ -79,7 +79,7 @@ impl Harm {
                 first,
                 second,
             } => msg!(
-                "violation.one_leader",
+                "violation.election_safety",
                 node = first,
                 other_node = second,
                 term = term

@@ -73,10 +73,10 @@ pub(super) enum Property {
     /// Decisions on the same subject are equal.
     Agreement,
     /// No two nodes lead in the same term.
-    OneLeader,
+    ElectionSafety,
     /// Writes propose values, of which at most one is decided, and their results match the decision.
     Consensus,
-    /// `OneLeader`, and also: leaders are elected by a majority, and only they acknowledge writes.
+    /// `ElectionSafety`, and also: leaders are elected by a majority, and only they acknowledge writes.
     Election,
 }
 

@@ -27,7 +27,7 @@ const PROPERTIES: [PropertyId; 5] = [
     PropertyId::RequestsAnswered,
     PropertyId::NoProgramFailure,
     PropertyId::Agreement,
-    PropertyId::OneLeader,
+    PropertyId::ElectionSafety,
 ];
 
 /// The meaning of the property `answered`: clients that keep trying eventually get some result.
@@ -68,7 +68,7 @@ impl Search {
         let safety = [
             (PropertyId::Linearizable, Property::Linearizable),
             (PropertyId::Agreement, Property::Agreement),
-            (PropertyId::OneLeader, Property::OneLeader),
+            (PropertyId::ElectionSafety, Property::ElectionSafety),
         ];
         let properties = safety.into_iter().filter(|(id, _)| names(*id));
         let needs_answers = names(PropertyId::RequestsAnswered);

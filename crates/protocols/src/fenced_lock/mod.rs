@@ -164,7 +164,7 @@ impl Protocol for FencedLock {
 
     fn invariant_violation(&self, durable: &Durable) -> Option<LocalizedMsg> {
         let command = durable.stale_write?;
-        Some(msg!("violation.fenced", command = command))
+        Some(msg!("violation.fencing", command = command))
     }
 
     /// The store never fails, so its data cannot be lost.

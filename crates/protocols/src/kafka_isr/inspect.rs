@@ -9,8 +9,8 @@ use crate::any::AnyProtocol;
 use crate::common::log::{command_label, replicas_of};
 use crate::extensions::{DecisionLabels, LogIndexLabels};
 use crate::inspect::{
-    AGREEMENT, BACKGROUND, DECISION_DURABILITY, Inspect, LogView, MessageReport, NodeReport,
-    ONE_LEADER, SOME_VALUE_COMMITTED, VoteCount, message_report,
+    AGREEMENT, BACKGROUND, DECISION_DURABILITY, ELECTION_SAFETY, Inspect, LogView, MessageReport,
+    NodeReport, SOME_VALUE_COMMITTED, VoteCount, message_report,
 };
 use crate::param_reader::{ParamReader, SESSIONS};
 use crate::params::ParamError;
@@ -73,7 +73,7 @@ impl Inspect for KafkaIsr {
             ],
             phases: PHASES.to_vec(),
             properties: vec![
-                ONE_LEADER,
+                ELECTION_SAFETY,
                 AGREEMENT,
                 DECISION_DURABILITY,
                 SOME_VALUE_COMMITTED,

@@ -203,7 +203,7 @@ impl Protocol for Nakamoto {
 
     fn invariant_violation(&self, durable: &Durable) -> Option<LocalizedMsg> {
         let command = durable.tip.double_spend()?.command();
-        Some(msg!("violation.spent_once", command = command))
+        Some(msg!("violation.no_double_spend", command = command))
     }
 
     /// Without finality, or with the inactivity leak, any single node can continue alone and build

@@ -136,12 +136,14 @@ impl Config {
                 key!("paxos.property.agreement.hint"),
             ),
             DECISION_DURABILITY.renamed(
-                key!("paxos.property.survival"),
-                key!("paxos.property.survival.hint"),
+                key!("paxos.property.durability"),
+                key!("paxos.property.durability.hint"),
             ),
             LINEARIZABLE,
-            SOME_VALUE_COMMITTED
-                .renamed(key!("paxos.property.chosen"), key!("property.commits.hint")),
+            SOME_VALUE_COMMITTED.renamed(
+                key!("paxos.property.chosen"),
+                key!("property.some_value_committed.hint"),
+            ),
         ];
         // Without backoff, dueling proposers can livelock.
         if self.back_off {

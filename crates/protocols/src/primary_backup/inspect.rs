@@ -14,8 +14,8 @@ use crate::common::log::{command_label, replicas_of};
 use crate::common::quorum::majority;
 use crate::extensions::{DecisionLabels, LogIndexLabels};
 use crate::inspect::{
-    AGREEMENT, BACKGROUND, DECISION_DURABILITY, Inspect, LogView, MessageReport, NodeReport,
-    ONE_LEADER, SOME_VALUE_COMMITTED, VoteCount, message_report,
+    AGREEMENT, BACKGROUND, DECISION_DURABILITY, ELECTION_SAFETY, Inspect, LogView, MessageReport,
+    NodeReport, SOME_VALUE_COMMITTED, VoteCount, message_report,
 };
 use crate::param_reader::{ParamReader, SESSIONS};
 use crate::params::ParamError;
@@ -63,12 +63,12 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
     );
     let affected: &[PropertyId] = if preserves_writes {
         &[
-            PropertyId::OneLeader,
+            PropertyId::ElectionSafety,
             PropertyId::Agreement,
             PropertyId::DecisionDurability,
         ]
     } else {
-        &[PropertyId::OneLeader]
+        &[PropertyId::ElectionSafety]
     };
     config.defects = Defects {
         vote_twice: reader.conditional_rule_disabled(
@@ -123,7 +123,7 @@ impl Inspect for PrimaryBackup {
             ],
             phases,
             properties: vec![
-                ONE_LEADER,
+                ELECTION_SAFETY,
                 AGREEMENT.guaranteed_if(preserves_writes),
                 DECISION_DURABILITY.guaranteed_if(preserves_writes),
                 SOME_VALUE_COMMITTED,

@@ -174,7 +174,7 @@ impl Protocol for WorkQueue {
 
     fn invariant_violation(&self, durable: &Durable) -> Option<LocalizedMsg> {
         let applied_twice = durable.applied_twice?;
-        Some(msg!("violation.once", command = applied_twice))
+        Some(msg!("violation.at_most_once", command = applied_twice))
     }
 
     /// The broker never fails, so an enqueued job cannot be lost.

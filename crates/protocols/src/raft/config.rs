@@ -98,7 +98,7 @@ const LOG_SAFETY: &[PropertyId] = &[
 ];
 /// The properties at risk when, in addition, a term can have two leaders.
 const LOG_AND_ELECTION_SAFETY: &[PropertyId] = &[
-    PropertyId::OneLeader,
+    PropertyId::ElectionSafety,
     PropertyId::Agreement,
     PropertyId::DecisionDurability,
     PropertyId::Linearizable,

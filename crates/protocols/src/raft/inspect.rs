@@ -14,9 +14,9 @@ use crate::common::log::{command_label, replicas_of};
 use crate::common::quorum::majority;
 use crate::extensions::{DecisionLabels, LogIndexLabels};
 use crate::inspect::{
-    AGREEMENT, BACKGROUND, DECISION_DURABILITY, Inspect, LINEARIZABLE, LogView, MessageReport,
-    NodeReport, ONE_LEADER, REPLICAS_CONVERGE, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED, VoteCount,
-    message_report, response_deadline,
+    AGREEMENT, BACKGROUND, DECISION_DURABILITY, ELECTION_SAFETY, Inspect, LINEARIZABLE, LogView,
+    MessageReport, NodeReport, REPLICAS_CONVERGE, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED,
+    VoteCount, message_report, response_deadline,
 };
 use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 use crate::{Slot, phase, protocol_info};
@@ -44,7 +44,7 @@ impl Inspect for Raft {
         let config = &self.0;
         let quorum = majority(config.voters);
         let mut properties = vec![
-            ONE_LEADER.renamed(
+            ELECTION_SAFETY.renamed(
                 key!("raft.property.election_safety"),
                 key!("raft.property.election_safety.hint"),
             ),

@@ -14,8 +14,8 @@ use super::{Message, PROTOCOL_ID, ScriptedProtocol, SharedProgram, Volatile};
 use crate::any::AnyProtocol;
 use crate::extensions::{DecisionLabels, NodeRef, SourceView};
 use crate::inspect::{
-    AGREEMENT, Inspect, LINEARIZABLE, MessageReport, NO_PROGRAM_FAILURE, NodeReport, ONE_LEADER,
-    REQUESTS_ANSWERED, VoteCount,
+    AGREEMENT, ELECTION_SAFETY, Inspect, LINEARIZABLE, MessageReport, NO_PROGRAM_FAILURE,
+    NodeReport, REQUESTS_ANSWERED, VoteCount,
 };
 use crate::param_reader::ParamReader;
 use crate::params::ParamError;
@@ -114,7 +114,7 @@ impl Inspect for ScriptedProtocol {
                 ["write", "swap", "append"].into_iter().any(has_method),
                 LINEARIZABLE,
             ),
-            (self.program.uses_builtin("lead"), ONE_LEADER),
+            (self.program.uses_builtin("lead"), ELECTION_SAFETY),
             (
                 self.write_once || self.program.uses_builtin("decide"),
                 AGREEMENT,

@@ -12,9 +12,9 @@ use crate::common::log::replicas_of;
 use crate::common::quorum::majority;
 use crate::extensions::{DecisionLabels, LogIndexLabels};
 use crate::inspect::{
-    AGREEMENT, BACKGROUND, DECISION_DURABILITY, Inspect, LINEARIZABLE, LogView, MessageReport,
-    NodeReport, ONE_LEADER, REPLICAS_CONVERGE, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED, VoteCount,
-    message_report,
+    AGREEMENT, BACKGROUND, DECISION_DURABILITY, ELECTION_SAFETY, Inspect, LINEARIZABLE, LogView,
+    MessageReport, NodeReport, REPLICAS_CONVERGE, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED,
+    VoteCount, message_report,
 };
 use crate::param_reader::{ParamReader, SESSIONS};
 use crate::params::ParamError;
@@ -93,7 +93,7 @@ impl Inspect for Zab {
             ],
             phases: PHASES.to_vec(),
             properties: vec![
-                ONE_LEADER,
+                ELECTION_SAFETY,
                 AGREEMENT,
                 DECISION_DURABILITY,
                 LINEARIZABLE.guaranteed_if(self.read_mode == ReadMode::Log && self.sessions),

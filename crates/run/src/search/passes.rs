@@ -87,7 +87,7 @@ pub(super) fn passes(info: &ProtocolInfo, check_liveness: bool, max_states: u32)
             &[
                 PropertyId::Agreement,
                 PropertyId::DecisionDurability,
-                PropertyId::OneLeader,
+                PropertyId::ElectionSafety,
                 PropertyId::NoDoubleSpend,
                 PropertyId::NoStaleTokenWrite,
                 PropertyId::AtMostOnceEffect,

@@ -169,7 +169,7 @@ fn beam_job(scenario: &Scenario, workload: &Workload, budgets: Budgets) -> Searc
     let properties = [
         PropertyId::Linearizable,
         PropertyId::Agreement,
-        PropertyId::OneLeader,
+        PropertyId::ElectionSafety,
         PropertyId::NoProgramFailure,
     ];
     SearchJob {

@@ -40,7 +40,7 @@ impl Run {
             PropertyId::PaymentFinality => {
                 invariant_status(&monitor.revoked, holds_message(monitor.commits))
             }
-            PropertyId::OneLeader => invariant_status(
+            PropertyId::ElectionSafety => invariant_status(
                 &monitor.election_safety,
                 msg!(
                     "property.leaders_checked",
@@ -52,7 +52,7 @@ impl Run {
             PropertyId::ReplicasConverge => self.convergence_status(),
             PropertyId::SomeValueCommitted if monitor.commits > 0 => (
                 PropertyStatus::Reached,
-                msg!("property.commits", count = monitor.commits),
+                msg!("property.some_value_committed", count = monitor.commits),
                 None,
             ),
             PropertyId::SomeValueCommitted if monitor.writes > 0 => (

@@ -63,7 +63,7 @@ These are the names allowed in `properties`. The possible statuses depend on the
   fault prevents progress, or `violated`.
 
 A protocol in parentheses provides the property only in some configurations. In the others, its status is
-`not_guaranteed`. A Python protocol provides `agreement` if it calls `decide`, and `one_leader` if it calls `lead`.
+`not_guaranteed`. A Python protocol provides `agreement` if it calls `decide`, and `election_safety` if it calls `lead`.
 
 | Property | Kind | Description | Protocols |
 |---|---|---|---|

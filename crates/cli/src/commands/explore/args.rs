@@ -107,7 +107,7 @@ pub struct Args {
     pub from: Option<Micros>,
     /// Check liveness from every state, not only from terminal ones
     ///
-    /// Finds livelocks and, with `--property steady` or `--property undisturbed`, endless or
+    /// Finds livelocks and, with `--property stable_leader` or `--property no_leader_disruption`, endless or
     /// unnecessary elections.
     #[arg(long, alias = "ahead", help_heading = "Scenarios only")]
     pub livelocks: bool,

@@ -33,7 +33,7 @@ impl Judge {
                 .then(ConsistencyMonitor::default),
             monitor: Monitor::default(),
             checks_agreement: check.has(Property::Agreement),
-            checks_one_leader: check.has(Property::OneLeader) || check.has(Property::Election),
+            checks_one_leader: check.has(Property::ElectionSafety) || check.has(Property::Election),
             consensus: check.has(Property::Consensus).then(Consensus::default),
             election: check
                 .has(Property::Election)

@@ -148,7 +148,10 @@ impl<P: Inspect> Trial<P> {
 
         let (monitor, consistency) = (&harness.monitor, &harness.consistency);
         let violated: BTreeSet<_> = [
-            (PropertyId::OneLeader, monitor.election_safety.is_some()),
+            (
+                PropertyId::ElectionSafety,
+                monitor.election_safety.is_some(),
+            ),
             (PropertyId::Agreement, monitor.agreement.is_some()),
             (PropertyId::DecisionDurability, monitor.survival.is_some()),
             (PropertyId::NoDoubleSpend, monitor.invariant.is_some()),

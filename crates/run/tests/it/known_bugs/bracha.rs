@@ -26,8 +26,8 @@ fn delivering_on_f_plus_one_messages_violates_agreement() {
 #[test]
 fn skipping_ready_phase_violates_totality() {
     let correct = equivocating_sender()
-        .properties(&["converges"])
+        .properties(&["convergence"])
         .check_liveness();
     let buggy = correct.clone().inject_defect("skip_ready");
-    buggy.assert_liveness_violation("converges", 3, &correct);
+    buggy.assert_liveness_violation("convergence", 3, &correct);
 }

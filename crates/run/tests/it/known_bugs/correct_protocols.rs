@@ -15,7 +15,7 @@ fn two_writers(protocol: &str, params: &[(&str, &str)]) -> CheckCase {
         .write(ClientId(1), NodeId(2), 9)
 }
 
-const SAFETY_PROPERTIES: &[&str] = &["agreement", "survival"];
+const SAFETY_PROPERTIES: &[&str] = &["agreement", "durability"];
 
 #[test]
 fn coordinator() {
@@ -76,7 +76,7 @@ fn multi_paxos() {
 #[test]
 fn raft() {
     let case = two_writers("raft", &[("timers", "staggered")]);
-    let case = case.properties(&["one_leader", "survival"]);
+    let case = case.properties(&["election_safety", "durability"]);
     case.budget(BudgetKind::Timeout, 2)
         .assert_holds_to_depth(13);
 }
@@ -85,7 +85,7 @@ fn raft() {
 #[test]
 fn broadcast() {
     let case = CheckCase::from_catalog_at_ms("broadcast-equivocation", 20);
-    case.properties(&["agreement", "converges"])
+    case.properties(&["agreement", "convergence"])
         .check_liveness()
         .assert_holds_to_depth(30);
 }

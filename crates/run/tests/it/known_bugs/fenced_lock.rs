@@ -11,8 +11,8 @@ fn store_without_fencing_accepts_stale_holder() {
     let correct = small_cluster("lock", 2, &[])
         .write(ClientId(0), NodeId(0), 4)
         .write(ClientId(1), NodeId(1), 7)
-        .properties(&["fenced"])
+        .properties(&["fencing"])
         .budget(BudgetKind::Timeout, 3);
     let buggy = correct.clone().inject_defect("no_fencing");
-    buggy.assert_counterexample_length("fenced", 11, &correct);
+    buggy.assert_counterexample_length("fencing", 11, &correct);
 }

@@ -11,10 +11,10 @@ use crate::known_bugs::harness::{CheckCase, small_cluster};
 fn unclean_election_loses_committed_write() {
     let correct = small_cluster("kafka_isr", 2, &[])
         .write(ClientId(0), NodeId(0), 4)
-        .properties(&["survival"])
+        .properties(&["durability"])
         .budget(BudgetKind::Timeout, 4);
     let buggy = correct.clone().inject_defect("unclean_election");
-    buggy.assert_counterexample_length("survival", 9, &correct);
+    buggy.assert_counterexample_length("durability", 9, &correct);
 }
 
 /// With four replicas, node 3 has just become leader and does not know that x = 7 is committed.

@@ -10,10 +10,10 @@ use crate::known_bugs::harness::{CheckCase, small_cluster};
 fn unvalidated_payment_is_spent_twice() {
     let correct = small_cluster("blockchain", 2, &[])
         .write(ClientId(0), NodeId(0), 4)
-        .properties(&["spent_once"])
+        .properties(&["no_double_spend"])
         .budget(BudgetKind::Timeout, 3);
     let buggy = correct.clone().inject_defect("skip_validation");
-    buggy.assert_counterexample_length("spent_once", 3, &correct);
+    buggy.assert_counterexample_length("no_double_spend", 3, &correct);
 }
 
 /// In a 2-2 partition each side mines one more block, and then has half of the votes in its chain.

@@ -9,10 +9,10 @@ use crate::known_bugs::harness::small_cluster;
 #[test]
 fn voting_twice_elects_two_leaders() {
     let correct = small_cluster("primary_backup", 3, &[])
-        .properties(&["one_leader"])
+        .properties(&["election_safety"])
         .budget(BudgetKind::Timeout, 4);
     let buggy = correct.clone().inject_defect("vote_twice");
-    buggy.assert_counterexample_length("one_leader", 10, &correct);
+    buggy.assert_counterexample_length("election_safety", 10, &correct);
 }
 
 /// Node 2 has an acknowledged write, but votes for node 3, which lacks it.
@@ -20,11 +20,11 @@ fn voting_twice_elects_two_leaders() {
 fn voting_for_stale_replica_loses_write() {
     let correct = small_cluster("primary_backup", 3, &[("required_acks", "1")])
         .write(ClientId(0), NodeId(0), 4)
-        .properties(&["survival"])
+        .properties(&["durability"])
         .start_at_ms(99)
         .budget(BudgetKind::Timeout, 3);
     let buggy = correct.clone().inject_defect("vote_for_anyone");
-    buggy.assert_counterexample_length("survival", 12, &correct);
+    buggy.assert_counterexample_length("durability", 12, &correct);
 }
 
 /// Every node has x = 4. One loses its disk and restarts before its failure is detected.
@@ -33,7 +33,7 @@ fn fully_replicated_write_survives_disk_loss() {
     small_cluster("primary_backup", 3, &[("required_acks", "2")])
         .write(ClientId(0), NodeId(0), 4)
         .start_at_ms(400)
-        .properties(&["survival"])
+        .properties(&["durability"])
         .budget(BudgetKind::LoseDisk, 1)
         .budget(BudgetKind::Restart, 1)
         .budget(BudgetKind::Timeout, 3)

@@ -10,8 +10,8 @@ use crate::known_bugs::harness::small_cluster;
 fn redelivery_without_deduplication_runs_job_twice() {
     let correct = small_cluster("queue", 2, &[])
         .write(ClientId(0), NodeId(2), 4)
-        .properties(&["once"])
+        .properties(&["at_most_once"])
         .budget(BudgetKind::Timeout, 3);
     let buggy = correct.clone().inject_defect("no_deduplication");
-    buggy.assert_counterexample_length("once", 6, &correct);
+    buggy.assert_counterexample_length("at_most_once", 6, &correct);
 }

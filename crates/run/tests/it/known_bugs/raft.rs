@@ -23,57 +23,57 @@ impl CheckCase {
 #[test]
 fn forgetting_vote_elects_two_leaders() {
     let correct = one_writer(&[])
-        .properties(&["one_leader"])
+        .properties(&["election_safety"])
         .budget(BudgetKind::Timeout, 2)
         .budget(BudgetKind::Kill, 1)
         .budget(BudgetKind::Restart, 1);
     let buggy = correct.clone().inject_defect("forget_vote");
-    buggy.assert_counterexample_length("one_leader", 8, &correct);
+    buggy.assert_counterexample_length("election_safety", 8, &correct);
 }
 
 #[test]
 fn voting_without_log_check_loses_committed_entry() {
     let correct = one_writer(&[])
-        .properties(&["survival"])
+        .properties(&["durability"])
         .budget(BudgetKind::Timeout, 2);
     let buggy = correct.clone().inject_defect("no_log_check");
-    buggy.assert_counterexample_length("survival", 12, &correct);
+    buggy.assert_counterexample_length("durability", 12, &correct);
 }
 
 #[test]
 fn truncating_without_conflict_loses_committed_entry() {
     let correct = one_writer(&[])
-        .properties(&["survival"])
+        .properties(&["durability"])
         .budget(BudgetKind::Timeout, 2);
     let buggy = correct.clone().inject_defect("always_truncate");
-    buggy.assert_counterexample_length("survival", 8, &correct);
+    buggy.assert_counterexample_length("durability", 8, &correct);
 }
 
 #[test]
 fn skipping_prev_log_check_loses_committed_entry() {
     let correct = one_writer(&[])
-        .properties(&["survival"])
+        .properties(&["durability"])
         .budget(BudgetKind::Timeout, 2);
     let buggy = correct.clone().inject_defect("no_prev_log_check");
-    buggy.assert_counterexample_length("survival", 9, &correct);
+    buggy.assert_counterexample_length("durability", 9, &correct);
 }
 
 #[test]
 fn match_index_from_log_length_commits_without_majority() {
     let correct = one_writer(&[])
-        .properties(&["survival"])
+        .properties(&["durability"])
         .budget(BudgetKind::Timeout, 1);
     let buggy = correct.clone().inject_defect("match_index_from_log_length");
-    buggy.assert_counterexample_length("survival", 6, &correct);
+    buggy.assert_counterexample_length("durability", 6, &correct);
 }
 
 #[test]
 fn counting_old_term_vote_elects_two_leaders() {
     let correct = one_writer(&[])
-        .properties(&["one_leader"])
+        .properties(&["election_safety"])
         .budget(BudgetKind::Timeout, 3);
     let buggy = correct.clone().inject_defect("count_old_term_votes");
-    buggy.assert_counterexample_length("one_leader", 7, &correct);
+    buggy.assert_counterexample_length("election_safety", 7, &correct);
 }
 
 /// Starts at panel (c) of figure 8 in the Raft paper. Node 1 has an entry from term 1 and campaigns
@@ -81,11 +81,11 @@ fn counting_old_term_vote_elects_two_leaders() {
 #[test]
 fn committing_old_term_entry_by_count_loses_it() {
     let buggy = CheckCase::from_catalog_at_ms("raft-figure-8", 1_010)
-        .properties(&["survival"])
+        .properties(&["durability"])
         .budget(BudgetKind::Timeout, 2)
         .budget(BudgetKind::Restart, 1);
     let correct = buggy.clone().enable_all_rules();
-    buggy.assert_counterexample_length("survival", 14, &correct);
+    buggy.assert_counterexample_length("durability", 14, &correct);
 }
 
 /// Node 1 appended the removal of node 2 but was partitioned before replicating it. Node 2 is now
@@ -93,33 +93,33 @@ fn committing_old_term_entry_by_count_loses_it() {
 #[test]
 fn membership_change_before_first_commit_loses_entry() {
     let buggy = CheckCase::from_catalog_at_ms("raft-early-membership-change", 490)
-        .properties(&["survival"])
+        .properties(&["durability"])
         .budget(BudgetKind::Timeout, 2)
         .budget(BudgetKind::Admin, 1);
     let correct = buggy.clone().enable_all_rules();
-    buggy.assert_counterexample_length("survival", 14, &correct);
+    buggy.assert_counterexample_length("durability", 14, &correct);
 }
 
 #[test]
 fn rejoining_node_disrupts_leader_without_pre_vote() {
     let buggy = one_writer(&[])
         .start_at_ms(5_000)
-        .properties(&["undisturbed"])
+        .properties(&["no_leader_disruption"])
         .check_liveness()
         .budget(BudgetKind::Timeout, 1);
     let correct = buggy.clone().with_param("pre_vote", "yes");
-    buggy.assert_liveness_violation("undisturbed", 1, &correct);
+    buggy.assert_liveness_violation("no_leader_disruption", 1, &correct);
 }
 
 #[test]
 fn asymmetric_partition_repeats_elections_without_check_quorum() {
     let buggy = one_writer(&[])
         .start_at_ms(5_000)
-        .properties(&["steady"])
+        .properties(&["stable_leader"])
         .check_liveness()
         .budget(BudgetKind::Cut, 2);
     let correct = buggy.clone().with_param("check_quorum", "yes");
-    buggy.assert_liveness_violation("steady", 2, &correct);
+    buggy.assert_liveness_violation("stable_leader", 2, &correct);
 }
 
 /// With identical election timeouts, every node votes for itself in every term.
@@ -127,10 +127,10 @@ fn asymmetric_partition_repeats_elections_without_check_quorum() {
 fn identical_timeouts_split_votes_forever() {
     let buggy = one_writer(&[])
         .with_param("timers", "aligned")
-        .properties(&["answered"])
+        .properties(&["termination"])
         .check_liveness();
     let correct = buggy.clone().with_param("timers", "random");
-    let period = buggy.assert_liveness_violation("answered", 0, &correct);
+    let period = buggy.assert_liveness_violation("termination", 0, &correct);
     assert!(period.is_some(), "the execution is a livelock");
 }
 

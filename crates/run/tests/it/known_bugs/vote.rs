@@ -11,14 +11,14 @@ fn two_writers(nodes: u32, mode: &str) -> CheckCase {
     small_cluster("vote", nodes, &[("mode", mode)])
         .write(ClientId(0), NodeId(0), 4)
         .write(ClientId(1), NodeId(nodes as u8 - 1), 9)
-        .properties(&["agreement", "survival"])
+        .properties(&["agreement", "durability"])
 }
 
 #[test]
 fn majority_of_replies_violates_safety() {
     let correct = two_writers(4, "leaderless").budget(BudgetKind::Timeout, 2);
     let buggy = correct.clone().inject_defect("count_replies_only");
-    buggy.assert_counterexample_length("survival", 2, &correct);
+    buggy.assert_counterexample_length("durability", 2, &correct);
     let (correct, buggy) = (
         correct.properties(&["agreement"]),
         buggy.properties(&["agreement"]),
@@ -30,7 +30,7 @@ fn majority_of_replies_violates_safety() {
 fn self_declared_leaders_lose_committed_value() {
     let correct = two_writers(3, "coordinator").budget(BudgetKind::Timeout, 2);
     let buggy = correct.clone().inject_defect("unelected_leader");
-    buggy.assert_counterexample_length("survival", 5, &correct);
+    buggy.assert_counterexample_length("durability", 5, &correct);
 }
 
 #[test]
@@ -39,7 +39,7 @@ fn forgetting_vote_loses_committed_value() {
         .budget(BudgetKind::Kill, 1)
         .budget(BudgetKind::Restart, 1);
     let buggy = correct.clone().inject_defect("forget_on_restart");
-    buggy.assert_counterexample_length("survival", 5, &correct);
+    buggy.assert_counterexample_length("durability", 5, &correct);
 }
 
 /// If a bug needs a fault that is not in the budget, the search completes without a counterexample

@@ -9,10 +9,10 @@ use crate::known_bugs::harness::CheckCase;
 #[test]
 fn election_ignoring_zxid_loses_committed_write() {
     let buggy = CheckCase::from_catalog_at_ms("zab-ignore-zxid", 1_260)
-        .properties(&["survival"])
+        .properties(&["durability"])
         .budget(BudgetKind::Timeout, 2);
     let correct = buggy.clone().enable_all_rules();
-    buggy.assert_counterexample_length("survival", 7, &correct);
+    buggy.assert_counterexample_length("durability", 7, &correct);
 }
 
 /// Only server 3 has x = 7. In the same slot, servers 1 and 2 have the no-op that starts the next

@@ -163,8 +163,8 @@ impl Sequence {
         let monitor = &self.harness.monitor;
         // Two Multi-Paxos leaders may share a round, so only some protocols guarantee this.
         let mut properties = self.harness.world.protocol.info().properties.into_iter();
-        let needs_one_leader =
-            properties.any(|property| property.id == PropertyId::OneLeader && property.guaranteed);
+        let needs_one_leader = properties
+            .any(|property| property.id == PropertyId::ElectionSafety && property.guaranteed);
         needs_one_leader && monitor.election_safety.is_some()
             || monitor.agreement.is_some()
             || monitor.survival.is_some()

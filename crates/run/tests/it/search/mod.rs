@@ -146,7 +146,7 @@ fn search_finds_majority_of_replies_bug() {
 fn search_finds_forgotten_raft_vote() {
     let rule = &["forget_vote"];
     let buggy = two_writers("raft", 3, &[("timers", "staggered")], rule);
-    assert_counterexample(&buggy, Micros::ZERO, PropertyId::OneLeader, 8);
+    assert_counterexample(&buggy, Micros::ZERO, PropertyId::ElectionSafety, 8);
 }
 
 #[test]
