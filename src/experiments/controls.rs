@@ -4,10 +4,10 @@
 
 use quorate_core::i18n::{TextKey, render, t};
 use quorate_core::{key, msg};
-use quorate_course::experiments::Slider;
 use quorate_render::export::svg;
 use quorate_render::picture::Theme;
 use quorate_render::plot::{DESKTOP_WIDTH, ExperimentPlot, format_measured, format_value};
+use quorate_run::sweep::experiment::Slider;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 

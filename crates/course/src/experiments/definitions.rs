@@ -8,11 +8,13 @@ use quorate_core::ids::Micros;
 use quorate_core::key;
 use quorate_protocols::params::ParamValue;
 use quorate_run::sweep::Sweep;
+use quorate_run::sweep::experiment::{
+    Accuracy, AxisUnit, Curve, Estimate, Experiment, MonteCarlo, Slider,
+};
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::{Scenario, catalog};
 
 use super::scenarios::{read_at_ms, register_scenario, scenario_with_params, write_at_ms};
-use super::{Accuracy, AxisUnit, Curve, Estimate, Experiment, MonteCarlo, Slider};
 use crate::formulas::{chains, quorums};
 
 /// Defines a slider with its range and initial value.

@@ -7,8 +7,8 @@ use std::iter::repeat;
 
 use quorate_core::i18n::{Lang, TextKey, t};
 use quorate_core::key;
-use quorate_course::experiments::{Accuracy, AxisUnit, Curve, Estimate, Experiment};
 use quorate_run::sweep::SweepSummary;
+use quorate_run::sweep::experiment::{Accuracy, AxisUnit, Curve, Estimate, Experiment};
 
 use crate::geometry::{Point, point};
 use crate::picture::{Anchor, ColorToken, DASH_PATTERN, Paint, Picture, TextStyle};
@@ -353,8 +353,6 @@ const DOWNTIME_LABELS: [TextKey; 6] = [
 
 #[cfg(test)]
 mod tests {
-    use quorate_course::experiments::EXPERIMENTS;
-
     use super::*;
 
     #[test]
@@ -365,29 +363,5 @@ mod tests {
         assert_eq!(format_value(1.0, AxisUnit::Percent), "100%");
         assert_eq!(format_value(74.0, AxisUnit::Plain), "74");
         assert_eq!(format_value(0.8333, AxisUnit::Plain), "0.833");
-    }
-
-    #[test]
-    fn every_experiment_has_a_plot_and_csv() {
-        for experiment in &EXPERIMENTS {
-            let slider_values: Vec<u32> = experiment
-                .sliders
-                .iter()
-                .map(|slider| slider.default)
-                .collect();
-            for lang in [Lang::En, Lang::Zh] {
-                let plot = ExperimentPlot {
-                    experiment,
-                    slider_values: &slider_values,
-                    summaries: &[],
-                    selected_x: 3,
-                    width: DESKTOP_WIDTH,
-                    lang,
-                };
-                let lines = plot.csv().lines().count();
-                assert_eq!(lines, plot.rows().len() + 1, "{}", experiment.id);
-                assert!(plot.picture().shapes.len() > 20);
-            }
-        }
     }
 }

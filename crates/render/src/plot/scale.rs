@@ -1,6 +1,6 @@
 //! The y axis of a plot.
 
-use quorate_course::experiments::{Accuracy, AxisUnit, Experiment};
+use quorate_run::sweep::experiment::{Accuracy, AxisUnit, Experiment};
 
 use super::{DOWNTIME_LABELS, PlotRow};
 

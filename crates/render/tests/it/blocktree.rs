@@ -5,7 +5,6 @@
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
-use quorate_course::lesson;
 use quorate_protocols::params::ParamValue;
 use quorate_render::geometry::Rect;
 use quorate_render::layout::{Arrangement, StageLayout};
@@ -13,8 +12,9 @@ use quorate_render::picture::Shape;
 use quorate_render::stage::{GroupKind, draw_cluster};
 use quorate_render::viewport::Viewport;
 use quorate_run::{Run, open};
-use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::catalog::{self, BUILT_IN_SCENARIOS};
+use quorate_sim::scenario::{Scenario, VERSION, parse};
+use quorate_test_support::{list_repo_dir, read_repo_file};
 
 /// Stage sizes in pixels, from a phone to a projector.
 const STAGE_SIZES: [(f64, f64); 7] = [
@@ -30,22 +30,30 @@ const STAGE_SIZES: [(f64, f64); 7] = [
 const CHECK_INTERVAL: Micros = Micros::from_millis(190);
 const END: Micros = Micros::from_millis(9_000);
 
+/// Returns the named scenario of each step of the built-in lessons.
+fn lesson_scenarios() -> Vec<(String, Scenario)> {
+    let mut scenarios = Vec::new();
+    for path in list_repo_dir("static/lessons") {
+        let lesson: serde_json::Value =
+            serde_json::from_str(&read_repo_file(&path)).expect("the lesson is JSON");
+        let steps = lesson["steps"].as_array().expect("the lesson has steps");
+        for (number, step) in (1..).zip(steps) {
+            let name = format!("{}, step {number}", path.display());
+            let mut scenario: Scenario = parse::parse_bundled(&name, &step["run"].to_string());
+            scenario.version = VERSION;
+            scenarios.push((name, scenario));
+        }
+    }
+    scenarios
+}
+
 /// Returns the named blockchain scenarios from the catalog and the lessons, plus default ones of
 /// several sizes.
 fn chain_scenarios() -> Vec<(String, Scenario)> {
     let from_catalog = BUILT_IN_SCENARIOS
         .iter()
         .map(|entry| (entry.id.to_owned(), entry.scenario()));
-    let lessons = lesson::all().iter().flat_map(|lesson| {
-        let steps = lesson.steps.iter().enumerate();
-        steps.map(|(index, step)| {
-            (
-                format!("{}/{}", lesson.id, index + 1),
-                step.scenario.clone(),
-            )
-        })
-    });
-    let mut scenarios: Vec<_> = from_catalog.chain(lessons).collect();
+    let mut scenarios: Vec<_> = from_catalog.chain(lesson_scenarios()).collect();
     for nodes in [2, 3, 9, 21] {
         let mut scenario = catalog::default_for_protocol("blockchain");
         scenario

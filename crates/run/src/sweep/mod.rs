@@ -4,6 +4,7 @@
 //! exactly, so a sweep can be split across threads or machines. [`Sweep::scenario`] returns the
 //! scenario of a single seed, for replay.
 
+pub mod experiment;
 mod totals;
 
 use quorate_core::ids::{Micros, NodeId};
