@@ -2,9 +2,9 @@
 //! and nothing is downloaded.
 
 use gloo::utils::{document, window};
+use quorate_content::bundle;
 use quorate_core::InvalidDownloadError;
 use quorate_core::i18n::{self, Lang};
-use quorate_course::bundle;
 use quorate_session::download::url_needs_download;
 use quorate_sim::scenario::catalog;
 use wasm_bindgen::{JsCast as _, JsValue};

@@ -2,10 +2,10 @@
 
 mod results;
 
+use quorate_content::Content;
 use quorate_core::i18n::{TextKey, render};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_course::Content;
 use quorate_course::task::Task;
 use quorate_session::Intent;
 use quorate_session::course::grading::{GradingIntent, GradingStatus};

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use gloo::timers::callback::Timeout;
 use gloo::utils::window;
-use quorate_course::bundle;
+use quorate_content::bundle;
 use quorate_run::worker_protocol::FromWorker;
 use quorate_session::jobs::{Job, JobError, JobId, JobResult, MAX_PARALLEL_JOBS};
 use yew::Callback;

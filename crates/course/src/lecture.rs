@@ -9,6 +9,7 @@
 use std::fmt;
 use std::sync::LazyLock;
 
+use quorate_content::validate::prefix_path;
 use quorate_core::expected::ExpectedValue;
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::msg;
@@ -22,7 +23,7 @@ use serde::de::{Error, MapAccess, Unexpected, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::lesson::verify;
-use crate::lesson::{LessonStep, StepIndex, validate};
+use crate::lesson::{LessonStep, StepIndex};
 
 pub const MAX_SLIDES: usize = 100;
 /// The maximum number of takeaways on the closing slide.
@@ -224,7 +225,7 @@ impl Lecture {
     }
 }
 
-/// Returns the built-in lecture. Its slides refer to lessons, so the [bundle](crate::bundle) must be
+/// Returns the built-in lecture. Its slides refer to lessons, so the [bundle](quorate_content::bundle) must be
 /// complete.
 pub fn built_in() -> &'static Lecture {
     static LECTURE: LazyLock<Lecture> = LazyLock::new(|| {
@@ -244,8 +245,7 @@ pub fn parse(file: &[u8]) -> Result<Lecture, LocalizedMsg> {
     for (index, slide) in lecture.slides.iter().enumerate() {
         if let SlideContent::Custom(step) = &slide.content {
             let path = format!("/slides/{index}/content/run");
-            quorate_run::open(&step.scenario)
-                .map_err(|error| validate::prefix_path(error, &path))?;
+            quorate_run::open(&step.scenario).map_err(|error| prefix_path(error, &path))?;
         }
     }
     Ok(lecture)

@@ -15,11 +15,8 @@
 //!   them.
 //! - `real_systems`: quorum rules of production systems, and fact checks of published articles.
 
-pub mod bundle;
-mod content;
 pub mod exercise;
 pub mod experiments;
-mod file_kind;
 pub mod formulas;
 pub mod gradebook;
 pub mod lecture;
@@ -29,5 +26,3 @@ pub mod program_file;
 pub mod progress;
 pub mod real_systems;
 pub mod task;
-
-pub use content::Content;

@@ -1,9 +1,8 @@
 //! The `.py` files that students download, edit elsewhere and hand in.
 
+use quorate_content::validate::check_id;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-
-use crate::lesson::validate::check_id;
 
 /// The maximum size of a program file. The longest program that compiles fits in any encoding.
 pub const MAX_BYTES: usize = 256 << 10;

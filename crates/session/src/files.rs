@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
+use quorate_content::{Content, FileKind, detect_kind};
 use quorate_core::localized::LocalizedMsg;
-use quorate_course::Content;
 use quorate_course::lecture::{self, Lecture};
 use quorate_course::lesson::verify::verify_steps;
-use quorate_course::lesson::{self, FileKind, Lesson};
+use quorate_course::lesson::{self, Lesson};
 use quorate_course::progress::{self, Progress};
 use quorate_course::task::{self, Task};
 use quorate_render::export::options::{ExportKind, scenario_text};
@@ -188,7 +188,7 @@ impl FileState {
         if !self.is_fetching() && progress::is_progress_file(bytes) {
             return Progress::parse(bytes).map(Document::Progress);
         }
-        match lesson::detect_kind(bytes) {
+        match detect_kind(bytes) {
             FileKind::Lesson => self.read_lesson(bytes, deadline),
             FileKind::Lecture => self.read_lecture(bytes, deadline),
             FileKind::Task => task::open(bytes).map(Document::Task),

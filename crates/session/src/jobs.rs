@@ -4,9 +4,9 @@
 //! split into several jobs. The feature that starts a job keeps its [`JobId`], and ignores results
 //! that it no longer waits for.
 
+use quorate_content::Content;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_course::Content;
 use quorate_course::task::{self, CheckResult, Report, Task};
 use serde::{Deserialize, Serialize};
 

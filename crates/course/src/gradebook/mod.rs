@@ -15,11 +15,11 @@ mod table;
 #[cfg(test)]
 mod tests;
 
+use quorate_content::Content;
 use quorate_core::i18n::Lang;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 
-use crate::Content;
 use crate::program_file::GbkDecoder;
 use crate::task::{self, Check, CheckResult, Failure, Report, Task, Verdict};
 use intake::Intake;

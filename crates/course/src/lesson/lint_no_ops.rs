@@ -1,11 +1,11 @@
 //! Lints lessons and lectures for scheduled actions and captions that have no effect.
 
+use quorate_content::validate::prefix_path;
 use quorate_core::localized::LocalizedMsg;
 use quorate_run::Deadline;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::ScenarioFile;
 
-use super::validate::prefix_path;
 use super::{Challenge, Lesson};
 use crate::lecture::{Lecture, SlideContent};
 

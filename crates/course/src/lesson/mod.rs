@@ -14,6 +14,9 @@ pub mod verify;
 use std::iter::successors;
 use std::rc::Rc;
 
+use quorate_content::Content;
+use quorate_content::bundle::{self, Bundled};
+use quorate_content::validate::prefix_path;
 use quorate_core::ids::Micros;
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_sim::scenario::assertions::Assertions;
@@ -23,13 +26,10 @@ use quorate_sim::scenario::quiz::{Narration, Quiz};
 use quorate_sim::scenario::{Scenario, VERSION, parse};
 use serde::{Deserialize, Serialize};
 
-use crate::Content;
-use crate::bundle::{self, Bundled};
 pub use crate::exercise::challenge::Challenge;
 pub use crate::exercise::classify::ClassifyExercise;
 pub use crate::exercise::parameters::ParameterExercise;
 use crate::experiments::EXPERIMENTS;
-pub use crate::file_kind::{FileKind, detect_kind};
 
 /// A few steps on one topic, optionally followed by an exercise.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -248,11 +248,11 @@ pub fn built_in(index: usize) -> Option<Content<Lesson>> {
 pub fn open(lesson: Lesson) -> Result<Content<Lesson>, LocalizedMsg> {
     for (index, step) in lesson.steps.iter().enumerate() {
         let path = format!("/steps/{index}/run");
-        quorate_run::open(&step.scenario).map_err(|error| validate::prefix_path(error, &path))?;
+        quorate_run::open(&step.scenario).map_err(|error| prefix_path(error, &path))?;
     }
     for challenge in lesson.challenges() {
         quorate_run::open(&challenge.scenario)
-            .map_err(|error| validate::prefix_path(error, "/challenge/run"))?;
+            .map_err(|error| prefix_path(error, "/challenge/run"))?;
     }
     Ok(Content::Loaded(Rc::new(lesson)))
 }

@@ -1,10 +1,13 @@
 //! Static validation of lessons and lectures. Checks that need a simulation are in
 //! `verify`.
 
+use quorate_content::validate::{
+    MAX_CARD_LEN, MAX_LINE_LEN, check_id, check_markup, check_plain_line, check_scenario,
+    prefix_path,
+};
 use quorate_core::ids::Micros;
-use quorate_core::localized::{LocalizedMsg, LocalizedString, MsgArg};
+use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::msg;
-use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::assertions::validate_assertions;
 use quorate_sim::scenario::file::{validate_captions, validate_text};
 use quorate_sim::scenario::quiz::{MAX_OPTIONS, validate_options};
@@ -17,14 +20,8 @@ use crate::exercise::parameters::{MAX_TRIAL_NODES, ParameterExercise};
 use crate::experiments::EXPERIMENTS;
 use crate::lecture::{Lecture, MAX_SLIDES, MAX_TAKEAWAYS, Slide, SlideContent};
 
-/// The maximum length of a paragraph on a lesson or task card, the panel beside the cluster.
-pub const MAX_CARD_LEN: usize = 400;
-/// The maximum length of a title, question or answer.
-pub const MAX_LINE_LEN: usize = 120;
 /// The maximum length of a slide's speaker notes.
 pub const MAX_NOTES_LEN: usize = 2_000;
-/// The maximum length of a lesson or task id.
-const MAX_ID_LEN: usize = 40;
 
 impl Lesson {
     pub(crate) fn validate(&self) -> Result<(), LocalizedMsg> {
@@ -250,19 +247,6 @@ impl ClassifyExercise {
     }
 }
 
-/// Checks that an id is safe to use in a URL.
-pub(crate) fn check_id(id: &str) -> Result<(), LocalizedMsg> {
-    let is_allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
-    let is_valid = (1..=MAX_ID_LEN).contains(&id.len()) && id.chars().all(is_allowed);
-    ensure_field("/id", is_valid, || msg!("lesson.invalid_id"))
-}
-
-pub(crate) fn check_scenario(scenario: &Scenario) -> Result<(), LocalizedMsg> {
-    scenario
-        .validate()
-        .map_err(|error| prefix_path(error, "/run"))
-}
-
 /// Validates text that may be empty and may contain line breaks.
 fn check_optional_text(path: &str, text: &LocalizedString, max: usize) -> Result<(), LocalizedMsg> {
     if text.is_empty() {
@@ -270,39 +254,4 @@ fn check_optional_text(path: &str, text: &LocalizedString, max: usize) -> Result
     }
     let [en, zh] = [&text.en, &text.zh].map(|text| text.replace('\n', " "));
     validate_text(path, &en, &zh, max)
-}
-
-/// Validates a title, question or answer, which must not contain bold markup.
-pub(crate) fn check_plain_line(path: &str, text: &LocalizedString) -> Result<(), LocalizedMsg> {
-    check_markup(path, text, MAX_LINE_LEN)?;
-    let is_plain = !text.en.contains("**") && !text.zh.contains("**");
-    ensure_field(path, is_plain, || msg!("lesson.markup_not_allowed"))
-}
-
-/// Validates text with inline markup: `**` and backticks must be balanced.
-pub(crate) fn check_markup(
-    path: &str,
-    text: &LocalizedString,
-    max: usize,
-) -> Result<(), LocalizedMsg> {
-    validate_text(path, &text.en, &text.zh, max)?;
-    // Skip code spans, where `**` may be the power operator.
-    let is_balanced = |translation: &str| {
-        let bold_is_balanced =
-            |part: &str| part.matches("**").count().is_multiple_of(2) && !part.contains("****");
-        translation.matches('`').count().is_multiple_of(2)
-            && translation.split('`').step_by(2).all(bold_is_balanced)
-    };
-    let is_valid = is_balanced(&text.en) && is_balanced(&text.zh);
-    ensure_field(path, is_valid, || msg!("lesson.invalid_markup"))
-}
-
-/// Prepends `path` to the JSON path in an error, if its first argument is one.
-pub(crate) fn prefix_path(mut error: LocalizedMsg, path: &str) -> LocalizedMsg {
-    if let Some((_, MsgArg::Verbatim(field))) = error.args.first_mut()
-        && field.starts_with('/')
-    {
-        field.insert_str(0, path);
-    }
-    error
 }

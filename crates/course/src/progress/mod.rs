@@ -9,6 +9,7 @@ mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use quorate_content::validate::check_id;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_sim::scenario::parse::MAX_FILE_BYTES;
@@ -16,7 +17,6 @@ use quorate_sim::scenario::validate::ensure_field;
 use serde::{Deserialize, Serialize};
 
 use crate::lesson::StepIndex;
-use crate::lesson::validate::check_id;
 use crate::program_file::normalize_name;
 use crate::task;
 pub use practice::{Answer, PracticeResults, RuleRecord};

@@ -7,13 +7,13 @@ mod presentation;
 
 use std::rc::Rc;
 
+use quorate_content::bundle::{self, Bundled};
 use quorate_core::ids::{ClientId, Micros};
 use quorate_core::localized::LocalizedString;
 use quorate_core::op::Command;
 use quorate_sim::scenario::{Scenario, catalog};
 use serde::Deserialize;
 
-use crate::bundle::{self, Bundled};
 use crate::lesson::StepIndex;
 use presentation::Presentation;
 

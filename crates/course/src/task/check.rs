@@ -1,5 +1,6 @@
 //! The checks that make up a task's specification.
 
+use quorate_content::validate::{check_id, check_plain_line};
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, MAX_NODES, Micros, NodeId, NodeSet};
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
@@ -8,8 +9,6 @@ use quorate_core::op::{Command, Key};
 use quorate_sim::scenario::file::Expectations;
 use quorate_sim::scenario::validate::{CLIENT_TIMEOUT_RANGE, ensure_field, ensure_time_in_range};
 use serde::Deserialize;
-
-use crate::lesson::validate::{check_id, check_plain_line};
 
 const MAX_RUNS: u32 = 100_000;
 const MAX_EVENTS: u32 = 2_000_000;

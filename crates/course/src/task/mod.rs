@@ -13,6 +13,11 @@ mod trial;
 
 use std::rc::Rc;
 
+use quorate_content::Content;
+use quorate_content::bundle::{self, Bundled};
+use quorate_content::validate::{
+    MAX_CARD_LEN, check_id, check_markup, check_plain_line, check_scenario, prefix_path,
+};
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::msg;
 use quorate_protocols::params::ParamValue;
@@ -23,11 +28,6 @@ use quorate_sim::scenario::validate::{ensure_field, validate_version};
 use quorate_sim::scenario::{Scenario, parse, permalink};
 use serde::{Deserialize, Deserializer};
 
-use crate::Content;
-use crate::bundle::{self, Bundled};
-use crate::lesson::validate::{
-    MAX_CARD_LEN, check_id, check_markup, check_plain_line, check_scenario, prefix_path,
-};
 pub use check::Check;
 use check::{Method, implied_name};
 pub use grader::{DEFAULT_SEED, check_syntax};

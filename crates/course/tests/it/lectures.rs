@@ -1,5 +1,6 @@
 //! Tests of lecture files: capturing a slide from a run, and reporting invalid fields.
 
+use quorate_content::{FileKind, detect_kind};
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_course::lecture::{self, Lecture, Slide, SlideContent};
@@ -31,7 +32,7 @@ fn captured_slide_round_trips_through_file() {
     let referenced = Slide::new(SlideContent::BuiltIn(split_step));
     lecture.slides.push(referenced);
     let file = serde_json::to_vec_pretty(&lecture).expect("the lecture serializes");
-    assert_eq!(lesson::detect_kind(&file), lesson::FileKind::Lecture);
+    assert_eq!(detect_kind(&file), FileKind::Lecture);
     let parsed =
         lecture::parse(&file).unwrap_or_else(|error| panic!("{}", render(&error, Lang::En)));
     assert_eq!(parsed, lecture);
@@ -66,7 +67,7 @@ fn invalid_lecture_errors_name_the_field() {
         lecture(&format!(r#"{{"content":{{{run}{extra_fields}}}}}"#))
     };
     assert!(lecture::parse(with_inline_step("").as_bytes()).is_ok());
-    let long = "x".repeat(lesson::validate::MAX_LINE_LEN + 1);
+    let long = "x".repeat(quorate_content::validate::MAX_LINE_LEN + 1);
     for (file, expected) in [
         (lecture(""), "/slides: "),
         (

@@ -6,9 +6,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
+use quorate_content::Content;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_course::Content;
 use quorate_course::gradebook::{Format, Gradebook, SubmittedFile};
 use quorate_course::task::{self, Task};
 

@@ -5,8 +5,8 @@
 
 use std::rc::Rc;
 
+use quorate_content::Content;
 use quorate_core::localized::LocalizedMsg;
-use quorate_course::Content;
 use quorate_course::lecture::{Lecture, Slide, SlideContent};
 use quorate_course::lesson::{self, Challenge, Lesson, LessonStep, StepIndex};
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,6 @@
 //! Programming tasks, in which the user implements a protocol.
 
-use quorate_course::Content;
+use quorate_content::Content;
 use quorate_course::task::{self, Task};
 use serde::{Deserialize, Serialize};
 

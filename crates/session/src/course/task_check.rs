@@ -2,9 +2,9 @@
 
 use std::rc::Rc;
 
+use quorate_content::Content;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_course::Content;
 use quorate_course::task::{self, CheckResult, Failure, FailureKind, Report, Task, Verdict};
 
 use crate::BrowserEffect;

@@ -8,7 +8,7 @@
 
 use std::rc::Rc;
 
-use quorate_course::Content;
+use quorate_content::Content;
 use quorate_course::lecture::Lecture;
 use quorate_course::lesson::Lesson;
 use quorate_course::task::Task;

@@ -7,9 +7,9 @@ pub(crate) mod saved_state;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use quorate_content::Content;
 use quorate_core::i18n::Lang;
 use quorate_core::localized::LocalizedMsg;
-use quorate_course::Content;
 use quorate_course::lecture::Lecture;
 use quorate_course::lesson::{self, StepIndex};
 use quorate_course::practice::Topic;

@@ -2,10 +2,11 @@
 
 use std::path::Path;
 
+use quorate_content::{FileKind, detect_kind};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_course::lecture;
-use quorate_course::lesson::{self, FileKind, Lesson};
+use quorate_course::lesson::{self, Lesson};
 use quorate_course::task::{self, Task};
 use quorate_run::{Deadline, expect, find_no_ops, open};
 use quorate_sim::scenario::parse;
@@ -32,7 +33,7 @@ pub struct Verification {
 
 /// Parses and verifies a document. `path` is `None` for standard input.
 pub fn verify(bytes: &[u8], path: Option<&Path>) -> Result<Verification, LocalizedMsg> {
-    match lesson::detect_kind(bytes) {
+    match detect_kind(bytes) {
         FileKind::Scenario => verify_scenario(bytes),
         FileKind::Lesson => verify_lesson(bytes, path),
         FileKind::Lecture => verify_lecture(bytes),

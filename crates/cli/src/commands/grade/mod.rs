@@ -8,11 +8,10 @@ use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail, ensure};
+use quorate_content::{Content, FileKind, detect_kind};
 use quorate_core::i18n::Lang;
 use quorate_core::msg;
-use quorate_course::Content;
 use quorate_course::gradebook::{Format, Gradebook, NoticeKind};
-use quorate_course::lesson::{FileKind, detect_kind};
 use quorate_course::progress::is_progress_file;
 use quorate_course::task::{self, Task};
 

@@ -1,11 +1,6 @@
 //! Detects whether a JSON file is a scenario, a lesson, a lecture or a programming task.
 
-use quorate_sim::scenario::file::ScenarioFile;
-use quorate_sim::scenario::parse::{count_matching_fields, struct_fields, top_level_fields};
-
-use crate::lecture::Lecture;
-use crate::lesson::Lesson;
-use crate::task::Task;
+use quorate_sim::scenario::parse::{count_matching_fields, top_level_fields};
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FileKind {
@@ -16,19 +11,20 @@ pub enum FileKind {
     Task,
 }
 
+/// Top-level fields that only one kind of file has. Later kinds win ties.
+const DISTINCTIVE_FIELDS: [(FileKind, &[&str]); 4] = [
+    (FileKind::Task, &["story", "checks", "starter", "hints"]),
+    (FileKind::Lecture, &["slides", "closing"]),
+    (FileKind::Lesson, &["number", "steps"]),
+    (FileKind::Scenario, &["protocol", "params", "plan"]),
+];
+
 /// Returns the kind whose fields best match the file's top-level keys.
 ///
 /// A file with a misspelled field is still recognized, so that its parser can report that field.
 pub fn detect_kind(file: &[u8]) -> FileKind {
-    // `max_by_key` returns the last maximum, so later kinds win ties.
-    let kinds = [
-        (FileKind::Task, struct_fields::<Task>()),
-        (FileKind::Lecture, struct_fields::<Lecture>()),
-        (FileKind::Lesson, struct_fields::<Lesson>()),
-        (FileKind::Scenario, struct_fields::<ScenarioFile>()),
-    ];
     let keys = top_level_fields(file);
-    let best = kinds
+    let best = DISTINCTIVE_FIELDS
         .iter()
         .max_by_key(|(_, fields)| count_matching_fields(&keys, fields));
     best.map_or(FileKind::Scenario, |(kind, _)| *kind)
@@ -36,7 +32,32 @@ pub fn detect_kind(file: &[u8]) -> FileKind {
 
 #[cfg(test)]
 mod tests {
+    use quorate_test_support::{list_repo_dir, read_repo_file};
+    use serde_json::{Map, Value};
+
     use super::*;
+
+    #[test]
+    fn built_in_files_are_recognized_with_any_field_misspelled() {
+        for (folder, kind) in [
+            ("static/lectures", FileKind::Lecture),
+            ("static/lessons", FileKind::Lesson),
+            ("static/scenarios", FileKind::Scenario),
+            ("static/tasks", FileKind::Task),
+        ] {
+            for path in list_repo_dir(folder) {
+                let fields: Map<String, Value> =
+                    serde_json::from_str(&read_repo_file(&path)).unwrap();
+                for misspelled in fields.keys() {
+                    let mut file = fields.clone();
+                    let value = file.remove(misspelled).unwrap();
+                    file.insert(format!("x{misspelled}"), value);
+                    let file = serde_json::to_vec(&file).unwrap();
+                    assert_eq!(detect_kind(&file), kind, "{path:?}: {misspelled}");
+                }
+            }
+        }
+    }
 
     #[test]
     fn misspelled_field_does_not_change_detected_kind() {
@@ -52,7 +73,6 @@ mod tests {
             (task, FileKind::Task),
             (lecture, FileKind::Lecture),
             (&lecture.replace("slides", "slide"), FileKind::Lecture),
-            (&lecture.replace("slides", "moments"), FileKind::Lecture),
             (scenario, FileKind::Scenario),
             (&scenario.replace("protocol", "protocl"), FileKind::Scenario),
             ("no file", FileKind::Scenario),

@@ -42,7 +42,7 @@ fn validate(bundle: &str) -> Result<(), InvalidDownloadError> {
 }
 
 /// Parses the available files whose path, such as `lessons/01-replication`, starts with `prefix`.
-pub(crate) fn parse_files<T: DeserializeOwned>(prefix: &str) -> impl Iterator<Item = T> {
+pub fn parse_files<T: DeserializeOwned>(prefix: &str) -> impl Iterator<Item = T> {
     let bundle = downloaded().unwrap_or(EMBEDDED);
     let files = bundle.lines().filter_map(|line| line.split_once(' '));
     files
@@ -51,7 +51,7 @@ pub(crate) fn parse_files<T: DeserializeOwned>(prefix: &str) -> impl Iterator<It
 }
 
 /// Parses a file that contains a list. The list is empty while the file is unavailable.
-pub(crate) fn parse_list<T: DeserializeOwned>(path: &str) -> Vec<T> {
+pub fn parse_list<T: DeserializeOwned>(path: &str) -> Vec<T> {
     parse_files(path).next().unwrap_or_default()
 }
 
@@ -66,7 +66,7 @@ pub struct Bundled<T> {
 }
 
 impl<T> Bundled<T> {
-    pub(crate) const fn new(parse: fn() -> T) -> Bundled<T> {
+    pub const fn new(parse: fn() -> T) -> Bundled<T> {
         Bundled {
             parse,
             incomplete: OnceLock::new(),
