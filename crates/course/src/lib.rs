@@ -7,10 +7,7 @@
 //! - `lesson`: self-study steps that pause a run and ask for a prediction.
 //! - `lecture`: a sequence of slides for presenting.
 //! - `exercise`: the challenges, parameter choices and classifications that end a lesson.
-//! - `task`: programming tasks, in which the learner writes a protocol that is then graded.
-//! - `program_file` and `progress`: the files in which students keep and hand in their work.
 //! - `practice`: generated questions in which the learner makes a node's decisions.
-//! - `gradebook`: the submissions and scores of a class.
 //! - `formulas` and `experiments`: closed-form results, and Monte Carlo runs to compare with
 //!   them.
 //! - `real_systems`: quorum rules of production systems, and fact checks of published articles.
@@ -18,11 +15,7 @@
 pub mod exercise;
 pub mod experiments;
 pub mod formulas;
-pub mod gradebook;
 pub mod lecture;
 pub mod lesson;
 pub mod practice;
-pub mod program_file;
-pub mod progress;
 pub mod real_systems;
-pub mod task;

@@ -7,7 +7,7 @@
 use quorate_content::Content;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_course::task::{self, CheckResult, Report, Task};
+use quorate_homework::task::{self, CheckResult, Report, Task};
 use serde::{Deserialize, Serialize};
 
 use crate::BrowserEffect;

@@ -120,7 +120,7 @@ fn progress_file_is_graded_by_its_programs_and_tasks_are_detected() {
     grade(&directory, &[&inputs[..], &options].concat())
         .code(1)
         .stdout("");
-    let max = quorate_course::task::find("durability")
+    let max = quorate_homework::task::find("durability")
         .unwrap()
         .checks
         .len();

@@ -78,7 +78,7 @@ pub struct Lesson {
 
 /// The zero-based position of a step among the built-in lessons. One past a lesson's last step
 /// denotes its end screen.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, Deserialize)]
 pub struct StepIndex {
     pub lesson: usize,
     // The index of the step within the lesson. The serialized name differs, for compatibility with

@@ -5,6 +5,4 @@ mod lessons;
 mod nakamoto;
 mod practice;
 mod presentations;
-mod submissions;
-mod tasks;
 mod vote_counts;

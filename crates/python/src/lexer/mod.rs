@@ -13,7 +13,7 @@ use crate::value::Val;
 pub(crate) use quoted::push_escaped;
 
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) enum Token {
+pub enum Token {
     /// An identifier or keyword.
     Identifier(String),
     Number(Val),
@@ -45,7 +45,7 @@ const FOREIGN_OPERATORS: [(&str, &str); 5] = [
 ];
 
 /// Returns the tokens of `source` with their offsets. The last token is always [`Token::Eof`].
-pub(crate) fn lex(source: &str) -> CompileResult<Vec<(Token, SourceOffset)>> {
+pub fn lex(source: &str) -> CompileResult<Vec<(Token, SourceOffset)>> {
     let mut lexer = Lexer {
         source,
         position: 0,

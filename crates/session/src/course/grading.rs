@@ -9,8 +9,8 @@ use std::rc::Rc;
 use quorate_content::Content;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_course::gradebook::{Format, Gradebook, SubmittedFile};
-use quorate_course::task::{self, Task};
+use quorate_homework::gradebook::{Format, Gradebook, SubmittedFile};
+use quorate_homework::task::{self, Task};
 
 use crate::jobs::{Job, JobId, JobIds, JobOutput, JobResult, MAX_PARALLEL_JOBS, TaskProgram};
 use crate::{BrowserEffect, DecodeGbk};

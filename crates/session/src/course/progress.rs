@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_course::lesson::StepIndex;
-use quorate_course::progress::{ProgramConflict, Progress};
+use quorate_homework::progress::{ProgramConflict, Progress};
 
 use super::position::CoursePosition;
 use crate::program::{ProgramSlot, ProgramStore};
@@ -108,7 +108,7 @@ pub(crate) fn import(
     programs: &mut ProgramStore,
 ) -> Result<usize, LocalizedMsg> {
     let mut merged = collect(storage, programs);
-    let conflicts = merged.merge(imported);
+    let conflicts = merged.merge(imported, StepIndex::from_name);
     let conflict_count = conflicts.len();
     let mut is_stored = true;
 

@@ -11,7 +11,7 @@ use std::rc::Rc;
 use quorate_content::Content;
 use quorate_course::lecture::Lecture;
 use quorate_course::lesson::Lesson;
-use quorate_course::task::Task;
+use quorate_homework::task::Task;
 use serde::{Deserialize, Serialize};
 
 use super::{param_name, parse_query, query_parts};

@@ -2,7 +2,7 @@
 //! tabs do not overwrite each other's results.
 
 use quorate_course::practice::Topic;
-use quorate_course::progress::{Answer, PracticeResults};
+use quorate_homework::progress::{Answer, PracticeResults};
 use quorate_protocols::rules::Rule;
 
 use super::DecisionResult;

@@ -6,7 +6,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_course::lecture::Lecture;
 use quorate_course::real_systems::RealSystem;
-use quorate_course::task;
+use quorate_homework::task;
 use quorate_sim::scenario::permalink;
 
 use super::Session;

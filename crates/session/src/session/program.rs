@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_course::program_file::{self, Header};
-use quorate_course::task;
+use quorate_homework::program_file::{self, Header};
+use quorate_homework::task;
 use quorate_protocols::scripted;
 use quorate_run::Run;
 use quorate_sim::scenario::{Scenario, catalog};

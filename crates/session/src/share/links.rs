@@ -2,7 +2,7 @@
 
 use quorate_course::lecture::SlideContent;
 use quorate_course::lesson::{self, StepIndex};
-use quorate_course::task;
+use quorate_homework::task;
 use quorate_sim::scenario::permalink;
 
 use super::is_reachable_url;

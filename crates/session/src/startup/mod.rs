@@ -13,7 +13,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_course::lecture::Lecture;
 use quorate_course::lesson::{self, StepIndex};
 use quorate_course::practice::Topic;
-use quorate_course::task::{self, Task};
+use quorate_homework::task::{self, Task};
 use quorate_sim::scenario::{catalog, permalink};
 
 use crate::active_run::replay::RunLink;

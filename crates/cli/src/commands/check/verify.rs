@@ -7,7 +7,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_course::lecture;
 use quorate_course::lesson::{self, Lesson};
-use quorate_course::task::{self, Task};
+use quorate_homework::task::{self, Task};
 use quorate_run::{Deadline, expect, find_no_ops, open};
 use quorate_sim::scenario::parse;
 

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result};
 use quorate_core::msg;
-use quorate_course::gradebook::{self, SubmittedFile};
+use quorate_homework::gradebook::{self, SubmittedFile};
 use walkdir::WalkDir;
 
 pub fn decode_gbk(bytes: &[u8]) -> Option<String> {

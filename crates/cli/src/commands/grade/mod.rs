@@ -11,9 +11,9 @@ use anyhow::{Context, Result, bail, ensure};
 use quorate_content::{Content, FileKind, detect_kind};
 use quorate_core::i18n::Lang;
 use quorate_core::msg;
-use quorate_course::gradebook::{Format, Gradebook, NoticeKind};
-use quorate_course::progress::is_progress_file;
-use quorate_course::task::{self, Task};
+use quorate_homework::gradebook::{Format, Gradebook, NoticeKind};
+use quorate_homework::progress::is_progress_file;
+use quorate_homework::task::{self, Task};
 
 use crate::args::{JobsOption, LangOption, unknown_name};
 use crate::input::Input;

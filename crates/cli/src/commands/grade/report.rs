@@ -1,8 +1,8 @@
 //! The text and JSON forms of a gradebook.
 
 use quorate_core::i18n::{Lang, render};
-use quorate_course::gradebook::{Cell, Entry, Format, Gradebook, NoticeKind, Table, max_score};
-use quorate_course::task::{FailureKind, Verdict};
+use quorate_homework::gradebook::{Cell, Entry, Format, Gradebook, NoticeKind, Table, max_score};
+use quorate_homework::task::{FailureKind, Verdict};
 use serde_json::{Value, json};
 use unicode_width::UnicodeWidthStr;
 

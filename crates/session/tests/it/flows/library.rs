@@ -1,6 +1,6 @@
 //! Searching the library for textbook terms and for features of the app.
 
-use quorate_course::task;
+use quorate_homework::task;
 use quorate_render::export::options::ExportKind;
 use quorate_session::library::{self, LibraryResults, RunEntry};
 use quorate_session::{Intent, Modal, Tool, View};

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::key;
 use quorate_course::practice::{ROUND_LENGTH, Topic, Verdict};
-use quorate_course::progress::PracticeResults;
+use quorate_homework::progress::PracticeResults;
 use quorate_run::view_model::PropertyStatus;
 use quorate_session::jobs::{Job, JobError};
 use quorate_session::practice::jobs::PracticeJob;

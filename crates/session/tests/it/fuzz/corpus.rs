@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use quorate_course::task;
+use quorate_homework::task;
 use quorate_run::PROTOCOLS;
 use quorate_sim::scenario::{Scenario, catalog};
 use quorate_test_support::{list_repo_dir, read_repo_file, task_solution};

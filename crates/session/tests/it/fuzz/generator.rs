@@ -3,7 +3,7 @@
 use quorate_core::i18n::Lang;
 use quorate_course::lesson::{self, StepIndex};
 use quorate_course::practice::Topic;
-use quorate_course::task;
+use quorate_homework::task;
 use quorate_session::jobs::{Job, JobId};
 use quorate_session::playback::speed::Speed;
 use quorate_session::search::SearchIntent;

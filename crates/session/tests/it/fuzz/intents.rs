@@ -10,7 +10,7 @@ use quorate_core::msg;
 use quorate_course::experiments::EXPERIMENTS;
 use quorate_course::practice::Topic;
 use quorate_course::real_systems::SYSTEMS;
-use quorate_course::task;
+use quorate_homework::task;
 use quorate_render::export::options::ExportKind;
 use quorate_session::course::grading::{GradeTable, GradingIntent};
 use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};

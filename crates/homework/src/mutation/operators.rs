@@ -3,10 +3,11 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
+use quorate_python::lexer::Token;
+use quorate_python::value::Val;
+
 use super::tokens::{Clause, Tokens};
 use super::{Edit, Mutant, MutationKind, line_at};
-use crate::lexer::Token;
-use crate::value::Val;
 
 /// Token sequences and their replacements. The first match applies. An ordering is shifted by one,
 /// and negated.

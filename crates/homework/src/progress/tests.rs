@@ -28,6 +28,13 @@ fn with_program(task: &str, program: &str) -> Progress {
     }
 }
 
+/// Looks up a step in a course whose order is not alphabetical.
+fn find_step(name: &str) -> Option<usize> {
+    ["replication/1", "even-cluster-sizes/2"]
+        .iter()
+        .position(|step| *step == name)
+}
+
 fn error_text(file: &str) -> String {
     render(&Progress::parse(file.as_bytes()).unwrap_err(), Lang::En)
 }
@@ -75,7 +82,7 @@ fn invalid_ids_and_oversized_files_are_rejected() {
 fn merging_into_a_new_device_copies_everything_once() {
     let mut progress = Progress::default();
     for _ in 0..2 {
-        assert_eq!(progress.merge(example()), []);
+        assert_eq!(progress.merge(example(), find_step), []);
         assert_eq!(progress, example());
     }
 }
@@ -88,7 +95,7 @@ fn merge_keeps_lessons_of_both_sides_and_the_later_step() {
         ..Progress::default()
     };
     for (mut progress, imported) in [(example(), other.clone()), (other, example())] {
-        progress.merge(imported);
+        progress.merge(imported, find_step);
         assert_eq!(progress.lessons.len(), 3);
         assert_eq!(progress.resume_at.as_deref(), Some("even-cluster-sizes/2"));
     }
@@ -102,7 +109,7 @@ fn different_program_is_returned_as_a_conflict() {
         imported: "x = 2\n".to_owned(),
     };
     assert_eq!(
-        progress.merge(with_program("durability", "x = 2\n")),
+        progress.merge(with_program("durability", "x = 2\n"), find_step),
         [conflict]
     );
     assert_eq!(progress, example());
@@ -115,7 +122,7 @@ fn starter_program_gives_way_to_work_on_either_side() {
         &task::find("durability").unwrap().starter.program,
     );
     for (mut progress, imported) in [(example(), starter.clone()), (starter, example())] {
-        assert_eq!(progress.merge(imported), []);
+        assert_eq!(progress.merge(imported, find_step), []);
         assert_eq!(progress, example());
     }
 }

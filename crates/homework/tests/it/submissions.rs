@@ -1,7 +1,7 @@
 //! Grades the labelled programs in `tests/fixtures/submissions/<task id>/{right,wrong}_*.py`.
 
 use quorate_core::i18n::{Lang, render};
-use quorate_course::task::{DEFAULT_SEED, Verdict};
+use quorate_homework::task::{DEFAULT_SEED, Verdict};
 use quorate_test_support::{list_repo_dir, par_map};
 
 use crate::tasks::load_tasks;
@@ -11,7 +11,10 @@ fn assert_labels(select: impl Fn(&str, Verdict) -> bool) {
     let tasks = load_tasks();
     let mut submissions = Vec::new();
     for (_, task) in &tasks {
-        for path in list_repo_dir(format!("tests/fixtures/submissions/{}", task.id)) {
+        for path in list_repo_dir(format!(
+            "crates/homework/tests/fixtures/submissions/{}",
+            task.id
+        )) {
             let name = path
                 .file_name()
                 .expect("the path names a file")

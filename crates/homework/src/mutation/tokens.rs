@@ -2,8 +2,8 @@
 
 use std::ops::Range;
 
-use crate::ast::{CompileResult, SourceOffset};
-use crate::lexer::{Token, lex};
+use quorate_python::ast::{CompileResult, SourceOffset};
+use quorate_python::lexer::{Token, lex};
 
 /// The keywords that start the header of a compound statement.
 const BLOCK_KEYWORDS: [&str; 10] = [

@@ -16,7 +16,6 @@ use quorate_sim::scenario::parse::MAX_FILE_BYTES;
 use quorate_sim::scenario::validate::ensure_field;
 use serde::{Deserialize, Serialize};
 
-use crate::lesson::StepIndex;
 use crate::program_file::normalize_name;
 use crate::task;
 pub use practice::{Answer, PracticeResults, RuleRecord};
@@ -114,15 +113,19 @@ impl Progress {
     ///
     /// A program is replaced only if it is blank or a task's starter program. If both sides have
     /// different work, the imported program is returned, so that the user can choose.
-    pub fn merge(&mut self, imported: Progress) -> Vec<ProgramConflict> {
+    ///
+    /// The step to resume at is the later of the two, according to `find_step`, which returns the
+    /// position in the course of the step with a given name.
+    pub fn merge<Position: Ord>(
+        &mut self,
+        imported: Progress,
+        find_step: impl Fn(&str) -> Option<Position>,
+    ) -> Vec<ProgramConflict> {
         self.student = imported.student.or(self.student.take());
         self.lessons.extend(imported.lessons);
         self.solved_tasks.extend(imported.solved_tasks);
         self.practice.merge(imported.practice);
-        let position = |name: &Option<String>| {
-            let step = StepIndex::from_name(name.as_deref()?)?;
-            Some((step.lesson, step.step))
-        };
+        let position = |name: &Option<String>| name.as_deref().and_then(&find_step);
         if position(&imported.resume_at) > position(&self.resume_at) {
             self.resume_at = imported.resume_at;
         }

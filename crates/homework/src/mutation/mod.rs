@@ -13,8 +13,9 @@ use std::collections::BTreeSet;
 use std::fmt;
 use std::ops::Range;
 
-use crate::bytecode::line_column;
-use crate::compiler::compile;
+use quorate_python::bytecode::line_column;
+use quorate_python::compiler::compile;
+
 use tokens::Tokens;
 
 /// A program with one deliberate change.

@@ -3,8 +3,8 @@
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::LocalizedMsg;
-use quorate_course::task::{self, CheckResult, DEFAULT_SEED, Report, Task, Verdict};
-use quorate_python::mutation::mutants;
+use quorate_homework::mutation::mutants;
+use quorate_homework::task::{self, CheckResult, DEFAULT_SEED, Report, Task, Verdict};
 use quorate_sim::scenario::assertions::PropertyStatus;
 use quorate_sim::scenario::permalink;
 use quorate_test_support::{list_repo_dir, par_map, read_repo_file, tier};
@@ -59,7 +59,7 @@ fn grader_gives_each_program_its_documented_verdict() {
 #[test]
 #[ignore = "soak"]
 fn only_correct_mutants_of_the_solutions_survive() {
-    let inspected = read_repo_file("tests/fixtures/surviving_mutants.txt");
+    let inspected = read_repo_file("crates/homework/tests/fixtures/surviving_mutants.txt");
     par_map(load_tasks(), |(_, task)| {
         let heading = format!("## {}", task.id);
         let section = inspected.lines().skip_while(|line| *line != heading);

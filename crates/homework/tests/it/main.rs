@@ -1,0 +1,4 @@
+//! Integration tests of `quorate-homework`.
+
+mod submissions;
+mod tasks;
