@@ -1,9 +1,6 @@
-//! Storage for encoded states that await expansion: a queue for breadth-first search and a stack
-//! for depth-first search.
+//! The queue of encoded states that await expansion in a breadth-first search.
 
 use std::collections::VecDeque;
-
-use super::visited::StateIndex;
 
 /// The queue allocates chunks of this many bytes and frees each once it is consumed.
 const CHUNK_SIZE: usize = 1 << 16;
@@ -74,40 +71,6 @@ impl Queue {
     }
 }
 
-/// A LIFO stack of states.
-#[derive(Debug, Default)]
-pub(crate) struct Stack {
-    /// The encodings of all states, concatenated.
-    bytes: Vec<u8>,
-    /// The index, depth and byte offset of each state.
-    states: Vec<(StateIndex, u32, usize)>,
-}
-
-impl Stack {
-    pub(crate) fn push(&mut self, index: StateIndex, depth: u32, state: &[u8]) {
-        self.states.push((index, depth, self.bytes.len()));
-        self.bytes.extend_from_slice(state);
-    }
-
-    /// Moves the newest state into `state` and returns its index and depth.
-    pub(crate) fn pop(&mut self, state: &mut Vec<u8>) -> Option<(StateIndex, u32)> {
-        let (index, depth, start) = self.states.pop()?;
-        state.clear();
-        state.extend_from_slice(&self.bytes[start..]);
-        self.bytes.truncate(start);
-        Some((index, depth))
-    }
-
-    pub(crate) fn pending(&self) -> usize {
-        self.states.len()
-    }
-
-    /// Returns the peak memory use.
-    pub(crate) fn peak_bytes(&self) -> usize {
-        self.bytes.capacity() + self.states.capacity() * size_of::<(StateIndex, u32, usize)>()
-    }
-}
-
 /// Appends an unsigned LEB128 varint.
 pub(crate) fn write_varint(mut number: u32, out: &mut Vec<u8>) {
     while number >= 0x80 {
@@ -136,20 +99,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn queue_is_fifo_and_stack_is_lifo() {
-        let (mut queue, mut stack, mut state) = (Queue::default(), Stack::default(), Vec::new());
+    fn queue_is_fifo() {
+        let (mut queue, mut state) = (Queue::default(), Vec::new());
         for n in 0..20_000u32 {
             queue.push(&n.to_le_bytes());
-            stack.push(n, 1, &n.to_le_bytes());
         }
         for n in 0..20_000u32 {
             assert!(queue.pop(&mut state));
             assert_eq!(state, n.to_le_bytes());
-            let last = 19_999 - n;
-            assert_eq!(stack.pop(&mut state), Some((last, 1)));
-            assert_eq!(state, last.to_le_bytes());
         }
-        assert!(!queue.pop(&mut state) && stack.pop(&mut state).is_none());
+        assert!(!queue.pop(&mut state));
     }
 
     #[test]

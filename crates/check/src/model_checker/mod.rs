@@ -10,9 +10,8 @@
 //!
 //! # Search
 //!
-//! `search` offers breadth-first search, which finds shortest counterexamples, and depth-first
-//! search, as well as random walks and beam search for spaces too large to exhaust. `symmetry`
-//! adds symmetry reduction.
+//! `search` offers breadth-first search, which finds shortest counterexamples, and beam search for
+//! spaces too large to exhaust. `symmetry` adds symmetry reduction.
 //!
 //! A visited state is stored as a 128-bit fingerprint and a parent index (`visited`). Only the
 //! `frontier` holds full states, compactly encoded. A trace is reconstructed by re-executing it

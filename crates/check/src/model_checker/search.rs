@@ -13,10 +13,6 @@ use quorate_protocols::{PropertyId, PropertyKind};
 pub enum SearchStrategy {
     /// Breadth-first search, which yields shortest counterexamples.
     BreadthFirst,
-    /// Depth-first search, which keeps the frontier small in wide state spaces.
-    DepthFirst,
-    /// Random walks of bounded length. Not exhaustive.
-    RandomWalks { seed: u64, walks: u32, length: u32 },
     /// Beam search: expands `width` random states per level, sampled evenly from groups of states
     /// that have made similar progress. Reaches deep states in large spaces. Not exhaustive.
     Beam { seed: u64, width: u32 },
@@ -166,7 +162,7 @@ impl<M: Model> ModelChecker<M> {
         self.space.peak_bytes()
     }
 
-    /// Returns the size of the frontier, or the number of remaining random walks.
+    /// Returns the number of states that await expansion.
     pub fn frontier_len(&self) -> usize {
         self.space.frontier_len()
     }

@@ -1,5 +1,5 @@
-//! Counterexample minimization. Breadth-first traces are already shortest, but depth-first and
-//! random ones contain irrelevant steps.
+//! Counterexample minimization. Breadth-first traces are already shortest, but those of a beam
+//! search contain irrelevant steps.
 
 use super::fingerprint::Fingerprint;
 use super::{Model, SuccessorSink};

@@ -7,7 +7,7 @@ use rand::{RngExt as _, SeedableRng as _};
 
 use super::SuccessorSink;
 use super::fingerprint::Fingerprint;
-use super::frontier::{Queue, Stack};
+use super::frontier::Queue;
 use super::search::{Limits, SearchCoverage, SearchStrategy};
 use super::visited::{NO_PARENT, StateIndex, VisitedSet};
 
@@ -45,8 +45,6 @@ enum Frontier {
         /// The index of the first state of the next level.
         level_end: StateIndex,
     },
-    DepthFirst(Stack),
-    RandomWalks(Box<RandomWalks>),
     Beam(Box<Beam>),
 }
 
@@ -81,38 +79,14 @@ impl Beam {
     }
 }
 
-#[derive(Debug)]
-struct RandomWalks {
-    rng: Xoshiro256PlusPlus,
-    /// The number of walks that have not started yet.
-    remaining: u32,
-    /// The maximum length of a walk.
-    length: u32,
-    initial_states: Vec<(Fingerprint, Vec<u8>)>,
-    /// The successors of the current state.
-    successors: Vec<(Fingerprint, Vec<u8>)>,
-}
-
 impl Frontier {
-    fn new(strategy: SearchStrategy, limits: Limits) -> Frontier {
+    fn new(strategy: SearchStrategy) -> Frontier {
         match strategy {
             SearchStrategy::BreadthFirst => Frontier::BreadthFirst {
                 queue: Queue::default(),
                 next: 0,
                 level_end: 0,
             },
-            SearchStrategy::DepthFirst => Frontier::DepthFirst(Stack::default()),
-            SearchStrategy::RandomWalks {
-                seed,
-                walks,
-                length,
-            } => Frontier::RandomWalks(Box::new(RandomWalks {
-                rng: Xoshiro256PlusPlus::seed_from_u64(seed),
-                remaining: walks,
-                length: length.min(limits.depth),
-                initial_states: Vec::new(),
-                successors: Vec::new(),
-            })),
             SearchStrategy::Beam { seed, width } => Frontier::Beam(Box::new(Beam {
                 rng: Xoshiro256PlusPlus::seed_from_u64(seed),
                 width: width.max(1) as usize,
@@ -133,7 +107,7 @@ impl StateSpace {
         assert!(!initial_states.is_empty(), "a model needs an initial state");
         let mut space = StateSpace {
             visited: VisitedSet::default(),
-            frontier: Frontier::new(strategy, limits),
+            frontier: Frontier::new(strategy),
             generated: 0,
             depth: 0,
             max_states: limits.states,
@@ -144,26 +118,19 @@ impl StateSpace {
             successors: 0,
             buffer: Vec::new(),
         };
-        if let Frontier::RandomWalks(walks) = &mut space.frontier {
-            walks.initial_states = initial_states;
-        } else {
-            for (fingerprint, state) in initial_states {
-                space.add((), fingerprint, |bytes| bytes.extend_from_slice(&state));
-            }
+        for (fingerprint, state) in initial_states {
+            space.add((), fingerprint, |bytes| bytes.extend_from_slice(&state));
         }
         space
     }
 
     pub(crate) fn is_randomized(&self) -> bool {
-        matches!(self.frontier, Frontier::RandomWalks(_) | Frontier::Beam(_))
+        matches!(self.frontier, Frontier::Beam(_))
     }
 
-    /// Returns the size of the frontier, or the number of remaining random walks.
     pub(crate) fn frontier_len(&self) -> usize {
         match &self.frontier {
             Frontier::BreadthFirst { queue, .. } => queue.pending(),
-            Frontier::DepthFirst(stack) => stack.pending(),
-            Frontier::RandomWalks(walks) => walks.remaining as usize,
             Frontier::Beam(beam) => beam.level.len() + beam.candidates.len(),
         }
     }
@@ -172,8 +139,6 @@ impl StateSpace {
     pub(crate) fn peak_bytes(&self) -> usize {
         let frontier_bytes = match &self.frontier {
             Frontier::BreadthFirst { queue, .. } => queue.peak_bytes(),
-            Frontier::DepthFirst(stack) => stack.peak_bytes(),
-            Frontier::RandomWalks(_) => 0,
             Frontier::Beam(beam) => {
                 let states = beam.level.iter().chain(&beam.candidates);
                 states
@@ -207,7 +172,6 @@ impl StateSpace {
                 *next += 1;
                 Some((*next - 1, self.parent_depth))
             }
-            Frontier::DepthFirst(stack) => stack.pop(buffer),
             Frontier::Beam(beam) => {
                 if beam.level.is_empty() {
                     beam.sample_level(stratum);
@@ -217,57 +181,12 @@ impl StateSpace {
                 *buffer = state;
                 Some((index, self.parent_depth))
             }
-            Frontier::RandomWalks(walks) => {
-                let (fingerprint, parent, depth) = match self.successors {
-                    0 => {
-                        walks.remaining = walks.remaining.checked_sub(1)?;
-                        (walks.pick_start(buffer), NO_PARENT, 1)
-                    }
-                    _ if self.active_limit.is_some() || self.parent_depth >= walks.length => {
-                        walks.remaining = walks.remaining.checked_sub(1)?;
-                        (walks.pick_start(buffer), NO_PARENT, 1)
-                    }
-                    _ => (
-                        walks.pick_successor(buffer),
-                        self.parent,
-                        self.parent_depth + 1,
-                    ),
-                };
-                if self.visited.len() >= self.max_states as usize {
-                    return None;
-                }
-                walks.successors.clear();
-                let index = self.visited.insert(fingerprint, parent);
-                Some((index.or_else(|| self.visited.find(fingerprint))?, depth))
-            }
         }
-    }
-}
-
-impl RandomWalks {
-    fn pick_start(&mut self, buffer: &mut Vec<u8>) -> Fingerprint {
-        let position = self.rng.random_range(0..self.initial_states.len() as u32) as usize;
-        buffer.clone_from(&self.initial_states[position].1);
-        self.initial_states[position].0
-    }
-
-    fn pick_successor(&mut self, buffer: &mut Vec<u8>) -> Fingerprint {
-        let position = self.rng.random_range(0..self.successors.len() as u32) as usize;
-        let (fingerprint, state) = self.successors.swap_remove(position);
-        *buffer = state;
-        fingerprint
     }
 }
 
 impl<T> SuccessorSink<T> for StateSpace {
     fn add(&mut self, _: T, fingerprint: Fingerprint, state: impl FnOnce(&mut Vec<u8>)) {
-        if let Frontier::RandomWalks(walks) = &mut self.frontier {
-            self.generated += 1;
-            self.successors += 1;
-            let mut bytes = Vec::new();
-            state(&mut bytes);
-            return walks.successors.push((fingerprint, bytes));
-        }
         self.successors += 1;
         let is_full = self.visited.len() >= self.max_states as usize;
         if let Some(reason) = self
@@ -287,9 +206,7 @@ impl<T> SuccessorSink<T> for StateSpace {
         state(&mut self.buffer);
         match &mut self.frontier {
             Frontier::BreadthFirst { queue, .. } => queue.push(&self.buffer),
-            Frontier::DepthFirst(stack) => stack.push(index, self.parent_depth + 1, &self.buffer),
             Frontier::Beam(beam) => beam.candidates.push((index, self.buffer.clone())),
-            Frontier::RandomWalks(_) => unreachable!("random walks return early"),
         }
     }
 }

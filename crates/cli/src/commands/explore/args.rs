@@ -14,9 +14,6 @@ use crate::input::Input;
 
 const MAX_STATES: i64 = 1_000_000_000;
 
-const WALK_COUNT: u32 = 10_000;
-const DEFAULT_WALK_LENGTH: u32 = 200;
-
 /// Model check a scenario or a built-in model
 ///
 /// Searches every interleaving of messages, timers and faults for property violations, and prints
@@ -90,7 +87,7 @@ pub struct Args {
     )]
     #[arg(value_parser = value_parser!(u32).range(1..=MAX_STATES))]
     width: u32,
-    /// Seed for random walks and the beam search
+    /// Seed for the beam search
     #[arg(long, value_name = "N", default_value_t = 0, help_heading = "Search")]
     seed: u64,
 
@@ -120,10 +117,6 @@ pub struct Args {
 enum Strategy {
     /// Breadth-first search, which finds the shortest counterexamples
     Breadth,
-    /// Depth-first search
-    Depth,
-    /// Random walks; not exhaustive
-    Walks,
     /// Beam search; not exhaustive
     Beam,
 }
@@ -132,12 +125,6 @@ impl Args {
     pub fn strategy(&self) -> SearchStrategy {
         match self.strategy {
             Strategy::Breadth => SearchStrategy::BreadthFirst,
-            Strategy::Depth => SearchStrategy::DepthFirst,
-            Strategy::Walks => SearchStrategy::RandomWalks {
-                seed: self.seed,
-                walks: WALK_COUNT,
-                length: self.depth.unwrap_or(DEFAULT_WALK_LENGTH),
-            },
             Strategy::Beam => SearchStrategy::Beam {
                 seed: self.seed,
                 width: self.width,

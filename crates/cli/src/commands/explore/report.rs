@@ -14,8 +14,7 @@ pub struct Report {
     pub stats: SearchStats,
     /// `None` if the whole state space was covered.
     pub stop_reason: Option<StopReason>,
-    /// The number of states that were discovered but not checked. For random walks, the number of
-    /// walks that were not started.
+    /// The number of states that were discovered but not checked.
     pub frontier: usize,
     /// The depth up to which an incomplete breadth-first search checked every state.
     pub exhaustive_depth: Option<u32>,

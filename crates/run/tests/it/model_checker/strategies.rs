@@ -23,22 +23,27 @@ fn search(
     (checker.run(u64::MAX), checker.digest())
 }
 
-fn assert_bfs_matches_dfs<M: Model>(model: impl Fn() -> M) {
+/// A beam that is wider than every level visits all states, each level in a random order.
+fn assert_bfs_matches_wide_beam<M: Model>(model: impl Fn() -> M) {
+    let wide = SearchStrategy::Beam {
+        seed: 1,
+        width: u32::MAX,
+    };
     let (bfs, bfs_digest) = search(model(), SearchStrategy::BreadthFirst, Limits::NONE);
-    let (dfs, dfs_digest) = search(model(), SearchStrategy::DepthFirst, Limits::NONE);
-    assert_eq!(bfs_digest, dfs_digest, "BFS and DFS visit the same states");
-    assert_eq!(bfs.unique, dfs.unique);
-    assert_eq!(bfs.generated, dfs.generated, "each state is expanded once");
-    assert!(bfs.depth <= dfs.depth && bfs.complete && dfs.complete);
+    let (beam, beam_digest) = search(model(), wide, Limits::NONE);
+    assert_eq!(bfs_digest, beam_digest, "both visit the same states");
+    assert_eq!((bfs.unique, bfs.depth), (beam.unique, beam.depth));
+    assert_eq!(bfs.generated, beam.generated, "each state is expanded once");
+    assert!(bfs.complete);
 }
 
 #[test]
-fn dfs_and_bfs_visit_the_same_states() {
-    assert_bfs_matches_dfs(|| TwoPhase::new(4));
-    assert_bfs_matches_dfs(|| register::model(Paxos { servers: 3 }, 1, Budgets::NONE));
+fn visited_states_do_not_depend_on_the_order_of_expansion() {
+    assert_bfs_matches_wide_beam(|| TwoPhase::new(4));
+    assert_bfs_matches_wide_beam(|| register::model(Paxos { servers: 3 }, 1, Budgets::NONE));
     let kinds = BudgetKind::ALL.iter();
     let one_of_each = kinds.fold(Budgets::NONE, |budgets, &kind| budgets.with(kind, 1));
-    assert_bfs_matches_dfs(|| register::model(SingleCopy { servers: 2 }, 1, one_of_each));
+    assert_bfs_matches_wide_beam(|| register::model(SingleCopy { servers: 2 }, 1, one_of_each));
 }
 
 #[test]
@@ -46,12 +51,7 @@ fn sliced_search_matches_uninterrupted_search() {
     let model = || register::model(Abd { servers: 2 }, 2, Budgets::NONE);
     for strategy in [
         SearchStrategy::BreadthFirst,
-        SearchStrategy::DepthFirst,
-        SearchStrategy::RandomWalks {
-            seed: 5,
-            walks: 20,
-            length: 50,
-        },
+        SearchStrategy::Beam { seed: 5, width: 10 },
     ] {
         let mut sliced = ModelChecker::new(model(), strategy, Limits::NONE);
         let mut slices = 0;
@@ -89,14 +89,10 @@ fn truncated_search_is_reported_as_incomplete() {
 }
 
 #[test]
-fn random_walks_find_shallow_bug_and_are_incomplete() {
-    let walks = SearchStrategy::RandomWalks {
-        seed: 1,
-        walks: 200,
-        length: 30,
-    };
+fn beam_finds_shallow_bug_and_is_incomplete() {
+    let beam = SearchStrategy::Beam { seed: 1, width: 10 };
     let model = register::model(SingleCopy { servers: 2 }, 2, Budgets::NONE);
-    let mut checker = ModelChecker::new(model, walks, Limits::NONE);
+    let mut checker = ModelChecker::new(model, beam, Limits::NONE);
     let stats = checker.run(u64::MAX);
     assert!(!stats.complete && stats.unique <= 62);
     let counterexample = checker.violations()[0];
@@ -160,14 +156,14 @@ fn traces_stay_within_budgets() {
     let default_scenario = catalog::default_scenario();
     let protocol = build_protocol(&default_scenario).expect("the scenario is valid");
     let model = scenario::model(protocol, &default_scenario, budgets);
-    let limits = Limits {
-        states: 20_000,
-        ..Limits::NONE
+    let beam = SearchStrategy::Beam {
+        seed: 1,
+        width: 200,
     };
-    let mut checker = ModelChecker::new(model, SearchStrategy::DepthFirst, limits);
-    checker.run(u64::MAX);
+    let mut checker = ModelChecker::new(model, beam, Limits::NONE);
+    let stats = checker.run(u64::MAX);
     let mut max_spent = [0; BudgetKind::ALL.len()];
-    for state in (0..20_000).step_by(37) {
+    for state in (0..stats.unique).step_by(37) {
         let trace = checker.trace_to(state);
         let mut spent = [0u8; BudgetKind::ALL.len()];
         for kind in trace
