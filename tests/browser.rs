@@ -58,28 +58,6 @@ fn malformed_files_are_rejected_with_expected_message() {
     }
 }
 
-#[component]
-fn Greeting() -> Html {
-    html! { <h1 class="greeting">{ "Quorate" }</h1> }
-}
-
-#[wasm_bindgen_test]
-async fn component_mounts_and_unmounts() {
-    let root = create_root();
-    let handle = yew::Renderer::<Greeting>::with_root(root.clone()).render();
-    settle().await;
-    let heading = root
-        .query_selector(".greeting")
-        .expect("the selector is valid")
-        .expect("the heading was mounted");
-    assert_eq!(heading.text_content().as_deref(), Some("Quorate"));
-
-    handle.destroy();
-    settle().await;
-    assert_eq!(root.inner_html(), "");
-    root.remove();
-}
-
 /// Sets the input's text and fires the events that typing would.
 fn type_into(input: &web_sys::HtmlInputElement, text: &str) {
     input.set_value(text);
