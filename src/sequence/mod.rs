@@ -6,13 +6,13 @@
 mod footer;
 mod handle;
 mod row;
+mod scroll;
 
 use std::rc::Rc;
 
 use quorate_core::key;
 use quorate_render::sequence::{Columns, FocusMove, SequenceFrame, SequenceViewport};
 use quorate_session::Intent;
-use web_sys::Element;
 use yew::prelude::*;
 
 use crate::context::{AppContext, use_app_context};
@@ -21,6 +21,7 @@ use crate::stage::{draw_shape, format_coord};
 use footer::Footer;
 pub(crate) use handle::SequenceHandle;
 use row::{Header, Row, row_id};
+use scroll::{ScrollListeners, use_scrolling};
 
 #[derive(PartialEq, Properties)]
 pub(crate) struct SequenceProps {
@@ -39,25 +40,12 @@ pub(crate) fn SequenceView(props: &SequenceProps) -> Html {
     let list = use_node_ref();
     let (width, height) = use_size(list.clone()).unwrap_or_default();
     let frame = use_frame(handle, height);
-    let scroll_target = (list.clone(), frame.scroll_to, frame.content_height);
-    use_effect_with(scroll_target, |(list, scroll_to, _)| {
-        if let (Some(list), Some(top)) = (list.cast::<Element>(), scroll_to) {
-            list.set_scroll_top(top.ceil() as i32);
-        }
-    });
-
-    let onscroll = use_callback(
-        (handle.clone(), list.clone()),
-        |_: Event, (handle, list)| {
-            if let Some(list) = list.cast::<Element>() {
-                let (top, max_top) = (
-                    list.scroll_top(),
-                    list.scroll_height() - list.client_height(),
-                );
-                handle.update_viewport(|viewport| viewport.on_scroll(top.into(), max_top.into()));
-            }
-        },
-    );
+    let ScrollListeners {
+        onscroll,
+        onwheel,
+        onpointerdown,
+        ontouch,
+    } = use_scrolling(handle, &list, &frame);
     let onkeydown = use_callback(
         (handle.clone(), context.clone()),
         |event: KeyboardEvent, (handle, context)| on_key_down(&event, handle, context),
@@ -91,7 +79,8 @@ pub(crate) fn SequenceView(props: &SequenceProps) -> Html {
             <Header {columns} />
             <div class="sequence-list" data-testid="sequence-list" ref={list} tabindex="0"
                 role={if is_empty { "group" } else { "listbox" }} aria-label={context.t(key!("sequence.label"))}
-                aria-activedescendant={focused_id} {onscroll} {onkeydown}>
+                aria-activedescendant={focused_id} {onkeydown} {onscroll} {onwheel} {onpointerdown}
+                ontouchstart={ontouch.clone()} ontouchmove={ontouch}>
                 <svg role="presentation" width={format_coord(width)} height={format_coord(svg_height)}>
                     { draw_shape(&columns.lifelines(svg_height)) }
                     <g>{ for rows }</g>

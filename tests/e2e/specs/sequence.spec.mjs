@@ -1,7 +1,9 @@
 // The live sequence diagram: growing, following, seeking and copying.
 
 import { expectAccessible } from "../support/accessibility.mjs";
-import { openApp, openScenario, pause, press, readRun, setMaxSpeed, waitForRun } from "../support/app.mjs";
+import {
+  openApp, openScenario, pause, press, readRun, setMaxSpeed, waitForFrames, waitForRun,
+} from "../support/app.mjs";
 import { CLIPBOARD_PERMISSIONS } from "../support/data.mjs";
 import { expect, test } from "../support/fixtures.mjs";
 
@@ -20,20 +22,40 @@ const SCENARIO = {
   ],
 };
 
-test("the sequence diagram follows the run, seeks and copies itself as Mermaid", async ({ page }) => {
-  const list = page.getByTestId("sequence-list");
-  const rows = page.getByTestId("sequence-row");
-  const decision = (value) => list.getByRole("option", { name: `Quorum: x = ${value} is committed` });
+/** Plays `SCENARIO` and pauses once its last write is committed. */
+async function playScenario(page) {
   await openApp(page);
   await openScenario(page, SCENARIO);
   await page.getByTestId("tab-sequence").click();
   await setMaxSpeed(page);
-  await expect(decision(3)).toBeAttached();
+  await expect(page.getByRole("option", { name: "Quorum: x = 3 is committed" })).toBeAttached();
   await pause(page);
+}
+
+async function scrollToTop(page) {
+  const list = page.getByTestId("sequence-list");
+  await list.hover();
+  await page.mouse.wheel(0, -100_000);
+  await expect(list).toHaveJSProperty("scrollTop", 0);
+}
+
+async function expectFollowing(page) {
+  // Let pending scroll events and the renders that they cause complete.
+  await waitForFrames(page, 30);
+  await expect(page.getByTestId("sequence-follow")).toBeHidden();
+  const distanceToEnd = (list) => list.scrollHeight - list.clientHeight - list.scrollTop;
+  await expect.poll(() => page.getByTestId("sequence-list").evaluate(distanceToEnd)).toBeLessThan(1);
+}
+
+test("the sequence diagram follows the run, seeks and copies itself as Mermaid", async ({ page }) => {
+  const list = page.getByTestId("sequence-list");
+  const rows = page.getByTestId("sequence-row");
+  const decision = (value) => list.getByRole("option", { name: `Quorum: x = ${value} is committed` });
+  await playScenario(page);
   await expect(rows.last()).toBeInViewport();
   await expectAccessible(page);
 
-  await list.evaluate((element) => element.scrollTo(0, 0));
+  await scrollToTop(page);
   await expect(rows.first()).toHaveAccessibleName(/^Nodes 4 and 5 crash/);
   await expect(list.locator('[data-lost="2"]').first()).toBeInViewport();
   await page.getByTestId("sequence-follow").click();
@@ -44,7 +66,7 @@ test("the sequence diagram follows the run, seeks and copies itself as Mermaid",
   await expect.poll(() => page.evaluate(() => navigator.clipboard.readText())).toContain("Note over n4,n5: Nodes 4 and 5 crash");
 
   const end = await readRun(page);
-  await list.evaluate((element) => element.scrollTo(0, 0));
+  await scrollToTop(page);
   await decision(1).click();
   const afterClick = await waitForRun(page, ({ step }) => step < end.step);
   await expect(decision(2)).toHaveCount(0);
@@ -57,4 +79,68 @@ test("the sequence diagram follows the run, seeks and copies itself as Mermaid",
   await page.getByTestId("sequence-spacetime").click();
   await expect(page.getByTestId("diagram")).toBeVisible();
   await expect(list).toHaveCount(0);
+});
+
+test("a scroll event that arrives after rows were added does not stop the following", async ({ page }) => {
+  await playScenario(page);
+  await page.getByTestId("sequence-list").evaluate((list) => {
+    // On a slow machine, Yew yields to the browser between rendering the rows and the effect that
+    // scrolls to them. It does so with a timeout, once its clock has advanced by 16 ms.
+    let now = Date.now();
+    Date.now = () => (now += 20);
+    const { setTimeout } = globalThis;
+    globalThis.setTimeout = (callback, delay) =>
+      delay ? setTimeout(callback, delay) : requestAnimationFrame(() => setTimeout(callback));
+    // The event for the app's previous scrolling can arrive in that gap.
+    new MutationObserver(() => list.dispatchEvent(new Event("scroll"))).observe(list.firstChild, { attributeFilter: ["height"] });
+  });
+  await page.getByTestId("write-A").click();
+  await expect(page.getByRole("option", { name: "Quorum: x = 4 is committed" })).toBeAttached();
+  await pause(page);
+  await expectFollowing(page);
+});
+
+test("a scroll event that arrives after a resize does not stop the following", async ({ page }) => {
+  await playScenario(page);
+  await expectFollowing(page);
+  await page.getByTestId("sequence-list").evaluate((list) => {
+    // The browser scrolls a list that has grown, and reports that only after it has shrunk again.
+    list.style.marginTop = "-40px";
+    list.getBoundingClientRect();
+    list.style.marginTop = "40px";
+  });
+  await expectFollowing(page);
+});
+
+test.describe("with a touch screen", () => {
+  test.use({ hasTouch: true });
+
+  test("the wheel, a swipe, the scrollbar and the keys each stop the following", async ({ page }) => {
+    const [list, follow] = [page.getByTestId("sequence-list"), page.getByTestId("sequence-follow")];
+    await playScenario(page);
+    const { x, y } = await list.boundingBox();
+    const devTools = await page.context().newCDPSession(page);
+    const swipe = (yDistance) =>
+      devTools.send("Input.synthesizeScrollGesture", { x: x + 50, y: y + 150, yDistance, gestureSourceType: "touch" });
+    const inputs = [
+      () => scrollToTop(page),
+      () => swipe(100),
+      // Playwright hides scrollbars. A press on one targets the list itself.
+      () => list.dispatchEvent("pointerdown"),
+      () => list.press("Home"),
+    ];
+    for (const input of inputs) {
+      await input();
+      await follow.click();
+      await expectFollowing(page);
+    }
+
+    // Scrolling to the end resumes the following, and input in that direction never stops it.
+    await scrollToTop(page);
+    await page.mouse.wheel(0, 100_000);
+    await expectFollowing(page);
+    await page.mouse.wheel(0, 100);
+    await swipe(-100);
+    await expectFollowing(page);
+  });
 });

@@ -14,17 +14,23 @@ const END_TOLERANCE: f64 = 4.0;
 /// The number of rows that Page Up and Page Down move the focus by.
 const ROWS_PER_PAGE: usize = 10;
 
-/// A scrollable view of a [`SequenceDiagram`]. It follows the newest row until the user scrolls
-/// away from it.
+/// A scrollable view of a [`SequenceDiagram`]. It follows the newest row until the user's input
+/// stops it.
+///
+/// A change of the scroll position alone never stops it. Browsers report such changes late, when
+/// the rows or the viewport may have changed again, and do not say what caused them.
 #[derive(Default)]
 pub struct SequenceViewport {
     diagram: SequenceDiagram,
     height: f64,
-    /// The scroll offset chosen by the user, or `None` while the view follows the newest row.
-    scroll_top: Option<f64>,
+    /// The scroll offset.
+    top: f64,
+    /// The offset of the end in the last frame.
+    last_max_top: f64,
+    is_scrolled_away: bool,
     /// The index of the row with the keyboard focus.
     focused_row: Option<usize>,
-    /// Whether `scroll_top` was set to reveal the focused row, so that the page must scroll there.
+    /// Whether `top` was set to reveal the focused row, so that the next frame must scroll there.
     must_scroll: bool,
 }
 
@@ -61,15 +67,27 @@ impl SequenceViewport {
         self.height = height;
     }
 
-    /// Records that the page has scrolled to `top`, out of a possible `max_top`.
-    pub fn on_scroll(&mut self, top: f64, max_top: f64) {
-        self.scroll_top = (top < max_top - END_TOLERANCE).then_some(top);
-        self.must_scroll = false;
+    /// Records that the page has scrolled to `top`, for whatever reason. Scrolling down to the end
+    /// makes the view follow again.
+    pub fn on_scroll(&mut self, top: f64) {
+        if self.must_scroll {
+            return;
+        }
+        if top > self.top && top >= self.max_top() - END_TOLERANCE {
+            self.is_scrolled_away = false;
+        }
+        self.top = top;
+    }
+
+    /// Records that the user has begun to scroll toward older rows.
+    pub fn stop_following(&mut self) {
+        self.is_scrolled_away = self.max_top() > 0.0;
     }
 
     /// Returns to the newest row and follows it.
     pub fn follow(&mut self) {
-        self.scroll_top = None;
+        self.is_scrolled_away = false;
+        self.top = self.max_top();
         self.focused_row = None;
     }
 
@@ -87,9 +105,9 @@ impl SequenceViewport {
             (FocusMove::PageDown, Some(index)) => index + ROWS_PER_PAGE,
         };
         let index = index.min(last);
-        let top = self.top().min(self.diagram.top_of(index));
-        let top = top.max(self.diagram.top_of(index + 1) - self.height);
-        self.scroll_top = (index < last && top < self.max_top()).then_some(top);
+        let top = self.top.min(self.diagram.top_of(index));
+        self.top = top.max(self.diagram.top_of(index + 1) - self.height);
+        self.is_scrolled_away = index < last && self.top < self.max_top() - END_TOLERANCE;
         self.focused_row = Some(index);
         self.must_scroll = true;
     }
@@ -101,11 +119,7 @@ impl SequenceViewport {
     }
 
     fn max_top(&self) -> f64 {
-        (self.diagram.height() - self.height).max(0.0)
-    }
-
-    fn top(&self) -> f64 {
-        self.scroll_top.unwrap_or_else(|| self.max_top())
+        (self.diagram.height() - self.height).max(0.0).ceil()
     }
 
     /// Brings the diagram up to the run's cursor and returns what to render.
@@ -114,19 +128,30 @@ impl SequenceViewport {
             self.follow();
         }
         self.diagram.update(run);
+        let max_top = self.max_top();
         // A rewind may have removed the rows that the user was looking at.
-        self.scroll_top = self.scroll_top.filter(|top| *top < self.max_top());
+        if max_top < self.last_max_top && max_top <= self.top {
+            self.is_scrolled_away = false;
+        }
+        if max_top != self.last_max_top && !self.is_scrolled_away {
+            self.top = max_top;
+        }
+        self.last_max_top = max_top;
         let row_count = self.diagram.rows().len();
         self.focused_row = self.focused_row.filter(|index| *index < row_count);
-        let top = self.top();
-        let bottom = top + self.height;
+        let must_scroll = std::mem::take(&mut self.must_scroll);
+        let (top, bottom) = (self.top, self.top + self.height);
         SequenceFrame {
             rows: self
                 .diagram
                 .rows_between(run, top - OVERSCAN, bottom + OVERSCAN),
             content_height: self.diagram.height(),
-            scroll_to: (self.scroll_top.is_none() || self.must_scroll).then_some(top),
-            is_scrolled_away: self.scroll_top.is_some(),
+            scroll_to: if self.is_scrolled_away {
+                must_scroll.then_some(top)
+            } else {
+                Some(max_top)
+            },
+            is_scrolled_away: self.is_scrolled_away,
             focused_row: self.focused_row,
         }
     }

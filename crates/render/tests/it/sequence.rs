@@ -315,10 +315,14 @@ fn viewport_follows_until_the_user_scrolls_away() {
     let mut viewport = new_viewport();
     advance_ms(&mut run, 2_000);
     let frame = viewport.frame(&run);
-    let max_top = frame.content_height - VIEWPORT_HEIGHT;
+    let max_top = (frame.content_height - VIEWPORT_HEIGHT).ceil();
     assert_eq!(frame.scroll_to, Some(max_top));
 
-    viewport.on_scroll(0.0, max_top);
+    viewport.stop_following();
+    // The page's own last scrolling may be reported after the user's input.
+    viewport.on_scroll(max_top);
+    assert!(viewport.frame(&run).is_scrolled_away);
+    viewport.on_scroll(0.0);
     advance_ms(&mut run, 500);
     let frame = viewport.frame(&run);
     assert!(frame.is_scrolled_away);
@@ -326,6 +330,39 @@ fn viewport_follows_until_the_user_scrolls_away() {
 
     viewport.follow();
     assert!(viewport.frame(&run).scroll_to > Some(max_top));
+}
+
+#[test]
+fn viewport_follows_through_any_scrolling_resizing_and_seeking() {
+    let mut run = busy_run("vote", 5);
+    let mut viewport = new_viewport();
+    advance_ms(&mut run, 2_000);
+    let steps = run.position().step;
+    for step in [steps / 2, steps, steps / 4, 0, steps] {
+        for height in [VIEWPORT_HEIGHT, 100.0, 2.0 * VIEWPORT_HEIGHT] {
+            for reported_top in [0.0, 50.0, 1e6] {
+                run.seek_to_step(step);
+                viewport.set_height(height);
+                viewport.frame(&run);
+                viewport.on_scroll(reported_top);
+                let frame = viewport.frame(&run);
+                let end = (frame.content_height - height).max(0.0).ceil();
+                assert_eq!(frame.scroll_to, Some(end));
+                assert!(!frame.is_scrolled_away);
+            }
+        }
+    }
+}
+
+#[test]
+fn late_scroll_report_does_not_hide_the_focused_row() {
+    let mut run = busy_run("vote", 5);
+    let mut viewport = new_viewport();
+    advance_ms(&mut run, 2_000);
+    let end = viewport.frame(&run).scroll_to.expect("the view follows");
+    viewport.move_focus(FocusMove::First);
+    viewport.on_scroll(end);
+    assert_eq!(viewport.frame(&run).scroll_to, Some(0.0));
 }
 
 #[test]
