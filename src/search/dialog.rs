@@ -37,7 +37,6 @@ pub(crate) fn SearchDialog(props: &SearchDialogProps) -> Html {
         SearchStatus::Found => "found",
         SearchStatus::Finished => "finished",
         SearchStatus::WorkerFailed(_) => "failed",
-        SearchStatus::Interrupted => "interrupted",
     };
     html! {
         <Dialog id="search-dialog" {open} title={t(lang, key!("search.title"))}
@@ -49,7 +48,6 @@ pub(crate) fn SearchDialog(props: &SearchDialogProps) -> Html {
                     { match &state.status {
                         SearchStatus::Configuring => bounds_form(context, state),
                         SearchStatus::WorkerFailed(error) => failure(error, lang),
-                        SearchStatus::Interrupted => html! { <p class="search-note">{ t(lang, key!("search.interrupted")) }</p> },
                         _ => progress_panel(state, lang),
                     } }
                     { coverage(state, lang) }
@@ -187,7 +185,6 @@ fn action_buttons(state: &SearchState, lang: Lang) -> Html {
         SearchStatus::Paused => (true, vec![resume(key!("search.resume")), stop]),
         SearchStatus::Found => (false, vec![resume(key!("search.keep_searching")), stop]),
         SearchStatus::Finished => (false, vec![retry(key!("search.again")), configure]),
-        SearchStatus::Interrupted => (true, vec![retry(key!("search.again")), configure]),
         SearchStatus::WorkerFailed(error) if error.had_started => (
             true,
             vec![
@@ -218,7 +215,6 @@ fn status_announcement(state: &SearchState, lang: Lang) -> String {
         SearchStatus::Starting => key!("search.starting"),
         SearchStatus::Searching => key!("search.announce.searching"),
         SearchStatus::Paused => key!("search.announce.paused"),
-        SearchStatus::Interrupted => key!("search.interrupted"),
         SearchStatus::WorkerFailed(_) => key!("search.failed"),
         SearchStatus::Found | SearchStatus::Finished if !state.counterexamples.is_empty() => {
             key!("search.found")

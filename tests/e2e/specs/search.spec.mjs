@@ -99,7 +99,7 @@ test("a search can be paused, resumed, and retried with lower limits after a cra
 test.describe("on a phone in Chinese", () => {
   test.use(CHINESE_PHONE);
 
-  test("a search without result reports its coverage, also on the next visit", SOAK, async ({ page }) => {
+  test("a search without result reports its coverage", SOAK, async ({ page }) => {
     await openPaused(page);
     await press(page, "b");
     await expectSearchStatus(page, "configuring");
@@ -112,11 +112,5 @@ test.describe("on a phone in Chinese", () => {
     await expectText(page.getByTestId("search-not-found"), "在这些限度内不会违反任何保证");
     await expectNoHorizontalScroll(page);
     await expectAccessible(page);
-
-    const coverage = await readText(page.getByTestId("search-coverage"));
-    await openApp(page);
-    await page.getByTestId("search-open").click();
-    await expectSearchStatus(page, "finished");
-    expect(await readText(page.getByTestId("search-coverage"))).toBe(coverage);
   });
 });

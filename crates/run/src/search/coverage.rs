@@ -13,10 +13,8 @@ use super::passes::{PassStrategy, PropertyGroup};
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum StopReason {
     /// Every state reachable within the budgets was visited.
-    #[serde(rename = "Exhausted")]
     AllStatesVisited,
     /// A counterexample was found for every property of the pass.
-    #[serde(rename = "AllFound")]
     AllPropertiesViolated,
     StateLimit,
     MemoryLimit,

@@ -35,7 +35,6 @@ pub struct SearchJob {
     /// The scenario, including the user's actions, encoded as a permalink.
     pub link: String,
     /// The search starts from the state after all events up to this time.
-    #[serde(rename = "from")]
     pub start_time: Micros,
     pub budgets: Budgets,
     /// Requests per client in addition to those in the schedule.

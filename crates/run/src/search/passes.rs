@@ -24,14 +24,11 @@ pub enum PropertyGroup {
 
 /// The order in which a pass explores states.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
 pub enum PassStrategy {
     /// Breadth-first search, which finds the shortest counterexamples.
     #[default]
-    #[serde(alias = "near")]
     BreadthFirst,
     /// Beam search over randomly sampled states, which reaches greater depths.
-    #[serde(alias = "far")]
     Beam,
 }
 

@@ -4,7 +4,6 @@
 //! A counterexample's *symptom* is the violation that appears when it is replayed.
 
 pub mod labels;
-mod persist;
 mod replay;
 pub mod state;
 mod verify_program;
@@ -17,7 +16,7 @@ use quorate_run::Run;
 use quorate_run::search::{MEGABYTE, SearchJob, Symptom};
 use quorate_run::worker_protocol::{FromWorker, ToWorker};
 
-use crate::{BrowserEffect, Storage, ToastKind};
+use crate::{BrowserEffect, ToastKind};
 pub use replay::CounterexampleReplay;
 use state::{SearchState, SearchStatus};
 pub use verify_program::Verification;
@@ -75,8 +74,6 @@ pub struct SearchController {
     verification: Verification,
     /// The message to send as soon as the worker is ready.
     pending: Option<ToWorker>,
-    /// Whether the results saved in browser storage have been loaded.
-    restored: bool,
     /// The number of searches that may run in parallel.
     max_workers: usize,
 }
@@ -87,7 +84,6 @@ impl SearchController {
             state: Rc::default(),
             verification: Verification::default(),
             pending: None,
-            restored: false,
             max_workers: cores.max(1),
         }
     }
@@ -125,17 +121,11 @@ impl SearchController {
     pub(crate) fn open(
         &mut self,
         run: &Run,
-        storage: &dyn Storage,
         effects: &mut Vec<BrowserEffect>,
     ) -> Result<(), LocalizedMsg> {
-        if !std::mem::replace(&mut self.restored, true) {
-            persist::load(self.state_mut(), storage);
-        }
         match self.state.status {
             SearchStatus::Configuring => self.configure(run, effects),
-            SearchStatus::Finished | SearchStatus::Interrupted | SearchStatus::WorkerFailed(_)
-                if !self.targets(run) =>
-            {
+            SearchStatus::Finished | SearchStatus::WorkerFailed(_) if !self.targets(run) => {
                 self.configure(run, effects)
             }
             _ => Ok(()),
@@ -223,7 +213,6 @@ impl SearchController {
         worker: usize,
         message: FromWorker,
         now_ms: f64,
-        storage: &dyn Storage,
         effects: &mut Vec<BrowserEffect>,
     ) -> Option<SearchEvent> {
         if self.verification.is_running() {
@@ -234,13 +223,9 @@ impl SearchController {
         {
             effects.push(BrowserEffect::PostToWorker(SEARCH_WORKER, pending));
         }
-        let is_progress = matches!(message, FromWorker::Progress(..));
         let notice = self.state.toast_for(&message);
         if self.state_mut().on_worker_message(message, now_ms) {
             self.end_workers(effects);
-        }
-        if !is_progress {
-            persist::save(&self.state, storage);
         }
         notice.map(|(kind, text)| SearchEvent::Notice(kind, text))
     }
@@ -260,8 +245,7 @@ impl SearchController {
                 let scenario = job.scenario().ok();
                 let symptom = scenario.and_then(|scenario| counterexample.replay(scenario));
                 let state = self.state_mut();
-                state.restore(*job, vec![*counterexample], None);
-                state.status = SearchStatus::Finished;
+                state.restore(*job, *counterexample);
                 Some(SearchEvent::Refuted(symptom))
             }
         }
@@ -271,7 +255,6 @@ impl SearchController {
     pub(crate) fn verify(&mut self, jobs: Vec<SearchJob>, effects: &mut Vec<BrowserEffect>) {
         self.end_workers(effects);
         self.state = Rc::default();
-        self.restored = true;
         self.verification = Verification::start(jobs);
         self.verification.schedule(self.max_workers, effects);
     }

@@ -36,8 +36,6 @@ pub enum SearchStatus {
     Found,
     Finished,
     WorkerFailed(WorkerFailure),
-    /// The page was closed during the search.
-    Interrupted,
 }
 
 /// Details of a worker that crashed or failed to load.
@@ -140,32 +138,22 @@ impl SearchState {
         Ok(())
     }
 
-    /// Restores a search from its job and results. If `coverage` is `None`, the search is marked as
-    /// interrupted.
-    pub(crate) fn restore(
-        &mut self,
-        job: SearchJob,
-        counterexamples: Vec<Counterexample>,
-        coverage: Option<Coverage>,
-    ) {
+    /// Shows a counterexample that the verification of a program found.
+    pub(crate) fn restore(&mut self, job: SearchJob, counterexample: Counterexample) {
         let Ok(scenario) = job.scenario() else {
             return;
         };
         let Ok(protocol) = protocol_info(&scenario) else {
             return;
         };
-        self.status = match coverage {
-            Some(_) => SearchStatus::Finished,
-            None => SearchStatus::Interrupted,
-        };
+        self.status = SearchStatus::Finished;
         self.target = Some(SearchTarget {
             job,
             scenario: Rc::new(scenario),
             protocol: Rc::new(protocol),
             branch: BranchId::default(),
         });
-        self.counterexamples = Rc::new(counterexamples);
-        self.coverage = coverage;
+        self.counterexamples = Rc::new(vec![counterexample]);
     }
 
     /// Edits the bounds. Has no effect once the search has started.

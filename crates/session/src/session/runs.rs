@@ -206,10 +206,10 @@ impl Session {
     }
 
     pub(super) fn on_search(&mut self, intent: SearchIntent) -> Result<(), LocalizedMsg> {
-        let (run, storage, effects) = (&self.active_run.run, &*self.storage, &mut self.effects);
+        let (run, effects) = (&self.active_run.run, &mut self.effects);
         match intent {
             SearchIntent::Open => {
-                let opened = self.search.open(run, storage, effects);
+                let opened = self.search.open(run, effects);
                 self.active_run.playing = false;
                 let has_target = self.search.state().target.is_some();
                 self.modal.set_open(Modal::Search, has_target);
@@ -228,7 +228,7 @@ impl Session {
             SearchIntent::WorkerMessage(worker, message) => {
                 let now_ms = (self.clock)();
                 let search = &mut self.search;
-                let event = search.on_worker_message(worker, message, now_ms, storage, effects);
+                let event = search.on_worker_message(worker, message, now_ms, effects);
                 self.on_search_event(event)?;
             }
             _ => self.search.control(intent, effects),
