@@ -6,7 +6,7 @@ use quorate_check::cluster::schedule::schedule_trace_with;
 use quorate_check::cluster::scripted_clients::ScriptedClients;
 use quorate_check::cluster::{Cluster, Step};
 use quorate_check::model_checker::search::{self, ModelChecker};
-use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
+use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key};
@@ -16,8 +16,8 @@ use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
+use super::trace::TraceStep;
 use crate::view_model::PropertyStatus;
-use crate::view_model::timeline::endpoint_label;
 use crate::{Run, open};
 
 /// A response still missing this long after the last step counts as a liveness violation.
@@ -122,102 +122,6 @@ fn describe_divergence(run: &Run) -> Option<(LocalizedMsg, LocalizedMsg)> {
     has_two_values.then(|| (describe(first_side), describe(second_side)))
 }
 
-/// A language-independent description of one counterexample step. Pairs are (sender, receiver).
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub enum TraceStep {
-    Delivered(Endpoint, Endpoint),
-    Dropped(Endpoint, Endpoint),
-    Duplicated(Endpoint, Endpoint),
-    TimerFired(NodeId),
-    Killed(NodeId),
-    Restarted(NodeId),
-    LostDisk(NodeId),
-    Paused(NodeId),
-    Resumed(NodeId),
-    Requested(ClientId),
-    Retried(ClientId),
-    Cut(NodeId, NodeId),
-    AdminCommand(NodeId),
-    /// One unit of time passes for all nodes except the given one.
-    TimePassed(Option<NodeId>),
-    /// A node's timers run slower (positive) or faster (negative), in thousandths. Added during
-    /// scheduling, since the model checker has no clocks.
-    ClockSkewed(NodeId, i16),
-    /// A node starts equivocating toward the given nodes.
-    Equivocated(NodeId, NodeSet),
-}
-
-impl TraceStep {
-    fn of(step: &Step<AnyProtocol>) -> TraceStep {
-        match step {
-            Step::Deliver(envelope) => TraceStep::Delivered(envelope.from, envelope.to),
-            Step::Drop(envelope) => TraceStep::Dropped(envelope.from, envelope.to),
-            Step::Duplicate(envelope) => TraceStep::Duplicated(envelope.from, envelope.to),
-            Step::FireTimer(node, ..) => TraceStep::TimerFired(*node),
-            Step::Kill(node) => TraceStep::Killed(*node),
-            Step::Restart(node) => TraceStep::Restarted(*node),
-            Step::LoseDisk(node) => TraceStep::LostDisk(*node),
-            Step::Pause(node) => TraceStep::Paused(*node),
-            Step::Resume(node) => TraceStep::Resumed(*node),
-            Step::Invoke(client) => TraceStep::Requested(*client),
-            Step::Retry(client) => TraceStep::Retried(*client),
-            Step::Cut(from, to) => TraceStep::Cut(*from, *to),
-            Step::Admin(node, _) => TraceStep::AdminCommand(*node),
-            Step::Tick(late) => TraceStep::TimePassed(*late),
-            Step::Equivocate(node, to) => TraceStep::Equivocated(*node, to.nodes),
-        }
-    }
-
-    pub fn to_message(self) -> LocalizedMsg {
-        match self {
-            TraceStep::Delivered(from, to) => {
-                msg!(
-                    "search.step.delivered",
-                    from = endpoint_label(from),
-                    to = endpoint_label(to)
-                )
-            }
-            TraceStep::Dropped(from, to) => {
-                msg!(
-                    "search.step.lost",
-                    from = endpoint_label(from),
-                    to = endpoint_label(to)
-                )
-            }
-            TraceStep::Duplicated(from, to) => {
-                msg!(
-                    "search.step.duplicated",
-                    from = endpoint_label(from),
-                    to = endpoint_label(to)
-                )
-            }
-            TraceStep::TimerFired(node) => msg!("search.step.timer_fired", node = node),
-            TraceStep::Killed(node) => msg!("search.step.killed", node = node),
-            TraceStep::Restarted(node) => msg!("search.step.restarted", node = node),
-            TraceStep::LostDisk(node) => msg!("action.lose_disk", node = node),
-            TraceStep::Paused(node) => msg!("search.step.paused", node = node),
-            TraceStep::Resumed(node) => msg!("search.step.resumed", node = node),
-            TraceStep::Requested(client) => msg!("search.step.request", client = client),
-            TraceStep::Retried(client) => msg!("search.step.retry", client = client),
-            TraceStep::Cut(from, to) => msg!("search.step.cut", from = from, to = to),
-            TraceStep::AdminCommand(node) => msg!("search.step.admin_command", node = node),
-            TraceStep::Equivocated(node, to) => {
-                msg!("search.step.equivocated", node = node, to = to)
-            }
-            TraceStep::TimePassed(None) => msg!("search.step.tick"),
-            TraceStep::TimePassed(Some(node)) => msg!("search.step.tick_missed", node = node),
-            TraceStep::ClockSkewed(node, skew_permille) => {
-                let percent = u32::from(skew_permille.unsigned_abs()) / 10;
-                if skew_permille > 0 {
-                    msg!("search.step.clock_slow", node = node, percent = percent)
-                } else {
-                    msg!("search.step.clock_fast", node = node, percent = percent)
-                }
-            }
-        }
-    }
-}
-
 /// Minimizes and schedules a violation found by the model checker.
 pub(super) fn build_counterexample(
     checker: &mut ModelChecker<Cluster<AnyProtocol, ScriptedClients>>,
@@ -244,7 +148,7 @@ pub(super) fn build_counterexample(
     Some(Counterexample {
         property: violation.property,
         is_liveness: context.is_liveness,
-        steps: setup.chain(steps.iter().map(TraceStep::of)).collect(),
+        steps: setup.chain(steps.iter().map(TraceStep::from)).collect(),
         schedule,
     })
 }

@@ -13,11 +13,13 @@ pub(crate) mod coverage;
 pub(crate) mod driver;
 pub(crate) mod job;
 pub mod passes;
+mod trace;
 mod workloads;
 
-pub use counterexample::{Counterexample, Schedule, Symptom, TraceStep};
+pub use counterexample::{Counterexample, Schedule, Symptom};
 pub use coverage::{Coverage, PassReport, StopReason};
 pub use driver::{CounterexampleSearch, STATES_PER_BATCH, SearchProgress};
 pub use job::{MEGABYTE, SearchJob, SinglePass};
 pub use passes::{PassStrategy, PropertyGroup};
+pub use trace::TraceStep;
 pub use workloads::verification_jobs;

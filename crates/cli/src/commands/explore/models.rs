@@ -16,7 +16,7 @@ use quorate_protocols::Protocol;
 use quorate_protocols::bracha::Defects;
 
 use super::report::Report;
-use super::trace::{DebugLabels, DisplayLabels, TraceStep};
+use super::trace::{DebugLabels, DisplayLabels, Trace};
 use super::{Args, search};
 use crate::args::unknown_name;
 
@@ -58,7 +58,9 @@ pub fn check(name: &str, args: &Args) -> Result<Report> {
 
 /// Checks a model that is not a cluster, and so has no fault budgets.
 fn check_standalone(model: impl Model, args: &Args) -> Result<Report> {
-    let describe = |_: &_, transition| TraceStep::from_debug(&transition);
+    let describe = |_: &_, transitions: Vec<_>| {
+        Trace::Debug(transitions.iter().map(|step| format!("{step:?}")).collect())
+    };
     Ok(search::check(model, args, DEFAULT_STATES, describe)?.0)
 }
 

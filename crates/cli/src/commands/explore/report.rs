@@ -8,7 +8,7 @@ use quorate_check::model_checker::search::SearchStats;
 use quorate_protocols::{PropertyId, PropertyKind};
 use serde_json::{Value, json};
 
-use super::trace::TraceStep;
+use super::trace::Trace;
 
 pub struct Report {
     pub stats: SearchStats,
@@ -42,7 +42,7 @@ pub enum StopReason {
 pub struct Violation {
     pub property: PropertyId,
     /// The counterexample. `None` for a reachability property that no state satisfies.
-    pub trace: Option<Vec<TraceStep>>,
+    pub trace: Option<Trace>,
 }
 
 pub struct BudgetUsage {
@@ -156,7 +156,7 @@ impl Report {
 
 impl Violation {
     fn to_json(&self) -> Value {
-        let trace = self.trace.as_ref();
+        let trace = self.trace.as_ref().map(Trace::to_json);
         json!({
             "property": self.property,
             "kind": match self.property.kind() {
@@ -164,8 +164,8 @@ impl Violation {
                 PropertyKind::Eventually => "eventually",
                 PropertyKind::Sometimes => "sometimes",
             },
-            "steps": trace.map(Vec::len),
-            "trace": trace.map(|steps| Value::from_iter(steps.iter().map(|step| step.json.clone()))),
+            "steps": trace.as_ref().map(Vec::len),
+            "trace": trace,
         })
     }
 
@@ -174,13 +174,14 @@ impl Violation {
         let Some(trace) = &self.trace else {
             return writeln!(out, "property {id} is unreachable within these bounds\n");
         };
-        let length = trace.len();
+        let lines = trace.lines();
+        let length = lines.len();
         writeln!(
             out,
             "property {id} is violated; counterexample of {length} steps:"
         )?;
-        for (number, step) in (1..).zip(trace) {
-            writeln!(out, "  {number:>3}. {}", step.text)?;
+        for (number, line) in (1..).zip(lines) {
+            writeln!(out, "  {number:>3}. {line}")?;
         }
         writeln!(out)
     }

@@ -11,7 +11,7 @@ use quorate_check::model_checker::search::{ModelChecker, SearchCoverage, SearchS
 use quorate_protocols::Protocol;
 
 use super::report::{BudgetUsage, MemoryUsage, Report, StopReason, Violation};
-use super::trace::{Labels, TraceStep};
+use super::trace::{Labels, Trace};
 use super::{Args, memory};
 use crate::{interrupt, progress};
 
@@ -28,8 +28,11 @@ pub fn check_cluster<P: Protocol, C: ClientModel>(
     default_states: u32,
     labels: &impl Labels<P>,
 ) -> Result<(Report, ModelChecker<Cluster<P, C>>)> {
-    let (mut report, checker) = check(model, args, default_states, |model, transition| {
-        TraceStep::from_cluster(model.protocol(), &model.step(transition), labels)
+    let (mut report, checker) = check(model, args, default_states, |model, transitions| {
+        let steps = transitions
+            .into_iter()
+            .map(|transition| model.step(transition));
+        Trace::of_cluster(model.protocol(), steps, labels)
     })?;
     let model = checker.model();
     report.budgets = Some(BudgetUsage {
@@ -39,12 +42,12 @@ pub fn check_cluster<P: Protocol, C: ClientModel>(
     Ok((report, checker))
 }
 
-/// Checks a model. `describe` turns a transition into a step of a counterexample.
+/// Checks a model. `describe` turns the transitions of a counterexample into a trace.
 pub fn check<M: Model>(
     model: M,
     args: &Args,
     default_states: u32,
-    describe: impl Fn(&M, M::Transition) -> TraceStep,
+    describe: impl Fn(&M, Vec<M::Transition>) -> Trace,
 ) -> Result<(Report, ModelChecker<M>)> {
     let memory_limit = args
         .max_memory
@@ -63,10 +66,9 @@ pub fn check<M: Model>(
     let mut violations = Vec::new();
     for violation in checker.violations().to_vec() {
         let transitions = checker.counterexample(violation);
-        let describe = |transition| describe(checker.model(), transition);
         violations.push(Violation {
             property: violation.property,
-            trace: transitions.map(|transitions| transitions.into_iter().map(describe).collect()),
+            trace: transitions.map(|transitions| describe(checker.model(), transitions)),
         });
     }
     let stats = checker.stats();

@@ -1,13 +1,12 @@
 //! Describing the steps of a counterexample.
 
-use std::fmt::Debug;
-
-use quorate_check::cluster::{Envelope, Step};
+use quorate_check::cluster::Step;
 use quorate_core::i18n::{self, Lang, render};
 use quorate_core::ids::{ClientId, Endpoint, NodeId};
 use quorate_core::op::Response;
 use quorate_protocols::inspect::Inspect;
 use quorate_protocols::{MessageBody, Protocol};
+use quorate_run::search::TraceStep;
 use serde_json::{Value, json};
 
 /// Names the messages and timers of a protocol.
@@ -42,111 +41,101 @@ impl<P: Protocol> Labels<P> for DebugLabels {
     }
 }
 
-/// One step of a counterexample, in both output formats.
-///
-/// The field names and `do` values in `json` are a stable interface. `text` is not.
-pub struct TraceStep {
-    /// The step as printed with `--json`.
-    pub json: Value,
-    /// The step as a line of text.
-    pub text: String,
+/// The steps of a counterexample.
+pub enum Trace {
+    /// Each step of a cluster, with the message, timer or admin command that it involves.
+    Cluster(Vec<(TraceStep, Option<String>)>),
+    /// The `Debug` output of each transition of another model.
+    Debug(Vec<String>),
 }
 
-impl TraceStep {
-    pub fn from_debug(transition: &impl Debug) -> TraceStep {
-        let text = format!("{transition:?}");
-        TraceStep {
-            json: json!({ "do": text }),
-            text,
-        }
+impl Trace {
+    pub fn of_cluster<P: Protocol>(
+        protocol: &P,
+        steps: impl Iterator<Item = Step<P>>,
+        labels: &impl Labels<P>,
+    ) -> Trace {
+        let subject = |step: &Step<P>| match step {
+            Step::Deliver(envelope) | Step::Drop(envelope) | Step::Duplicate(envelope) => {
+                Some(describe_body(protocol, &envelope.body, labels))
+            }
+            Step::FireTimer(_, timer, _) => Some(labels.timer(protocol, *timer)),
+            Step::Admin(_, command) => Some(json!(command).to_string()),
+            _ => None,
+        };
+        let steps = steps.map(|step| (TraceStep::from(&step), subject(&step)));
+        Trace::Cluster(steps.collect())
     }
 
-    pub fn from_cluster<P: Protocol>(
-        protocol: &P,
-        step: &Step<P>,
-        labels: &impl Labels<P>,
-    ) -> TraceStep {
-        let message_step = |action: &str, envelope: &Envelope<P>| {
-            let (from, to) = (envelope.from, envelope.to);
-            let message = describe_body(protocol, &envelope.body, labels);
-            TraceStep {
-                text: format!(
-                    "{action} {} → {}: {message}",
-                    endpoint_name(from),
-                    endpoint_name(to)
-                ),
-                json: json!({ "do": action, "from": endpoint_json(from), "to": endpoint_json(to), "message": message }),
+    /// Returns a line of text for each step.
+    pub fn lines(&self) -> Vec<String> {
+        let line = |(step, subject): &(TraceStep, Option<String>)| {
+            let text = render(&step.to_message(), Lang::En);
+            match subject {
+                Some(subject) => format!("{text}: {subject}"),
+                None => text,
             }
         };
-        match step {
-            Step::Deliver(envelope) => message_step("deliver", envelope),
-            Step::Drop(envelope) => message_step("drop", envelope),
-            Step::Duplicate(envelope) => message_step("duplicate", envelope),
-            Step::Kill(node) => node_step("kill", *node, "crashes"),
-            Step::Restart(node) => node_step("restart", *node, "restarts"),
-            Step::LoseDisk(node) => node_step("lose_disk", *node, "loses its disk"),
-            Step::Pause(node) => node_step("pause", *node, "pauses"),
-            Step::Resume(node) => node_step("resume", *node, "resumes"),
-            Step::Invoke(client) => client_step("request", *client, "sends a request"),
-            Step::Retry(client) => client_step("retry", *client, "retries"),
-            Step::FireTimer(node, timer, _) => {
-                let timer = labels.timer(protocol, *timer);
-                node_step("fire_timer", *node, &format!("fires a timer: {timer}"))
-                    .with("timer", timer)
-            }
-            Step::Admin(node, command) => {
-                let command = json!(command).to_string();
-                let event = format!("receives the admin command {command}");
-                node_step("admin", *node, &event).with("command", command)
-            }
-            Step::Equivocate(node, peers) => {
-                let names: Vec<String> = peers.iter().map(endpoint_name).collect();
-                let event = format!("equivocates toward {}", names.join(", "));
-                node_step("equivocate", *node, &event)
-                    .with("to", Value::from_iter(peers.iter().map(endpoint_json)))
-            }
-            Step::Cut(from, to) => TraceStep {
-                text: format!(
-                    "link node {} → node {} fails",
-                    from.display_number(),
-                    to.display_number()
-                ),
-                json: json!({
-                    "do": "cut",
-                    "from": from.display_number(),
-                    "to": to.display_number(),
-                    "message": "everything from now on",
-                }),
-            },
-            Step::Tick(lagging) => TraceStep {
-                text: match lagging {
-                    Some(node) => {
-                        format!("clocks advance, except on node {}", node.display_number())
-                    }
-                    None => "clocks advance".to_owned(),
-                },
-                json: json!({ "do": "tick", "late": lagging.map(NodeId::display_number) }),
-            },
+        match self {
+            Trace::Cluster(steps) => steps.iter().map(line).collect(),
+            Trace::Debug(lines) => lines.clone(),
         }
     }
 
-    fn with(mut self, field: &str, value: impl Into<Value>) -> TraceStep {
-        self.json[field] = value.into();
-        self
+    /// Returns an object for each step. The field names and `do` values are a stable interface.
+    pub fn to_json(&self) -> Vec<Value> {
+        match self {
+            Trace::Cluster(steps) => steps
+                .iter()
+                .map(|(step, subject)| step_json(*step, subject.as_deref()))
+                .collect(),
+            Trace::Debug(lines) => lines.iter().map(|line| json!({ "do": line })).collect(),
+        }
     }
 }
 
-fn node_step(action: &str, node: NodeId, event: &str) -> TraceStep {
-    TraceStep {
-        json: json!({ "do": action, "node": node.display_number() }),
-        text: format!("node {} {event}", node.display_number()),
-    }
-}
-
-fn client_step(action: &str, client: ClientId, event: &str) -> TraceStep {
-    TraceStep {
-        json: json!({ "do": action, "client": client.letter() }),
-        text: format!("client {} {event}", client.letter()),
+fn step_json(step: TraceStep, subject: Option<&str>) -> Value {
+    let on_link = |action: &str, from, to, message: Option<&str>| {
+        let (from, to) = (endpoint_json(from), endpoint_json(to));
+        json!({ "do": action, "from": from, "to": to, "message": message })
+    };
+    let on_node =
+        |action: &str, node: NodeId| json!({ "do": action, "node": node.display_number() });
+    let on_client =
+        |action: &str, client: ClientId| json!({ "do": action, "client": client.letter() });
+    let with = |mut object: Value, field: &str, value: Value| {
+        object[field] = value;
+        object
+    };
+    match step {
+        TraceStep::Delivered(from, to) => on_link("deliver", from, to, subject),
+        TraceStep::Dropped(from, to) => on_link("drop", from, to, subject),
+        TraceStep::Duplicated(from, to) => on_link("duplicate", from, to, subject),
+        TraceStep::Cut(from, to) => on_link(
+            "cut",
+            from.into(),
+            to.into(),
+            Some("everything from now on"),
+        ),
+        TraceStep::Killed(node) => on_node("kill", node),
+        TraceStep::Restarted(node) => on_node("restart", node),
+        TraceStep::LostDisk(node) => on_node("lose_disk", node),
+        TraceStep::Paused(node) => on_node("pause", node),
+        TraceStep::Resumed(node) => on_node("resume", node),
+        TraceStep::Requested(client) => on_client("request", client),
+        TraceStep::Retried(client) => on_client("retry", client),
+        TraceStep::TimerFired(node) => with(on_node("fire_timer", node), "timer", json!(subject)),
+        TraceStep::AdminCommand(node) => with(on_node("admin", node), "command", json!(subject)),
+        TraceStep::ClockSkewed(node, permille) => {
+            with(on_node("skew", node), "permille", json!(permille))
+        }
+        TraceStep::Equivocated(node, peers) => {
+            let peers = peers.iter().map(endpoint_json).collect();
+            with(on_node("equivocate", node), "to", peers)
+        }
+        TraceStep::TimePassed(lagging) => {
+            json!({ "do": "tick", "late": lagging.map(NodeId::display_number) })
+        }
     }
 }
 
@@ -154,13 +143,6 @@ fn endpoint_json(endpoint: Endpoint) -> Value {
     match endpoint {
         Endpoint::Node(node) => json!(node.display_number()),
         Endpoint::Client(client) => json!(client.letter()),
-    }
-}
-
-fn endpoint_name(endpoint: Endpoint) -> String {
-    match endpoint {
-        Endpoint::Node(node) => format!("node {}", node.display_number()),
-        Endpoint::Client(client) => format!("client {}", client.letter()),
     }
 }
 
