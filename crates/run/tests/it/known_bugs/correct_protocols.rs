@@ -5,6 +5,7 @@
 use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_sim::action::{Action, TimedAction};
+use quorate_test_support::tier;
 
 use crate::known_bugs::harness::{CheckCase, small_cluster};
 
@@ -70,7 +71,7 @@ fn single_paxos() {
 fn multi_paxos() {
     let case = two_writers("paxos", &[("mode", "multi")]).properties(SAFETY_PROPERTIES);
     case.budget(BudgetKind::Timeout, 2)
-        .assert_holds_to_depth(11);
+        .assert_holds_to_depth(tier::quick_or_soak(9, 11));
 }
 
 #[test]

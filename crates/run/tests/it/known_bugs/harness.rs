@@ -22,10 +22,6 @@ use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::{Scenario, catalog};
 use quorate_test_support::tier;
 
-/// Except in the long-running soak tests, a search that is expected to find nothing stops after
-/// this many states.
-const QUICK_MAX_STATES: u32 = 20_000;
-
 /// A scenario to model check, with the properties, fault budgets and search limits.
 #[derive(Clone)]
 pub struct CheckCase {
@@ -225,7 +221,7 @@ impl CheckCase {
     }
 
     /// Asserts that the shortest counterexample to the property has `steps` steps and replays in
-    /// the simulator, and that `correct` has no counterexample up to a slightly greater depth.
+    /// the simulator, and that `correct` has no counterexample of that length.
     pub fn assert_counterexample_length(&self, property: &str, steps: usize, correct: &CheckCase) {
         let mut result = self.search_until_violation();
         assert_eq!(result.violations(), [(property.to_owned(), steps)]);
@@ -234,7 +230,7 @@ impl CheckCase {
             self.replays(&mut result, counterexample),
             "the counterexample replays in the simulator"
         );
-        correct.assert_holds_to_depth(steps as u32 + 2);
+        correct.assert_holds_for_steps(steps);
     }
 
     /// Like [`Self::assert_counterexample`] for a liveness property, but without the replay.
@@ -248,16 +244,19 @@ impl CheckCase {
         let mut result = self.search_until_violation();
         assert_eq!(result.violations(), [(property.to_owned(), steps)]);
         let period = result.checker.model().livelock_period();
-        correct.assert_holds_to_depth(steps as u32 + 2);
+        correct.assert_holds_for_steps(steps);
         period
     }
 
-    /// Asserts that no property is violated within `depth` steps.
+    /// Asserts that no counterexample has up to `steps` steps. The soak tier checks one step more.
+    fn assert_holds_for_steps(&self, steps: usize) {
+        self.assert_holds_to_depth(steps as u32 + tier::quick_or_soak(1, 2));
+    }
+
+    /// Asserts that every state up to `depth` is checked, and that none violates a property. The
+    /// initial state has depth 1.
     pub fn assert_holds_to_depth(&self, depth: u32) {
-        let max_states = self.limits.states;
-        let max_states = tier::quick_or_soak(max_states.min(QUICK_MAX_STATES), max_states);
-        let case = self.clone().max_depth(depth).max_states(max_states);
-        let mut result = case.search_until_violation();
+        let mut result = self.clone().max_depth(depth).search_until_violation();
         let violations: Vec<String> = result
             .violations()
             .iter()
@@ -269,7 +268,7 @@ impl CheckCase {
             coverage,
             SearchCoverage::Exhaustive | SearchCoverage::DepthLimit
         );
-        assert!(is_exhaustive || !tier::is_soak(), "{coverage:?}");
+        assert!(is_exhaustive, "{coverage:?}");
     }
 }
 

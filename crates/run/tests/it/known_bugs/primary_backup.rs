@@ -2,6 +2,7 @@
 
 use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::ids::{ClientId, NodeId};
+use quorate_test_support::tier;
 
 use crate::known_bugs::harness::small_cluster;
 
@@ -37,5 +38,5 @@ fn fully_replicated_write_survives_disk_loss() {
         .budget(BudgetKind::LoseDisk, 1)
         .budget(BudgetKind::Restart, 1)
         .budget(BudgetKind::Timeout, 3)
-        .assert_holds_to_depth(14);
+        .assert_holds_to_depth(tier::quick_or_soak(11, 14));
 }
