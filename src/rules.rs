@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::{Lang, TextKey, render, render_capitalized, t};
 use quorate_core::key;
-use quorate_protocols::rules::{DecisionRecord, Operand, RuleCheck, RuleStatus};
+use quorate_protocol_api::rules::{DecisionRecord, Operand, RuleCheck, RuleStatus};
 use quorate_session::ActiveRun;
 use yew::prelude::*;
 

@@ -2,8 +2,8 @@
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::{key, msg};
-use quorate_protocols::params::{ParamKind, ParamSpec, ParamValue, YES};
-use quorate_protocols::view_model::ProtocolInfo;
+use quorate_protocol_api::params::{ParamKind, ParamSpec, ParamValue, YES};
+use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_session::Side;
 use quorate_session::active_run::presets::localized_text;
 

@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::{render, render_capitalized, t};
 use quorate_core::{key, msg};
-use quorate_protocols::view_model::StatusKind;
+use quorate_protocol_api::view_model::StatusKind;
 use quorate_session::practice::Practice;
 use quorate_session::{Intent, PanelData, View};
 use yew::prelude::*;

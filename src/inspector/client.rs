@@ -6,7 +6,7 @@ use quorate_core::i18n::{format_assignment, format_command, render, render_capit
 use quorate_core::ids::NodeId;
 use quorate_core::op::{Command, Key};
 use quorate_core::{key, msg};
-use quorate_protocols::view_model::ProtocolInfo;
+use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::view_model::ClientDetail;
 use quorate_session::Intent;
 use quorate_sim::action::Action;

@@ -2,8 +2,8 @@
 
 use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::key;
-use quorate_protocols::fields::InspectorField;
-use quorate_protocols::view_model::details::NodeState;
+use quorate_protocol_api::fields::InspectorField;
+use quorate_protocol_api::view_model::details::NodeState;
 use yew::prelude::*;
 
 /// Renders a node's persistent and volatile variables in separate sections.

@@ -5,7 +5,7 @@
 use quorate_core::i18n::render;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::{key, msg};
-use quorate_protocols::common::intersection::QuorumIntersection;
+use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_render::geometry::{Point, point};
 use quorate_session::intersection::{CardText, IntersectionIntent, QuorumPicker, TutorialStep};
 use quorate_session::{Intent, View};

@@ -9,7 +9,7 @@ mod summary;
 use quorate_core::i18n::render;
 use quorate_core::ids::NodeId;
 use quorate_core::key;
-use quorate_protocols::common::intersection::QuorumIntersection;
+use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_render::intersection::CanvasSize;
 use quorate_session::Intent;
 use quorate_session::intersection::{IntersectionIntent, QuorumPicker, TutorialStep};

@@ -3,7 +3,7 @@
 use quorate_core::i18n::{render, render_capitalized, t};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_protocols::common::intersection::QuorumIntersection;
+use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_session::Intent;
 use quorate_session::intersection::{IntersectionIntent, QuorumPicker, QuorumSystemKind};
 use web_sys::HtmlInputElement;

@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::{Lang, t};
 use quorate_core::key;
-use quorate_protocols::view_model::ProtocolInfo;
+use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_session::Intent;
 use quorate_session::intersection::IntersectionIntent;
 use yew::prelude::*;

@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::{render, t};
 use quorate_core::{key, msg};
-use quorate_protocols::params::{ParamKind, ParamSpec, ParamValue};
+use quorate_protocol_api::params::{ParamKind, ParamSpec, ParamValue};
 use quorate_run::PROTOCOLS;
 use yew::prelude::*;
 

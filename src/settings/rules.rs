@@ -2,8 +2,8 @@
 
 use quorate_core::i18n::{Lang, t};
 use quorate_core::key;
-use quorate_protocols::PropertyId;
-use quorate_protocols::view_model::{ProtocolInfo, SafetyRule};
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::view_model::{ProtocolInfo, SafetyRule};
 use quorate_session::Intent;
 use yew::prelude::*;
 

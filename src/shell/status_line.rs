@@ -6,14 +6,13 @@ use std::rc::Rc;
 use quorate_core::i18n::{Lang, TextKey, render};
 use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
-use quorate_protocols::view_model::{ClusterSummary, ProtocolInfo, StatusKind};
+use quorate_protocol_api::view_model::{ClusterSummary, ProtocolInfo, StatusKind};
 use quorate_session::Intent;
 use quorate_session::toast::{Toast, ToastKind};
 use yew::prelude::*;
 
 use crate::context::{AppContext, Button, use_app_context};
 use crate::intersection::intersection_summary;
-
 use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::{non_breaking, status_kind_id};
 

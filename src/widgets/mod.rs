@@ -7,7 +7,7 @@ pub mod number_field;
 use quorate_core::i18n::{Lang, render_capitalized};
 use quorate_core::ids::Endpoint;
 use quorate_core::msg;
-use quorate_protocols::view_model::{SemanticColor, StatusKind};
+use quorate_protocol_api::view_model::{SemanticColor, StatusKind};
 use yew::prelude::*;
 
 /// Renders text in which `**` delimits bold spans and backticks delimit code. HTML is escaped.

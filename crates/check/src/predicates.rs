@@ -5,8 +5,8 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Key, LogCommand};
-use quorate_protocols::common::quorum::majority;
-use quorate_protocols::{Protocol, Slot, SlotContent};
+use quorate_protocol_api::quorum::majority;
+use quorate_protocol_api::{Protocol, Slot, SlotContent};
 
 /// The latest committed cluster configuration, for protocols that support membership changes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

@@ -9,7 +9,7 @@
 //! `bytecode`. The stack-based `vm` then handles one input (a call, a reply or a timeout) at a
 //! time, running until every coroutine is blocked. Between inputs, a node's state is plain data in
 //! a canonical form, so it can be cloned, hashed, rewound and model checked like that of any
-//! built-in protocol.
+//! built-in protocol. `protocol` implements the `Protocol` trait for a compiled program.
 //!
 //! Programs are untrusted. Source length, nesting depth, work per input, memory and message count
 //! are all limited, and exceeding a limit is reported to the user as an error.
@@ -23,6 +23,7 @@ pub mod error;
 pub mod introspect;
 pub mod lexer;
 mod parser;
+pub mod protocol;
 pub mod quorum_inference;
 pub mod value;
 pub mod vm;

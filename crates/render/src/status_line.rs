@@ -1,7 +1,7 @@
 //! Helpers for the status line below the stage (the drawing of the cluster), shared by the page and
 //! exported pictures.
 
-use quorate_protocols::view_model::StatusKind;
+use quorate_protocol_api::view_model::StatusKind;
 pub use quorate_run::view_model::status_line::merge_status;
 
 /// Returns a symbol for the status, so that it is not conveyed by color alone.

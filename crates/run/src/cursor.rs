@@ -4,11 +4,11 @@ use std::rc::Rc;
 
 use quorate_check::monitor::{Monitor, MonitorEvent};
 use quorate_core::ids::Micros;
-use quorate_protocols::any::AnyProtocol;
 use quorate_sim::action::TimedAction;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::world::World;
 
+use crate::any::AnyProtocol;
 use crate::record::{Recorder, Trace};
 use crate::view_model::RunPosition;
 

@@ -4,7 +4,7 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Response};
-use quorate_protocols::ProtocolEvent;
+use quorate_protocol_api::ProtocolEvent;
 use quorate_sim::scenario::assertions::{Assertions, ExpectedEvent, ExpectedResponse};
 use quorate_sim::scenario::file::Expectations;
 use quorate_sim::scenario::parse::sanitize;

@@ -3,11 +3,11 @@
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::{RequestId, Response};
-use quorate_protocols::ProtocolEvent;
-use quorate_protocols::any::AnyProtocol;
+use quorate_protocol_api::ProtocolEvent;
 use quorate_sim::observer::Observer;
 
 use crate::Deadline;
+use crate::any::AnyProtocol;
 use crate::tree::Run;
 
 /// How far a forecast looks ahead.

@@ -14,6 +14,7 @@
 //! - `narration` picks the points at which a presentation should pause.
 //! - `expect` checks a run against the assertions in its scenario file.
 
+pub mod any;
 mod api;
 mod branch;
 mod cursor;
@@ -26,6 +27,7 @@ mod narration;
 pub mod open;
 pub mod probe;
 pub mod record;
+pub mod registry;
 mod replay;
 pub mod search;
 pub mod sweep;
@@ -40,7 +42,7 @@ pub use forecast::Forecast;
 pub use lint_no_ops::{find_late_captions, find_no_ops};
 pub use narration::{NarrationStop, narrate};
 pub use open::{build_protocol, open, protocol_info};
-pub use quorate_protocols::registry::PROTOCOLS;
+pub use registry::PROTOCOLS;
 pub use replay::{MAX_BLOCKING_EVENTS, Replay, ReplayOutcome};
 pub use tree::Run;
 pub use view_model::property_status::first_new_violation;

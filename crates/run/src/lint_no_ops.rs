@@ -8,13 +8,13 @@ use std::rc::Rc;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_protocols::any::AnyProtocol;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::observer::NoopObserver;
 use quorate_sim::scenario::file::{Caption, ScenarioFile};
 use quorate_sim::world::World;
 
 use crate::Deadline;
+use crate::any::AnyProtocol;
 use crate::lookahead::Lookahead;
 use crate::open::{build_protocol, protocol_info};
 

@@ -1,11 +1,12 @@
 //! Simulates a copy of a world to trace the rules of a step. Nothing is recorded or monitored.
 
 use quorate_core::ids::{Micros, NodeId};
-use quorate_protocols::any::AnyProtocol;
 use quorate_sim::action::{MessageKey, TimedAction};
 use quorate_sim::observer::{Observer, SimEvent};
 use quorate_sim::rule_trace::StepTrace;
 use quorate_sim::world::World;
+
+use crate::any::AnyProtocol;
 
 /// Limit on the events simulated in search of a future step.
 pub(crate) const MAX_LOOKAHEAD_EVENTS: u64 = 20_000;

@@ -1,14 +1,14 @@
 //! Builds protocols and runs from scenarios.
 
 use quorate_core::localized::LocalizedMsg;
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::inspect::Inspect;
-use quorate_protocols::param_reader::ParamReader;
-use quorate_protocols::params::ParamError;
-use quorate_protocols::registry;
-use quorate_protocols::view_model::ProtocolInfo;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::param_reader::ParamReader;
+use quorate_protocol_api::params::ParamError;
+use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_sim::scenario::{SEEDED_SELECTION_SINCE, Scenario};
 
+use crate::any::AnyProtocol;
+use crate::registry;
 use crate::tree::Run;
 
 /// Creates a run at time zero. Fails if the scenario is invalid.

@@ -13,12 +13,12 @@ use quorate_check::monitor::MonitorEvent;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::view_model::ProtocolInfo;
+use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::tree::{ForkCause, ForkPoint};
 
+use crate::any::AnyProtocol;
 use crate::branch::Branch;
 use crate::branch::retention::MAX_TOTAL_EVENTS;
 use crate::cursor::Cursor;

@@ -1,8 +1,8 @@
 //! The cluster size and quorum sizes that the top bar shows for a protocol.
 
 use quorate_core::i18n::TextKey;
-use quorate_protocols::params::{ParamKind, ParamValue};
-use quorate_protocols::view_model::ProtocolInfo;
+use quorate_protocol_api::params::{ParamKind, ParamValue};
+use quorate_protocol_api::view_model::ProtocolInfo;
 
 /// The id of the parameter for the number of nodes.
 pub const NODES_PARAM: &str = "nodes";

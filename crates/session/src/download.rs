@@ -5,7 +5,7 @@
 //! The *intro* is the interactive page shown on a first visit. A *sandbox* is a run that starts as
 //! an idle cluster, for free experimentation.
 
-use quorate_protocols::scripted;
+use quorate_python::protocol as scripted;
 
 use crate::course::grading::GradingIntent;
 use crate::files::FilesIntent;

@@ -4,7 +4,7 @@
 
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, MAX_CLIENTS, Micros, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command};
-use quorate_protocols::rules::Rule;
+use quorate_protocol_api::rules::Rule;
 use serde::{Deserialize, Serialize};
 
 #[cfg(feature = "schema")]

@@ -6,9 +6,9 @@
 use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_protocols::rules::{Rule, RuleOverride};
-use quorate_protocols::view_model::NodeStatus;
-use quorate_protocols::{Input, Outbox, Protocol};
+use quorate_protocol_api::rules::{Rule, RuleOverride};
+use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::{Input, Outbox, Protocol};
 
 use crate::action::{Action, LinkOverride, MessageKey};
 use crate::byzantine::MAX_TWINS;

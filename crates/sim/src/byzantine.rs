@@ -6,7 +6,7 @@
 //! that no honest node could send come from [`Protocol::byzantine_variant`].
 
 use quorate_core::ids::{Endpoint, EndpointSet, NodeId, NodeSet};
-use quorate_protocols::{Input, Protocol};
+use quorate_protocol_api::{Input, Protocol};
 
 use crate::observer::Observer;
 use crate::queue::PendingEvent;

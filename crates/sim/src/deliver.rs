@@ -4,9 +4,9 @@
 //! honest node has only twin 0, the node itself.
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
-use quorate_protocols::host::Host;
-use quorate_protocols::view_model::NodeStatus;
-use quorate_protocols::{
+use quorate_protocol_api::host::Host;
+use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::{
     Input, MessageBody, Outbox, Protocol, ProtocolEvent, State, TimerDuration,
 };
 

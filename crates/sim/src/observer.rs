@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
-use quorate_protocols::{Input, MessageBody, Protocol, ProtocolEvent};
+use quorate_protocol_api::{Input, MessageBody, Protocol, ProtocolEvent};
 
 use crate::action::{Action, MessageKey};
 use crate::rule_trace::StepTrace;

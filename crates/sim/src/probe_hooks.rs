@@ -6,7 +6,7 @@
 
 use quorate_core::ids::{ClientId, Micros, NodeSet};
 use quorate_core::op::{Command, Key};
-use quorate_protocols::Protocol;
+use quorate_protocol_api::Protocol;
 
 use crate::client::RetryPolicy;
 use crate::observer::Observer;

@@ -5,7 +5,7 @@
 //! branches of a run stay comparable.
 
 use quorate_core::ids::Micros;
-use quorate_protocols::TimerDuration;
+use quorate_protocol_api::TimerDuration;
 use rand::rngs::Xoshiro256PlusPlus;
 use rand::{RngExt, SeedableRng};
 

@@ -1,12 +1,12 @@
 //! Finds out which rules a step checks, by executing it on a copy of the node's state.
 //!
 //! Ordinary steps record nothing. Protocols are pure, so the copy takes exactly the same step as
-//! the node itself. See [`quorate_protocols::rules`] for rules, decision points and overrides.
+//! the node itself. See [`quorate_protocol_api::rules`] for rules, decision points and overrides.
 
 use quorate_core::ids::{Micros, NodeId};
-use quorate_protocols::rules::{DecisionRecord, Rule, RuleOverride};
-use quorate_protocols::view_model::NodeStatus;
-use quorate_protocols::{Input, Outbox, Protocol, State};
+use quorate_protocol_api::rules::{DecisionRecord, Rule, RuleOverride};
+use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::{Input, Outbox, Protocol, State};
 
 use crate::action::{Action, MessageKey, TimedAction};
 use crate::queue::PendingEvent;

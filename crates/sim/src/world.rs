@@ -7,9 +7,9 @@ use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
-use quorate_protocols::rules::RuleOverride;
-use quorate_protocols::view_model::NodeStatus;
-use quorate_protocols::{Input, MessageBody, Outbox, Protocol};
+use quorate_protocol_api::rules::RuleOverride;
+use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::{Input, MessageBody, Outbox, Protocol};
 use smallvec::SmallVec;
 
 use crate::action::MessageKey;

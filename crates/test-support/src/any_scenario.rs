@@ -1,6 +1,6 @@
 //! Scenarios with random protocol parameters.
 
-use quorate_protocols::params::{ParamKind, ParamSpec, ParamValue};
+use quorate_protocol_api::params::{ParamKind, ParamSpec, ParamValue};
 use quorate_run::{build_protocol, protocol_info};
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::{Scenario, catalog};

@@ -1,7 +1,7 @@
 //! Shorthands for building scenarios and runs.
 
 use quorate_core::ids::Micros;
-use quorate_protocols::params::ParamValue;
+use quorate_protocol_api::params::ParamValue;
 use quorate_run::{MAX_BLOCKING_EVENTS, Run, open, restore_run};
 use quorate_sim::scenario::{Scenario, catalog, permalink};
 

@@ -5,7 +5,7 @@
 //! whole equivocates.
 
 use quorate_core::ids::{Endpoint, EndpointSet, NodeId, NodeSet};
-use quorate_protocols::{MessageBody, Protocol};
+use quorate_protocol_api::{MessageBody, Protocol};
 use quorate_sim::byzantine;
 
 use super::clients::ClientModel;
@@ -57,11 +57,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
     ///
     /// The search chooses which of them are delivered and when, so this covers every Byzantine
     /// behavior that uses only these messages.
-    pub(crate) fn with_byzantine_node(
-        mut self,
-        node: NodeId,
-        messages: &[P::Message],
-    ) -> Cluster<P, C> {
+    pub fn with_byzantine_node(mut self, node: NodeId, messages: &[P::Message]) -> Cluster<P, C> {
         let mut start = self.default_initial_state();
         let envelopes = &self.cache.envelopes;
         start

@@ -4,7 +4,7 @@
 //! all referred to by their interned `u32` ids.
 
 use quorate_core::ids::NodeId;
-use quorate_protocols::Protocol;
+use quorate_protocol_api::Protocol;
 use smallvec::SmallVec;
 
 use super::budgets::{BudgetKind, FaultState};

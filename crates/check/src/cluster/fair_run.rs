@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
-use quorate_protocols::host::Host;
-use quorate_protocols::{
+use quorate_protocol_api::host::Host;
+use quorate_protocol_api::{
     Input, MessageBody, Outbox, Protocol, ProtocolEvent, State, TimerDuration,
 };
 use quorate_sim::rng::{KeyedRng, RngPurpose, sample_duration};

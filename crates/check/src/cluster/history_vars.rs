@@ -6,7 +6,7 @@
 use quorate_core::ids::NodeId;
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
 use quorate_linearizability::{Action, CheckResult, History, Model, Operation};
-use quorate_protocols::{ProtocolEvent, Slot};
+use quorate_protocol_api::{ProtocolEvent, Slot};
 
 use super::TrackedHistory;
 use crate::predicates::Membership;

@@ -5,8 +5,8 @@ use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
-use quorate_protocols::view_model::NodeStatus;
-use quorate_protocols::{MessageBody, Protocol, ProtocolEvent, TimerDuration};
+use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::{MessageBody, Protocol, ProtocolEvent, TimerDuration};
 use quorate_sim::action::TimedAction;
 use quorate_sim::observer::Observer;
 use quorate_sim::scenario::Scenario;

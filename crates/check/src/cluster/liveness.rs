@@ -8,7 +8,7 @@
 //! deadlocked or livelocked.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_protocols::Protocol;
+use quorate_protocol_api::Protocol;
 
 use super::Cluster;
 use super::clients::ClientModel;

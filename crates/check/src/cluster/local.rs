@@ -1,7 +1,7 @@
 //! The local state of one actor (a node or a client) in the cluster model.
 
 use quorate_core::ids::{Endpoint, EndpointSet};
-use quorate_protocols::{Protocol, TimerDuration};
+use quorate_protocol_api::{Protocol, TimerDuration};
 use quorate_sim::byzantine;
 use smallvec::SmallVec;
 

@@ -32,7 +32,7 @@ mod transition_cache;
 
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, NodeId};
 use quorate_core::op::AdminCommand;
-use quorate_protocols::{MessageBody, PropertyId, Protocol};
+use quorate_protocol_api::{MessageBody, PropertyId, Protocol};
 
 use crate::model_checker::fingerprint::{Fingerprint, Fingerprinter};
 use crate::model_checker::interner::{Interner, PairMap};

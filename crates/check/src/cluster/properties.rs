@@ -2,7 +2,7 @@
 //! `Model::load`.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_protocols::{PropertyId, Protocol};
+use quorate_protocol_api::{PropertyId, Protocol};
 
 use super::Cluster;
 use super::clients::ClientModel;

@@ -11,7 +11,7 @@
 use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
-use quorate_protocols::Protocol;
+use quorate_protocol_api::Protocol;
 use quorate_sim::action::{Action, LinkOverride, MessageKey, TimedAction};
 use quorate_sim::observer::NoopObserver;
 use quorate_sim::scenario::Scenario;

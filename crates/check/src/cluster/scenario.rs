@@ -5,8 +5,8 @@
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{AdminCommand, Command, Key};
-use quorate_protocols::PropertyId;
-use quorate_protocols::inspect::Inspect;
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::inspect::Inspect;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 

@@ -5,7 +5,7 @@
 //! conversion to verify this and to supply the per-link sequence numbers that identify messages.
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
-use quorate_protocols::Protocol;
+use quorate_protocol_api::Protocol;
 use quorate_sim::action::{Action, LinkOverride, MessageKey, TimedAction};
 use quorate_sim::delay::{Delay, MAX_DELAY};
 use quorate_sim::observer::NoopObserver;

@@ -35,8 +35,9 @@ pub mod visited;
 
 use std::fmt::Debug;
 
+use quorate_protocol_api::PropertyId;
+
 use fingerprint::Fingerprint;
-use quorate_protocols::PropertyId;
 
 /// A bit for each property, in the order of [`Model::properties`], that is set if it holds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]

@@ -1,12 +1,13 @@
 //! The model checker's main loop: expands states, evaluates properties and reconstructs
 //! counterexample traces.
 
+use quorate_protocol_api::{PropertyId, PropertyKind};
+
 use super::fingerprint::Fingerprint;
 use super::shrink::shrink;
 use super::space::StateSpace;
 use super::visited::StateIndex;
 use super::{Model, SuccessorSink};
-use quorate_protocols::{PropertyId, PropertyKind};
 
 /// The order in which states are expanded.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

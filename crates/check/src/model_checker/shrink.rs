@@ -1,9 +1,10 @@
 //! Counterexample minimization. Breadth-first traces are already shortest, but those of a beam
 //! search contain irrelevant steps.
 
+use quorate_protocol_api::PropertyKind;
+
 use super::fingerprint::Fingerprint;
 use super::{Model, SuccessorSink};
-use quorate_protocols::PropertyKind;
 
 /// Removes steps from a trace as long as it still violates the safety or liveness property with the
 /// given index.

@@ -16,9 +16,10 @@
 //! leaders and the client history are part of the state, and transitions that update them do not
 //! commute.
 
+use quorate_protocol_api::PropertyId;
+
 use super::fingerprint::Fingerprint;
 use super::{Model, PropertyBits, SuccessorSink};
-use quorate_protocols::PropertyId;
 
 /// A model whose components can be permuted without changing its behavior.
 pub(crate) trait Symmetric: Model {

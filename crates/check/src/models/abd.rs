@@ -11,8 +11,8 @@ use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{RequestId, Response};
-use quorate_protocols::common::quorum::majority;
-use quorate_protocols::{Input, Outbox, Protocol, Slot, SlotContent, State};
+use quorate_protocol_api::quorum::majority;
+use quorate_protocol_api::{Input, Outbox, Protocol, Slot, SlotContent, State};
 
 use super::register::put_value;
 

@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key, RequestId, Response};
-use quorate_protocols::{PropertyId, Protocol};
+use quorate_protocol_api::{PropertyId, Protocol};
 
 use crate::cluster::Cluster;
 use crate::cluster::budgets::Budgets;

@@ -3,7 +3,7 @@
 
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::Response;
-use quorate_protocols::{Input, Outbox, Protocol, Slot, SlotContent, State};
+use quorate_protocol_api::{Input, Outbox, Protocol, Slot, SlotContent, State};
 
 use super::register::put_value;
 

@@ -4,10 +4,11 @@
 //! all have prepared, and may abort at any time before. Sent messages form a set that only grows,
 //! so each can be received any number of times.
 
+use quorate_protocol_api::PropertyId;
+
 use crate::model_checker::fingerprint::{Fingerprint, Fingerprinter};
 use crate::model_checker::symmetry::Symmetric;
 use crate::model_checker::{Model, PropertyBits, SuccessorSink};
-use quorate_protocols::PropertyId;
 
 /// The maximum number of resource managers, so that a set of them fits in a `u32`.
 pub const MAX_RMS: u8 = 30;

@@ -12,10 +12,10 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand};
-use quorate_protocols::inspect::Inspect;
-use quorate_protocols::view_model::NodeStatus;
-use quorate_protocols::view_model::input::LastDecision;
-use quorate_protocols::{Protocol, ProtocolEvent, Slot, SlotContent};
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::view_model::input::LastDecision;
+use quorate_protocol_api::{Protocol, ProtocolEvent, Slot, SlotContent};
 use quorate_sim::world::World;
 
 use self::unordered_write::locate_write;

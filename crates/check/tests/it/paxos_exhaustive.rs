@@ -6,7 +6,7 @@ use quorate_check::cluster::scripted_clients::ScriptedClients;
 use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStats, SearchStrategy};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::{Command, Key};
-use quorate_protocols::PropertyId;
+use quorate_protocol_api::PropertyId;
 use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
 use quorate_protocols::paxos::single::SinglePaxos;
 use quorate_protocols::paxos::{Config, Defects};

@@ -11,8 +11,8 @@ use std::hash::{DefaultHasher, Hash, Hasher};
 use quorate_check::consistency::{Consistency, ConsistencyMonitor};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key, RequestId, Response};
+use quorate_protocol_api::{Input, Outbox, Output, Protocol, State};
 use quorate_protocols::register::{Durable, Message, Register, ReplicaSelection, Volatile};
-use quorate_protocols::{Input, Outbox, Output, Protocol, State};
 
 const X: Key = Key(0);
 

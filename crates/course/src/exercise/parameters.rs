@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedString;
-use quorate_protocols::params::ParamValue;
+use quorate_protocol_api::params::ParamValue;
 use quorate_run::expect::check_assertions;
 use quorate_run::open;
 use quorate_sim::action::{Action, TimedAction};

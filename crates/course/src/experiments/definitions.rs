@@ -6,7 +6,7 @@ use std::ops::RangeInclusive;
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::Micros;
 use quorate_core::key;
-use quorate_protocols::params::ParamValue;
+use quorate_protocol_api::params::ParamValue;
 use quorate_run::sweep::Sweep;
 use quorate_run::sweep::experiment::{
     Accuracy, AxisUnit, Curve, Estimate, Experiment, MonteCarlo, Slider,

@@ -2,8 +2,8 @@
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
-use quorate_protocols::common::quorum::majority;
-use quorate_protocols::params::ParamValue;
+use quorate_protocol_api::params::ParamValue;
+use quorate_protocol_api::quorum::majority;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::{Scenario, catalog};

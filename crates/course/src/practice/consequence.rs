@@ -7,9 +7,9 @@
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_protocols::Protocol;
-use quorate_protocols::any::AnyProtocol;
+use quorate_protocol_api::Protocol;
 use quorate_run::Run;
+use quorate_run::any::AnyProtocol;
 use quorate_sim::action::TimedAction;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use serde::{Deserialize, Serialize};
@@ -17,8 +17,10 @@ use serde::{Deserialize, Serialize};
 use super::harm::Harm;
 use super::question::{Decision, Question, YES};
 use super::script::Role::{A, B};
-use super::script::Step::{Campaign, Isolate, OneOf, Read, Repair, WaitForCommit, WaitMs, Write};
-use super::script::{RoleAssignment, Script, Step};
+use super::script::Step::{
+    self, Campaign, Isolate, OneOf, Read, Repair, WaitForCommit, WaitMs, Write,
+};
+use super::script::{RoleAssignment, Script};
 use super::simulation::Simulation;
 
 /// The number of continuations that [`find_consequence`] tries.

@@ -3,13 +3,13 @@
 //! A script need not succeed every time. Its outcome depends on random message delays, and the
 //! generator plays it until it does.
 
-use quorate_protocols::rules::Rule;
+use quorate_protocol_api::rules::Rule;
 
 use super::script::Role::{A, B, C};
+use super::script::Script;
 use super::script::Step::{
-    Campaign, Cut, Isolate, OneOf, Read, Repair, Slow, WaitForCommit, WaitMs, Write,
+    self, Campaign, Cut, Isolate, OneOf, Read, Repair, Slow, WaitForCommit, WaitMs, Write,
 };
-use super::script::{Script, Step};
 
 /// A way to arrive at a decision in which a rule fails.
 pub(super) struct Drill {

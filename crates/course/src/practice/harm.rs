@@ -9,8 +9,8 @@ use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::{ProtocolEvent, Slot};
+use quorate_protocol_api::{ProtocolEvent, Slot};
+use quorate_run::any::AnyProtocol;
 use quorate_sim::observer::{Observer, SimEvent};
 use serde::{Deserialize, Serialize};
 
@@ -368,7 +368,7 @@ fn is_write(command: Command) -> bool {
 
 #[cfg(test)]
 mod tests {
-    use quorate_protocols::params::ParamValue;
+    use quorate_protocol_api::params::ParamValue;
     use quorate_run::build_protocol;
     use quorate_sim::scenario::{Scenario, catalog};
 

@@ -2,7 +2,7 @@
 //!
 //! # Terms
 //!
-//! - A [`Decision`] locates one [decision point](quorate_protocols::rules) in a run: a message is
+//! - A [`Decision`] locates one [decision point](quorate_protocol_api::rules) in a run: a message is
 //!   about to reach a node, whose handler will answer yes or no.
 //! - A [`Question`] presents a decision. Its choices are "yes" and one "no" for each rule that the
 //!   handler checks. The answer key comes from executing the handler.

@@ -4,13 +4,13 @@ use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Endpoint, Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::inspect::Inspect;
-use quorate_protocols::rules::{
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::rules::{
     DecisionPoint, DecisionRecord, Operand, Rule, RuleOverride, RuleStatus,
 };
-use quorate_protocols::{Input, Protocol};
+use quorate_protocol_api::{Input, Protocol};
 use quorate_run::Run;
+use quorate_run::any::AnyProtocol;
 use quorate_sim::action::{MessageKey, TimedAction};
 use quorate_sim::scenario::{Scenario, permalink};
 use serde::{Deserialize, Serialize};

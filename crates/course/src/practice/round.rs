@@ -7,8 +7,8 @@
 use std::ops::RangeInclusive;
 
 use quorate_core::ids::Micros;
-use quorate_protocols::params::ParamValue;
-use quorate_protocols::rules::Rule;
+use quorate_protocol_api::params::ParamValue;
+use quorate_protocol_api::rules::Rule;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::{Scenario, catalog};
 use serde::{Deserialize, Serialize};

@@ -2,9 +2,9 @@
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::Command;
-use quorate_protocols::Protocol;
-use quorate_protocols::inspect::Inspect;
-use quorate_protocols::view_model::NodeStatus;
+use quorate_protocol_api::Protocol;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::NodeStatus;
 use quorate_sim::action::{Action, LinkOverride};
 use quorate_sim::rng::KeyedRng;
 

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use quorate_core::ids::Micros;
-use quorate_protocols::any::AnyProtocol;
+use quorate_run::any::AnyProtocol;
 use quorate_run::{Run, build_protocol};
 use quorate_sim::action::{Action, MessageKey, TimedAction};
 use quorate_sim::rule_trace::StepTrace;

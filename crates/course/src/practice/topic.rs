@@ -2,7 +2,7 @@
 
 use quorate_core::i18n::TextKey;
 use quorate_core::key;
-use quorate_protocols::rules::Rule;
+use quorate_protocol_api::rules::Rule;
 use serde::{Deserialize, Serialize};
 
 use super::drills::{self, Drill};

@@ -3,7 +3,7 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_protocols::rules::{DecisionPoint, Rule};
+use quorate_protocol_api::rules::{DecisionPoint, Rule};
 
 /// Returns the question to ask, or `None` for a decision point that a student cannot override.
 pub(super) fn prompt(point: DecisionPoint, sender: &LocalizedMsg) -> Option<LocalizedMsg> {

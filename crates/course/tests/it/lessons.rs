@@ -5,7 +5,7 @@ use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::Response;
 use quorate_course::exercise::challenge::{ActionCategory, ChallengeStatus};
 use quorate_course::lesson::{self, Lesson, ParameterExercise};
-use quorate_protocols::params::ParamValue;
+use quorate_protocol_api::params::ParamValue;
 use quorate_run::search::{CounterexampleSearch, SearchJob};
 use quorate_run::{Run, open};
 use quorate_sim::action::{Action, TimedAction};

@@ -6,7 +6,7 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_course::formulas::chains::{double_spend, selfish_mining};
-use quorate_protocols::Protocol;
+use quorate_protocol_api::Protocol;
 use quorate_protocols::nakamoto::{Attack, Block, Nakamoto};
 use quorate_run::open;
 use quorate_sim::action::Action;

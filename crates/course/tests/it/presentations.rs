@@ -5,7 +5,7 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::Micros;
 use quorate_course::lecture;
 use quorate_course::real_systems::{RealSystem, SYSTEMS};
-use quorate_protocols::params::ParamValue;
+use quorate_protocol_api::params::ParamValue;
 use quorate_run::expect::check_expectations;
 use quorate_run::open;
 use quorate_sim::scenario::file::ScenarioFile;

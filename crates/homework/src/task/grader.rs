@@ -2,11 +2,11 @@
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::scripted::ScriptedProtocol;
 use quorate_python::bytecode::line_column;
 use quorate_python::compiler::compile;
 use quorate_python::error::ErrorCategory;
+use quorate_python::protocol::ScriptedProtocol;
+use quorate_run::any::AnyProtocol;
 use quorate_run::build_protocol;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;

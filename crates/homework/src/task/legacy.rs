@@ -6,7 +6,7 @@ use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_protocols::PropertyId;
+use quorate_protocol_api::PropertyId;
 use quorate_sim::action::TimedAction;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::validate::ensure_field;

@@ -20,8 +20,8 @@ use quorate_content::validate::{
 };
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::msg;
-use quorate_protocols::params::ParamValue;
-use quorate_protocols::scripted;
+use quorate_protocol_api::params::ParamValue;
+use quorate_python::protocol as scripted;
 use quorate_run::protocol_info;
 use quorate_sim::scenario::file::{Expectations, ScenarioFile};
 use quorate_sim::scenario::validate::{ensure_field, validate_version};

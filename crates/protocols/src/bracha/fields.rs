@@ -2,9 +2,10 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
+use quorate_protocol_api::fields;
+use quorate_protocol_api::fields::{InspectorField, ListFields, stored_values};
 
 use super::{Bracha, Durable, Instance, Message, Votes};
-use crate::fields::{InspectorField, ListFields, fields, stored_values};
 
 impl ListFields for Bracha {
     /// Lists the state of the latest broadcast, and the values delivered by all of them.

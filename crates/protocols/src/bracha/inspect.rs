@@ -4,22 +4,23 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::LogCommand;
 use quorate_core::{key, msg};
+use quorate_protocol_api::extensions::DecisionLabels;
+use quorate_protocol_api::inspect::{
+    AGREEMENT, BACKGROUND, DECISION_DURABILITY, Inspect, MessageReport, NodeReport,
+    REPLICAS_CONVERGE, SOME_VALUE_COMMITTED, VoteCount,
+};
+use quorate_protocol_api::intersection::QuorumIntersection;
+use quorate_protocol_api::param_reader::ParamReader;
+use quorate_protocol_api::params::ParamError;
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::{
+    PropertyId, Protocol, Slot, message_report, param, phase, protocol_info, rule,
+};
 
 use super::{Bracha, Defects, Durable, Instance, Message, Timer, VoteKind};
-use crate::any::AnyProtocol;
-use crate::common::intersection::QuorumIntersection;
-use crate::extensions::DecisionLabels;
-use crate::inspect::{
-    AGREEMENT, BACKGROUND, DECISION_DURABILITY, Inspect, MessageReport, NodeReport,
-    REPLICAS_CONVERGE, SOME_VALUE_COMMITTED, VoteCount, message_report,
-};
-use crate::param_reader::ParamReader;
-use crate::params::ParamError;
-use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{PropertyId, Protocol, Slot, param, phase, protocol_info, rule};
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+pub fn build(reader: &mut ParamReader<'_>) -> Result<Bracha, ParamError> {
     let f = reader.node_count(param!(broadcast, f), 1..=3, 1)?;
     let all_properties = &[
         PropertyId::Agreement,
@@ -41,8 +42,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         f,
         defects,
         byzantine,
-    }
-    .into())
+    })
 }
 
 const PHASES: [Phase; 5] = [

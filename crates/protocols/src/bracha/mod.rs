@@ -28,11 +28,11 @@ use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
-
-use crate::{
-    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext,
-    TimerDuration,
+use quorate_protocol_api::{
+    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, TimerDuration,
 };
+
+use crate::StepContext;
 pub use inspect::build;
 
 /// The configuration of a reliable broadcast cluster.

@@ -7,10 +7,11 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{LogCommand, RequestId};
+use quorate_protocol_api::fields::entry_item;
+use quorate_protocol_api::inspect::LogView;
+use quorate_protocol_api::{Outbox, Protocol, ProtocolEvent, Slot, SlotContent};
 
 use super::state_machine::KvStateMachine;
-use crate::inspect::LogView;
-use crate::{Outbox, Protocol, ProtocolEvent, Slot, SlotContent};
 
 /// The compaction threshold, in committed entries, for protocols that do not make it configurable.
 pub(crate) const DEFAULT_COMPACTION_THRESHOLD: Slot = 128;
@@ -266,4 +267,16 @@ pub(crate) fn replicas_of(
         .filter(|(_, end)| *end > slot)
         .map(|(node, _)| node);
     replicas.collect::<NodeSet>().with(leader)
+}
+
+/// Formats consecutive log entries, numbered from `first_index`.
+pub(crate) fn entry_items<'a, Extra: 'a>(
+    first_index: Slot,
+    entries: impl IntoIterator<Item = &'a Entry<Extra>>,
+    term_label: fn(u32) -> LocalizedMsg,
+) -> Vec<LocalizedMsg> {
+    let numbered = (first_index..).zip(entries);
+    let items = numbered
+        .map(|(index, entry)| entry_item(index, entry.log_command.command, term_label(entry.term)));
+    items.collect()
 }

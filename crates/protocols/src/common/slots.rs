@@ -8,10 +8,10 @@ use std::collections::VecDeque;
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, LogCommand, Response};
+use quorate_protocol_api::inspect::LogView;
+use quorate_protocol_api::{Slot, SlotContent};
 
 use super::state_machine::KvStateMachine;
-use crate::inspect::LogView;
-use crate::{Slot, SlotContent};
 
 /// The default number of applied slots that stay uncompacted, so that lagging nodes can catch up.
 pub(crate) const RETAINED_SLOTS: Slot = 64;

@@ -5,7 +5,9 @@
 //! retries or a new leader proposes it again. Sessions ensure that it takes effect only once.
 
 use quorate_core::ids::ClientId;
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
+use quorate_protocol_api::fields::{FieldValue, stored_values};
 
 /// Exclusive upper bound on a value to which a digit is appended, so that it fits on screen.
 const MAX_APPEND_VALUE: u32 = 1_000_000_000;
@@ -123,6 +125,13 @@ impl KvStateMachine {
 
 fn key_index(key: Key) -> usize {
     usize::from(key.0 % Key::COUNT)
+}
+
+/// The values of all keys that have one, such as "x = 7".
+impl FieldValue for &KvStateMachine {
+    fn into_items(self) -> Vec<LocalizedMsg> {
+        stored_values(|key| self.value(key)).into_items()
+    }
 }
 
 #[cfg(test)]

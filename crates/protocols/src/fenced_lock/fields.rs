@@ -1,9 +1,10 @@
 //! The variables and message fields of the fenced lock.
 
 use quorate_core::ids::NodeId;
+use quorate_protocol_api::fields;
+use quorate_protocol_api::fields::{InspectorField, ListFields};
 
 use super::{Durable, FencedLock, Message, Volatile};
-use crate::fields::{InspectorField, ListFields, fields};
 
 impl ListFields for FencedLock {
     fn durable_fields(&self, me: NodeId, durable: &Durable) -> Vec<InspectorField> {

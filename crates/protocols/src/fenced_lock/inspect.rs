@@ -4,29 +4,27 @@ use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{RequestId, Response};
 use quorate_core::{key, msg};
+use quorate_protocol_api::inspect::{
+    Inspect, MessageReport, NO_STALE_TOKEN_WRITE, NodeReport, SOME_VALUE_COMMITTED,
+};
+use quorate_protocol_api::param_reader::ParamReader;
+use quorate_protocol_api::params::ParamError;
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::{PropertyId, message_report, param, phase, protocol_info, rule};
 
 use super::{Durable, FencedLock, Message, Timer, Volatile};
-use crate::any::AnyProtocol;
-use crate::inspect::{
-    Inspect, MessageReport, NO_STALE_TOKEN_WRITE, NodeReport, SOME_VALUE_COMMITTED, message_report,
-};
-use crate::param_reader::ParamReader;
-use crate::params::ParamError;
-use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{PropertyId, param, phase, protocol_info, rule};
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+pub fn build(reader: &mut ParamReader<'_>) -> Result<FencedLock, ParamError> {
     let workers = reader.node_count(param!(lock, nodes), 1..=9, 3)?;
     let lease = reader.duration(param!(lock, lease_ms), 500..=60_000, 2_000)?;
     let no_fencing =
         reader.rule_disabled(rule!(lock, no_fencing), &[PropertyId::NoStaleTokenWrite]);
-    let config = FencedLock {
+    Ok(FencedLock {
         workers,
         lease,
         no_fencing,
-    };
-    Ok(config.into())
+    })
 }
 
 const PHASES: [Phase; 4] = [

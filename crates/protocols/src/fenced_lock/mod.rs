@@ -17,11 +17,12 @@ use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
-
-use crate::common::state_machine::KvStateMachine;
-use crate::{
-    Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext, TimerDuration,
+use quorate_protocol_api::{
+    Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, TimerDuration,
 };
+
+use crate::StepContext;
+use crate::common::state_machine::KvStateMachine;
 pub use inspect::build;
 
 /// The configuration of the workers, the lock service and the store.

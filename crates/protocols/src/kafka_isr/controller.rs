@@ -2,12 +2,12 @@
 //! updates.
 
 use quorate_core::ids::{NodeId, NodeSet};
+use quorate_protocol_api::{ProtocolEvent, TimerDuration};
 
 use super::{
     FETCH_TIMEOUT, FollowerState, HEARTBEAT_INTERVAL, KafkaIsr, LONG_POLL_INTERVAL, LeaderAndIsr,
     Message, Role, SESSION_TIMEOUT, StepContext, Timer,
 };
-use crate::{ProtocolEvent, TimerDuration};
 
 impl StepContext<'_, KafkaIsr> {
     /// Starts the controller. Every broker counts as alive until its session expires.

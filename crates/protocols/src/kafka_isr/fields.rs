@@ -1,9 +1,11 @@
 //! The variables and message fields of Kafka's replication. As in Kafka, offsets start at 0.
 
 use quorate_core::ids::{NodeId, NodeSet};
+use quorate_protocol_api::fields;
+use quorate_protocol_api::fields::{InspectorField, ListFields, PerNode, epoch_label};
 
 use super::{Durable, KafkaIsr, LeaderAndIsr, Message, Role, Volatile};
-use crate::fields::{InspectorField, ListFields, PerNode, entry_items, epoch_label, fields};
+use crate::common::log::entry_items;
 
 impl ListFields for KafkaIsr {
     fn durable_fields(&self, me: NodeId, durable: &Durable) -> Vec<InspectorField> {

@@ -3,24 +3,23 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
+use quorate_protocol_api::extensions::{DecisionLabels, LogIndexLabels};
+use quorate_protocol_api::inspect::{
+    AGREEMENT, BACKGROUND, DECISION_DURABILITY, ELECTION_SAFETY, Inspect, LogView, MessageReport,
+    NodeReport, SOME_VALUE_COMMITTED, VoteCount,
+};
+use quorate_protocol_api::param_reader::{ParamReader, SESSIONS};
+use quorate_protocol_api::params::ParamError;
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::{PropertyId, Slot, message_report, param, phase, protocol_info, rule};
 
 use super::{Defects, Durable, FollowerState, KafkaIsr, Message, Role, Timer, Volatile};
-use crate::any::AnyProtocol;
 use crate::common::log::{command_label, replicas_of};
-use crate::extensions::{DecisionLabels, LogIndexLabels};
-use crate::inspect::{
-    AGREEMENT, BACKGROUND, DECISION_DURABILITY, ELECTION_SAFETY, Inspect, LogView, MessageReport,
-    NodeReport, SOME_VALUE_COMMITTED, VoteCount, message_report,
-};
-use crate::param_reader::{ParamReader, SESSIONS};
-use crate::params::ParamError;
-use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{PropertyId, Slot, param, phase, protocol_info, rule};
 
 const SAFETY_PROPERTIES: &[PropertyId] = &[PropertyId::Agreement, PropertyId::DecisionDurability];
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+pub fn build(reader: &mut ParamReader<'_>) -> Result<KafkaIsr, ParamError> {
     let nodes = reader.node_count(param!(kafka_isr, nodes), 1..=15, 3)?;
     let min_insync_replicas =
         reader.node_count(param!(kafka_isr, min_insync_replicas), 1..=nodes, 1)?;
@@ -38,14 +37,13 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
             SAFETY_PROPERTIES,
         ),
     };
-    let config = KafkaIsr {
+    Ok(KafkaIsr {
         nodes,
         min_insync_replicas,
         max_lag,
         sessions,
         defects,
-    };
-    Ok(config.into())
+    })
 }
 
 const PHASES: [Phase; 4] = [

@@ -27,13 +27,13 @@ mod replication;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
+use quorate_protocol_api::{
+    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, TimerDuration,
+};
 
+use crate::StepContext;
 use crate::common::log::{Entry, Log, Snapshot};
 use crate::common::state_machine::KvStateMachine;
-use crate::{
-    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext,
-    TimerDuration,
-};
 pub use inspect::build;
 
 /// The configuration of a Kafka partition.

@@ -2,10 +2,10 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::Response;
+use quorate_protocol_api::{ProtocolEvent, Slot, TimerDuration};
 
 use super::{FETCH_TIMEOUT, KafkaIsr, LONG_POLL_INTERVAL, Message, Role, StepContext, Timer};
 use crate::common::log::{DEFAULT_COMPACTION_THRESHOLD, Entry, Snapshot};
-use crate::{ProtocolEvent, Slot, TimerDuration};
 
 /// The maximum number of records in a fetch response.
 const MAX_BATCH: usize = 64;

@@ -5,10 +5,10 @@ use std::rc::Rc;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId};
+use quorate_protocol_api::Slot;
+use quorate_protocol_api::view_model::blocktree::{BlockId, BlockView};
 
 use super::finality::{EPOCH_LENGTH, FinalityState};
-use crate::Slot;
-use crate::view_model::blocktree::{BlockId, BlockView};
 
 /// A write, modeled as a transaction. Each key is a coin, and a write spends the key's previous
 /// payment, which may happen only once.

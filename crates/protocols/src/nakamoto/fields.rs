@@ -2,9 +2,10 @@
 
 use quorate_core::ids::NodeId;
 use quorate_core::msg;
+use quorate_protocol_api::fields;
+use quorate_protocol_api::fields::{InspectorField, ListFields, entry_item, stored_values};
 
 use super::{Block, Durable, Message, Nakamoto, Payment, Volatile};
-use crate::fields::{InspectorField, ListFields, entry_item, fields, stored_values};
 
 impl ListFields for Nakamoto {
     fn durable_fields(&self, _: NodeId, durable: &Durable) -> Vec<InspectorField> {

@@ -21,9 +21,10 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use quorate_core::ids::{NodeId, NodeSet};
+use quorate_protocol_api::Slot;
 
 use super::{Block, Message, Nakamoto, Payment, Volatile};
-use crate::{Slot, StepContext};
+use crate::StepContext;
 
 /// The number of blocks from one checkpoint to the next.
 pub(crate) const EPOCH_LENGTH: Slot = 2;

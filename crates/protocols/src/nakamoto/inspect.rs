@@ -5,25 +5,26 @@ use std::rc::Rc;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
+use quorate_protocol_api::extensions::{ChainView, DecisionLabels};
+use quorate_protocol_api::inspect::{
+    AGREEMENT, DECISION_DURABILITY, Inspect, LogView, MessageReport, NO_DOUBLE_SPEND, NodeReport,
+    PAYMENT_FINALITY, REPLICAS_CONVERGE, SOME_VALUE_COMMITTED, VoteCount,
+};
+use quorate_protocol_api::intersection::QuorumIntersection;
+use quorate_protocol_api::param_reader::ParamReader;
+use quorate_protocol_api::params::ParamError;
+use quorate_protocol_api::view_model::blocktree::{BlockId, BlockView, ChainTip};
+use quorate_protocol_api::view_model::tally::confirmation_sets;
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::{
+    PropertyId, Protocol as _, Slot, choices, message_report, param, phase, protocol_info, rule,
+};
 
 use super::finality::EPOCH_LENGTH;
 use super::{Attack, Block, Durable, Message, Nakamoto, Payment, Timer, Volatile};
-use crate::any::AnyProtocol;
-use crate::common::intersection::QuorumIntersection;
-use crate::extensions::{ChainView, DecisionLabels, NodeRef};
-use crate::inspect::{
-    AGREEMENT, DECISION_DURABILITY, Inspect, LogView, MessageReport, NO_DOUBLE_SPEND, NodeReport,
-    PAYMENT_FINALITY, REPLICAS_CONVERGE, SOME_VALUE_COMMITTED, VoteCount, message_report,
-};
-use crate::param_reader::ParamReader;
-use crate::params::ParamError;
-use crate::view_model::blocktree::{BlockId, BlockView, ChainTip};
-use crate::view_model::tally::confirmation_sets;
-use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{PropertyId, Protocol as _, Slot, choices, param, phase, protocol_info, rule};
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+pub fn build(reader: &mut ParamReader<'_>) -> Result<Nakamoto, ParamError> {
     let nodes = reader.node_count(param!(blockchain, nodes), 2..=21, 5)?;
     let finality = reader.switch(param!(blockchain, finality), false)?;
     let leak = reader.switch(param!(blockchain, inactivity_leak), false)?;
@@ -58,7 +59,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         affected,
         finality && !leak,
     );
-    let chain = Nakamoto {
+    Ok(Nakamoto {
         nodes,
         finality,
         inactivity_leak: leak && finality,
@@ -68,8 +69,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         attacker_share,
         skip_validation,
         half_stake_quorum,
-    };
-    Ok(chain.into())
+    })
 }
 
 const MINE_PHASE: usize = 1;
@@ -209,6 +209,19 @@ impl Inspect for Nakamoto {
         })
     }
 
+    fn chain_view<'a>(
+        &'a self,
+        me: NodeId,
+        durable: &'a Durable,
+        volatile: &'a Volatile,
+    ) -> Option<Box<dyn ChainView + 'a>> {
+        Some(Box::new(Miner {
+            mining_share: self.mining_share(me),
+            durable,
+            volatile,
+        }))
+    }
+
     fn describe_message(&self, message: &Message) -> MessageReport {
         match message {
             Message::Payment(payment) => message_report!(
@@ -256,7 +269,13 @@ impl DecisionLabels for Nakamoto {
     }
 }
 
-impl ChainView for NodeRef<'_, Nakamoto> {
+struct Miner<'a> {
+    mining_share: u32,
+    durable: &'a Durable,
+    volatile: &'a Volatile,
+}
+
+impl ChainView for Miner<'_> {
     fn tip(&self) -> ChainTip {
         match &self.volatile.private_fork {
             Some(private_fork) => ChainTip {
@@ -270,7 +289,7 @@ impl ChainView for NodeRef<'_, Nakamoto> {
         }
     }
 
-    fn new_blocks(&self, is_known: impl Fn(BlockId) -> bool) -> Vec<BlockView> {
+    fn new_blocks(&self, is_known: &dyn Fn(BlockId) -> bool) -> Vec<BlockView> {
         let private_fork = self
             .volatile
             .private_fork
@@ -282,7 +301,7 @@ impl ChainView for NodeRef<'_, Nakamoto> {
     }
 
     fn mining_share(&self) -> u32 {
-        self.protocol.mining_share(self.id)
+        self.mining_share
     }
 }
 

@@ -27,11 +27,11 @@ use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key, RequestId, Response};
-
-use crate::{
-    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext,
-    TimerDuration,
+use quorate_protocol_api::{
+    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, TimerDuration,
 };
+
+use crate::StepContext;
 pub use attack::{Attack, PrivateFork};
 pub use block::{Block, Payment};
 pub use inspect::build;

@@ -5,22 +5,21 @@ use quorate_core::ids::{MAX_NODES, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{LogCommand, RequestId};
 use quorate_core::{key, msg};
+use quorate_protocol_api::fields::FieldValue;
+use quorate_protocol_api::inspect::{
+    AGREEMENT, DECISION_DURABILITY, LINEARIZABLE, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED,
+    VoteCount, response_deadline,
+};
+use quorate_protocol_api::param_reader::ParamReader;
+use quorate_protocol_api::params::ParamError;
+use quorate_protocol_api::quorum::{Quorum, majority};
+use quorate_protocol_api::view_model::ProtocolInfo;
+use quorate_protocol_api::{PropertyId, Slot, choices, param, protocol_info, rule};
 
 use super::multi::MultiPaxos;
 use super::quorums::{QuorumSystem, Quorums};
 use super::single::SinglePaxos;
 use super::{AcceptedValue, Ballot, Config, Defects};
-use crate::any::AnyProtocol;
-use crate::common::quorum::{Quorum, majority};
-use crate::fields::FieldValue;
-use crate::inspect::{
-    AGREEMENT, DECISION_DURABILITY, LINEARIZABLE, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED,
-    VoteCount, response_deadline,
-};
-use crate::param_reader::ParamReader;
-use crate::params::ParamError;
-use crate::view_model::ProtocolInfo;
-use crate::{PropertyId, Slot, choices, param, protocol_info, rule};
 
 /// The properties at risk when a proposer can miss a chosen value.
 const SAFETY_PROPERTIES: &[PropertyId] = &[
@@ -30,7 +29,10 @@ const SAFETY_PROPERTIES: &[PropertyId] = &[
 ];
 
 /// Constructs single-decree Paxos or Multi-Paxos from the parameters of a scenario.
-pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+pub fn build<P>(reader: &mut ParamReader<'_>) -> Result<P, ParamError>
+where
+    P: From<SinglePaxos> + From<MultiPaxos>,
+{
     let forget_promise = reader.rule_disabled(rule!(paxos, forget_promise), SAFETY_PROPERTIES);
     let allow_disjoint = reader.rule_disabled(rule!(paxos, disjoint_quorums), SAFETY_PROPERTIES);
     let ignore_accepted =

@@ -6,9 +6,8 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::key;
-
-use crate::common::intersection::QuorumIntersection;
-use crate::common::quorum::{Quorum, majority};
+use quorate_protocol_api::intersection::QuorumIntersection;
+use quorate_protocol_api::quorum::{Quorum, majority};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum QuorumSystem {

@@ -1,16 +1,16 @@
 //! The conditions that the handlers of single-decree Paxos and Multi-Paxos check, one function per
-//! [`Rule`](crate::rules::Rule). As in "Paxos Made Simple", `n` is a proposal number.
+//! [`Rule`](quorate_protocol_api::rules::Rule). As in "Paxos Made Simple", `n` is a proposal number.
 
 use quorate_core::ids::NodeSet;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::LogCommand;
+use quorate_protocol_api::quorum::Quorum;
+use quorate_protocol_api::rules::{DecisionPoint, nodes_label, quorum_label};
+use quorate_protocol_api::{Outbox, Protocol, Slot, check};
 
 use super::inspect::accepted_label;
 use super::{AcceptedValue, Ballot, Config};
-use crate::common::quorum::Quorum;
-use crate::rules::{DecisionPoint, check, nodes_label, quorum_label};
-use crate::{Outbox, Protocol, Slot};
 
 /// The questions that the handlers of single-decree Paxos answer.
 pub(super) const SINGLE_DECISION_POINTS: &[DecisionPoint] = &[

@@ -5,12 +5,13 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, RequestId};
+use quorate_protocol_api::Slot;
+use quorate_protocol_api::fields;
+use quorate_protocol_api::fields::{InspectorField, ListFields, entry_item};
 
 use super::inspect::view_label;
 use super::view_change::compute_reproposals;
 use super::{Certificate, Durable, Message, Pbft, Volatile, WATERMARK_WINDOW};
-use crate::Slot;
-use crate::fields::{InspectorField, ListFields, entry_item, fields};
 
 impl ListFields for Pbft {
     fn durable_fields(&self, _: NodeId, durable: &Durable) -> Vec<InspectorField> {

@@ -4,23 +4,24 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::LogCommand;
 use quorate_core::{key, msg};
+use quorate_protocol_api::extensions::DecisionLabels;
+use quorate_protocol_api::inspect::{
+    AGREEMENT, BACKGROUND, DECISION_DURABILITY, Inspect, LINEARIZABLE, LogView, MessageReport,
+    NodeReport, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED, VoteCount,
+};
+use quorate_protocol_api::intersection::QuorumIntersection;
+use quorate_protocol_api::param_reader::ParamReader;
+use quorate_protocol_api::params::ParamError;
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::{
+    PropertyId, Protocol, Slot, message_report, param, phase, protocol_info, rule,
+};
 
 use super::normal_case::voters_for;
 use super::{Defects, Durable, Message, Pbft, Timer, Volatile};
-use crate::any::AnyProtocol;
-use crate::common::intersection::QuorumIntersection;
-use crate::extensions::DecisionLabels;
-use crate::inspect::{
-    AGREEMENT, BACKGROUND, DECISION_DURABILITY, Inspect, LINEARIZABLE, LogView, MessageReport,
-    NodeReport, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED, VoteCount, message_report,
-};
-use crate::param_reader::ParamReader;
-use crate::params::ParamError;
-use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{PropertyId, Protocol, Slot, param, phase, protocol_info, rule};
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+pub fn build(reader: &mut ParamReader<'_>) -> Result<Pbft, ParamError> {
     let f = reader.node_count(param!(pbft, f), 1..=3, 1)?;
     let retained_slots = reader.node_count(param!(pbft, retained_slots), 1..=64, 64)?;
     let defects = Defects {
@@ -44,13 +45,12 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
             .rule_disabled(rule!(pbft, first_reply), &[PropertyId::Linearizable]),
     };
     let replies_early = false;
-    let pbft = Pbft {
+    Ok(Pbft {
         f,
         retained_slots,
         defects,
         replies_early,
-    };
-    Ok(pbft.into())
+    })
 }
 
 const PHASES: [Phase; 6] = [

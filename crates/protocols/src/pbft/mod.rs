@@ -30,13 +30,13 @@ use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId};
-
-use crate::common::slots::{SlotLog, Snapshot};
-use crate::rules::DecisionPoint;
-use crate::{
-    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext,
-    TimerDuration,
+use quorate_protocol_api::rules::DecisionPoint;
+use quorate_protocol_api::{
+    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, TimerDuration,
 };
+
+use crate::StepContext;
+use crate::common::slots::{SlotLog, Snapshot};
 pub use inspect::build;
 
 /// The configuration of a PBFT cluster.

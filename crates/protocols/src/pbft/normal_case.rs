@@ -2,10 +2,11 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
+use quorate_protocol_api::{Protocol as _, ProtocolEvent, Slot};
 
 use super::{Certificate, Message, Pbft, SlotVotes, Timer, Votes, WATERMARK_WINDOW};
+use crate::StepContext;
 use crate::common::slots::Entry;
-use crate::{Protocol as _, ProtocolEvent, Slot, StepContext};
 
 impl StepContext<'_, Pbft> {
     pub(super) fn on_message(&mut self, from: NodeId, message: Message) {

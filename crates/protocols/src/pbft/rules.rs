@@ -1,14 +1,15 @@
-//! The conditions that PBFT's handlers check, one method per [`Rule`](crate::rules::Rule). As in the
+//! The conditions that PBFT's handlers check, one method per [`Rule`](quorate_protocol_api::rules::Rule). As in the
 //! paper, `v` is a view and `n` is a sequence number, which starts at 1.
 //!
 //! These rules cannot be overridden. PBFT tolerates a faulty replica by design, so one wrong
 //! decision would show nothing.
 
 use quorate_core::ids::{NodeId, NodeSet};
+use quorate_protocol_api::rules::{DecisionPoint, nodes_label, quorum_label};
+use quorate_protocol_api::{Protocol as _, Slot, check};
 
 use super::{Pbft, WATERMARK_WINDOW};
-use crate::rules::{DecisionPoint, check, nodes_label, quorum_label};
-use crate::{Protocol as _, Slot, StepContext};
+use crate::StepContext;
 
 /// The questions that PBFT's handlers answer.
 pub(super) const DECISION_POINTS: &[DecisionPoint] = &[

@@ -2,13 +2,13 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId};
+use quorate_protocol_api::{Protocol as _, ProtocolEvent, Slot, TimerDuration};
 
 use super::{
     Certificate, MAX_RETRANSMITTED_SLOTS, Message, Pbft, STATUS_INTERVAL, StepContext, Timer,
     VIEW_CHANGE_TIMEOUT, ViewChange, WATERMARK_WINDOW,
 };
 use crate::common::slots::Snapshot;
-use crate::{Protocol as _, ProtocolEvent, Slot, TimerDuration};
 
 /// The maximum number of times that the view change timeout doubles.
 const MAX_BACKOFF_EXPONENT: u32 = 3;

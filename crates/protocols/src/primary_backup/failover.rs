@@ -2,12 +2,12 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
+use quorate_protocol_api::{Protocol, ProtocolEvent, TimerDuration};
 
 use super::{
     ELECTION_TIMEOUT, FetchReplies, HEARTBEAT_INTERVAL, LogPosition, MessageBody, PEER_TIMEOUT,
     PrimaryBackup, ReplicaProgress, Role, StepContext, Timer,
 };
-use crate::{Protocol, ProtocolEvent, TimerDuration};
 
 impl StepContext<'_, PrimaryBackup> {
     /// Restarts the election timer. Sentinels use the shortest timeout, so that they already

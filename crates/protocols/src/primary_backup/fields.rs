@@ -2,9 +2,11 @@
 //! so it uses Raft's names where they apply.
 
 use quorate_core::ids::{NodeId, NodeSet};
+use quorate_protocol_api::fields;
+use quorate_protocol_api::fields::{InspectorField, ListFields, PerNode, term_label};
 
 use super::{Durable, Log, Message, MessageBody, PrimaryBackup, Role, Volatile};
-use crate::fields::{InspectorField, ListFields, PerNode, entry_items, fields, term_label};
+use crate::common::log::entry_items;
 
 impl ListFields for PrimaryBackup {
     fn durable_fields(&self, me: NodeId, durable: &Durable) -> Vec<InspectorField> {

@@ -2,11 +2,12 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
+use quorate_protocol_api::ProtocolEvent;
 
 use super::{
     Entry, FetchReplies, MAX_UNCOMMITTED, Message, MessageBody, PrimaryBackup, ReadConcern, Role,
 };
-use crate::{ProtocolEvent, StepContext};
+use crate::StepContext;
 
 impl StepContext<'_, PrimaryBackup> {
     pub(super) fn send(&mut self, to: NodeId, body: MessageBody) {

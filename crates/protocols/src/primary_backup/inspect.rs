@@ -3,27 +3,28 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
+use quorate_protocol_api::extensions::{DecisionLabels, LogIndexLabels};
+use quorate_protocol_api::inspect::{
+    AGREEMENT, BACKGROUND, DECISION_DURABILITY, ELECTION_SAFETY, Inspect, LogView, MessageReport,
+    NodeReport, SOME_VALUE_COMMITTED, VoteCount,
+};
+use quorate_protocol_api::intersection::QuorumIntersection;
+use quorate_protocol_api::param_reader::{ParamReader, SESSIONS};
+use quorate_protocol_api::params::ParamError;
+use quorate_protocol_api::quorum::majority;
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::{
+    PropertyId, Slot, choices, message_report, param, phase, protocol_info, rule,
+};
 
 use super::{
     Defects, Durable, Electorate, Message, MessageBody, PrimaryBackup, ReadConcern, Role, Timer,
     Volatile,
 };
-use crate::any::AnyProtocol;
-use crate::common::intersection::QuorumIntersection;
 use crate::common::log::{command_label, replicas_of};
-use crate::common::quorum::majority;
-use crate::extensions::{DecisionLabels, LogIndexLabels};
-use crate::inspect::{
-    AGREEMENT, BACKGROUND, DECISION_DURABILITY, ELECTION_SAFETY, Inspect, LogView, MessageReport,
-    NodeReport, SOME_VALUE_COMMITTED, VoteCount, message_report,
-};
-use crate::param_reader::{ParamReader, SESSIONS};
-use crate::params::ParamError;
-use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{PropertyId, Slot, choices, param, phase, protocol_info, rule};
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+pub fn build(reader: &mut ParamReader<'_>) -> Result<PrimaryBackup, ParamError> {
     let nodes = reader.node_count(param!(primary_backup, nodes), 2..=15, 3)?;
     let choices = choices!(primary_backup, voters: nodes = Electorate::DataNodes, sentinels = Electorate::Sentinels, none = Electorate::NoFailover);
     let voters = reader.choice(param!(primary_backup, voters), choices)?;
@@ -82,7 +83,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
             voters == Electorate::DataNodes && preserves_writes,
         ),
     };
-    Ok(config.into())
+    Ok(config)
 }
 
 const ELECT: usize = 0;

@@ -28,13 +28,14 @@ mod replication;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::Key;
-
-use crate::common::log;
-use crate::common::quorum::majority;
-use crate::common::state_machine::KvStateMachine;
-use crate::{
-    Capabilities, Input, Outbox, Protocol, Slot, SlotContent, State, StepContext, TimerDuration,
+use quorate_protocol_api::quorum::majority;
+use quorate_protocol_api::{
+    Capabilities, Input, Outbox, Protocol, Slot, SlotContent, State, TimerDuration,
 };
+
+use crate::StepContext;
+use crate::common::log;
+use crate::common::state_machine::KvStateMachine;
 pub use inspect::build;
 
 /// The configuration of a primary-backup cluster.

@@ -1,13 +1,13 @@
 //! Log replication and the commit rule.
 
 use quorate_core::ids::NodeId;
+use quorate_protocol_api::{ProtocolEvent, Slot, TimerDuration};
 
 use super::{
     Entry, FetchReplies, Log, LogPosition, Message, MessageBody, PrimaryBackup, Role, StepContext,
     Timer,
 };
 use crate::common::log::DEFAULT_COMPACTION_THRESHOLD;
-use crate::{ProtocolEvent, Slot, TimerDuration};
 
 /// The maximum number of entries in one message.
 const MAX_BATCH: usize = 64;

@@ -2,9 +2,10 @@
 
 use quorate_core::ids::NodeId;
 use quorate_core::msg;
+use quorate_protocol_api::fields;
+use quorate_protocol_api::fields::{InspectorField, ListFields};
 
 use super::{Durable, Message, Volatile, WorkQueue};
-use crate::fields::{InspectorField, ListFields, fields};
 
 impl ListFields for WorkQueue {
     fn durable_fields(&self, me: NodeId, durable: &Durable) -> Vec<InspectorField> {

@@ -3,19 +3,18 @@
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
+use quorate_protocol_api::inspect::{
+    AT_MOST_ONCE_EFFECT, Inspect, MessageReport, NodeReport, SOME_VALUE_COMMITTED,
+};
+use quorate_protocol_api::param_reader::{ParamReader, SESSIONS};
+use quorate_protocol_api::params::ParamError;
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::{PropertyId, message_report, param, phase, protocol_info, rule};
 
 use super::{Durable, Message, Timer, Volatile, WorkQueue};
-use crate::any::AnyProtocol;
-use crate::inspect::{
-    AT_MOST_ONCE_EFFECT, Inspect, MessageReport, NodeReport, SOME_VALUE_COMMITTED, message_report,
-};
-use crate::param_reader::{ParamReader, SESSIONS};
-use crate::params::ParamError;
-use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{PropertyId, param, phase, protocol_info, rule};
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+pub fn build(reader: &mut ParamReader<'_>) -> Result<WorkQueue, ParamError> {
     let consumers = reader.node_count(param!(queue, nodes), 1..=9, 3)?;
     let ack_timeout = reader.duration(param!(queue, ack_timeout_ms), 500..=60_000, 1_500)?;
     let sessions = reader.switch(SESSIONS, true)?;
@@ -23,13 +22,12 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         rule!(queue, no_deduplication),
         &[PropertyId::AtMostOnceEffect],
     );
-    let config = WorkQueue {
+    Ok(WorkQueue {
         consumers,
         ack_timeout,
         sessions,
         no_deduplication,
-    };
-    Ok(config.into())
+    })
 }
 
 const PHASES: [Phase; 4] = [

@@ -1,10 +1,10 @@
 //! Committing and applying entries, log compaction and snapshot installation.
 
 use quorate_core::ids::{NodeId, NodeSet};
+use quorate_protocol_api::{ProtocolEvent, Slot};
 
 use super::log::Snapshot;
 use super::{Message, Raft, Role, StepContext};
-use crate::{ProtocolEvent, Slot};
 
 impl StepContext<'_, Raft> {
     /// Advances the leader's commit index to the longest prefix stored on a quorum (§5.3, §5.4.2).

@@ -1,12 +1,11 @@
 //! Raft's parameters and the timeouts derived from them.
 
 use quorate_core::ids::{MAX_NODES, Micros, NodeId};
+use quorate_protocol_api::param_reader::{ParamReader, SESSIONS};
+use quorate_protocol_api::params::ParamError;
+use quorate_protocol_api::{PropertyId, TimerDuration, choices, param, rule};
 
 use super::Raft;
-use crate::any::AnyProtocol;
-use crate::param_reader::{ParamReader, SESSIONS};
-use crate::params::ParamError;
-use crate::{PropertyId, TimerDuration, choices, param, rule};
 
 /// How election timeouts are chosen.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -105,7 +104,7 @@ const LOG_AND_ELECTION_SAFETY: &[PropertyId] = &[
 ];
 
 /// Constructs Raft from the parameters of a scenario.
-pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+pub fn build(reader: &mut ParamReader<'_>) -> Result<Raft, ParamError> {
     let nodes = reader.node_count(param!(raft, nodes), 1..=MAX_NODES, 5)?;
     let learners = reader.node_count(param!(raft, learners), 0..=nodes - 1, 0)?;
     let max_voters = nodes - learners;
@@ -162,7 +161,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         defects,
         timeout,
     };
-    Ok(Raft(config).into())
+    Ok(Raft(config))
 }
 
 /// The minimum election timeout. This and the following constants are percentages of the base

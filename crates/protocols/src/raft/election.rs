@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
+use quorate_protocol_api::ProtocolEvent;
 
 use super::log::LogPosition;
 use super::replication::AppendReason;
@@ -11,7 +12,6 @@ use super::{
     FollowerProgress, Leader, MIN_ELECTION_PERCENT, Message, Raft, ReadMode, Role, StepContext,
     Timer, VoteReason, VoteTally,
 };
-use crate::ProtocolEvent;
 
 impl StepContext<'_, Raft> {
     pub(super) fn is_leader(&self) -> bool {

@@ -3,10 +3,12 @@
 //! Log indices are shown as in the paper, starting at 1.
 
 use quorate_core::ids::NodeId;
+use quorate_protocol_api::fields;
+use quorate_protocol_api::fields::{InspectorField, ListFields, PerNode, term_label};
 
 use super::inspect::membership_label;
 use super::{Durable, Leader, Message, Raft, Role, Volatile};
-use crate::fields::{InspectorField, ListFields, PerNode, entry_items, fields, term_label};
+use crate::common::log::entry_items;
 
 impl ListFields for Raft {
     fn durable_fields(&self, _: NodeId, durable: &Durable) -> Vec<InspectorField> {

@@ -4,22 +4,22 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::AdminCommand;
 use quorate_core::{key, msg};
+use quorate_protocol_api::extensions::{DecisionLabels, LogIndexLabels};
+use quorate_protocol_api::inspect::{
+    AGREEMENT, BACKGROUND, DECISION_DURABILITY, ELECTION_SAFETY, Inspect, LINEARIZABLE, LogView,
+    MessageReport, NodeReport, REPLICAS_CONVERGE, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED,
+    VoteCount, response_deadline,
+};
+use quorate_protocol_api::intersection::QuorumIntersection;
+use quorate_protocol_api::quorum::majority;
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::{Slot, message_report, phase, protocol_info};
 
 use super::config::{ElectionTimers, ReadMode};
 use super::log::Entry;
 use super::membership::Membership;
 use super::{Durable, Leader, Message, Raft, Role, Timer, Volatile, VoteReason, VoteTally};
-use crate::common::intersection::QuorumIntersection;
 use crate::common::log::{command_label, replicas_of};
-use crate::common::quorum::majority;
-use crate::extensions::{DecisionLabels, LogIndexLabels};
-use crate::inspect::{
-    AGREEMENT, BACKGROUND, DECISION_DURABILITY, ELECTION_SAFETY, Inspect, LINEARIZABLE, LogView,
-    MessageReport, NodeReport, REPLICAS_CONVERGE, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED,
-    VoteCount, message_report, response_deadline,
-};
-use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{Slot, phase, protocol_info};
 
 const PHASES: [Phase; 4] = [
     phase!(raft, elect),

@@ -3,11 +3,11 @@
 use std::ops::Deref;
 
 use quorate_core::ids::NodeId;
+use quorate_protocol_api::{Outbox, Slot};
 
 use super::Raft;
 use super::membership::Membership;
 use crate::common::log;
-use crate::{Outbox, Slot};
 
 /// The new configuration, if the entry is a configuration change.
 type ConfigChange = Option<Box<Membership>>;

@@ -2,9 +2,9 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, LogCommand};
+use quorate_protocol_api::quorum::majority;
 
 use super::{Config, Raft, ReconfigMode, Role, StepContext};
-use crate::common::quorum::majority;
 
 const FNV_OFFSET_BASIS: u32 = 0x811c_9dc5;
 const FNV_PRIME: u32 = 0x0100_0193;

@@ -55,9 +55,10 @@ pub mod state;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, Key, RequestId};
+use quorate_protocol_api::rules::DecisionPoint;
+use quorate_protocol_api::{Capabilities, Input, Outbox, Protocol, Slot, SlotContent, State};
 
-use crate::rules::DecisionPoint;
-use crate::{Capabilities, Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
+use crate::StepContext;
 pub use config::{Config, Defects, ElectionTimers, ReadMode, ReconfigMode, build};
 use config::{HEARTBEAT_PERCENT, MIN_ELECTION_PERCENT};
 use log::{Entry, Log, LogPosition, Snapshot};

@@ -2,13 +2,13 @@
 
 use quorate_core::ids::NodeId;
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
+use quorate_protocol_api::{ProtocolEvent, Slot};
 
 use super::log::{Entry, LogPosition};
 use super::membership::Membership;
 use super::{
     FollowerProgress, HEARTBEAT_PERCENT, Message, Raft, ReadMode, Role, StepContext, Timer,
 };
-use crate::{ProtocolEvent, Slot};
 
 /// The maximum number of entries per message.
 const MAX_ENTRIES_PER_MESSAGE: usize = 64;

@@ -1,16 +1,17 @@
-//! The conditions that Raft's handlers check, one method per [`Rule`](crate::rules::Rule).
+//! The conditions that Raft's handlers check, one method per [`Rule`](quorate_protocol_api::rules::Rule).
 //!
 //! Handlers check a message against the node's state before they change that state, and combine
 //! rules with `&`, which evaluates all of them.
 
 use quorate_core::ids::{NodeId, NodeSet};
+use quorate_protocol_api::fields::term_label;
+use quorate_protocol_api::rules::{DecisionPoint, nodes_label};
+use quorate_protocol_api::{Slot, check};
 
 use super::inspect::membership_label;
 use super::log::{Entry, LogPosition};
 use super::{Raft, StepContext, VoteReason};
-use crate::Slot;
-use crate::fields::{entry_items, term_label};
-use crate::rules::{DecisionPoint, check, nodes_label};
+use crate::common::log::entry_items;
 
 /// The questions that Raft's handlers answer.
 pub(super) const DECISION_POINTS: &[DecisionPoint] = &[

@@ -4,10 +4,10 @@ use std::collections::VecDeque;
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Key, RequestId};
+use quorate_protocol_api::Slot;
 
 use super::log::Log;
 use super::membership::Membership;
-use crate::Slot;
 use crate::common::state_machine::KvStateMachine;
 
 /// The state that survives a restart.

@@ -4,13 +4,12 @@ use std::ops::Range;
 
 use quorate_core::ids::{MAX_NODES, Micros, NodeId, NodeSet};
 use quorate_core::op::Key;
+use quorate_protocol_api::param_reader::ParamReader;
+use quorate_protocol_api::params::ParamError;
+use quorate_protocol_api::quorum::{majority, must_intersect};
+use quorate_protocol_api::{PropertyId, TimerDuration, choices, param, rule};
 
 use super::replica_selection::mix;
-use crate::any::AnyProtocol;
-use crate::common::quorum::{majority, must_intersect};
-use crate::param_reader::ParamReader;
-use crate::params::ParamError;
-use crate::{PropertyId, TimerDuration, choices, param, rule};
 
 /// The configuration of a quorum register.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -84,7 +83,7 @@ pub struct Defects {
 }
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+pub fn build(reader: &mut ParamReader<'_>) -> Result<Register, ParamError> {
     let nodes = reader.node_count(param!(register, nodes), 1..=MAX_NODES, 3)?;
     let replicas = reader.node_count(param!(register, replicas), 1..=nodes, nodes)?;
     if nodes == 1 {
@@ -154,7 +153,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         skip_version_check: reader
             .rule_disabled(rule!(register, no_version_check), affected_if(true)),
     };
-    let config = Register {
+    Ok(Register {
         nodes,
         replicas,
         read_quorum,
@@ -172,8 +171,7 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         speculate,
         timeout,
         defects,
-    };
-    Ok(config.into())
+    })
 }
 
 impl Register {

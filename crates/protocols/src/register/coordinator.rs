@@ -2,6 +2,7 @@
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
+use quorate_protocol_api::{ProtocolEvent, TimerDuration};
 
 use super::rules::StoreId;
 use super::version::{Version, VersionedValue};
@@ -9,7 +10,6 @@ use super::{
     Message, OpPhase, Operation, Register, ReplicaSelection, StepContext, Timer, Versioning,
     key_index,
 };
-use crate::{ProtocolEvent, TimerDuration};
 
 /// The coordinator gives up on an operation after this many timeouts.
 const MAX_ATTEMPTS: u8 = 4;

@@ -3,9 +3,10 @@
 use quorate_core::ids::NodeId;
 use quorate_core::msg;
 use quorate_core::op::Key;
+use quorate_protocol_api::fields;
+use quorate_protocol_api::fields::{InspectorField, ListFields};
 
 use super::{Durable, Message, OpPhase, Register, Volatile};
-use crate::fields::{InspectorField, ListFields, fields};
 
 impl ListFields for Register {
     fn durable_fields(&self, _: NodeId, durable: &Durable) -> Vec<InspectorField> {

@@ -5,18 +5,17 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key, RequestId};
 use quorate_core::{key, msg};
+use quorate_protocol_api::inspect::{
+    BACKGROUND, Inspect, LINEARIZABLE, MessageReport, NodeReport, REPLICAS_CONVERGE,
+    REQUESTS_ANSWERED, SEQUENTIALLY_CONSISTENT, SOME_VALUE_COMMITTED, VoteCount, response_deadline,
+};
+use quorate_protocol_api::intersection::QuorumIntersection;
+use quorate_protocol_api::quorum::Quorum;
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::{message_report, phase, protocol_info};
 
 use super::version::{Version, VersionedValue};
 use super::{Durable, Message, OpPhase, Register, Timer, Versioning, Volatile, key_index};
-use crate::common::intersection::QuorumIntersection;
-use crate::common::quorum::Quorum;
-use crate::inspect::{
-    BACKGROUND, Inspect, LINEARIZABLE, MessageReport, NodeReport, REPLICAS_CONVERGE,
-    REQUESTS_ANSWERED, SEQUENTIALLY_CONSISTENT, SOME_VALUE_COMMITTED, VoteCount, message_report,
-    response_deadline,
-};
-use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{phase, protocol_info};
 
 const PHASES: [Phase; 4] = [
     Phase::REQUEST,

@@ -38,9 +38,10 @@ use std::ops::Range;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId};
+use quorate_protocol_api::rules::DecisionPoint;
+use quorate_protocol_api::{Input, Outbox, Protocol, Slot, SlotContent, State};
 
-use crate::rules::DecisionPoint;
-use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
+use crate::StepContext;
 pub use config::{Defects, Register, ReplicaSelection, Versioning, build};
 pub use operation::{OpPhase, Operation};
 use version::{SiblingSet, Version, VersionedValue};

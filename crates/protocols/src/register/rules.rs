@@ -1,13 +1,14 @@
-//! The conditions that the register's handlers check, one method per [`Rule`](crate::rules::Rule).
+//! The conditions that the register's handlers check, one method per [`Rule`](quorate_protocol_api::rules::Rule).
 
 use quorate_core::ids::NodeSet;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Key, RequestId};
+use quorate_protocol_api::check;
+use quorate_protocol_api::rules::{DecisionPoint, nodes_label};
 
 use super::version::{Version, VersionedValue};
 use super::{Operation, Register, StepContext, key_index};
-use crate::rules::{DecisionPoint, check, nodes_label};
 
 /// The questions that the register's handlers answer.
 pub(super) const DECISION_POINTS: &[DecisionPoint] = &[

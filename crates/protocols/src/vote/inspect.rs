@@ -4,27 +4,29 @@ use quorate_core::ids::{MAX_NODES, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::LogCommand;
 use quorate_core::{key, msg};
+use quorate_protocol_api::inspect::{
+    AGREEMENT, DECISION_DURABILITY, NodeReport, REPLICAS_CONVERGE, REQUESTS_ANSWERED,
+    SOME_VALUE_COMMITTED, VoteCount, response_deadline,
+};
+use quorate_protocol_api::intersection::QuorumIntersection;
+use quorate_protocol_api::param_reader::ParamReader;
+use quorate_protocol_api::params::ParamError;
+use quorate_protocol_api::quorum::{Threshold, majority};
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::{PropertyId, choices, param, phase, protocol_info, rule};
 
 use super::ballotless::BallotlessVote;
 use super::coordinator::CoordinatorVote;
 use super::{Config, Defects, Mode};
-use crate::any::AnyProtocol;
-use crate::common::intersection::QuorumIntersection;
-use crate::common::quorum::{Threshold, majority};
-use crate::inspect::{
-    AGREEMENT, DECISION_DURABILITY, NodeReport, REPLICAS_CONVERGE, REQUESTS_ANSWERED,
-    SOME_VALUE_COMMITTED, VoteCount, response_deadline,
-};
-use crate::param_reader::ParamReader;
-use crate::params::ParamError;
-use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{PropertyId, choices, param, phase, protocol_info, rule};
 
 /// The properties at risk when quorums need not intersect or votes are lost.
 const SAFETY_PROPERTIES: &[PropertyId] = &[PropertyId::Agreement, PropertyId::DecisionDurability];
 
 /// Constructs the selected voting mode from the parameters of a scenario.
-pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+pub fn build<P>(reader: &mut ParamReader<'_>) -> Result<P, ParamError>
+where
+    P: From<CoordinatorVote> + From<BallotlessVote>,
+{
     let modes = choices!(vote, mode: coordinator = Mode::Coordinator, peer = Mode::AllToAll,
         leaderless = Mode::Leaderless);
     let mode = reader.choice(param!(vote, mode), modes)?;

@@ -32,11 +32,10 @@ pub mod coordinator;
 mod inspect;
 mod rules;
 
-use quorate_core::ids::Micros;
-
-use crate::TimerDuration;
-use crate::common::quorum::Threshold;
 pub use inspect::build;
+use quorate_core::ids::Micros;
+use quorate_protocol_api::TimerDuration;
+use quorate_protocol_api::quorum::Threshold;
 
 /// Determines which nodes propose values and count votes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

@@ -1,16 +1,16 @@
 //! The conditions that the handlers of the majority vote check, one function per
-//! [`Rule`](crate::rules::Rule).
+//! [`Rule`](quorate_protocol_api::rules::Rule).
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
+use quorate_protocol_api::quorum::majority;
+use quorate_protocol_api::rules::{DecisionPoint, nodes_label, quorum_label};
+use quorate_protocol_api::{Outbox, Protocol, Slot, check};
 
 use super::Config;
 use super::coordinator::Durable;
 use super::coordinator::fields::vote_items;
-use crate::common::quorum::majority;
 use crate::common::slots::Entry;
-use crate::rules::{DecisionPoint, check, nodes_label, quorum_label};
-use crate::{Outbox, Protocol, Slot};
 
 /// The questions that the handlers of coordinator voting answer.
 pub(super) const COORDINATOR_DECISION_POINTS: &[DecisionPoint] = &[

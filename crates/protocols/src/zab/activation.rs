@@ -2,10 +2,10 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
+use quorate_protocol_api::{ProtocolEvent, Slot};
 
 use super::{LIVENESS_TIMEOUT, MessageBody, PING_INTERVAL, Role, StepContext, Timer, Zab, Zxid};
 use crate::common::log::Log;
-use crate::{ProtocolEvent, Slot};
 
 impl StepContext<'_, Zab> {
     pub(super) fn last_zxid(&self) -> Zxid {

@@ -2,11 +2,11 @@
 
 use quorate_core::ids::NodeId;
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
+use quorate_protocol_api::quorum::majority;
+use quorate_protocol_api::{ProtocolEvent, Slot};
 
 use super::{MAX_UNCOMMITTED, Message, MessageBody, PING_INTERVAL, Role, StepContext, Timer, Zab};
 use crate::common::log::{DEFAULT_COMPACTION_THRESHOLD, Entry};
-use crate::common::quorum::majority;
-use crate::{ProtocolEvent, Slot};
 
 impl StepContext<'_, Zab> {
     /// On an active leader, proposes a client request unless it is a duplicate.

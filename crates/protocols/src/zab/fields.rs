@@ -1,11 +1,12 @@
 //! Zab's variables and message fields, named as in ZooKeeper.
 
 use quorate_core::ids::NodeId;
+use quorate_protocol_api::fields;
+use quorate_protocol_api::fields::{InspectorField, ListFields, PerNode, epoch_label};
 
 use super::inspect::zxid_label;
 use super::{Durable, Message, MessageBody, Role, Volatile, Zab};
 use crate::common::log::Log;
-use crate::fields::{InspectorField, ListFields, PerNode, epoch_label, fields};
 
 impl ListFields for Zab {
     fn durable_fields(&self, _: NodeId, durable: &Durable) -> Vec<InspectorField> {

@@ -4,25 +4,26 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key};
 use quorate_core::{key, msg};
-
-use super::{Defects, Durable, Message, MessageBody, ReadMode, Role, Timer, Volatile, Zab, Zxid};
-use crate::any::AnyProtocol;
-use crate::common::intersection::QuorumIntersection;
-use crate::common::log::replicas_of;
-use crate::common::quorum::majority;
-use crate::extensions::{DecisionLabels, LogIndexLabels};
-use crate::inspect::{
+use quorate_protocol_api::extensions::{DecisionLabels, LogIndexLabels};
+use quorate_protocol_api::inspect::{
     AGREEMENT, BACKGROUND, DECISION_DURABILITY, ELECTION_SAFETY, Inspect, LINEARIZABLE, LogView,
     MessageReport, NodeReport, REPLICAS_CONVERGE, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED,
-    VoteCount, message_report,
+    VoteCount,
 };
-use crate::param_reader::{ParamReader, SESSIONS};
-use crate::params::ParamError;
-use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{PropertyId, Slot, choices, param, phase, protocol_info, rule};
+use quorate_protocol_api::intersection::QuorumIntersection;
+use quorate_protocol_api::param_reader::{ParamReader, SESSIONS};
+use quorate_protocol_api::params::ParamError;
+use quorate_protocol_api::quorum::majority;
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::{
+    PropertyId, Slot, choices, message_report, param, phase, protocol_info, rule,
+};
+
+use super::{Defects, Durable, Message, MessageBody, ReadMode, Role, Timer, Volatile, Zab, Zxid};
+use crate::common::log::replicas_of;
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
+pub fn build(reader: &mut ParamReader<'_>) -> Result<Zab, ParamError> {
     let nodes = reader.node_count(param!(zab, nodes), 2..=15, 3)?;
     let observers = reader.node_count(param!(zab, observers), 0..=nodes - 2, 0)?;
     let choices =
@@ -41,14 +42,13 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
         skip_sync: reader.rule_disabled(rule!(zab, skip_sync), affected),
         ignore_zxid: reader.rule_disabled(rule!(zab, ignore_zxid), affected),
     };
-    let config = Zab {
+    Ok(Zab {
         nodes,
         observers,
         read_mode,
         sessions,
         defects,
-    };
-    Ok(config.into())
+    })
 }
 
 const PHASES: [Phase; 6] = [

@@ -30,11 +30,12 @@ mod inspect;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId, Response};
+use quorate_protocol_api::quorum::majority;
+use quorate_protocol_api::{Input, Outbox, Protocol, Slot, SlotContent, State, TimerDuration};
 
+use crate::StepContext;
 use crate::common::log::{Entry, Log};
-use crate::common::quorum::majority;
 use crate::common::state_machine::KvStateMachine;
-use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext, TimerDuration};
 pub use inspect::build;
 
 /// The configuration of a ZooKeeper ensemble.

@@ -1,7 +1,7 @@
 //! A harness that runs one node in isolation, to test how it handles individual inputs.
 
 use quorate_core::ids::{Micros, NodeId};
-use quorate_protocols::{Input, Outbox, Output, Protocol, State};
+use quorate_protocol_api::{Input, Outbox, Output, Protocol, State};
 
 /// A node and the outputs of its most recent step.
 pub struct TestNode<P: Protocol> {

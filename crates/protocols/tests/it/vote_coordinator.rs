@@ -2,10 +2,10 @@
 
 use quorate_core::ids::{ClientId, Micros};
 use quorate_core::op::{Command, Key, RequestId};
-use quorate_protocols::common::quorum::Threshold;
+use quorate_protocol_api::quorum::Threshold;
+use quorate_protocol_api::{Input, Output, ProtocolEvent};
 use quorate_protocols::vote::coordinator::{CoordinatorVote, Message, Timer, Volatile};
 use quorate_protocols::vote::{Config, Defects, Mode};
-use quorate_protocols::{Input, Output, ProtocolEvent};
 
 use crate::single_node::TestNode;
 

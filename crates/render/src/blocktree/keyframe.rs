@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use quorate_core::ids::Micros;
-use quorate_protocols::view_model::blocktree::BlockId;
+use quorate_protocol_api::view_model::blocktree::BlockId;
 use quorate_run::view_model::blocktree::{Blocktree, VisibleBlock};
 
 use super::lanes::{LaneAssignment, MAX_LANE, MinerGroup};

@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_protocols::view_model::blocktree::{BlockId, BlockView, ChainTip};
+use quorate_protocol_api::view_model::blocktree::{BlockId, BlockView, ChainTip};
 use quorate_run::view_model::blocktree::VisibleBlock;
 
 /// Offset of the outermost lane.

@@ -12,7 +12,7 @@ mod keyframe;
 pub mod lanes;
 
 use quorate_core::ids::Micros;
-use quorate_protocols::view_model::blocktree::BlockId;
+use quorate_protocol_api::view_model::blocktree::BlockId;
 use quorate_run::view_model::blocktree::{ANIMATION_DURATION, Blocktree};
 
 use crate::geometry::{Point, Rect, point};

@@ -169,7 +169,7 @@ impl Lifelines {
 #[cfg(test)]
 mod tests {
     use quorate_core::ids::{MAX_CLIENTS, MAX_NODES, Micros};
-    use quorate_protocols::view_model::SemanticColor;
+    use quorate_protocol_api::view_model::SemanticColor;
     use quorate_run::view_model::MessageId;
 
     use super::*;

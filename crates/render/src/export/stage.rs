@@ -5,7 +5,7 @@
 use quorate_core::i18n::{Lang, format_duration, render};
 use quorate_core::ids::Micros;
 use quorate_core::msg;
-use quorate_protocols::view_model::{ClusterSummary, StatusKind};
+use quorate_protocol_api::view_model::{ClusterSummary, StatusKind};
 use quorate_run::Run;
 use quorate_run::probe::Diagnosis;
 use quorate_sim::scenario::file::LayoutName;
@@ -13,7 +13,6 @@ use quorate_sim::scenario::file::LayoutName;
 use crate::geometry::{Rect, point};
 use crate::layout::{Arrangement, StageLayout};
 use crate::picture::{Anchor, ColorToken, Picture, TextStyle};
-
 use crate::stage::{self, DrawContext, MessageLayer, NetworkView};
 use crate::status_line::{merge_status, status_symbol};
 use crate::viewport::Viewport;

@@ -1,6 +1,6 @@
 //! The color palette shared by the page and exported pictures.
 
-use quorate_protocols::view_model::SemanticColor;
+use quorate_protocol_api::view_model::SemanticColor;
 
 /// A semantic color, resolved to RGB by a [`Theme`] or by the style sheet.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]

@@ -5,7 +5,7 @@
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::ids::Endpoint;
 use quorate_core::key;
-use quorate_protocols::view_model::SemanticColor;
+use quorate_protocol_api::view_model::SemanticColor;
 use quorate_run::view_model::sequence::{
     ArrowState, MAX_NODES_FOR_SEPARATE_ARROWS, MessageGroup, Note, NoteKind, RowContent,
     SequenceArrow,

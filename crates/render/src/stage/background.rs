@@ -5,7 +5,7 @@
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::NodeSet;
 use quorate_core::{key, msg};
-use quorate_protocols::view_model::Tally;
+use quorate_protocol_api::view_model::Tally;
 use quorate_run::view_model::{ClusterView, QuorumState, QuorumVoteCount};
 
 use super::quorum_highlight::{count_label, outcome_label};

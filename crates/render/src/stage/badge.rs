@@ -1,6 +1,6 @@
 //! The status badge at a node's upper right.
 
-use quorate_protocols::view_model::{NodeStatus, SemanticColor};
+use quorate_protocol_api::view_model::{NodeStatus, SemanticColor};
 use quorate_run::view_model::NodeDetail;
 
 use super::{GroupKind, ShapeGroup};

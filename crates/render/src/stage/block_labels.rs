@@ -8,7 +8,7 @@
 
 use quorate_core::i18n::{format_command, render, t};
 use quorate_core::{key, msg};
-use quorate_protocols::view_model::blocktree::BlockView;
+use quorate_protocol_api::view_model::blocktree::BlockView;
 
 use super::blocktree::BlockTreePainter;
 use super::{GroupKind, GroupOwner, ShapeGroup};

@@ -11,7 +11,7 @@ use quorate_core::i18n::{Lang, t};
 use quorate_core::ids::NodeId;
 use quorate_core::key;
 use quorate_core::op::RequestId;
-use quorate_protocols::view_model::blocktree::{BlockId, BlockView};
+use quorate_protocol_api::view_model::blocktree::{BlockId, BlockView};
 use quorate_run::view_model::ClusterView;
 use quorate_run::view_model::blocktree::Blocktree;
 

@@ -12,7 +12,7 @@ use std::f64::consts::TAU;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::Endpoint;
 use quorate_core::localized::LocalizedMsg;
-use quorate_protocols::view_model::SemanticColor;
+use quorate_protocol_api::view_model::SemanticColor;
 use quorate_run::Run;
 use quorate_run::view_model::{InFlightMessage, MessageId};
 

@@ -4,7 +4,7 @@
 use std::f64::consts::TAU;
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_protocols::view_model::Tally;
+use quorate_protocol_api::view_model::Tally;
 
 use crate::geometry::Point;
 use crate::geometry::outline::CircularArc;

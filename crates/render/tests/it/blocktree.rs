@@ -5,7 +5,7 @@
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;
-use quorate_protocols::params::ParamValue;
+use quorate_protocol_api::params::ParamValue;
 use quorate_render::geometry::Rect;
 use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::picture::Shape;

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use quorate_core::i18n::{Lang, format_command};
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
-use quorate_protocols::view_model::NodeStatus;
+use quorate_protocol_api::view_model::NodeStatus;
 use quorate_render::export::stage::STAGE_VIEWPORT;
 use quorate_render::export::{ExportFormat, RenderOptions, export_picture};
 use quorate_render::layout::{Arrangement, StageLayout};

@@ -5,8 +5,8 @@ use proptest::prelude::*;
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::key;
-use quorate_protocols::view_model::NodeStatus;
-use quorate_protocols::{PropertyId, Protocol, SlotContent};
+use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::{PropertyId, Protocol, SlotContent};
 use quorate_render::layout::logs::{LogCell, SlotState};
 use quorate_run::probe::diagnose;
 use quorate_run::view_model::{

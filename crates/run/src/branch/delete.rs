@@ -64,7 +64,7 @@ impl Run {
 #[cfg(test)]
 mod tests {
     use quorate_core::ids::{Micros, NodeId};
-    use quorate_protocols::PropertyId;
+    use quorate_protocol_api::PropertyId;
     use quorate_sim::action::Action;
     use quorate_sim::scenario::catalog;
 

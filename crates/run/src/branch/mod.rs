@@ -15,13 +15,13 @@ use std::rc::Rc;
 
 use quorate_check::consistency::ConsistencyMonitor;
 use quorate_core::ids::Micros;
-use quorate_protocols::PropertyId;
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::inspect::Inspect;
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::inspect::Inspect;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::tree::ForkPoint;
 
+use crate::any::AnyProtocol;
 use crate::cursor::Cursor;
 use crate::open::is_program;
 use crate::record::{MarkerEvent, Trace};

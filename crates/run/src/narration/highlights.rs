@@ -8,8 +8,8 @@ use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, RequestId, Response};
-use quorate_protocols::ProtocolEvent;
-use quorate_protocols::inspect::Inspect;
+use quorate_protocol_api::ProtocolEvent;
+use quorate_protocol_api::inspect::Inspect;
 use quorate_sim::action::Action;
 
 use super::GROUPING_WINDOW;

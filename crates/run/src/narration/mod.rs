@@ -11,7 +11,7 @@ use std::mem::discriminant;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_protocols::Protocol as _;
+use quorate_protocol_api::Protocol as _;
 use quorate_sim::scenario::Scenario;
 
 use crate::open::open;

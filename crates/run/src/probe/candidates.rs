@@ -4,8 +4,8 @@
 //! and which repairs or further failures would change that.
 
 use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
-use quorate_protocols::Protocol;
-use quorate_protocols::view_model::NodeStatus;
+use quorate_protocol_api::Protocol;
+use quorate_protocol_api::view_model::NodeStatus;
 use quorate_sim::action::{Action, LinkOverride};
 
 use super::connectivity::Connectivity;

@@ -1,10 +1,11 @@
 //! Which nodes are up and which can communicate.
 
 use quorate_core::ids::{NodeId, NodeSet};
-use quorate_protocols::Protocol;
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::view_model::NodeStatus;
+use quorate_protocol_api::Protocol;
+use quorate_protocol_api::view_model::NodeStatus;
 use quorate_sim::world::World;
+
+use crate::any::AnyProtocol;
 
 /// A snapshot of node status and direct links.
 #[derive(Clone, Debug)]

@@ -19,13 +19,13 @@ mod rollout;
 use quorate_check::monitor::Monitor;
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::RequestId;
-use quorate_protocols::Protocol;
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::inspect::Inspect;
+use quorate_protocol_api::Protocol;
+use quorate_protocol_api::inspect::Inspect;
 use quorate_sim::action::Action;
 use quorate_sim::world::World;
 
 use crate::Run;
+use crate::any::AnyProtocol;
 use crate::view_model::BranchId;
 use candidates::{SMALL_CLUSTER_SIZE, chunks, cyclic_windows};
 use connectivity::Connectivity;

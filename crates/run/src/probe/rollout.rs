@@ -7,13 +7,13 @@
 use quorate_check::monitor::Monitor;
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId, Response};
-use quorate_protocols::Protocol;
-use quorate_protocols::any::AnyProtocol;
+use quorate_protocol_api::Protocol;
 use quorate_sim::action::Action;
 use quorate_sim::observer::{NoopObserver, Observer};
 use quorate_sim::world::World;
 
 use super::connectivity::Connectivity;
+use crate::any::AnyProtocol;
 
 /// Minimum simulated time to wait for a response.
 const MIN_TIMEOUT: Micros = Micros::from_millis(12_000);

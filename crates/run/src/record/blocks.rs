@@ -4,12 +4,12 @@
 use std::collections::VecDeque;
 
 use quorate_core::ids::{Micros, NodeId};
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::extensions::ChainView;
-use quorate_protocols::view_model::blocktree::{BlockView, ChainTip};
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::blocktree::{BlockView, ChainTip};
 use quorate_sim::world::World;
 
 use super::MAX_AUXILIARY_ENTRIES;
+use crate::any::AnyProtocol;
 
 /// A block and the circumstances in which it was mined.
 #[derive(Clone, Copy, Debug)]
@@ -73,7 +73,7 @@ impl BlockHistory {
             }
             let mined = &self.mined;
             let is_known = |name| mined.iter().rev().any(|known| known.block.id == name);
-            let blocks = chain.new_blocks(is_known);
+            let blocks = chain.new_blocks(&is_known);
             let new = blocks.into_iter().rev().map(|block| MinedBlock {
                 steps,
                 at,

@@ -6,11 +6,12 @@ use std::cell::Cell;
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::view_model::SemanticColor;
-use quorate_protocols::{MessageBody, ProtocolEvent};
+use quorate_protocol_api::view_model::SemanticColor;
+use quorate_protocol_api::{MessageBody, ProtocolEvent};
 use quorate_sim::action::{Action, MessageKey};
 use quorate_sim::observer::{DeliveryStatus, SimEvent};
+
+use crate::any::AnyProtocol;
 
 /// A recorded simulator event.
 #[derive(Clone, Debug)]

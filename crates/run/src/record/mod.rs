@@ -12,10 +12,11 @@ use std::collections::VecDeque;
 
 use quorate_check::consistency::ConsistencyMonitor;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::inspect::VoteCount;
+use quorate_protocol_api::inspect::VoteCount;
 use quorate_sim::observer::DeliveryStatus;
 use quorate_sim::world::World;
+
+use crate::any::AnyProtocol;
 
 pub(crate) use blocks::BlockHistory;
 pub use entries::Operation;

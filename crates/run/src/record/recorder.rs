@@ -5,10 +5,8 @@ use std::cell::Cell;
 use quorate_check::monitor::MonitorEvent;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
-use quorate_protocols::Protocol;
-use quorate_protocols::any::{AnyDurable, AnyProtocol, AnyVolatile};
-use quorate_protocols::inspect::Inspect;
-use quorate_protocols::{Input, ProtocolEvent};
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::{Input, Protocol, ProtocolEvent};
 use quorate_sim::action::Action;
 use quorate_sim::observer::{DeliveryStatus, Observer, SentMessage, SimEvent};
 
@@ -16,6 +14,7 @@ use super::{
     MAX_AUXILIARY_ENTRIES, MAX_EVENTS, MarkerEvent, Operation, RecordedEvent, RecordedMessage,
     Trace,
 };
+use crate::any::{AnyDurable, AnyProtocol, AnyVolatile};
 
 /// Appends new events to the trace and collects input for the property monitor.
 pub(crate) struct Recorder<'a> {

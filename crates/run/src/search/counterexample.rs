@@ -10,13 +10,13 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key};
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::{MessageBody, PropertyId, PropertyKind};
+use quorate_protocol_api::{MessageBody, PropertyId, PropertyKind};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
 use super::trace::TraceStep;
+use crate::any::AnyProtocol;
 use crate::view_model::PropertyStatus;
 use crate::{Run, open};
 

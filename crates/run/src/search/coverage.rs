@@ -4,7 +4,7 @@
 //! how often one kind of fault may occur.
 
 use quorate_check::cluster::budgets::{BudgetKind, Budgets};
-use quorate_protocols::PropertyId;
+use quorate_protocol_api::PropertyId;
 use serde::{Deserialize, Serialize};
 
 use super::passes::{PassStrategy, PropertyGroup};

@@ -7,9 +7,8 @@ use quorate_check::cluster::scripted_clients::ScriptedClients;
 use quorate_check::cluster::{Cluster, scenario};
 use quorate_check::model_checker::search::{Limits, ModelChecker, SearchCoverage};
 use quorate_core::localized::LocalizedMsg;
-use quorate_protocols::PropertyId;
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::inspect::Inspect;
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::inspect::Inspect;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use serde::{Deserialize, Serialize};
@@ -20,6 +19,7 @@ use super::job::{SearchJob, actions_after};
 use super::passes::{
     Pass, PassStrategy, PropertyGroup, is_falsifiable, passes, single_pass, unchecked_properties,
 };
+use crate::any::AnyProtocol;
 
 /// The progress of a running search.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]

@@ -6,15 +6,15 @@ use quorate_core::ids::{ClientId, Micros};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key};
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::inspect::Inspect;
-use quorate_protocols::{PropertyId, Protocol};
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::{PropertyId, Protocol};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::permalink::{self, MAX_LINK_BYTES};
 use serde::{Deserialize, Serialize};
 
 use super::passes::PassStrategy;
+use crate::any::AnyProtocol;
 use crate::build_protocol;
 
 pub const MEGABYTE: u64 = 1 << 20;

@@ -8,6 +8,7 @@
 //!
 //! In the browser the search runs in a web worker; see `worker_protocol`.
 
+pub mod broadcast_model;
 pub(crate) mod counterexample;
 pub(crate) mod coverage;
 pub(crate) mod driver;

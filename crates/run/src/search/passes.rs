@@ -5,8 +5,8 @@
 //! properties that need the same history.
 
 use quorate_check::model_checker::search::SearchStrategy;
-use quorate_protocols::view_model::ProtocolInfo;
-use quorate_protocols::{PropertyId, PropertyKind};
+use quorate_protocol_api::view_model::ProtocolInfo;
+use quorate_protocol_api::{PropertyId, PropertyKind};
 use serde::{Deserialize, Serialize};
 
 use super::job::SinglePass;

@@ -4,7 +4,7 @@ use quorate_check::cluster::Step;
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_protocols::Protocol;
+use quorate_protocol_api::Protocol;
 use serde::{Deserialize, Serialize};
 
 use crate::view_model::timeline::endpoint_label;

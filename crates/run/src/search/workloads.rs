@@ -7,9 +7,9 @@ use quorate_check::cluster::budgets::{BudgetKind, Budgets};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key};
-use quorate_protocols::inspect::Inspect;
-use quorate_protocols::params::ParamValue;
-use quorate_protocols::{PropertyId, Protocol as _};
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::params::ParamValue;
+use quorate_protocol_api::{PropertyId, Protocol as _};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::{Scenario, permalink};
 

@@ -10,7 +10,7 @@ mod totals;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Response};
-use quorate_protocols::{PropertyId, Protocol as _};
+use quorate_protocol_api::{PropertyId, Protocol as _};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::{Scenario, permalink};

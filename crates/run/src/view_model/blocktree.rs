@@ -1,9 +1,9 @@
 //! The block tree at the cursor, with its recent changes for animation.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_protocols::Protocol;
-use quorate_protocols::extensions::ChainView;
-use quorate_protocols::view_model::blocktree::{BlockId, BlockView, ChainTip};
+use quorate_protocol_api::Protocol;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::blocktree::{BlockId, BlockView, ChainTip};
 
 use crate::tree::Run;
 
@@ -96,7 +96,7 @@ impl Run {
                     age: now.saturating_sub(mined.at).min(ANIMATION_DURATION),
                 })
                 .collect(),
-            mining_shares: chains.iter().map(ChainView::mining_share).collect(),
+            mining_shares: chains.iter().map(|chain| chain.mining_share()).collect(),
             confirmation_depth: self.protocol.capabilities().confirmation_depth,
             tip_changes: tip_changes
                 .map(|change| RecentTipChange {
@@ -106,7 +106,7 @@ impl Run {
                 })
                 .collect(),
             components: components.to_vec(),
-            tips: chains.iter().map(ChainView::tip).collect(),
+            tips: chains.iter().map(|chain| chain.tip()).collect(),
         })
     }
 }

@@ -2,16 +2,14 @@
 
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::extensions::SourceView;
-use quorate_protocols::inspect::Inspect;
-use quorate_protocols::view_model::input::{
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::input::{
     ClusterSnapshot, InFlight, LastDecision, NodeSnapshot, Payload,
 };
-use quorate_protocols::view_model::{
+use quorate_protocol_api::view_model::{
     MessageViewModel, NodeViewModel, SemanticColor, node, summary,
 };
-use quorate_protocols::{MessageBody, Protocol};
+use quorate_protocol_api::{MessageBody, Protocol};
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 use quorate_sim::world::World;
@@ -19,6 +17,7 @@ use quorate_sim::world::World;
 use super::{
     ClientDetail, ClusterView, DeliveryStatus, InFlightMessage, MessageId, NodeDetail, timeline,
 };
+use crate::any::AnyProtocol;
 use crate::record::RecordedMessage;
 use crate::tree::Run;
 
@@ -138,8 +137,8 @@ impl Run {
                 .collect(),
             source_lines: self
                 .protocol
-                .source_view(id, &sim_node.durable, &sim_node.volatile)
-                .map_or_else(Vec::new, |source| source.current_lines()),
+                .source_view(&sim_node.durable, &sim_node.volatile)
+                .map_or_else(Vec::new, |source| source.current_lines),
             twins: self.twins(id),
         }
     }

@@ -6,8 +6,8 @@
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::msg;
 use quorate_core::op::RequestId;
-use quorate_protocols::inspect::Inspect;
-use quorate_protocols::{MessageBody, Protocol, ProtocolEvent};
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::{MessageBody, Protocol, ProtocolEvent};
 use quorate_sim::observer::SimEvent;
 
 use super::fault_intervals::fault_intervals;

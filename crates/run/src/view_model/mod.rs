@@ -25,7 +25,7 @@ use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, Response};
-use quorate_protocols::view_model::{
+use quorate_protocol_api::view_model::{
     ClusterSummary, MessageViewModel, NodeStatus, NodeViewModel, PropertyInfo, SemanticColor,
 };
 use quorate_sim::action::{Action, MessageKey};

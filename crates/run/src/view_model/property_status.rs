@@ -9,9 +9,9 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Command;
-use quorate_protocols::inspect::Inspect;
-use quorate_protocols::view_model::{NodeStatus, PropertyInfo};
-use quorate_protocols::{PropertyId, Protocol};
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::{NodeStatus, PropertyInfo};
+use quorate_protocol_api::{PropertyId, Protocol};
 
 use super::{PropertyState, PropertyStatus, RunPosition};
 use crate::cursor::Cursor;

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::localized::MsgArg;
 use quorate_core::op::Command;
-use quorate_protocols::MessageBody;
+use quorate_protocol_api::MessageBody;
 use quorate_sim::observer::DeliveryStatus;
 
 use super::{NodeDetail, ReceivedValues};

@@ -2,24 +2,24 @@
 //!
 //! The trace does not store rules. These methods simulate a copy of the world up to the step, and
 //! execute that step with recording turned on, so they work for past and future steps alike. See
-//! [`quorate_protocols::rules`] for rules, decision points and overrides.
+//! [`quorate_protocol_api::rules`] for rules, decision points and overrides.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Endpoint, Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::inspect::Inspect;
-use quorate_protocols::rules::{DecisionRecord, RuleOverride};
-use quorate_protocols::view_model::details::MessageContents;
-use quorate_protocols::view_model::node::message_view;
-use quorate_protocols::{Input, MessageBody, Protocol};
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::rules::{DecisionRecord, RuleOverride};
+use quorate_protocol_api::view_model::details::MessageContents;
+use quorate_protocol_api::view_model::node::message_view;
+use quorate_protocol_api::{Input, MessageBody, Protocol};
 use quorate_sim::action::Action;
 use quorate_sim::observer::{DeliveryStatus, SimEvent};
 use quorate_sim::rule_trace::override_time;
 
 use super::MessageId;
 use super::timeline::{describe_command, endpoint_label};
+use crate::any::AnyProtocol;
 use crate::cursor::Cursor;
 use crate::lookahead::{Lookahead, MAX_LOOKAHEAD_EVENTS, TracedEvent, Tracing};
 use crate::tree::Run;

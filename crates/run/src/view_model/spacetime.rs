@@ -8,7 +8,7 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Endpoint, Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
-use quorate_protocols::extensions::SourceView;
+use quorate_protocol_api::inspect::Inspect;
 use quorate_sim::action::Action;
 use quorate_sim::observer::{DeliveryStatus, SimEvent};
 
@@ -171,7 +171,7 @@ impl Run {
         let source = |node: NodeId| {
             let sim_node = &world.nodes[node.index()];
             self.protocol
-                .source_view(node, &sim_node.durable, &sim_node.volatile)
+                .source_view(&sim_node.durable, &sim_node.volatile)
         };
         // Step 0 means that the violation is a missed deadline rather than an event.
         if violated_at.step == 0 {
@@ -181,8 +181,8 @@ impl Run {
                     .find_map(|sim_client| sim_client.client.pending)?
                     .node,
             )?;
-            let current = contacted.current_lines().last().map(|(line, _)| *line);
-            return current.or_else(|| contacted.last_source_line());
+            let current = contacted.current_lines.last().map(|(line, _)| *line);
+            return current.or(contacted.last_line);
         }
         let event = trace.event(world.steps().checked_sub(1)?)?;
         let node = match (endpoint_of(event, trace)?, event.kind) {
@@ -196,7 +196,7 @@ impl Run {
             }
             _ => return None,
         };
-        source(node)?.last_source_line()
+        source(node)?.last_line
     }
 
     /// Returns the contents of the diagram for `from..=to`.

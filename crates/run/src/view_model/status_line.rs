@@ -4,7 +4,7 @@
 //! and which repairs or further failures would change that.
 
 use quorate_core::msg;
-use quorate_protocols::view_model::{ClusterSummary, StatusKind, StatusLine};
+use quorate_protocol_api::view_model::{ClusterSummary, StatusKind, StatusLine};
 
 use super::{PropertyState, PropertyStatus};
 use crate::probe::Diagnosis;

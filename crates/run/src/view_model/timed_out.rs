@@ -6,9 +6,9 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_core::op::Command;
-use quorate_protocols::inspect::Inspect;
-use quorate_protocols::view_model::{StatusKind, StatusLine};
-use quorate_protocols::{MessageBody, Protocol, ProtocolEvent};
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::view_model::{StatusKind, StatusLine};
+use quorate_protocol_api::{MessageBody, Protocol, ProtocolEvent};
 use quorate_sim::action::Action;
 
 use crate::record::{MarkerEvent, Operation, TraceMarker};

@@ -5,12 +5,12 @@ use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::AdminCommand;
-use quorate_protocols::ProtocolEvent;
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::inspect::Inspect;
+use quorate_protocol_api::ProtocolEvent;
+use quorate_protocol_api::inspect::Inspect;
 use quorate_sim::action::Action;
 
 use super::{LeaderTerm, MarkerKind, RunPosition, TimelineMarker};
+use crate::any::AnyProtocol;
 use crate::record::{MarkerEvent, TraceMarker};
 
 /// Returns the display name of an endpoint.

@@ -12,9 +12,9 @@
 use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_core::op::Command;
-use quorate_protocols::ProtocolEvent;
-use quorate_protocols::inspect::Inspect as _;
-use quorate_protocols::view_model::{ClusterSummary, NodeStatus, StatusKind, Tally};
+use quorate_protocol_api::ProtocolEvent;
+use quorate_protocol_api::inspect::Inspect as _;
+use quorate_protocol_api::view_model::{ClusterSummary, NodeStatus, StatusKind, Tally};
 use quorate_sim::action::Action;
 
 use super::{ClusterView, NodeDetail, QuorumState, QuorumVoteCount};

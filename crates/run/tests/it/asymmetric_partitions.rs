@@ -6,8 +6,8 @@
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::key;
 use quorate_core::op::{Command, Key};
-use quorate_protocols::PropertyId;
-use quorate_protocols::params::ParamValue;
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::params::ParamValue;
 use quorate_run::probe::{Repair, diagnose};
 use quorate_run::view_model::{PropertyState, PropertyStatus};
 use quorate_run::{Run, open};

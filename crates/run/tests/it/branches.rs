@@ -4,7 +4,7 @@ use proptest::prelude::*;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key};
-use quorate_protocols::view_model::NodeStatus;
+use quorate_protocol_api::view_model::NodeStatus;
 use quorate_run::view_model::{BranchId, NodeDetail};
 use quorate_run::{MAX_BLOCKING_EVENTS, Run, restore_run};
 use quorate_sim::action::{Action, TimedAction};

@@ -6,14 +6,13 @@
 use quorate_check::cluster::budgets::{BudgetKind, Budgets};
 use quorate_check::cluster::scenario;
 use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStrategy};
-use quorate_check::models::broadcast;
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
-use quorate_protocols::PropertyId;
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::params::ParamValue;
 use quorate_protocols::bracha::Defects;
-use quorate_protocols::params::ParamValue;
 use quorate_run::build_protocol;
-use quorate_run::search::{Counterexample, CounterexampleSearch, SearchJob};
+use quorate_run::search::{Counterexample, CounterexampleSearch, SearchJob, broadcast_model};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::{Scenario, catalog};
 use quorate_test_support::tier;
@@ -174,7 +173,7 @@ fn tolerating_one_byzantine_node_takes_four_nodes() {
 #[ignore = "soak"]
 fn broadcast_tolerates_one_byzantine_node_of_four() {
     let search = |disabled_rules, byzantine_node| {
-        let model = broadcast::model(disabled_rules, NodeId(byzantine_node));
+        let model = broadcast_model::model(disabled_rules, NodeId(byzantine_node));
         let mut checker = ModelChecker::new(model, SearchStrategy::BreadthFirst, Limits::NONE);
         let stats = checker.run(u64::MAX);
         assert!(stats.complete, "the search is exhaustive");

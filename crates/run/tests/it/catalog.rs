@@ -3,8 +3,8 @@
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Endpoint, Micros, NodeId};
-use quorate_protocols::PropertyId;
-use quorate_protocols::view_model::StatusKind;
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::view_model::StatusKind;
 use quorate_run::expect::check_expectations;
 use quorate_run::view_model::{MarkerKind, PropertyStatus};
 use quorate_run::{Run, open};

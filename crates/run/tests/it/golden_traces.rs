@@ -3,7 +3,7 @@
 //! reason in the commit message.
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_protocols::params::{ParamKind, ParamValue};
+use quorate_protocol_api::params::{ParamKind, ParamValue};
 use quorate_run::{PROTOCOLS, open, protocol_info};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::rng::{KeyedRng, RngPurpose};

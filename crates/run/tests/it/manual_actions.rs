@@ -2,7 +2,7 @@
 //! Scenario files turn them into ordinary scheduled actions.
 
 use quorate_core::ids::NodeId;
-use quorate_protocols::view_model::NodeStatus;
+use quorate_protocol_api::view_model::NodeStatus;
 use quorate_run::{Run, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::ScenarioFile;

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::{Micros, NodeId};
-use quorate_protocols::fields::InspectorField;
+use quorate_protocol_api::fields::InspectorField;
 use quorate_run::{PROTOCOLS, Run};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::catalog;

@@ -4,9 +4,9 @@
 use std::fmt::Write as _;
 
 use quorate_core::i18n::{Lang, TextKey, t};
-use quorate_protocols::PropertyKind;
-use quorate_protocols::params::{ParamKind, ParamSpec, ParamValue, Params, YES};
-use quorate_protocols::view_model::{PropertyInfo, ProtocolInfo, SafetyRule};
+use quorate_protocol_api::PropertyKind;
+use quorate_protocol_api::params::{ParamKind, ParamSpec, ParamValue, Params, YES};
+use quorate_protocol_api::view_model::{PropertyInfo, ProtocolInfo, SafetyRule};
 use quorate_run::{PROTOCOLS, protocol_info};
 use quorate_sim::scenario::{Scenario, catalog};
 use quorate_test_support::repo_path;

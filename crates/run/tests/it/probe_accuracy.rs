@@ -8,9 +8,9 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
-use quorate_protocols::Protocol;
-use quorate_protocols::params::ParamValue;
-use quorate_protocols::view_model::NodeStatus;
+use quorate_protocol_api::Protocol;
+use quorate_protocol_api::params::ParamValue;
+use quorate_protocol_api::view_model::NodeStatus;
 use quorate_run::probe::{Diagnosis, Repair, diagnose};
 use quorate_run::{Run, build_protocol, open};
 use quorate_sim::action::Action;

@@ -2,7 +2,7 @@
 //! chart advance one step at a time.
 
 use quorate_core::ids::{Micros, NodeId};
-use quorate_protocols::view_model::phases::PhaseChartState;
+use quorate_protocol_api::view_model::phases::PhaseChartState;
 use quorate_run::{PROTOCOLS, open};
 use quorate_sim::scenario::{Scenario, catalog};
 use quorate_test_support::tier;

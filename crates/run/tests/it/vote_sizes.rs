@@ -2,10 +2,10 @@
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
-use quorate_protocols::PropertyId;
-use quorate_protocols::common::quorum::majority;
-use quorate_protocols::params::ParamValue;
-use quorate_protocols::view_model::StatusKind;
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::params::ParamValue;
+use quorate_protocol_api::quorum::majority;
+use quorate_protocol_api::view_model::StatusKind;
 use quorate_run::view_model::PropertyStatus;
 use quorate_run::{Run, open};
 use quorate_sim::action::Action;

@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_protocols::params::ParamValue;
+use quorate_protocol_api::params::ParamValue;
 use quorate_run::view_model::{BranchId, ClusterView, RunPosition};
 use quorate_run::{Deadline, Replay, Run, last_common_position};
 use quorate_sim::action::Action;

@@ -18,7 +18,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
-use quorate_protocols::params::{ParamError, ParamKind, ParamValue};
+use quorate_protocol_api::params::{ParamError, ParamKind, ParamValue};
 use quorate_run::Run;
 use quorate_run::probe::Diagnosis;
 use quorate_run::view_model::InFlightMessage;

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::msg;
-use quorate_protocols::view_model::{
+use quorate_protocol_api::view_model::{
     NodeStatus, NodeViewModel, ProtocolInfo, SemanticColor, StatusKind, StatusLine,
 };
 use quorate_render::status_line;

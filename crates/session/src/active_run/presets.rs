@@ -6,7 +6,7 @@ use std::rc::Rc;
 use quorate_core::i18n::{Lang, TextKey, t, with_fallback};
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedString;
-use quorate_protocols::params::ParamValue;
+use quorate_protocol_api::params::ParamValue;
 use quorate_run::PROTOCOLS;
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_sim::scenario::{Scenario, catalog};

@@ -6,8 +6,8 @@
 use std::rc::Rc;
 
 use quorate_core::ids::Micros;
-use quorate_protocols::params::ParamValue;
-use quorate_protocols::view_model::StatusKind;
+use quorate_protocol_api::params::ParamValue;
+use quorate_protocol_api::view_model::StatusKind;
 use quorate_run::Run;
 use quorate_sim::scenario::{Scenario, catalog};
 

@@ -1,8 +1,8 @@
 //! Edits the custom quorum rule of the intersection tutorial: its node count, quorum sizes and quorum
 //! system.
 
-use quorate_protocols::common::intersection::QuorumIntersection;
-use quorate_protocols::common::quorum::{Quorum, majority};
+use quorate_protocol_api::intersection::QuorumIntersection;
+use quorate_protocol_api::quorum::{Quorum, majority};
 use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
 
 use super::{QuorumPicker, QuorumSystemKind};

@@ -7,7 +7,7 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_core::msg;
 use quorate_core::op::{Command, Key};
-use quorate_protocols::common::quorum::Quorum;
+use quorate_protocol_api::quorum::Quorum;
 
 use super::trial::{OTHER_VALUE, TrialOutcome};
 use super::{QuorumPicker, QuorumSystemKind, TutorialStep};

@@ -13,7 +13,7 @@ use std::rc::Rc;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_protocols::view_model::ProtocolInfo;
+use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_sim::scenario::Scenario;
 
 pub use labels::CardText;

@@ -6,10 +6,10 @@ use std::rc::Rc;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::key;
-use quorate_protocols::common::intersection::QuorumIntersection;
-use quorate_protocols::common::quorum::Quorum;
+use quorate_protocol_api::intersection::QuorumIntersection;
+use quorate_protocol_api::quorum::Quorum;
+use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_protocols::paxos::quorums::{QuorumSystem, grid_width};
-use quorate_protocols::view_model::ProtocolInfo;
 use quorate_render::intersection::{
     GroupPair, INITIAL_PAUSE_MS, PARTITION_START_MS, READ_DONE_MS, SETTLED_MS, SHARED_MOVE_START_MS,
 };

@@ -11,7 +11,7 @@ use std::rc::Rc;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key, Response};
-use quorate_protocols::params::{ParamValue, Params};
+use quorate_protocol_api::params::{ParamValue, Params};
 use quorate_run::Run;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;

@@ -7,7 +7,7 @@ pub(crate) mod probe_driver;
 pub mod speed;
 
 use quorate_core::ids::Micros;
-use quorate_protocols::view_model::StatusKind;
+use quorate_protocol_api::view_model::StatusKind;
 use quorate_run::view_model::{QuorumState, RunPosition};
 use quorate_run::{Deadline, first_new_violation};
 

@@ -3,7 +3,7 @@
 
 use quorate_course::practice::Topic;
 use quorate_homework::progress::{Answer, PracticeResults};
-use quorate_protocols::rules::Rule;
+use quorate_protocol_api::rules::Rule;
 
 use super::DecisionResult;
 use crate::Storage;

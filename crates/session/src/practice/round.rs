@@ -1,7 +1,7 @@
 //! A round of generated questions: its results so far, and the preparation of its next question.
 
 use quorate_course::practice::{PreparedQuestion, QuestionRequest, ROUND_LENGTH, Topic, Verdict};
-use quorate_protocols::rules::{DecisionPoint, Rule};
+use quorate_protocol_api::rules::{DecisionPoint, Rule};
 use serde::{Deserialize, Serialize};
 
 use super::{Response, Turn};

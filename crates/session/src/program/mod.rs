@@ -8,7 +8,7 @@ use std::rc::Rc;
 use quorate_core::i18n::TextKey;
 use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
-use quorate_protocols::params::ParamValue;
+use quorate_protocol_api::params::ParamValue;
 use quorate_python::bytecode::line_column;
 use quorate_python::compiler::compile;
 use quorate_run::Run;

@@ -4,8 +4,8 @@ use quorate_check::cluster::budgets::{BudgetKind, Budgets};
 use quorate_core::i18n::{Lang, TextKey, render, render_capitalized, t};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_protocols::PropertyId;
-use quorate_protocols::view_model::ProtocolInfo;
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::search::{PassReport, PassStrategy, PropertyGroup, StopReason};
 
 /// Returns the label of a fault budget, the limit on how many faults of one kind a search injects.

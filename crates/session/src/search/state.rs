@@ -6,7 +6,7 @@ use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_protocols::view_model::ProtocolInfo;
+use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::search::{Counterexample, Coverage, MEGABYTE, SearchJob, SearchProgress};
 use quorate_run::view_model::BranchId;
 use quorate_run::worker_protocol::{FromWorker, ToWorker};

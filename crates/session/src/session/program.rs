@@ -6,7 +6,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_homework::program_file::{self, Header};
 use quorate_homework::task;
-use quorate_protocols::scripted;
+use quorate_python::protocol as scripted;
 use quorate_run::Run;
 use quorate_sim::scenario::{Scenario, catalog};
 

@@ -7,7 +7,7 @@ use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Key;
-use quorate_protocols::view_model::StatusKind;
+use quorate_protocol_api::view_model::StatusKind;
 use serde::{Deserialize, Serialize};
 
 #[cfg(feature = "schema")]

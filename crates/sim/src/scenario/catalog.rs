@@ -10,8 +10,7 @@ use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Micros};
 use quorate_core::op::{Command, Key};
 use quorate_core::{InvalidDownloadError, key};
-use quorate_protocols::params::{ParamValue, Params};
-use quorate_protocols::scripted;
+use quorate_protocol_api::params::{ParamValue, Params};
 
 use super::file::ScenarioFile;
 use super::parse::parse_bundled;
@@ -51,7 +50,7 @@ pub fn vote(mode: &str, nodes: u32) -> Scenario {
 
 /// Returns a fault-free scenario with the protocol's default parameters and one write.
 pub fn default_for_protocol(protocol: &str) -> Scenario {
-    if protocol == scripted::PROTOCOL_ID {
+    if protocol == "scripted" {
         return default_scripted_scenario();
     }
     Scenario {
@@ -74,7 +73,7 @@ fn default_scripted_scenario() -> Scenario {
         action: read,
     };
     Scenario {
-        protocol: scripted::PROTOCOL_ID.to_owned(),
+        protocol: "scripted".to_owned(),
         params: Params::new(),
         clients: ClientSettings {
             count: 2,

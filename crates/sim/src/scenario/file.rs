@@ -7,11 +7,10 @@
 use std::collections::BTreeMap;
 
 use quorate_core::ids::Micros;
-use quorate_core::localized::LocalizedMsg;
-use quorate_core::localized::LocalizedString;
+use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::msg;
-use quorate_protocols::aliases::{self, IdForm};
-use quorate_protocols::params::Params;
+use quorate_protocol_api::aliases::{self, IdForm};
+use quorate_protocol_api::params::Params;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::assertions::{Assertions, PropertyStatus, validate_assertions};

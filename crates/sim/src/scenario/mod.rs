@@ -13,8 +13,8 @@ pub mod tree;
 pub mod validate;
 
 use quorate_core::ids::Micros;
-use quorate_protocols::aliases::{self, IdForm};
-use quorate_protocols::params::{ParamValue, Params};
+use quorate_protocol_api::aliases::{self, IdForm};
+use quorate_protocol_api::params::{ParamValue, Params};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::action::{Action, TimedAction};

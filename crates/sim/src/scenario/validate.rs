@@ -5,8 +5,8 @@ use quorate_core::ids::{MAX_CLIENTS, Micros};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key};
-use quorate_protocols::params::ParamValue;
-use quorate_protocols::rules::Rule;
+use quorate_protocol_api::params::ParamValue;
+use quorate_protocol_api::rules::Rule;
 
 use super::{Scenario, VERSION};
 use crate::action::{Action, MessageKey, TimedAction};

@@ -5,7 +5,7 @@
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
-use quorate_protocols::inspect::Inspect;
+use quorate_protocol_api::inspect::Inspect;
 use quorate_sim::action::{Action, LinkOverride};
 
 use super::{CLIENT_COUNT, FaultHarness};

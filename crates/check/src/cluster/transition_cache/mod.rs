@@ -5,7 +5,7 @@ mod node;
 
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId};
 use quorate_core::op::{AdminCommand, Response};
-use quorate_protocols::{MessageBody, Protocol};
+use quorate_protocol_api::{MessageBody, Protocol};
 
 use super::byzantine::twin_peer_sets;
 use super::clients::{ClientModel, ClientOutput, Reply};

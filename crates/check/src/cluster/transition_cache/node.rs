@@ -4,8 +4,8 @@
 //! honest node has a single twin, with index 0.
 
 use quorate_core::ids::{Endpoint, EndpointSet, Micros, NodeId};
-use quorate_protocols::host::Host;
-use quorate_protocols::{
+use quorate_protocol_api::host::Host;
+use quorate_protocol_api::{
     Input, MessageBody, Outbox, Protocol, ProtocolEvent, State, TimerDuration,
 };
 use smallvec::SmallVec;

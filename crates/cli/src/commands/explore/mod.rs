@@ -14,8 +14,8 @@ use std::path::Path;
 use anyhow::{Result, ensure};
 use quorate_check::cluster::scenario;
 use quorate_core::i18n::Lang;
-use quorate_protocols::PropertyId;
-use quorate_protocols::params::ParamValue;
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::params::ParamValue;
 use quorate_run::build_protocol;
 
 pub use self::args::Args;

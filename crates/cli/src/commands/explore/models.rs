@@ -8,12 +8,13 @@ use quorate_check::model_checker::Model;
 use quorate_check::model_checker::symmetry::SymmetryReduced;
 use quorate_check::models::abd::Abd;
 use quorate_check::models::paxos::Paxos;
+use quorate_check::models::register;
 use quorate_check::models::single_copy::SingleCopy;
 use quorate_check::models::two_phase::{MAX_RMS, TwoPhase};
-use quorate_check::models::{broadcast, register};
 use quorate_core::ids::NodeId;
-use quorate_protocols::Protocol;
+use quorate_protocol_api::Protocol;
 use quorate_protocols::bracha::Defects;
+use quorate_run::search::broadcast_model;
 
 use super::report::Report;
 use super::trace::{DebugLabels, DisplayLabels, Trace};
@@ -49,7 +50,7 @@ pub fn check(name: &str, args: &Args) -> Result<Report> {
                 too_few_nodes: nodes == 3,
                 ..Defects::default()
             };
-            let model = broadcast::model(disabled_rules, NodeId(byzantine - 1));
+            let model = broadcast_model::model(disabled_rules, NodeId(byzantine - 1));
             Ok(search::check_cluster(model, args, DEFAULT_STATES, &DisplayLabels)?.0)
         }
         _ => Err(unknown_name("model", name, NAMES)),

@@ -5,7 +5,7 @@ use std::io::{self, Write};
 
 use indicatif::HumanBytes;
 use quorate_check::model_checker::search::SearchStats;
-use quorate_protocols::{PropertyId, PropertyKind};
+use quorate_protocol_api::{PropertyId, PropertyKind};
 use serde_json::{Value, json};
 
 use super::trace::Trace;

@@ -8,7 +8,7 @@ use quorate_check::cluster::Cluster;
 use quorate_check::cluster::clients::ClientModel;
 use quorate_check::model_checker::Model;
 use quorate_check::model_checker::search::{ModelChecker, SearchCoverage, SearchStrategy};
-use quorate_protocols::Protocol;
+use quorate_protocol_api::Protocol;
 
 use super::report::{BudgetUsage, MemoryUsage, Report, StopReason, Violation};
 use super::trace::{Labels, Trace};

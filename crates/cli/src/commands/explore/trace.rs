@@ -4,8 +4,8 @@ use quorate_check::cluster::Step;
 use quorate_core::i18n::{self, Lang, render};
 use quorate_core::ids::{ClientId, Endpoint, NodeId};
 use quorate_core::op::Response;
-use quorate_protocols::inspect::Inspect;
-use quorate_protocols::{MessageBody, Protocol};
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::{MessageBody, Protocol};
 use quorate_run::search::TraceStep;
 use serde_json::{Value, json};
 

@@ -11,7 +11,7 @@ use anyhow::{Context, Result, ensure};
 use indicatif::ProgressBar;
 use quorate_core::i18n::Lang;
 use quorate_core::localized::LocalizedMsg;
-use quorate_protocols::params::ParamValue;
+use quorate_protocol_api::params::ParamValue;
 use quorate_run::sweep::{Sweep, Totals};
 use rayon::prelude::{ParallelBridge, ParallelIterator};
 

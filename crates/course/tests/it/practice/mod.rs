@@ -4,7 +4,7 @@ mod rounds;
 mod sandbox;
 
 use quorate_course::practice::{Consequence, Decision, Harm};
-use quorate_protocols::{PropertyId, PropertyKind};
+use quorate_protocol_api::{PropertyId, PropertyKind};
 use quorate_run::{Run, open};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::assertions::PropertyStatus;

@@ -9,7 +9,7 @@ use quorate_course::practice::{
     PreparedQuestion, Question, QuestionRequest, ROUND_LENGTH, Topic, Verdict, find_consequence,
     generate,
 };
-use quorate_protocols::rules::{Operand, Rule};
+use quorate_protocol_api::rules::{Operand, Rule};
 use quorate_run::worker_protocol::{from_bytes, to_bytes};
 use quorate_test_support::tier;
 

@@ -4,8 +4,8 @@ use quorate_core::ids::{Micros, NodeId};
 use quorate_course::practice::{
     Harm, Outcome, Question, Verdict, find_consequence, is_playable, next_question,
 };
-use quorate_protocols::params::ParamValue;
-use quorate_protocols::rules::{DecisionPoint, Rule};
+use quorate_protocol_api::params::ParamValue;
+use quorate_protocol_api::rules::{DecisionPoint, Rule};
 use quorate_run::open;
 use quorate_run::view_model::MessageId;
 use quorate_sim::action::{Action, TimedAction};

@@ -4,10 +4,10 @@ use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
-use quorate_protocols::scripted::{Message, ScriptedProtocol, Volatile};
-use quorate_protocols::view_model::NodeStatus;
-use quorate_protocols::{Input, MessageBody, ProtocolEvent};
+use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::{Input, MessageBody, ProtocolEvent};
 use quorate_python::ast::Symbol;
+use quorate_python::protocol::{Message, ScriptedProtocol, Volatile};
 use quorate_python::value::Obj;
 use quorate_python::vm::{Caller, DurableState, WaitState};
 use quorate_sim::action::{Action, MessageKey, TimedAction};

@@ -8,9 +8,9 @@ use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
-use quorate_protocols::ProtocolEvent;
-use quorate_protocols::inspect::Inspect;
-use quorate_protocols::scripted::ScriptedProtocol;
+use quorate_protocol_api::ProtocolEvent;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_python::protocol::ScriptedProtocol;
 
 use super::cluster::Observation;
 

@@ -8,7 +8,7 @@
 use quorate_core::ids::{ClientId, MAX_CLIENTS, Micros, NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_core::op::Response;
-use quorate_protocols::ProtocolEvent;
+use quorate_protocol_api::ProtocolEvent;
 
 use super::Violation;
 use super::cluster::{Cluster, MessageKind, Observation};

@@ -3,7 +3,7 @@
 use quorate_check::consistency::ConsistencyMonitor;
 use quorate_check::monitor::{Monitor, MonitorEvent};
 use quorate_core::ids::{ClientId, MAX_CLIENTS, Micros, NodeId};
-use quorate_protocols::{Protocol, ProtocolEvent};
+use quorate_protocol_api::{Protocol, ProtocolEvent};
 
 use super::Violation;
 use super::cluster::{Cluster, Observation};

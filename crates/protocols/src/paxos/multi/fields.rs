@@ -4,11 +4,12 @@
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_protocol_api::Slot;
+use quorate_protocol_api::fields;
+use quorate_protocol_api::fields::{InspectorField, ListFields, entry_item};
 
 use super::{Durable, Message, MultiPaxos, Volatile};
-use crate::Slot;
 use crate::common::slots::Entry;
-use crate::fields::{InspectorField, ListFields, entry_item, fields};
 use crate::paxos::Ballot;
 
 impl ListFields for MultiPaxos {

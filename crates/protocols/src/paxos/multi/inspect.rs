@@ -4,16 +4,16 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use quorate_core::{key, msg};
+use quorate_protocol_api::extensions::DecisionLabels;
+use quorate_protocol_api::inspect::{
+    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, REPLICAS_CONVERGE,
+};
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::{message_report, phase};
 
 use super::{Durable, Message, MultiPaxos, Timer, Volatile};
-use crate::extensions::DecisionLabels;
-use crate::inspect::{
-    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, REPLICAS_CONVERGE, message_report,
-};
 use crate::paxos::MAX_ELECTION_PERCENT;
 use crate::paxos::inspect::{ACCEPT, CHOSEN, ELECT, PaxosVote, accepted_label};
-use crate::phase;
-use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
 
 impl Inspect for MultiPaxos {
     type VoteSubject = PaxosVote;

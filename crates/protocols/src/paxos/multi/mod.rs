@@ -25,11 +25,12 @@ use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Key, LogCommand};
+use quorate_protocol_api::rules::DecisionPoint;
+use quorate_protocol_api::{Input, Outbox, Protocol, Slot, SlotContent, State};
 
 use super::{AcceptedValue, Ballot, Config, rules};
+use crate::StepContext;
 use crate::common::slots::{Entry, SlotLog, Snapshot};
-use crate::rules::DecisionPoint;
-use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
 
 /// The Multi-Paxos protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

@@ -4,11 +4,11 @@ use std::collections::BTreeMap;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
+use quorate_protocol_api::{ProtocolEvent, Slot, TimerDuration};
 
 use super::{Message, MultiPaxos, StepContext, Timer, Volatile};
 use crate::common::slots::{Entry, Snapshot};
 use crate::paxos::{Ballot, MAX_ELECTION_PERCENT, MIN_ELECTION_PERCENT, highest_accepted, rules};
-use crate::{ProtocolEvent, Slot, TimerDuration};
 
 impl StepContext<'_, MultiPaxos> {
     pub(super) fn on_election_timeout(&mut self) {

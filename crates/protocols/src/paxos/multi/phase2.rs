@@ -2,11 +2,11 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
+use quorate_protocol_api::{ProtocolEvent, Slot, TimerDuration};
 
 use super::{Message, MultiPaxos, Proposal, StepContext, Timer, Volatile};
 use crate::common::slots::{Entry, RETAINED_SLOTS, Snapshot};
 use crate::paxos::{Ballot, HEARTBEAT_PERCENT, rules};
-use crate::{ProtocolEvent, Slot, TimerDuration};
 
 impl StepContext<'_, MultiPaxos> {
     pub(super) fn on_request(&mut self, id: RequestId, command: Command) {

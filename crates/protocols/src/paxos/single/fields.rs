@@ -3,9 +3,10 @@
 
 use quorate_core::ids::NodeId;
 use quorate_core::op::Key;
+use quorate_protocol_api::fields;
+use quorate_protocol_api::fields::{InspectorField, ListFields};
 
 use super::{Durable, Message, ProposerPhase, SinglePaxos, Volatile};
-use crate::fields::{InspectorField, ListFields, fields};
 use crate::paxos::Ballot;
 use crate::paxos::inspect::accepted_label;
 

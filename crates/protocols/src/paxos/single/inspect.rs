@@ -4,14 +4,14 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Key;
 use quorate_core::{key, msg};
+use quorate_protocol_api::extensions::DecisionLabels;
+use quorate_protocol_api::inspect::{Inspect, MessageReport, NodeReport};
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::{Slot, message_report, phase};
 
 use super::{Durable, Message, ProposerPhase, SinglePaxos, Timer, Volatile};
-use crate::extensions::DecisionLabels;
-use crate::inspect::{Inspect, MessageReport, NodeReport, message_report};
 use crate::paxos::Ballot;
 use crate::paxos::inspect::{ACCEPT, CHOSEN, PREPARE, PaxosVote, accepted_label};
-use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{Slot, phase};
 
 impl Inspect for SinglePaxos {
     type VoteSubject = PaxosVote;

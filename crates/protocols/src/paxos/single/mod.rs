@@ -20,10 +20,11 @@ use std::collections::BTreeMap;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
+use quorate_protocol_api::rules::DecisionPoint;
+use quorate_protocol_api::{Input, Outbox, Protocol, Slot, SlotContent, State, TimerDuration};
 
 use super::{AcceptedValue, Ballot, Config, rules};
-use crate::rules::DecisionPoint;
-use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext, TimerDuration};
+use crate::StepContext;
 
 /// The single-decree Paxos protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

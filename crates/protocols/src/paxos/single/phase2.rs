@@ -3,10 +3,10 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
+use quorate_protocol_api::{ProtocolEvent, TimerDuration};
 
 use super::{Message, PendingRequest, ProposerPhase, SinglePaxos, StepContext, Timer};
 use crate::paxos::{Ballot, rules};
-use crate::{ProtocolEvent, TimerDuration};
 
 /// The shortest backoff, as a percentage of the base timeout.
 const MIN_BACKOFF_PERCENT: u64 = 50;

@@ -5,10 +5,11 @@ use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::LogCommand;
+use quorate_protocol_api::Slot;
+use quorate_protocol_api::fields;
+use quorate_protocol_api::fields::{InspectorField, ListFields, stored_values};
 
 use super::{BallotlessVote, Durable, Message, Volatile};
-use crate::Slot;
-use crate::fields::{InspectorField, ListFields, fields, stored_values};
 
 impl ListFields for BallotlessVote {
     fn durable_fields(&self, _: NodeId, vote_log: &Durable) -> Vec<InspectorField> {

@@ -4,11 +4,11 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::LogCommand;
+use quorate_protocol_api::inspect::{BACKGROUND, Inspect, MessageReport, NodeReport};
+use quorate_protocol_api::view_model::{ProtocolInfo, SemanticColor};
+use quorate_protocol_api::{Slot, message_report};
 
 use super::{BallotlessVote, Durable, Message, Timer, Volatile};
-use crate::Slot;
-use crate::inspect::{BACKGROUND, Inspect, MessageReport, NodeReport, message_report};
-use crate::view_model::{ProtocolInfo, SemanticColor};
 use crate::vote::inspect::{
     BUILD_QUORUM, COLLECT, COMMIT, CONFIRM, EXECUTE, JOIN, SEND, shared_info, vote_count,
     voter_report,

@@ -26,10 +26,11 @@ mod vote_log;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Key, LogCommand};
+use quorate_protocol_api::rules::DecisionPoint;
+use quorate_protocol_api::{Input, Outbox, Protocol, Slot, SlotContent, State};
 
 use super::{Config, Mode, rules};
-use crate::rules::DecisionPoint;
-use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
+use crate::StepContext;
 use vote_log::{DecisionSet, VoteLog};
 
 /// The delay of the first anti-entropy round after a restart, as a percentage of the base timeout.

@@ -2,11 +2,12 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
+use quorate_protocol_api::{ProtocolEvent, Slot};
 
 use super::vote_log::DecisionSet;
 use super::{BallotlessVote, Message, Proposal, SlotTally, Timer};
+use crate::StepContext;
 use crate::vote::{RETRANSMIT_PERCENT, rules};
-use crate::{ProtocolEvent, Slot, StepContext};
 
 /// The number of retransmissions after which a proposal with opposing votes moves to a later slot.
 const MAX_CONTESTED_RETRIES: u8 = 3;

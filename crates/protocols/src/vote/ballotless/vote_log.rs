@@ -10,8 +10,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use quorate_core::ids::ClientId;
 use quorate_core::op::{Command, Key, LogCommand, RequestId};
-
-use crate::{Slot, SlotContent};
+use quorate_protocol_api::{Slot, SlotContent};
 
 /// The number of slots that stay uncompacted, so that lagging nodes can catch up.
 const RETAINED_SLOTS: Slot = 64;

@@ -2,11 +2,12 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::LogCommand;
+use quorate_protocol_api::{ProtocolEvent, Slot};
 
 use super::{CoordinatorVote, Message, Timer, Volatile};
+use crate::StepContext;
 use crate::common::slots::{Entry, Snapshot};
 use crate::vote::{MAX_ELECTION_PERCENT, MIN_ELECTION_PERCENT, RETRANSMIT_PERCENT, rules};
-use crate::{ProtocolEvent, Slot, StepContext};
 
 impl StepContext<'_, CoordinatorVote> {
     /// Becomes a backup of the coordinator of `term`.

@@ -2,11 +2,12 @@
 
 use quorate_core::ids::NodeId;
 use quorate_core::localized::LocalizedMsg;
+use quorate_protocol_api::Slot;
+use quorate_protocol_api::fields;
+use quorate_protocol_api::fields::{InspectorField, ListFields, entry_item, term_label};
 
 use super::{CoordinatorVote, Durable, Message, Volatile};
-use crate::Slot;
 use crate::common::slots::Entry;
-use crate::fields::{InspectorField, ListFields, entry_item, fields, term_label};
 
 impl ListFields for CoordinatorVote {
     fn durable_fields(&self, _: NodeId, durable: &Durable) -> Vec<InspectorField> {

@@ -4,14 +4,14 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::LogCommand;
+use quorate_protocol_api::inspect::{
+    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, VoteCount,
+};
+use quorate_protocol_api::quorum::majority;
+use quorate_protocol_api::view_model::{ProtocolInfo, SemanticColor};
+use quorate_protocol_api::{Slot, message_report};
 
 use super::{CoordinatorVote, Durable, Message, Timer, Volatile};
-use crate::Slot;
-use crate::common::quorum::majority;
-use crate::inspect::{
-    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, VoteCount, message_report,
-};
-use crate::view_model::{ProtocolInfo, SemanticColor};
 use crate::vote::MAX_ELECTION_PERCENT;
 use crate::vote::inspect::{COLLECT, COMMIT, shared_info, vote_count, voter_report};
 

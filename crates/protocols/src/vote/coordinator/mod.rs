@@ -25,12 +25,13 @@ mod normal;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Key, LogCommand};
+use quorate_protocol_api::quorum::majority;
+use quorate_protocol_api::rules::DecisionPoint;
+use quorate_protocol_api::{Input, Outbox, Protocol, Slot, SlotContent, State};
 
 use super::{Config, HEARTBEAT_PERCENT, MAX_ELECTION_PERCENT, MIN_ELECTION_PERCENT, rules};
-use crate::common::quorum::majority;
+use crate::StepContext;
 use crate::common::slots::{Entry, SlotLog, Snapshot};
-use crate::rules::DecisionPoint;
-use crate::{Input, Outbox, Protocol, Slot, SlotContent, State, StepContext};
 
 /// The coordinator voting protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

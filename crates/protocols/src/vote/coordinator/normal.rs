@@ -2,11 +2,12 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, LogCommand, RequestId, Response};
+use quorate_protocol_api::{ProtocolEvent, Slot};
 
 use super::{CoordinatorVote, Message, Proposal, Timer, Volatile};
+use crate::StepContext;
 use crate::common::slots::{Entry, RETAINED_SLOTS, Snapshot};
 use crate::vote::{HEARTBEAT_PERCENT, RETRANSMIT_PERCENT, rules};
-use crate::{ProtocolEvent, Slot, StepContext};
 
 impl StepContext<'_, CoordinatorVote> {
     pub(super) fn on_request(&mut self, id: RequestId, command: Command) {

@@ -5,12 +5,12 @@ mod single_decree;
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
+use quorate_protocol_api::{Input, Outbox, Output, Protocol, ProtocolEvent};
 use quorate_protocols::common::slots::Entry;
 use quorate_protocols::paxos::multi::{self, MultiPaxos};
 use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
 use quorate_protocols::paxos::single::{self, SinglePaxos};
 use quorate_protocols::paxos::{Ballot, Config, Defects};
-use quorate_protocols::{Input, Outbox, Output, Protocol, ProtocolEvent};
 
 use crate::single_node::TestNode;
 

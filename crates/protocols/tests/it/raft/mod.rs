@@ -10,13 +10,13 @@ use std::collections::VecDeque;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId, Response};
+use quorate_protocol_api::{Input, Outbox, Output, Protocol, State};
 use quorate_protocols::raft::log::Entry;
 use quorate_protocols::raft::membership::Membership;
 use quorate_protocols::raft::{
     Config, Defects, Durable, Message, Raft, ReadMode, ReconfigMode, Role, Timer, Volatile,
     VoteReason,
 };
-use quorate_protocols::{Input, Outbox, Output, Protocol, State};
 
 struct NodeState {
     durable: Durable,

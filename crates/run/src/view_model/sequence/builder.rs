@@ -5,7 +5,7 @@
 
 use std::rc::Rc;
 
-use quorate_protocols::Protocol;
+use quorate_protocol_api::Protocol;
 
 use super::{FoldedMessages, Folding, RowContent, SequenceRow};
 use crate::record::{RecordedEvent, Vote};

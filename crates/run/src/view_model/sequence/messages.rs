@@ -2,8 +2,8 @@
 //! repetitive messages, which replaces their arrows with a count.
 
 use quorate_core::msg;
-use quorate_protocols::view_model::SemanticColor;
-use quorate_protocols::{MessageBody, Protocol};
+use quorate_protocol_api::view_model::SemanticColor;
+use quorate_protocol_api::{MessageBody, Protocol};
 use quorate_sim::observer::SimEvent;
 
 use super::builder::{AwaitedMessage, EventContext, RowBuilder};

@@ -16,7 +16,7 @@ mod notes;
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_protocols::view_model::SemanticColor;
+use quorate_protocol_api::view_model::SemanticColor;
 
 use super::{DeliveryStatus, MessageId, RunPosition};
 use crate::tree::Run;

@@ -6,8 +6,8 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::Command;
-use quorate_protocols::inspect::Inspect;
-use quorate_protocols::{Protocol, ProtocolEvent};
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::{Protocol, ProtocolEvent};
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 

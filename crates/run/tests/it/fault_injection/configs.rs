@@ -2,15 +2,15 @@
 
 use quorate_core::ids::Micros;
 use quorate_core::op::Key;
-use quorate_protocols::common::quorum::Threshold;
+use quorate_protocol_api::quorum::Threshold;
 use quorate_protocols::paxos::multi::MultiPaxos;
 use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
 use quorate_protocols::paxos::single::SinglePaxos;
-use quorate_protocols::raft::{ElectionTimers, Raft, ReadMode, ReconfigMode};
+use quorate_protocols::raft::{self, ElectionTimers, Raft, ReadMode, ReconfigMode};
 use quorate_protocols::register::{Register, ReplicaSelection, Versioning};
 use quorate_protocols::vote::ballotless::BallotlessVote;
 use quorate_protocols::vote::coordinator::CoordinatorVote;
-use quorate_protocols::{paxos, raft, vote};
+use quorate_protocols::{paxos, vote};
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 
 use super::driver::{Outcome, Trial};

@@ -7,10 +7,11 @@
 use std::collections::BTreeSet;
 
 use quorate_core::ids::Micros;
+use quorate_protocol_api::PropertyId;
 use quorate_protocols::paxos::quorums::QuorumSystem;
-use quorate_protocols::raft::{Raft, ReadMode};
-use quorate_protocols::register::{Register, Versioning};
-use quorate_protocols::{PropertyId, paxos, raft, register, vote};
+use quorate_protocols::raft::{self, Raft, ReadMode};
+use quorate_protocols::register::{self, Register, Versioning};
+use quorate_protocols::{paxos, vote};
 use quorate_run::protocol_info;
 use quorate_sim::scenario::Scenario;
 use quorate_test_support::{par_map, scenario_with, tier};

@@ -5,9 +5,10 @@ use std::fmt::Debug;
 
 use quorate_check::consistency::Consistency;
 use quorate_core::ids::{ClientId, Endpoint, NodeId};
-use quorate_protocols::any::{AnyMessage, AnyProtocol};
-use quorate_protocols::inspect::Inspect;
-use quorate_protocols::{PropertyId, pbft, zab};
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocols::{pbft, zab};
+use quorate_run::any::{AnyMessage, AnyProtocol};
 use quorate_run::build_protocol;
 use quorate_sim::action::Action;
 use quorate_sim::rng::{KeyedRng, RngPurpose};

@@ -4,7 +4,7 @@
 use quorate_check::consistency::Consistency;
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
-use quorate_protocols::params::ParamKind;
+use quorate_protocol_api::params::ParamKind;
 use quorate_run::{PROTOCOLS, build_protocol, protocol_info};
 use quorate_sim::action::Action;
 use quorate_sim::rng::{KeyedRng, RngPurpose};

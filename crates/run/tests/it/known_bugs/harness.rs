@@ -13,9 +13,9 @@ use quorate_check::model_checker::search::{
 };
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
-use quorate_protocols::PropertyId;
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::params::ParamValue;
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::params::ParamValue;
+use quorate_run::any::AnyProtocol;
 use quorate_run::view_model::PropertyStatus;
 use quorate_run::{build_protocol, open};
 use quorate_sim::action::{Action, TimedAction};

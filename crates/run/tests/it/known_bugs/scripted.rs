@@ -1,8 +1,8 @@
 //! Tests of model checking user-written Python protocols. The search must find the bug in each
 //! buggy example, and nothing in the correct examples.
 
-use quorate_protocols::PropertyId;
-use quorate_protocols::params::ParamValue;
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::params::ParamValue;
 use quorate_run::search::{CounterexampleSearch, SearchJob, verification_jobs};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::catalog::{BUILT_IN_SCENARIOS, by_id, default_for_protocol};

@@ -9,7 +9,7 @@ use quorate_check::models::paxos::Paxos;
 use quorate_check::models::register;
 use quorate_check::models::single_copy::SingleCopy;
 use quorate_check::models::two_phase::TwoPhase;
-use quorate_protocols::Protocol;
+use quorate_protocol_api::Protocol;
 
 /// The unique states, generated states and depth of a complete state space.
 pub type Counts = (u32, u64, u32);

@@ -3,7 +3,7 @@
 use quorate_check::models::abd::Abd;
 use quorate_check::models::paxos::Paxos;
 use quorate_check::models::single_copy::SingleCopy;
-use quorate_protocols::Protocol;
+use quorate_protocol_api::Protocol;
 
 use super::counts::register_counts;
 use super::stateright_adapter::counts;

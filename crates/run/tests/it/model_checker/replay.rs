@@ -9,8 +9,8 @@ use quorate_check::model_checker::search::{
     Limits, ModelChecker, PropertyViolation, SearchStrategy,
 };
 use quorate_core::ids::{ClientId, Micros, NodeId};
-use quorate_protocols::PropertyId;
-use quorate_protocols::any::AnyProtocol;
+use quorate_protocol_api::PropertyId;
+use quorate_run::any::AnyProtocol;
 use quorate_run::view_model::PropertyStatus;
 use quorate_run::{build_protocol, open};
 use quorate_sim::action::{Action, TimedAction};

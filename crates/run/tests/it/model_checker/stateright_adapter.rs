@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key, RequestId, Response};
-use quorate_protocols::{Input, Outbox, Output, Protocol, State};
+use quorate_protocol_api::{Input, Outbox, Output, Protocol, State};
 use stateright::actor::register::{RegisterActor, RegisterMsg};
 use stateright::actor::{Actor, ActorModel, Id, Network, Out};
 use stateright::semantics::LinearizabilityTester;

@@ -10,7 +10,7 @@ use quorate_check::models::paxos::Paxos;
 use quorate_check::models::register;
 use quorate_check::models::single_copy::SingleCopy;
 use quorate_check::models::two_phase::TwoPhase;
-use quorate_protocols::{PropertyId, PropertyKind};
+use quorate_protocol_api::{PropertyId, PropertyKind};
 use quorate_run::build_protocol;
 use quorate_sim::scenario::catalog;
 
@@ -188,7 +188,7 @@ fn traces_stay_within_budgets() {
     assert!(exhausted.contains(&BudgetKind::Timeout) && exhausted.contains(&BudgetKind::Kill));
 }
 
-fn budget_kind<P: quorate_protocols::Protocol>(step: &Step<P>) -> Option<BudgetKind> {
+fn budget_kind<P: quorate_protocol_api::Protocol>(step: &Step<P>) -> Option<BudgetKind> {
     match step {
         Step::Deliver(_) | Step::Resume(_) | Step::Invoke(_) => None,
         Step::Drop(_) => Some(BudgetKind::Drop),

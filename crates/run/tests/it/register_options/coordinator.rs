@@ -151,7 +151,7 @@ fn timeout_distinguishes_failed_from_indeterminate() {
         let response_in_flight = |cluster: &TestCluster| {
             let mut in_flight = cluster.harness.world.in_flight();
             in_flight.find_map(|envelope| match envelope.body {
-                quorate_protocols::MessageBody::Response { response, .. } => Some(response),
+                quorate_protocol_api::MessageBody::Response { response, .. } => Some(response),
                 _ => None,
             })
         };

@@ -6,9 +6,9 @@ mod versions;
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId, Response};
+use quorate_protocol_api::{Input, Outbox, Output, Protocol, State};
 use quorate_protocols::register::version::{Version, VersionedValue};
 use quorate_protocols::register::{Message, Register, ReplicaSelection, Timer, Versioning};
-use quorate_protocols::{Input, Outbox, Output, Protocol, State};
 use quorate_sim::action::Action;
 use quorate_sim::delay::Delay;
 use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario, catalog};
@@ -112,7 +112,7 @@ impl TestCluster {
         let in_flight = self.harness.world.in_flight();
         let mut to: Vec<u32> = in_flight
             .filter_map(|envelope| match (&envelope.body, envelope.key.to) {
-                (quorate_protocols::MessageBody::Protocol(message), Endpoint::Node(to))
+                (quorate_protocol_api::MessageBody::Protocol(message), Endpoint::Node(to))
                     if predicate(message) =>
                 {
                     Some(to.display_number())

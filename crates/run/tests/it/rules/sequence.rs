@@ -2,10 +2,10 @@
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::Key;
-use quorate_protocols::any::AnyProtocol;
-use quorate_protocols::inspect::Inspect;
-use quorate_protocols::rules::{DecisionRecord, RuleOverride};
-use quorate_protocols::{PropertyId, Protocol};
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::rules::{DecisionRecord, RuleOverride};
+use quorate_protocol_api::{PropertyId, Protocol};
+use quorate_run::any::AnyProtocol;
 use quorate_run::build_protocol;
 use quorate_sim::action::Action;
 use quorate_sim::observer::NoopObserver;

@@ -6,8 +6,8 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key};
-use quorate_protocols::PropertyId;
-use quorate_protocols::rules::{
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::rules::{
     DecisionPoint, DecisionRecord, Operand, Rule, RuleOverride, RuleStatus,
 };
 use quorate_run::view_model::rules::StepRules;

@@ -3,7 +3,7 @@
 use quorate_check::cluster::scenario::{default_budgets, model_from};
 use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStrategy};
 use quorate_core::ids::NodeId;
-use quorate_protocols::rules::{DecisionRecord, Rule, RuleOverride};
+use quorate_protocol_api::rules::{DecisionRecord, Rule, RuleOverride};
 use quorate_run::build_protocol;
 use quorate_sim::rng::KeyedRng;
 use quorate_test_support::{open_scenario, par_map, tier};

@@ -4,8 +4,8 @@
 use quorate_check::cluster::budgets::{BudgetKind, Budgets};
 use quorate_core::ids::{ClientId, EndpointSet, Micros, NodeId};
 use quorate_core::op::{Command, Key};
-use quorate_protocols::PropertyId;
-use quorate_protocols::params::ParamValue;
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::params::ParamValue;
 use quorate_run::search::{
     Counterexample, CounterexampleSearch, Coverage, PassStrategy, PropertyGroup, SearchJob,
     StopReason, TraceStep,

@@ -12,12 +12,11 @@ use quorate_core::localized::LocalizedString;
 use quorate_course::lecture::{MAX_SLIDES, SlideContent};
 use quorate_course::lesson::QuizOption;
 use quorate_course::real_systems::SYSTEMS;
-use quorate_protocols::view_model::NodeStatus;
-use quorate_session::Modal;
+use quorate_protocol_api::view_model::NodeStatus;
 use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};
 use quorate_session::files::FilesIntent;
 use quorate_session::share::ShareIntent;
-use quorate_session::{BrowserEffect, Intent, Selection, Session, View};
+use quorate_session::{BrowserEffect, Intent, Modal, Selection, Session, View};
 use quorate_sim::scenario::file::LayoutName;
 use quorate_sim::scenario::{Scenario, catalog};
 

@@ -7,8 +7,8 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
-use quorate_protocols::Protocol;
-use quorate_protocols::view_model::StatusKind;
+use quorate_protocol_api::Protocol;
+use quorate_protocol_api::view_model::StatusKind;
 use quorate_run::view_model::{ClientDetail, ClusterView, PropertyStatus};
 use quorate_session::input::commands::heal_all;
 use quorate_session::{Intent, PendingTool, Selection, Session, View};

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::NodeId;
 use quorate_core::key;
-use quorate_protocols::params::ParamValue;
+use quorate_protocol_api::params::ParamValue;
 use quorate_session::intersection::{IntersectionIntent, TutorialStep};
 use quorate_session::{Intent, Session};
 use quorate_sim::scenario::catalog;

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::key;
 use quorate_course::exercise::challenge::ChallengeStatus;
 use quorate_course::lesson;
-use quorate_protocols::view_model::StatusKind;
+use quorate_protocol_api::view_model::StatusKind;
 use quorate_session::course::position::Answer;
 use quorate_session::share::embed::EmbedCommand;
 use quorate_session::{Intent, LearnIntent, Session, View};

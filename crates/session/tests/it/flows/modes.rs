@@ -7,7 +7,7 @@ use std::rc::Rc;
 
 use quorate_core::ids::NodeId;
 use quorate_course::lecture;
-use quorate_protocols::view_model::NodeStatus;
+use quorate_protocol_api::view_model::NodeStatus;
 use quorate_run::worker_protocol::FromWorker;
 use quorate_session::files::FilesIntent;
 use quorate_session::search::SearchIntent;

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
-use quorate_protocols::PropertyId;
-use quorate_protocols::params::ParamValue;
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::params::ParamValue;
 use quorate_run::search::CounterexampleSearch;
 use quorate_run::view_model::PropertyStatus;
 use quorate_run::worker_protocol::{FromWorker, ToWorker};

@@ -5,7 +5,7 @@
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key, Response};
 use quorate_course::lesson::StepIndex;
-use quorate_protocols::view_model::{NodeStatus, StatusKind};
+use quorate_protocol_api::view_model::{NodeStatus, StatusKind};
 use quorate_run::PROTOCOLS;
 use quorate_run::search::{CounterexampleSearch, SearchJob};
 use quorate_run::view_model::ClusterView;

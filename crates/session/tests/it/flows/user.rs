@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, TextKey};
 use quorate_core::ids::Micros;
-use quorate_protocols::view_model::NodeStatus;
+use quorate_protocol_api::view_model::NodeStatus;
 use quorate_run::worker_protocol::{from_bytes, to_bytes};
 use quorate_session::jobs::{Job, JobId, JobOutput};
 use quorate_session::navigation::parse_query;

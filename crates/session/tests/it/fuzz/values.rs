@@ -6,8 +6,8 @@ use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet
 use quorate_core::localized::LocalizedString;
 use quorate_core::op::{AdminCommand, Command, Key};
 use quorate_course::lecture::{self, Slide, SlideContent};
-use quorate_protocols::params::{ParamKind, ParamValue};
-use quorate_protocols::rules::Rule;
+use quorate_protocol_api::params::{ParamKind, ParamValue};
+use quorate_protocol_api::rules::Rule;
 use quorate_run::view_model::{BranchId, MessageId};
 use quorate_run::worker_protocol::FromWorker;
 use quorate_session::{Selection, Session};

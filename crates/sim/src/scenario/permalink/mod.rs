@@ -10,8 +10,8 @@ use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_protocols::aliases::IdForm;
-use quorate_protocols::params::{ParamValue, Params};
+use quorate_protocol_api::aliases::IdForm;
+use quorate_protocol_api::params::{ParamValue, Params};
 use serde::{Deserialize, Serialize};
 
 use super::validate::MAX_ACTIONS;

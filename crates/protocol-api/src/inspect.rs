@@ -13,7 +13,7 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, RequestId};
 
-use crate::extensions::{DecisionLabels, LogLabels};
+use crate::extensions::{ChainView, DecisionLabels, LogLabels, SourceView};
 use crate::view_model::{PropertyInfo, ProtocolInfo, SemanticColor};
 use crate::{PropertyId, Protocol, Slot};
 
@@ -47,6 +47,25 @@ pub trait Inspect: Protocol {
 
     /// Returns the node's log, if the protocol has one.
     fn log_view(&self, _durable: &Self::Durable, _volatile: &Self::Volatile) -> Option<LogView> {
+        None
+    }
+
+    /// Returns the node's view of the chain, if the protocol is a blockchain.
+    fn chain_view<'a>(
+        &'a self,
+        _me: NodeId,
+        _durable: &'a Self::Durable,
+        _volatile: &'a Self::Volatile,
+    ) -> Option<Box<dyn ChainView + 'a>> {
+        None
+    }
+
+    /// Returns the node's position in the source code, if the user wrote the protocol.
+    fn source_view(
+        &self,
+        _durable: &Self::Durable,
+        _volatile: &Self::Volatile,
+    ) -> Option<SourceView> {
         None
     }
 
@@ -107,7 +126,7 @@ pub struct NodeReport<Subject> {
 
 impl<Subject> NodeReport<Subject> {
     /// Converts the subject of each vote count.
-    pub(crate) fn map<Mapped>(self, convert: impl Fn(Subject) -> Mapped) -> NodeReport<Mapped> {
+    pub fn map<Mapped>(self, convert: impl Fn(Subject) -> Mapped) -> NodeReport<Mapped> {
         let counts = self.counts.into_iter();
         NodeReport {
             counts: counts.map(|count| count.map(&convert)).collect(),
@@ -183,6 +202,7 @@ pub struct MessageReport {
 
 /// Creates a [`MessageReport`] from a [`SemanticColor`] variant, a phase, and the key and arguments
 /// of the label. The explanation has the label's key with the suffix `.hint`.
+#[macro_export]
 macro_rules! message_report {
     ($color:ident, $phase:expr, $key:literal $(, $name:ident = $value:expr)* $(,)?) => {
         $crate::inspect::MessageReport {
@@ -193,10 +213,9 @@ macro_rules! message_report {
         }
     };
 }
-pub(crate) use message_report;
 
 /// The phase of background traffic such as heartbeats.
-pub(crate) const BACKGROUND: Option<usize> = None;
+pub const BACKGROUND: Option<usize> = None;
 
 /// Returns the time after the last fault within which every request should be answered, given the
 /// protocol's base timeout. It allows for many rounds of elections.
@@ -270,18 +289,17 @@ macro_rules! phase {
 }
 
 // The properties that protocols can list. `PropertyId` documents each of them.
-pub(crate) const ELECTION_SAFETY: PropertyInfo = property!(election_safety, ElectionSafety);
-pub(crate) const AGREEMENT: PropertyInfo = property!(agreement, Agreement);
-pub(crate) const DECISION_DURABILITY: PropertyInfo = property!(durability, DecisionDurability);
-pub(crate) const NO_DOUBLE_SPEND: PropertyInfo = property!(no_double_spend, NoDoubleSpend);
-pub(crate) const NO_STALE_TOKEN_WRITE: PropertyInfo = property!(fencing, NoStaleTokenWrite);
-pub(crate) const AT_MOST_ONCE_EFFECT: PropertyInfo = property!(at_most_once, AtMostOnceEffect);
-pub(crate) const NO_PROGRAM_FAILURE: PropertyInfo = property!(no_program_failure, NoProgramFailure);
-pub(crate) const PAYMENT_FINALITY: PropertyInfo = property!(finality, PaymentFinality);
-pub(crate) const LINEARIZABLE: PropertyInfo = property!(linearizable, Linearizable);
-pub(crate) const SEQUENTIALLY_CONSISTENT: PropertyInfo =
+pub const ELECTION_SAFETY: PropertyInfo = property!(election_safety, ElectionSafety);
+pub const AGREEMENT: PropertyInfo = property!(agreement, Agreement);
+pub const DECISION_DURABILITY: PropertyInfo = property!(durability, DecisionDurability);
+pub const NO_DOUBLE_SPEND: PropertyInfo = property!(no_double_spend, NoDoubleSpend);
+pub const NO_STALE_TOKEN_WRITE: PropertyInfo = property!(fencing, NoStaleTokenWrite);
+pub const AT_MOST_ONCE_EFFECT: PropertyInfo = property!(at_most_once, AtMostOnceEffect);
+pub const NO_PROGRAM_FAILURE: PropertyInfo = property!(no_program_failure, NoProgramFailure);
+pub const PAYMENT_FINALITY: PropertyInfo = property!(finality, PaymentFinality);
+pub const LINEARIZABLE: PropertyInfo = property!(linearizable, Linearizable);
+pub const SEQUENTIALLY_CONSISTENT: PropertyInfo =
     property!(sequentially_consistent, SequentiallyConsistent);
-pub(crate) const REPLICAS_CONVERGE: PropertyInfo = property!(convergence, ReplicasConverge);
-pub(crate) const REQUESTS_ANSWERED: PropertyInfo = property!(termination, RequestsAnswered);
-pub(crate) const SOME_VALUE_COMMITTED: PropertyInfo =
-    property!(some_value_committed, SomeValueCommitted);
+pub const REPLICAS_CONVERGE: PropertyInfo = property!(convergence, ReplicasConverge);
+pub const REQUESTS_ANSWERED: PropertyInfo = property!(termination, RequestsAnswered);
+pub const SOME_VALUE_COMMITTED: PropertyInfo = property!(some_value_committed, SomeValueCommitted);

@@ -3,11 +3,12 @@
 
 use quorate_core::ids::NodeId;
 use quorate_core::{key, msg};
-use quorate_python::value::{Obj, display_string, write_display};
-use quorate_python::vm::DurableState;
+use quorate_protocol_api::fields;
+use quorate_protocol_api::fields::{InspectorField, ListFields};
 
 use super::{Message, ScriptedProtocol, Volatile};
-use crate::fields::{InspectorField, ListFields, fields};
+use crate::value::{Obj, display_string, write_display};
+use crate::vm::DurableState;
 
 impl ListFields for ScriptedProtocol {
     fn durable_fields(&self, _: NodeId, durable: &DurableState) -> Vec<InspectorField> {

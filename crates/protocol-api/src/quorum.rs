@@ -26,7 +26,7 @@ pub enum Threshold {
 
 impl Threshold {
     /// Returns the required number of votes among `n` nodes, clamped to `1..=n`.
-    pub(crate) fn quorum_size(self, n: u8) -> u8 {
+    pub fn quorum_size(self, n: u8) -> u8 {
         let required = match self {
             Threshold::Majority => majority(n),
             Threshold::CeilHalfPlusOne => n.div_ceil(2) + 1,
@@ -110,7 +110,7 @@ impl Quorum {
 }
 
 /// Returns whether any two subsets of `n` nodes with sizes `a` and `b` must intersect.
-pub(crate) const fn must_intersect(n: u8, a: u8, b: u8) -> bool {
+pub const fn must_intersect(n: u8, a: u8, b: u8) -> bool {
     a as u16 + b as u16 > n as u16
 }
 

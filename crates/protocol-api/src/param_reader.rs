@@ -80,7 +80,7 @@ macro_rules! choices {
 }
 
 /// The switch for client sessions (request deduplication), shared by most log-based protocols.
-pub(crate) const SESSIONS: ParamKey = crate::param!(settings, sessions);
+pub const SESSIONS: ParamKey = crate::param!(settings, sessions);
 
 /// Reads the parameters of a scenario and records their specs.
 pub struct ParamReader<'a> {
@@ -122,7 +122,7 @@ impl<'a> ParamReader<'a> {
     }
 
     /// Reads a number within `range`. The default is clamped to the range.
-    pub(crate) fn number(
+    pub fn number(
         &mut self,
         param_key: ParamKey,
         range: RangeInclusive<u32>,
@@ -140,7 +140,7 @@ impl<'a> ParamReader<'a> {
     }
 
     /// Reads a number of nodes.
-    pub(crate) fn node_count(
+    pub fn node_count(
         &mut self,
         param_key: ParamKey,
         range: RangeInclusive<u8>,
@@ -152,7 +152,7 @@ impl<'a> ParamReader<'a> {
     }
 
     /// Reads a duration, given as a number of milliseconds or as a string such as `"2s"`.
-    pub(crate) fn duration(
+    pub fn duration(
         &mut self,
         param_key: ParamKey,
         range: RangeInclusive<u32>,
@@ -185,7 +185,7 @@ impl<'a> ParamReader<'a> {
     }
 
     /// Reads one of several named options. The first option is the default.
-    pub(crate) fn choice<T: Copy, const N: usize>(
+    pub fn choice<T: Copy, const N: usize>(
         &mut self,
         param_key: ParamKey,
         options: [(&'static str, TextKey, T); N],
@@ -208,11 +208,7 @@ impl<'a> ParamReader<'a> {
     }
 
     /// Reads a boolean.
-    pub(crate) fn switch(
-        &mut self,
-        param_key: ParamKey,
-        default: bool,
-    ) -> Result<bool, ParamError> {
+    pub fn switch(&mut self, param_key: ParamKey, default: bool) -> Result<bool, ParamError> {
         let enabled = match self.values.get(param_key.id) {
             None => default,
             Some(value) if *value == ParamValue::switch(true) => true,
@@ -224,11 +220,7 @@ impl<'a> ParamReader<'a> {
     }
 
     /// Reads the source code of a program.
-    pub(crate) fn program(
-        &mut self,
-        param_key: ParamKey,
-        default: &str,
-    ) -> Result<String, ParamError> {
+    pub fn program(&mut self, param_key: ParamKey, default: &str) -> Result<String, ParamError> {
         let text = match self.values.get(param_key.id) {
             None => default.to_owned(),
             Some(ParamValue::Text(text)) => text.clone(),
@@ -244,7 +236,7 @@ impl<'a> ParamReader<'a> {
 
     /// Hides the most recently read parameter from the settings form. Call this when the values of
     /// other parameters make it irrelevant.
-    pub(crate) fn hide_last(&mut self) {
+    pub fn hide_last(&mut self) {
         self.params
             .last_mut()
             .expect("a parameter has been read")
@@ -253,18 +245,14 @@ impl<'a> ParamReader<'a> {
 
     /// Registers a rule and returns whether the scenario disables it. `violates` lists the
     /// properties that disabling the rule can violate.
-    pub(crate) fn rule_disabled(
-        &mut self,
-        param_key: ParamKey,
-        violates: &'static [PropertyId],
-    ) -> bool {
+    pub fn rule_disabled(&mut self, param_key: ParamKey, violates: &'static [PropertyId]) -> bool {
         let applies = true;
         self.conditional_rule_disabled(param_key, violates, applies)
     }
 
     /// Like [`Self::rule_disabled`], for a rule that matters only with some parameter values. If
     /// `applies` is false, the UI does not offer the rule, but a scenario may still name it.
-    pub(crate) fn conditional_rule_disabled(
+    pub fn conditional_rule_disabled(
         &mut self,
         param_key: ParamKey,
         violates: &'static [PropertyId],
@@ -283,7 +271,7 @@ impl<'a> ParamReader<'a> {
     }
 
     /// Fails if the scenario names a parameter or rule that was never read.
-    pub(crate) fn finish(&self) -> Result<(), ParamError> {
+    pub fn finish(&self) -> Result<(), ParamError> {
         let known = |id: &&String| self.params.iter().any(|param| param.id == **id);
         if let Some(id) = self.values.keys().find(|id| !known(id)) {
             let known: Vec<&str> = self.params.iter().map(|param| param.id).collect();

@@ -17,7 +17,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use serde::{Deserialize, Serialize};
 
-use crate::common::intersection::QuorumIntersection;
+use crate::intersection::QuorumIntersection;
 use crate::params::{ParamSpec, Params};
 use crate::{PropertyId, PropertyKind, Slot};
 use phases::PhaseChartState;
@@ -168,12 +168,12 @@ pub struct Phase {
 
 impl Phase {
     /// The client's request is in flight.
-    pub(crate) const REQUEST: Phase = Phase {
+    pub const REQUEST: Phase = Phase {
         name: key!("phase.request"),
         hint: key!("phase.request.hint"),
     };
     /// The response to the client is in flight.
-    pub(crate) const ANSWER: Phase = Phase {
+    pub const ANSWER: Phase = Phase {
         name: key!("phase.answer"),
         hint: key!("phase.answer.hint"),
     };
@@ -207,12 +207,12 @@ pub struct PropertyInfo {
 
 impl PropertyInfo {
     /// Returns the same property under the name and explanation that a protocol gives it.
-    pub(crate) fn renamed(self, name: TextKey, hint: TextKey) -> PropertyInfo {
+    pub fn renamed(self, name: TextKey, hint: TextKey) -> PropertyInfo {
         PropertyInfo { name, hint, ..self }
     }
 
     /// Returns the same property, guaranteed only if `guaranteed` is true.
-    pub(crate) fn guaranteed_if(self, guaranteed: bool) -> PropertyInfo {
+    pub fn guaranteed_if(self, guaranteed: bool) -> PropertyInfo {
         PropertyInfo { guaranteed, ..self }
     }
 

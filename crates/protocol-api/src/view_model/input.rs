@@ -93,7 +93,7 @@ impl<'a, P: Protocol> ClusterSnapshot<'a, P> {
     }
 
     /// Returns the nodes that are up.
-    pub(crate) fn running_nodes(&self) -> NodeSet {
+    pub fn running_nodes(&self) -> NodeSet {
         (0..self.nodes.len() as u8)
             .map(NodeId)
             .filter(|n| self.nodes[n.index()].status == NodeStatus::Up)

@@ -1,14 +1,13 @@
 //! Bracha's reliable broadcast with one Byzantine node, which may send either of two values to any
 //! node in any order. All properties hold with four nodes, but not with three.
 
+use quorate_check::cluster::Cluster;
+use quorate_check::cluster::budgets::Budgets;
+use quorate_check::cluster::scripted_clients::ScriptedClients;
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key, LogCommand, RequestId};
+use quorate_protocol_api::{PropertyId, Protocol, Slot};
 use quorate_protocols::bracha::{Bracha, Defects, Message, VoteKind};
-use quorate_protocols::{PropertyId, Protocol, Slot};
-
-use crate::cluster::Cluster;
-use crate::cluster::budgets::Budgets;
-use crate::cluster::scripted_clients::ScriptedClients;
 
 /// The only broadcast in the model.
 const SLOT: Slot = 0;

@@ -142,7 +142,7 @@ impl ParamValue {
 }
 
 /// The [`ParamError::id`] of an error in the scenario's `protocol` field.
-pub(crate) const PROTOCOL: &str = "protocol";
+pub const PROTOCOL: &str = "protocol";
 /// The [`ParamError::id`] of an error in the scenario's list of disabled rules.
 pub(crate) const DISABLED_RULES: &str = "disabled_rules";
 
@@ -173,7 +173,7 @@ impl ParamError {
         msg!("error.param", field = field.as_str(), reason = self.reason)
     }
 
-    pub(crate) fn new(id: &str, reason: LocalizedMsg) -> ParamError {
+    pub fn new(id: &str, reason: LocalizedMsg) -> ParamError {
         ParamError {
             id: id.to_owned(),
             reason,
@@ -193,7 +193,7 @@ impl ParamError {
     }
 
     /// Creates the error for a value that is not among the `known` options.
-    pub(crate) fn not_one_of<'a>(id: &str, known: impl IntoIterator<Item = &'a str>) -> ParamError {
+    pub fn not_one_of<'a>(id: &str, known: impl IntoIterator<Item = &'a str>) -> ParamError {
         let known: Vec<&str> = known.into_iter().collect();
         ParamError::new(id, msg!("file.one_of", known = known.join(", ").as_str()))
     }

@@ -12,10 +12,8 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key, RequestId};
 
-use crate::common::log::Entry;
-use crate::common::state_machine::KvStateMachine;
+use crate::Protocol;
 use crate::inspect::LogView;
-use crate::{Protocol, Slot};
 
 /// The maximum number of items shown from a list. Earlier items are replaced by a count.
 const MAX_LISTED_ITEMS: usize = 6;
@@ -32,7 +30,7 @@ pub struct InspectorField {
 }
 
 impl InspectorField {
-    pub(crate) fn new(name: &str, explanation: TextKey, value: impl FieldValue) -> InspectorField {
+    pub fn new(name: &str, explanation: TextKey, value: impl FieldValue) -> InspectorField {
         InspectorField {
             name: name.to_owned(),
             explanation,
@@ -42,12 +40,12 @@ impl InspectorField {
 }
 
 /// Creates a `Vec<InspectorField>` from rows of the form `name: explanation key => value`.
+#[macro_export]
 macro_rules! fields {
     ($($name:literal: $explanation:literal => $value:expr),* $(,)?) => {
         vec![$($crate::fields::InspectorField::new($name, quorate_core::key!($explanation), $value)),*]
     };
 }
-pub(crate) use fields;
 
 /// A protocol that can list the contents of its state and messages.
 pub trait ListFields: Protocol {
@@ -87,65 +85,8 @@ pub trait ListFields: Protocol {
     }
 }
 
-/// Implements [`ListFields`] for `AnyProtocol`, given the names of its variants.
-macro_rules! forward_list_fields {
-    ($($name:ident),*) => {
-        // A method that is not forwarded would silently use the trait's default.
-        #[deny(clippy::missing_trait_methods)]
-        impl ListFields for AnyProtocol {
-            fn durable_fields(&self, me: NodeId, durable: &AnyDurable) -> Vec<InspectorField> {
-                match (self, durable) {
-                    $((Self::$name(protocol), AnyDurable::$name(durable)) => {
-                        protocol.durable_fields(me, durable)
-                    })*
-                    _ => unreachable!("{SAME_PROTOCOL}"),
-                }
-            }
-
-            fn volatile_fields(
-                &self,
-                me: NodeId,
-                durable: &AnyDurable,
-                volatile: &AnyVolatile,
-            ) -> Vec<InspectorField> {
-                match (self, durable, volatile) {
-                    $((
-                        Self::$name(protocol),
-                        AnyDurable::$name(durable),
-                        AnyVolatile::$name(volatile),
-                    ) => protocol.volatile_fields(me, durable, volatile),)*
-                    _ => unreachable!("{SAME_PROTOCOL}"),
-                }
-            }
-
-            fn message_fields(&self, from: NodeId, message: &AnyMessage) -> Vec<InspectorField> {
-                match (self, message) {
-                    $((Self::$name(protocol), AnyMessage::$name(message)) => {
-                        protocol.message_fields(from, message)
-                    })*
-                    _ => unreachable!("{SAME_PROTOCOL}"),
-                }
-            }
-
-            fn request_fields(&self, id: RequestId, command: Command) -> Vec<InspectorField> {
-                match self { $(Self::$name(protocol) => protocol.request_fields(id, command)),* }
-            }
-
-            fn response_fields(
-                &self,
-                from: NodeId,
-                id: RequestId,
-                result: LocalizedMsg,
-            ) -> Vec<InspectorField> {
-                match self { $(Self::$name(protocol) => protocol.response_fields(from, id, result)),* }
-            }
-        }
-    };
-}
-pub(crate) use forward_list_fields;
-
 /// A value that an [`InspectorField`] can show.
-pub(crate) trait FieldValue {
+pub trait FieldValue {
     /// Formats the value as one or more items.
     fn into_items(self) -> Vec<LocalizedMsg>;
 }
@@ -192,13 +133,6 @@ impl<T: FieldValue> FieldValue for Vec<T> {
     }
 }
 
-/// The values of all keys that have one, such as "x = 7".
-impl FieldValue for &KvStateMachine {
-    fn into_items(self) -> Vec<LocalizedMsg> {
-        stored_values(|key| self.value(key)).into_items()
-    }
-}
-
 /// The entries of a log, numbered from 1.
 impl FieldValue for LogView {
     fn into_items(self) -> Vec<LocalizedMsg> {
@@ -219,12 +153,12 @@ impl FieldValue for LogView {
 
 /// A number for each of several nodes, such as Raft's `nextIndex[]`. Nodes with the same number
 /// share an item, which keeps the list short in a large cluster.
-pub(crate) struct PerNode(BTreeMap<u32, NodeSet>);
+pub struct PerNode(BTreeMap<u32, NodeSet>);
 
 impl PerNode {
     /// Pairs `numbers`, which has one element per node in id order, with the nodes. Nodes outside
     /// `nodes` are left out.
-    pub(crate) fn new(nodes: NodeSet, numbers: impl Iterator<Item = u32>) -> PerNode {
+    pub fn new(nodes: NodeSet, numbers: impl Iterator<Item = u32>) -> PerNode {
         let mut groups = BTreeMap::new();
         for (node, number) in (0..=u8::MAX).map(NodeId).zip(numbers) {
             if nodes.contains(node) {
@@ -247,7 +181,7 @@ impl FieldValue for PerNode {
 }
 
 /// Formats a log entry, such as "2: x = 7 (term 1)".
-pub(crate) fn entry_item(index: u32, command: Command, term: LocalizedMsg) -> LocalizedMsg {
+pub fn entry_item(index: u32, command: Command, term: LocalizedMsg) -> LocalizedMsg {
     msg!(
         "field.value.entry",
         index = index,
@@ -256,29 +190,17 @@ pub(crate) fn entry_item(index: u32, command: Command, term: LocalizedMsg) -> Lo
     )
 }
 
-/// Formats consecutive log entries, numbered from `first_index`.
-pub(crate) fn entry_items<'a, Extra: 'a>(
-    first_index: Slot,
-    entries: impl IntoIterator<Item = &'a Entry<Extra>>,
-    term_label: fn(u32) -> LocalizedMsg,
-) -> Vec<LocalizedMsg> {
-    let numbered = (first_index..).zip(entries);
-    let items = numbered
-        .map(|(index, entry)| entry_item(index, entry.log_command.command, term_label(entry.term)));
-    items.collect()
-}
-
 /// Returns the value of each key that has one, as the write that would store it.
-pub(crate) fn stored_values(value_of: impl Fn(Key) -> Option<u32>) -> Vec<Command> {
+pub fn stored_values(value_of: impl Fn(Key) -> Option<u32>) -> Vec<Command> {
     let write = |key| value_of(key).map(|value| Command::Write { key, value });
     (0..Key::COUNT).map(Key).filter_map(write).collect()
 }
 
-pub(crate) fn term_label(term: u32) -> LocalizedMsg {
+pub fn term_label(term: u32) -> LocalizedMsg {
     msg!("log.term", term = term)
 }
 
-pub(crate) fn epoch_label(epoch: u32) -> LocalizedMsg {
+pub fn epoch_label(epoch: u32) -> LocalizedMsg {
     msg!("log.epoch", epoch = epoch)
 }
 

@@ -19,7 +19,7 @@ pub struct PhaseChartState {
 
 impl PhaseChartState {
     /// No phase is active or completed.
-    pub(crate) const NONE: PhaseChartState = PhaseChartState {
+    pub const NONE: PhaseChartState = PhaseChartState {
         active: 0,
         completed: 0,
     };
@@ -30,7 +30,7 @@ impl PhaseChartState {
     };
 
     /// Returns the state in which `phase` is active and all earlier phases are completed.
-    pub(crate) const fn at(phase: usize) -> PhaseChartState {
+    pub const fn at(phase: usize) -> PhaseChartState {
         PhaseChartState {
             active: 1 << phase,
             completed: (1 << phase) - 1,

@@ -142,18 +142,18 @@ impl RuleStatus {
 }
 
 impl Operand {
-    pub(crate) fn new(name: &'static str, value: impl FieldValue) -> Operand {
+    pub fn new(name: &'static str, value: impl FieldValue) -> Operand {
         let values = value.into_items();
         Operand { name, values }
     }
 }
 
 /// Formats a set as "nodes 1 and 3", which cannot be mistaken for a count.
-pub(crate) fn nodes_label(nodes: NodeSet) -> Option<LocalizedMsg> {
+pub fn nodes_label(nodes: NodeSet) -> Option<LocalizedMsg> {
     (!nodes.is_empty()).then(|| msg!("operand.nodes", nodes = nodes))
 }
 
 /// Formats the size of a quorum, such as "2 of 3 nodes".
-pub(crate) fn quorum_label(required: u8, total: u8) -> LocalizedMsg {
+pub fn quorum_label(required: u8, total: u8) -> LocalizedMsg {
     msg!("operand.quorum", required = required, total = total)
 }

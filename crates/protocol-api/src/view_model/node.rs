@@ -10,8 +10,8 @@ use super::tally::Tally;
 use super::{
     LogEntryView, LogViewModel, MessageViewModel, NodeStatus, NodeViewModel, SemanticColor,
 };
-use crate::inspect::{Inspect, LogView, MessageReport, VoteCount, message_report};
-use crate::{MessageBody, Slot};
+use crate::inspect::{Inspect, LogView, MessageReport, VoteCount};
+use crate::{MessageBody, Slot, message_report};
 
 /// The number of log slots that fit in the widest layout.
 const MAX_VISIBLE_SLOTS: usize = 32;

@@ -1,5 +1,5 @@
-//! A user-defined protocol, written in a subset of Python and run by the [`quorate_python`]
-//! bytecode interpreter.
+//! A user-defined protocol, written in a subset of Python and run by the
+//! [bytecode interpreter](crate::vm).
 //!
 //! Every node runs the same program. Everything reachable from `self.disk` is durable, and all
 //! other state is lost on restart. Client commands invoke the methods `write`, `read`, `swap` and
@@ -17,16 +17,15 @@ use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
-use quorate_python::ast::{SourceOffset, Symbol};
-use quorate_python::error::ErrorCategory;
-use quorate_python::value::{Obj, Packet, Val, display_string, str_value};
-use quorate_python::vm::{
-    Caller as RemoteCaller, DurableState, RuntimeError, Timer, Vm, VmOutput, VolatileState,
+use quorate_protocol_api::{
+    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, TimerDuration,
 };
 
-use crate::{
-    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, StepContext,
-    TimerDuration,
+use crate::ast::{SourceOffset, Symbol};
+use crate::error::ErrorCategory;
+use crate::value::{Obj, Packet, Val, display_string, str_value};
+use crate::vm::{
+    Caller as RemoteCaller, DurableState, RuntimeError, Timer, Vm, VmOutput, VolatileState,
 };
 pub use inspect::build;
 pub use source::SharedProgram;
@@ -150,12 +149,23 @@ impl Protocol for ScriptedProtocol {
             volatile: &mut volatile,
             clock: Micros::ZERO,
         };
-        StepContext::new(self, me, state, out).start();
+        StepContext {
+            config: self,
+            me,
+            state,
+            out,
+        }
+        .start();
         volatile
     }
 
     fn step(&self, me: NodeId, state: State<'_, Self>, input: Input<Self>, out: &mut Outbox<Self>) {
-        let mut cx = StepContext::new(self, me, state, out);
+        let mut cx = StepContext {
+            config: self,
+            me,
+            state,
+            out,
+        };
         match input {
             Input::Request { id, command } => cx.on_request(id, command),
             Input::Message { from, message } => cx.run(|vm| match message {
@@ -229,11 +239,19 @@ impl Protocol for ScriptedProtocol {
     }
 }
 
-impl StepContext<'_, ScriptedProtocol> {
+/// Everything that a handler needs during one step.
+struct StepContext<'a> {
+    config: &'a ScriptedProtocol,
+    me: NodeId,
+    state: State<'a, ScriptedProtocol>,
+    out: &'a mut Outbox<ScriptedProtocol>,
+}
+
+impl StepContext<'_> {
     fn start(&mut self) {
-        let was_error_free = self.durable.error.is_none();
+        let was_error_free = self.state.durable.error.is_none();
         let program = &self.config.program;
-        let vm = Vm::start(program, self.me.0, self.config.nodes, self.durable);
+        let vm = Vm::start(program, self.me.0, self.config.nodes, self.state.durable);
         self.finish(vm, was_error_free);
     }
 
@@ -253,7 +271,7 @@ impl StepContext<'_, ScriptedProtocol> {
             heap: Vec::new(),
             vals: args,
         };
-        self.volatile.requests.push((id, command));
+        self.state.volatile.requests.push((id, command));
         self.run(|vm| {
             vm.call(
                 method,
@@ -265,19 +283,19 @@ impl StepContext<'_, ScriptedProtocol> {
 
     /// Runs `work` on the resumed VM and applies the resulting effects.
     fn run(&mut self, work: impl FnOnce(&mut Vm<'_>)) {
-        let was_error_free = self.durable.error.is_none();
-        let memory = std::mem::take(&mut self.volatile.memory);
+        let was_error_free = self.state.durable.error.is_none();
+        let memory = std::mem::take(&mut self.state.volatile.memory);
         let program = &self.config.program;
         let (me, nodes) = (self.me.0, self.config.nodes);
-        let mut vm = Vm::resume(program, me, nodes, self.durable, memory);
+        let mut vm = Vm::resume(program, me, nodes, self.state.durable, memory);
         work(&mut vm);
         self.finish(vm, was_error_free);
     }
 
     fn finish(&mut self, vm: Vm<'_>, was_error_free: bool) {
-        let (memory, effects) = vm.finish(self.durable);
-        self.volatile.memory = memory;
-        if was_error_free && self.durable.error.is_some() {
+        let (memory, effects) = vm.finish(self.state.durable);
+        self.state.volatile.memory = memory;
+        if was_error_free && self.state.durable.error.is_some() {
             // The property monitor inspects durable state only after a storage event. Emit one that
             // changes nothing, so that the monitor finds the recorded error.
             self.out.emit(ProtocolEvent::Compacted { below: 0 });
@@ -332,7 +350,7 @@ impl StepContext<'_, ScriptedProtocol> {
     }
 
     fn respond(&mut self, id: RequestId, returned: &Val) {
-        let requests = &mut self.volatile.requests;
+        let requests = &mut self.state.volatile.requests;
         // A duplicated request has two entries and is answered twice.
         let Some(index) = requests.iter().position(|(pending, _)| *pending == id) else {
             return;
@@ -354,11 +372,12 @@ impl StepContext<'_, ScriptedProtocol> {
     /// Records a runtime error for a read that returned an unsupported type, such as a list or a
     /// string. The consistency checker could not detect that otherwise.
     fn report_invalid_read(&mut self, returned: &Val) {
-        if self.durable.error.is_some() {
+        if self.state.durable.error.is_some() {
             return;
         }
-        self.durable.error = Some(RuntimeError {
+        self.state.durable.error = Some(RuntimeError {
             offset: self
+                .state
                 .volatile
                 .memory
                 .last_output_offset

@@ -29,7 +29,7 @@ const MAX_SHOWN_CONFIRMATIONS: u8 = 30;
 
 /// Converts a number of confirming blocks to the `yes` and `members` sets of a [`Tally`], with one
 /// element per block. `members` has room for at least one block that has not been mined yet.
-pub(crate) fn confirmation_sets(confirmations: u32, required: u8) -> (NodeSet, NodeSet) {
+pub fn confirmation_sets(confirmations: u32, required: u8) -> (NodeSet, NodeSet) {
     let confirmations = confirmations.min(MAX_SHOWN_CONFIRMATIONS.into()) as u8;
     (
         NodeSet::all(confirmations),

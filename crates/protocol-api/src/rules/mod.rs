@@ -17,7 +17,7 @@ mod rule;
 use crate::{Outbox, Protocol};
 pub use decision_point::DecisionPoint;
 pub use record::{DecisionRecord, Operand, RuleCheck, RuleStatus};
-pub(crate) use record::{nodes_label, quorum_label};
+pub use record::{nodes_label, quorum_label};
 pub use rule::Rule;
 
 /// Forces the outcome of a rule the first time that a step checks it.
@@ -32,6 +32,7 @@ pub struct RuleOverride {
 /// `disabled` is set by a deliberate bug, and makes the rule always hold. `state` and `message`
 /// list the values that the condition reads, as `"name" => value`. They are evaluated only if the
 /// outbox is recording.
+#[macro_export]
 macro_rules! check {
     (
         $out:expr, $rule:ident, $holds:expr,
@@ -57,11 +58,10 @@ macro_rules! check {
         }
     }};
 }
-pub(crate) use check;
 
 /// Applies the overrides of one step and collects the rules that it checks.
 #[derive(Debug)]
-pub(crate) struct RuleRecorder {
+pub struct RuleRecorder {
     /// The overrides that have not been applied yet.
     overrides: Vec<RuleOverride>,
     decisions: Vec<DecisionRecord>,
@@ -69,7 +69,7 @@ pub(crate) struct RuleRecorder {
 
 impl RuleRecorder {
     /// Records a check, and returns whether the handler must treat the rule as holding.
-    pub(crate) fn record(&mut self, mut check: RuleCheck) -> bool {
+    pub fn record(&mut self, mut check: RuleCheck) -> bool {
         let rule = check.rule;
         let forced = self.overrides.iter().rfind(|forced| forced.rule == rule);
         if let Some(forced) = forced {

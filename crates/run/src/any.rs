@@ -4,28 +4,29 @@
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, Key, RequestId};
-
-use crate::bracha::Bracha;
-use crate::extensions::DecisionLabels;
-use crate::fenced_lock::FencedLock;
-use crate::fields::{InspectorField, ListFields, forward_list_fields};
-use crate::inspect::{Inspect, LogView, MessageReport, NodeReport};
-use crate::kafka_isr::KafkaIsr;
-use crate::nakamoto::Nakamoto;
-use crate::paxos::multi::MultiPaxos;
-use crate::paxos::single::SinglePaxos;
-use crate::pbft::Pbft;
-use crate::primary_backup::PrimaryBackup;
-use crate::queue::WorkQueue;
-use crate::raft::Raft;
-use crate::register::Register;
-use crate::rules::DecisionPoint;
-use crate::scripted::ScriptedProtocol;
-use crate::view_model::ProtocolInfo;
-use crate::vote::ballotless::BallotlessVote;
-use crate::vote::coordinator::CoordinatorVote;
-use crate::zab::Zab;
-use crate::{Capabilities, Input, Outbox, Output, Protocol, Slot, SlotContent, State};
+use quorate_protocol_api::extensions::{ChainView, DecisionLabels, SourceView};
+use quorate_protocol_api::fields::{InspectorField, ListFields};
+use quorate_protocol_api::inspect::{Inspect, LogView, MessageReport, NodeReport};
+use quorate_protocol_api::rules::DecisionPoint;
+use quorate_protocol_api::view_model::ProtocolInfo;
+use quorate_protocol_api::{
+    Capabilities, Input, Outbox, Output, Protocol, Slot, SlotContent, State,
+};
+use quorate_protocols::bracha::Bracha;
+use quorate_protocols::fenced_lock::FencedLock;
+use quorate_protocols::kafka_isr::KafkaIsr;
+use quorate_protocols::nakamoto::Nakamoto;
+use quorate_protocols::paxos::multi::MultiPaxos;
+use quorate_protocols::paxos::single::SinglePaxos;
+use quorate_protocols::pbft::Pbft;
+use quorate_protocols::primary_backup::PrimaryBackup;
+use quorate_protocols::queue::WorkQueue;
+use quorate_protocols::raft::Raft;
+use quorate_protocols::register::Register;
+use quorate_protocols::vote::ballotless::BallotlessVote;
+use quorate_protocols::vote::coordinator::CoordinatorVote;
+use quorate_protocols::zab::Zab;
+use quorate_python::protocol::ScriptedProtocol;
 
 const SAME_PROTOCOL: &str = "state and messages belong to the protocol of the run";
 
@@ -256,6 +257,33 @@ macro_rules! any_protocol {
                 }
             }
 
+            fn chain_view<'a>(
+                &'a self,
+                me: NodeId,
+                durable: &'a AnyDurable,
+                volatile: &'a AnyVolatile,
+            ) -> Option<Box<dyn ChainView + 'a>> {
+                match (self, durable, volatile) {
+                    $((
+                        Self::$name(protocol),
+                        AnyDurable::$name(durable),
+                        AnyVolatile::$name(volatile),
+                    ) => protocol.chain_view(me, durable, volatile),)*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
+            }
+
+            fn source_view(&self, durable: &AnyDurable, volatile: &AnyVolatile) -> Option<SourceView> {
+                match (self, durable, volatile) {
+                    $((
+                        Self::$name(protocol),
+                        AnyDurable::$name(durable),
+                        AnyVolatile::$name(volatile),
+                    ) => protocol.source_view(durable, volatile),)*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
+            }
+
             fn is_processing(&self, volatile: &AnyVolatile, request: RequestId) -> bool {
                 match (self, volatile) {
                     $((Self::$name(protocol), AnyVolatile::$name(volatile)) => {
@@ -339,7 +367,56 @@ macro_rules! any_protocol {
             }
         }
 
-        forward_list_fields!($($name),*);
+        // A method that is not forwarded would silently use the trait's default.
+        #[deny(clippy::missing_trait_methods)]
+        impl ListFields for AnyProtocol {
+            fn durable_fields(&self, me: NodeId, durable: &AnyDurable) -> Vec<InspectorField> {
+                match (self, durable) {
+                    $((Self::$name(protocol), AnyDurable::$name(durable)) => {
+                        protocol.durable_fields(me, durable)
+                    })*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
+            }
+
+            fn volatile_fields(
+                &self,
+                me: NodeId,
+                durable: &AnyDurable,
+                volatile: &AnyVolatile,
+            ) -> Vec<InspectorField> {
+                match (self, durable, volatile) {
+                    $((
+                        Self::$name(protocol),
+                        AnyDurable::$name(durable),
+                        AnyVolatile::$name(volatile),
+                    ) => protocol.volatile_fields(me, durable, volatile),)*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
+            }
+
+            fn message_fields(&self, from: NodeId, message: &AnyMessage) -> Vec<InspectorField> {
+                match (self, message) {
+                    $((Self::$name(protocol), AnyMessage::$name(message)) => {
+                        protocol.message_fields(from, message)
+                    })*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
+            }
+
+            fn request_fields(&self, id: RequestId, command: Command) -> Vec<InspectorField> {
+                match self { $(Self::$name(protocol) => protocol.request_fields(id, command)),* }
+            }
+
+            fn response_fields(
+                &self,
+                from: NodeId,
+                id: RequestId,
+                result: LocalizedMsg,
+            ) -> Vec<InspectorField> {
+                match self { $(Self::$name(protocol) => protocol.response_fields(from, id, result)),* }
+            }
+        }
     };
 }
 

@@ -4,34 +4,28 @@ use quorate_core::ids::{MAX_NODES, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key, LogCommand, RequestId};
 use quorate_core::{key, msg};
-use quorate_python::bytecode::{Program, line_column};
-use quorate_python::compiler::compile;
-use quorate_python::introspect::{PendingRpc, ReplyFilter};
-use quorate_python::value::{Obj, Packet, Val, display_string, is_truthy, write_display};
-use quorate_python::vm::{DurableState, Timer, WaitState};
-
-use super::{Message, PROTOCOL_ID, ScriptedProtocol, SharedProgram, Volatile};
-use crate::any::AnyProtocol;
-use crate::extensions::{DecisionLabels, NodeRef, SourceView};
-use crate::inspect::{
+use quorate_protocol_api::extensions::{DecisionLabels, SourceView};
+use quorate_protocol_api::inspect::{
     AGREEMENT, ELECTION_SAFETY, Inspect, LINEARIZABLE, MessageReport, NO_PROGRAM_FAILURE,
     NodeReport, REQUESTS_ANSWERED, VoteCount,
 };
-use crate::param_reader::ParamReader;
-use crate::params::ParamError;
-use crate::view_model::{Phase, ProtocolInfo, SemanticColor};
-use crate::{Protocol, Slot, param, phase, protocol_info};
+use quorate_protocol_api::param_reader::ParamReader;
+use quorate_protocol_api::params::ParamError;
+use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::{Protocol, Slot, param, phase, protocol_info};
+
+use super::{Message, PROTOCOL_ID, ScriptedProtocol, SharedProgram, Volatile};
+use crate::bytecode::{Program, line_column};
+use crate::compiler::compile;
+use crate::introspect::{PendingRpc, ReplyFilter};
+use crate::value::{Obj, Packet, Val, display_string, is_truthy, write_display};
+use crate::vm::{DurableState, Timer, WaitState};
 
 /// The default program. Links that omit the program rely on it, so its behavior must not change.
 const DEFAULT_PROGRAM: &str = include_str!("default.py");
 
 /// Builds the protocol from a scenario's parameters.
-pub fn build(reader: &mut ParamReader<'_>) -> Result<AnyProtocol, ParamError> {
-    read_config(reader).map(AnyProtocol::from)
-}
-
-/// Like [`build`], but returns the concrete type.
-pub(crate) fn read_config(reader: &mut ParamReader<'_>) -> Result<ScriptedProtocol, ParamError> {
+pub fn build(reader: &mut ParamReader<'_>) -> Result<ScriptedProtocol, ParamError> {
     let nodes = reader.node_count(param!(scripted, nodes), 1..=MAX_NODES, 3)?;
     let retry_writes = reader.switch(param!(scripted, retry_writes), false)?;
     let write_once = reader.switch(param!(scripted, write_once), false)?;
@@ -187,6 +181,19 @@ impl Inspect for ScriptedProtocol {
         volatile.requests.iter().any(|(id, _)| *id == request)
     }
 
+    fn source_view(&self, durable: &DurableState, volatile: &Volatile) -> Option<SourceView> {
+        let coroutines = volatile.memory.coroutine_views(&self.program, durable);
+        let current_lines = coroutines
+            .iter()
+            .map(|coroutine| (coroutine.line as u32, coroutine.wait == WaitState::Replies));
+        let error = durable.error.as_ref().map(|error| error.offset);
+        let offset = error.or(volatile.memory.last_output_offset);
+        Some(SourceView {
+            current_lines: current_lines.collect(),
+            last_line: offset.map(|offset| self.program.line_column(offset.0).0 as u32),
+        })
+    }
+
     fn describe_message(&self, message: &Message) -> MessageReport {
         let format_values = |vals: &[Val], heap: &[Obj]| {
             let format_value = |val: &Val| {
@@ -263,26 +270,6 @@ impl DecisionLabels for ScriptedProtocol {
             }
             other => msg!("anomaly.value", value = other),
         }
-    }
-}
-
-impl SourceView for NodeRef<'_, ScriptedProtocol> {
-    fn current_lines(&self) -> Vec<(u32, bool)> {
-        let coroutines = self
-            .volatile
-            .memory
-            .coroutine_views(&self.protocol.program, self.durable);
-        coroutines
-            .iter()
-            .map(|coroutine| (coroutine.line as u32, coroutine.wait == WaitState::Replies))
-            .collect()
-    }
-
-    fn last_source_line(&self) -> Option<u32> {
-        let error = self.durable.error.as_ref().map(|error| error.offset);
-        let offset = error.or(self.volatile.memory.last_output_offset)?;
-        let (line, _) = self.protocol.program.line_column(offset.0);
-        Some(line as u32)
     }
 }
 

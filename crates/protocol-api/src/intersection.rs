@@ -5,7 +5,7 @@ use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::key;
 
-use crate::common::quorum::Quorum;
+use crate::quorum::Quorum;
 
 /// The requirement that every quorum of one kind intersects every quorum of another kind.
 #[derive(Clone, PartialEq, Debug)]
@@ -33,7 +33,7 @@ impl QuorumIntersection {
     }
 
     /// Requires election quorums to intersect replication quorums.
-    pub(crate) fn for_leader(
+    pub fn for_leader(
         election_quorum: u8,
         replication_quorum: u8,
         nodes: u8,

@@ -6,7 +6,7 @@ use std::hash::{Hash, Hasher};
 use std::ops::Deref;
 use std::rc::Rc;
 
-use quorate_python::bytecode::Program;
+use crate::bytecode::Program;
 
 /// A shared handle to a compiled program. Equality and hashing use the source text.
 #[derive(Clone, Debug)]
