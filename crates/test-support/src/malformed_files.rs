@@ -4,7 +4,7 @@ use serde_json::Value;
 
 /// Yields each file's content and a substring that its error message must contain.
 pub fn files() -> impl Iterator<Item = (String, String)> {
-    include_str!("../../../tests/fixtures/malformed_files.jsonl")
+    include_str!("../fixtures/malformed_files.jsonl")
         .lines()
         .map(|line| {
             let case: Value = serde_json::from_str(line).expect("each line is JSON");

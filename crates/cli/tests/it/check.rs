@@ -93,7 +93,7 @@ fn duplicate_ids_and_likely_mistakes_are_reported() {
 
 #[test]
 fn output_does_not_depend_on_jobs() {
-    let directory = repo_path("tests/fixtures/scenarios");
+    let directory = repo_path("crates/run/tests/fixtures/scenarios");
     let check = |jobs| quorate(&["check", "--jobs", jobs]).arg(&directory).assert();
     check("4").success().stdout(check("1").text());
 }

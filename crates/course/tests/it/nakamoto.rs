@@ -133,7 +133,8 @@ fn slashable_votes_are_detected() {
     let double_vote =
         include_bytes!("../../../../static/scenarios/ethereum-double-votes.json").as_slice();
     let surround_vote =
-        include_bytes!("../../../../tests/fixtures/scenarios/casper-surround-vote.json").as_slice();
+        include_bytes!("../../../run/tests/fixtures/scenarios/casper-surround-vote.json")
+            .as_slice();
     assert_slashed_between(double_vote, 3_400, 3_500);
     assert_slashed_between(surround_vote, 5_200, 5_300);
 }

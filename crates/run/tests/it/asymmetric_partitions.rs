@@ -310,8 +310,7 @@ fn isolated_client_is_diagnosed() {
 /// no single node is the cause.
 #[test]
 fn dueling_candidates_have_no_single_blocker() {
-    let file = include_bytes!("../../../../tests/fixtures/scenarios/raft-hub-never-campaigns.json")
-        .as_slice();
+    let file = include_bytes!("../fixtures/scenarios/raft-hub-never-campaigns.json").as_slice();
     let scenario = scenario_file(file).expect("the file is valid").scenario();
     let mut run = open(&scenario).expect("the scenario is valid");
     advance_secs(&mut run, 60);

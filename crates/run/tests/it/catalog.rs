@@ -74,7 +74,7 @@ fn bundled_scenarios_meet_their_expectations() {
 
 #[test]
 fn regression_scenarios_meet_their_expectations() {
-    for path in list_repo_dir("tests/fixtures/scenarios") {
+    for path in list_repo_dir("crates/run/tests/fixtures/scenarios") {
         let bytes = std::fs::read(&path).expect("the file is readable");
         let file = parse::scenario_file(&bytes).expect("the file parses");
         let mut run = open(&file.scenario()).expect("the scenario is valid");

@@ -102,7 +102,7 @@ fn trace_hashes_match_snapshot() {
         format!("{name} {:016x}", digest(&scenario))
     });
     insta::with_settings!({
-        snapshot_path => repo_path("tests/fixtures/golden"),
+        snapshot_path => repo_path("crates/run/tests/fixtures"),
         prepend_module_to_snapshot => false,
         omit_expression => true,
     }, {

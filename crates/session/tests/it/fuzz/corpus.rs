@@ -29,7 +29,7 @@ impl Corpus {
             "static/lessons",
             "static/lectures",
             "static/tasks",
-            "tests/fixtures/scenarios",
+            "crates/run/tests/fixtures/scenarios",
         ];
         let defaults = PROTOCOLS
             .iter()
