@@ -7,4 +7,3 @@ mod locales;
 mod panels;
 mod skeleton;
 mod styles;
-mod wording;
