@@ -18,7 +18,7 @@ use quorate_app::app::App;
 use quorate_app::context::AppContext;
 use quorate_app::widgets::number_field::NumberField;
 use quorate_core::i18n::Lang;
-use quorate_test_support::{golden, golden_links, malformed_files};
+use quorate_test_support::{golden, malformed_files};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::{wasm_bindgen_test, wasm_bindgen_test_configure};
 use web_sys::Element;
@@ -149,18 +149,9 @@ async fn animation_stops_when_app_is_destroyed() {
     root.remove();
 }
 
-/// Native tests check the same golden hashes.
+/// A native test checks the same file.
 #[wasm_bindgen_test]
-fn run_hashes_match_native_build() {
-    for (name, scenario, until, hash) in golden::runs() {
-        let mut run = quorate_run::open(&scenario).expect("the scenario is valid");
-        run.advance_to(until);
-        assert_eq!(run.hash(), hash, "{name}");
-    }
-}
-
-/// Covers old and malformed links too.
-#[wasm_bindgen_test]
-fn links_decode_as_in_native_build() {
-    golden_links::assert_all();
+fn links_and_hashes_match_native_build() {
+    let expected = include_str!("../crates/test-support/fixtures/golden_links.txt");
+    assert_eq!(golden::snapshot(), expected);
 }

@@ -1,6 +1,7 @@
 //! Actions that a user or a scenario applies to a running cluster: faults, repairs and requests.
 //!
-//! Permalinks and run hashes depend on the order of the variants and fields, so never reorder them.
+//! Permalinks and run hashes depend on the order of the variants and fields, so reordering them changes
+//! the link format.
 
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, MAX_CLIENTS, Micros, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command};

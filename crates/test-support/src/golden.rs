@@ -1,16 +1,100 @@
-//! Golden runs with pinned state hashes.
+//! A snapshot of links and the hashes of their runs.
 //!
-//! Native and browser tests share this table, which catches both platform-dependent behavior and
-//! changes that would break existing permalinks.
+//! Native and browser tests compare it with the same file, which catches both platform-dependent
+//! behavior and unintended changes to links.
 
-use quorate_core::ids::{Micros, NodeId, NodeSet};
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+use base64::Engine as _;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_run::view_model::BranchId;
+use quorate_run::{PROTOCOLS, Run, restore_run};
 use quorate_sim::action::{Action, LinkOverride, MessageKey, TimedAction};
 use quorate_sim::delay::Delay;
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_sim::rng::{KeyedRng, RngPurpose};
+use quorate_sim::scenario::{catalog, permalink};
 
-/// Returns the name, scenario, end time and expected hash of each golden run.
-pub fn runs() -> Vec<(&'static str, Scenario, Micros, u64)> {
-    let ms = Micros::from_millis;
+use crate::{millis as ms, open_link, open_scenario};
+
+/// Returns one line for each golden run, with its name, its link and the hash of each branch, and
+/// then the results of opening corrupted copies of those links.
+pub fn snapshot() -> String {
+    let branched = PROTOCOLS.iter().map(|(id, ..)| (*id, branched_run(id)));
+    let mut snapshot = String::new();
+    let mut links = Vec::new();
+    for (name, run) in fault_runs().into_iter().chain(branched) {
+        let link = permalink::encode_tree(&run.to_tree());
+        let hashes = branch_hashes(run);
+        assert_eq!(branch_hashes(open_link(&link)), hashes, "{name}");
+        writeln!(snapshot, "{name} {link} {hashes}").expect("a string can grow");
+        links.push(link);
+    }
+    for (result, count) in open_corrupted(&links) {
+        writeln!(snapshot, "corrupted: {count} {result}").expect("a string can grow");
+    }
+    snapshot
+}
+
+fn branch_hashes(mut run: Run) -> String {
+    let hashes = run.branch_summaries().into_iter().map(|branch| {
+        run.switch_branch(branch.id);
+        run.seek_to_time(branch.end.at);
+        format!("{:016x}", run.hash())
+    });
+    hashes.collect::<Vec<_>>().join(" ")
+}
+
+/// Opens copies of the links in which one byte is replaced, and counts the results by message key.
+fn open_corrupted(links: &[String]) -> BTreeMap<&'static str, u32> {
+    const COPIES: usize = 500;
+    // Errors occur before the replay, so a short one is enough.
+    const MAX_EVENTS: u64 = 200;
+    let mut rng = KeyedRng::new(0, RngPurpose::Command, 11, 0);
+    let mut counts = BTreeMap::new();
+    for link in links.iter().cycle().take(COPIES) {
+        let mut bytes = URL_SAFE_NO_PAD.decode(link).expect("the link is base64");
+        let index = rng.between(0, bytes.len() as u64 - 1) as usize;
+        bytes[index] = rng.between(0, u8::MAX.into()) as u8;
+        let opened = permalink::decode_tree(&URL_SAFE_NO_PAD.encode(bytes))
+            .and_then(|tree| restore_run(&tree, MAX_EVENTS));
+        let result = opened.map_or_else(|error| error.key.name(), |_| "opens");
+        *counts.entry(result).or_default() += 1;
+    }
+    counts
+}
+
+/// Returns a run of busy clients with several branches, grouped actions, an undone action and a
+/// named branch.
+fn branched_run(protocol: &str) -> Run {
+    let mut scenario = catalog::default_for_protocol(protocol);
+    scenario.clients.count = 2;
+    scenario.clients.request_interval = Some(ms(150));
+    scenario.clients.read_percent = 40;
+    scenario.clients.keys = 2;
+    scenario.network.loss_permille = 20;
+    let mut run = open_scenario(&scenario);
+    run.advance_to(ms(1_500));
+    let faults: [(u64, &[Action]); 3] = [
+        (400, &[Action::Kill(NodeId(1)), Action::Restart(NodeId(1))]),
+        (700, &[Action::Isolate(NodeId(2))]),
+        (300, &[Action::Pause(NodeId(0))]),
+    ];
+    for (at, actions) in faults {
+        run.seek_to_time(ms(at));
+        run.act_as_group(actions).expect("the actions apply");
+        run.advance_to(ms(at + 900));
+    }
+    run.undo().expect("a node was paused");
+    run.advance_to(ms(2_000));
+    run.rename_branch(BranchId(1), "第一个 one")
+        .expect("the name is valid");
+    run
+}
+
+/// Returns runs of the majority vote that cover the delay distributions and most kinds of faults.
+fn fault_runs() -> [(&'static str, Run); 5] {
     let default_scenario = catalog::default_scenario();
     let mut lossy = catalog::vote("peer", 6);
     lossy.seed = 42;
@@ -103,17 +187,16 @@ pub fn runs() -> Vec<(&'static str, Scenario, Micros, u64)> {
         action,
     });
     mixed_faults.schedule.extend(actions);
-    let pinned = vec![
-        ("mixed faults", mixed_faults, ms(6_000), 0x2fd37d38604c646f),
-        ("default", default_scenario, ms(3_000), 0x218b7007ccf8dc2),
-        ("lossy", lossy, ms(10_000), 0xd9175109b6f37c90),
-        ("exponential", exponential, ms(5_000), 0x74f6a81cd3e2dfe9),
-        ("partitioned", partitioned, ms(6_000), 0xefb3f48b60a3b121),
-    ];
-    // The hashes were recorded with scenario version 1.
-    let as_version_1 = |(name, mut scenario, until, hash): (_, Scenario, _, _)| {
-        scenario.version = 1;
-        (name, scenario, until, hash)
-    };
-    pinned.into_iter().map(as_version_1).collect()
+    [
+        ("default", default_scenario, ms(3_000)),
+        ("mixed-faults", mixed_faults, ms(6_000)),
+        ("lossy", lossy, ms(10_000)),
+        ("exponential", exponential, ms(5_000)),
+        ("partitioned", partitioned, ms(6_000)),
+    ]
+    .map(|(name, scenario, until)| {
+        let mut run = open_scenario(&scenario);
+        run.advance_to(until);
+        (name, run)
+    })
 }

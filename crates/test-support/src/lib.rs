@@ -11,8 +11,6 @@ pub mod any_scenario;
 pub mod fault_harness;
 #[cfg(feature = "engine")]
 pub mod golden;
-#[cfg(feature = "engine")]
-pub mod golden_links;
 pub mod malformed_files;
 #[cfg(feature = "engine")]
 mod scenarios;

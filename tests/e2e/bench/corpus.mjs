@@ -6,12 +6,12 @@ const afterOneHour = (scenario) => `#s=${scenario}&at=999999999.3600000000`;
 /** Links to positions late in a run. Each client sends a request every millisecond. */
 export const LINKS = {
   // 101 nodes, 16 clients and no message delay.
-  voting: afterOneHour("AQIEdm90ZQEFbm9kZXMAZQAAAAAAAAEQ4MZbAegHAA"),
-  all_to_all_voting: afterOneHour("AQIEdm90ZQIEbW9kZQEEcGVlcgVub2RlcwBlAAAAAAAAARDgxlsB6AcA"),
-  raft: afterOneHour("AQIEcmFmdAEFbm9kZXMAZQAAAAAAAAEQ4MZbAegHAA"),
-  register: afterOneHour("AQIIcmVnaXN0ZXIBBW5vZGVzAGUAAAAAAAABEODGWwHoBwA"),
+  voting: afterOneHour("BQR2b3RlAQVub2RlcwBlAAAAAAAAARDgxlsB6AcAAAABAQAAAAAAAA"),
+  all_to_all_voting: afterOneHour("BQR2b3RlAgRtb2RlAQRwZWVyBW5vZGVzAGUAAAAAAAABEODGWwHoBwAAAAEBAAAAAAAA"),
+  raft: afterOneHour("BQRyYWZ0AQVub2RlcwBlAAAAAAAAARDgxlsB6AcAAAABAQAAAAAAAA"),
+  register: afterOneHour("BQhyZWdpc3RlcgEFbm9kZXMAZQAAAAAAAAEQ4MZbAegHAAAAAQEAAAAAAAA"),
   // Five nodes and four clients, which build up a long log and a long client history.
-  long_raft_log: afterOneHour("AQIEcmFmdAEFbm9kZXMABQAAAaCcAYDxBAAAAQTgxlsB6AcA"),
+  long_raft_log: afterOneHour("BQRyYWZ0AQVub2RlcwAFAAABoJwBgPEEAAABBODGWwHoBwAAAAEBAAAAAAAA"),
 };
 
 const BUSY_CLIENTS = { count: 16, request_interval: "1ms" };

@@ -10,8 +10,8 @@ const SAMPLE_DURATION_MS = 3_000;
 const WARM_UP_MS = 1_500;
 
 // Majority voting, with one client that sends a request every 100 ms.
-const FIVE_NODES = "#s=AQIEdm90ZQEFbm9kZXMABQAAAaCcAYDxBAAAAQHgxlsBoI0GAA&play";
-const THIRTY_ONE_NODES = "#s=AQIEdm90ZQEFbm9kZXMAHwAAAaCcAYDxBAAAAQHgxlsBoI0GAA&play";
+const FIVE_NODES = "#s=BQR2b3RlAQVub2RlcwAFAAABoJwBgPEEAAABAeDGWwGgjQYAAAABAQAAAAAAAA&play";
+const THIRTY_ONE_NODES = "#s=BQR2b3RlAQVub2RlcwAfAAABoJwBgPEEAAABAeDGWwGgjQYAAAABAQAAAAAAAA&play";
 
 /** Runs in the page. Counts the animation frames in about `durationMs`. */
 async function countFrames(durationMs) {

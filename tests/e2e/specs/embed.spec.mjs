@@ -147,7 +147,7 @@ test("invalid commands are rejected with a reason", SOAK, async ({ host }) => {
     [{ do: "goTo", step: "<b>" }, /^ms:/],
     [{ do: "goTo", step: 2 ** 60 }, /^step:/],
     [{ do: "open", run: "s=" }, /^run:/],
-    [{ do: "open", run: "s=AQAA" }, /corrupted/],
+    [{ do: "open", run: "s=BQAA" }, /corrupted/],
   ]) {
     await host.send(command);
     expect((await host.receive("refused")).why, JSON.stringify(command)).toMatch(reason);

@@ -69,8 +69,9 @@ test("conflicting settings are reported at both fields", SOAK, async ({ page }) 
 
 test("a malformed link is reported and leaves a working run", async ({ page }) => {
   for (const [defect, fragment] of [
-    ["truncated", "#s=AQEEdm90&at=3.1"],
+    ["truncated", "#s=BQR2b3Rl&at=3.1"],
     ["invalid characters", "#s=!!%00<script>&at=0.0"],
+    ["pre-release version", "#s=AQIEdm90ZQEFbm9kZXMABQAAAaCcAYDxBAAAAQHgxlsBoI0GAA"],
     ["unknown version", "#s=_wEE"],
     ["too long", `#s=${"A".repeat(70_000)}`],
   ]) {
@@ -88,7 +89,7 @@ test("a malformed link is reported and leaves a working run", async ({ page }) =
   // Following such a link within the page does not change the run.
   await pause(page);
   const before = await readRun(page);
-  await page.evaluate(() => (location.hash = "#s=AQEEdm90"));
+  await page.evaluate(() => (location.hash = "#s=BQR2b3Rl"));
   await expect(page.getByTestId("notice")).toBeVisible();
   expect(await readRun(page)).toEqual(before);
 });

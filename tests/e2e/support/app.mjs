@@ -18,7 +18,7 @@ export const expect = baseExpect.configure({ timeout: TIMEOUT_MS });
 export const EXPLORE = "?view=explore";
 /** A playing five-node majority vote in which client A writes x = 7 at 60 ms. */
 export const SINGLE_WRITE =
-  `${EXPLORE}#s=AQIEdm90ZQIEbW9kZQELY29vcmRpbmF0b3IFbm9kZXMABQAHAaCcAYDxBAAAAQHgxlsAAeDUAw8AAAEABw&play`;
+  `${EXPLORE}#s=BQR2b3RlAgRtb2RlAQtjb29yZGluYXRvcgVub2RlcwAFAAcBoJwBgPEEAAABAeDGWwAAAAABAQAAAQIB4NQDDwAAAQAHAAAA&play`;
 
 /** Navigates to `url` and waits until the app has started and downloaded all its content. */
 export async function openApp(page, url = SINGLE_WRITE) {

@@ -6,6 +6,7 @@ mod export;
 mod formula;
 mod grade;
 mod linearize;
+mod link;
 #[cfg(target_os = "linux")]
 mod long_running;
 mod run;

@@ -254,19 +254,19 @@ fn invalid_tree_errors_name_the_field() {
             let last = tree.branches[1].clone();
             tree.branches.resize(MAX_BRANCHES + 1, last);
         }),
-        ("/shown", |tree| tree.active = 9),
+        ("/active", |tree| tree.active = 9),
         ("/branches/parent", |tree| tree.branches[1].fork = None),
         ("/branches/parent", |tree| fork_point(tree).parent = 1),
-        ("/branches/moment", |tree| {
+        ("/branches/fork", |tree| {
             fork_point(tree).position.at.0 = u64::MAX;
         }),
-        ("/branches/moment", |tree| {
+        ("/branches/fork", |tree| {
             fork_point(tree).position.step = u64::MAX;
         }),
         ("/branches/shared", |tree| {
             fork_point(tree).shared_action_count = 77;
         }),
-        ("/branches/made", |tree| {
+        ("/branches/fork", |tree| {
             fork_point(tree).position.at = millis(5_000);
         }),
         ("/branches/end", |tree| tree.branches[1].end.step = 1),

@@ -13,7 +13,7 @@ use quorate_run::{Run, first_new_violation, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::{Scenario, catalog, permalink};
 use quorate_test_support::any_action::any_action;
-use quorate_test_support::{golden, millis, open_scenario, tier};
+use quorate_test_support::{millis, open_scenario, tier};
 
 /// Formats all observable state at the cursor, for comparison.
 fn snapshot(run: &Run) -> String {
@@ -49,15 +49,6 @@ fn busy_scenario(mode: &str) -> Scenario {
     scenario.clients.request_interval = Some(millis(40));
     scenario.network.loss_permille = 30;
     scenario
-}
-
-#[test]
-fn golden_runs_never_change() {
-    for (name, scenario, until, hash) in golden::runs() {
-        let mut run = open_scenario(&scenario);
-        run.advance_to(until);
-        assert_eq!(run.hash(), hash, "{name}: {:#x}", run.hash());
-    }
 }
 
 #[test]

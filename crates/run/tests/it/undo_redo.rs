@@ -64,12 +64,12 @@ fn link_preserves_action_groups() {
     assert_eq!(checkpoint(&reopened), before);
     reopened.undo().expect("node 5 was killed");
     assert!(reopened.undo().is_err());
-    // In a permalink, undo groups take two bytes per group plus one byte per branch.
+    // Undo groups do not make a permalink longer.
     let mut ungrouped = run.to_tree();
     for action in &mut ungrouped.branches[0].schedule {
         action.grouped_with_previous = false;
     }
-    assert!(link.len() <= permalink::encode_run(&ungrouped).len() + 9);
+    assert_eq!(link.len(), permalink::encode_run(&ungrouped).len());
 }
 
 #[test]

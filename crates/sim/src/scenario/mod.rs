@@ -35,9 +35,8 @@ pub const SEEDED_SELECTION_SINCE: u16 = 2;
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(remote = "Self", deny_unknown_fields)]
 pub struct Scenario {
-    /// The format version. A scenario within a lesson may omit it; it is then 0 until the lesson's
-    /// version is filled in.
-    #[serde(default)]
+    /// The format version, which a scenario within a lesson, lecture or task may omit.
+    #[serde(default = "current_version")]
     pub version: u16,
     /// The protocol's id.
     pub protocol: String,
@@ -191,6 +190,10 @@ impl Scenario {
         self.params.retain(|id, _| id == "nodes");
         self.disabled_rules.clear();
     }
+}
+
+fn current_version() -> u16 {
+    VERSION
 }
 
 fn is_zero(number: &u8) -> bool {

@@ -4,6 +4,7 @@
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use serde::{Deserialize, Serialize};
 
 use super::Scenario;
 use super::validate::{MAX_ACTIONS, MAX_TIME, ensure_field, ensure_time_in_range};
@@ -72,13 +73,30 @@ pub struct ForkPoint {
 }
 
 /// How a branch differs from its parent at the first action after the shared prefix.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub enum ForkCause {
     /// The branch has an action that the parent lacks.
     #[default]
     Added,
     /// The branch omits an action of the parent.
     Omitted,
+}
+
+impl ForkPoint {
+    /// Returns the action whose addition or omission created the branch with this `schedule`.
+    pub(super) fn forking_action(
+        &self,
+        parent: &[BranchAction],
+        schedule: &[BranchAction],
+    ) -> Option<TimedAction> {
+        let actions = match self.cause {
+            ForkCause::Added => schedule,
+            ForkCause::Omitted => parent,
+        };
+        actions
+            .get(self.shared_action_count)
+            .map(|entry| entry.timed_action)
+    }
 }
 
 impl BranchTree {
@@ -136,21 +154,6 @@ impl BranchTree {
         }
     }
 
-    /// Returns the action whose addition or omission created the branch.
-    pub(crate) fn forking_action(
-        &self,
-        fork: &ForkPoint,
-        schedule: &[BranchAction],
-    ) -> Option<TimedAction> {
-        let actions = match fork.cause {
-            ForkCause::Added => schedule,
-            ForkCause::Omitted => &self.branches[fork.parent].schedule,
-        };
-        actions
-            .get(fork.shared_action_count)
-            .map(|entry| entry.timed_action)
-    }
-
     /// Validates the limits and the structure of the tree, and the scenario of each branch.
     pub fn validate(&self) -> Result<(), LocalizedMsg> {
         let max = MAX_BRANCHES as u32;
@@ -159,7 +162,7 @@ impl BranchTree {
             msg!("field.range", min = 1u32, max = max)
         })?;
         let last = count as u32 - 1;
-        ensure_field("/shown", self.active < count, || {
+        ensure_field("/active", self.active < count, || {
             msg!("field.range", min = 0u32, max = last)
         })?;
         for (index, branch) in self.branches.iter().enumerate() {
@@ -189,22 +192,22 @@ impl BranchTree {
 
     fn validate_fork(&self, index: usize, fork: &ForkPoint) -> Result<(), LocalizedMsg> {
         ensure_field("/branches/parent", fork.parent < index, invalid_link_error)?;
-        validate_position("/branches/moment", fork.position)?;
+        validate_position("/branches/fork", fork.position)?;
         let schedule = &self.branches[index].schedule;
         let parent = &self.branches[fork.parent].schedule;
         let prefix = schedule.get(..fork.shared_action_count);
         let shares_prefix = prefix.is_some() && prefix == parent.get(..fork.shared_action_count);
         ensure_field("/branches/shared", shares_prefix, invalid_link_error)?;
-        let forking_action = self.forking_action(fork, schedule);
+        let forking_action = fork.forking_action(parent, schedule);
         let is_after_fork = forking_action.is_some_and(|entry| entry.at >= fork.position.at);
-        ensure_field("/branches/made", is_after_fork, invalid_link_error)?;
+        ensure_field("/branches/fork", is_after_fork, invalid_link_error)?;
         let (end, forked_at) = (self.branches[index].end, fork.position);
         let ends_after_fork = end.step >= forked_at.step && end.at >= forked_at.at;
         ensure_field("/branches/end", ends_after_fork, invalid_link_error)
     }
 }
 
-fn invalid_link_error() -> LocalizedMsg {
+pub(super) fn invalid_link_error() -> LocalizedMsg {
     msg!("error.link_broken")
 }
 

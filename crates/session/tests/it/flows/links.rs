@@ -2,6 +2,7 @@
 //!
 //! A *clicker* is a presenter's remote control.
 
+use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_course::lesson::StepIndex;
 use quorate_protocol_api::view_model::NodeStatus;
@@ -81,6 +82,17 @@ fn reload_restores_session() {
     assert_eq!(state_of(&reopened.session), state_of(&user.session));
     assert_eq!(reopened.hash(), user.hash());
     assert!(reopened.session.lesson().is_asking());
+}
+
+#[test]
+fn pre_release_link_is_reported() {
+    let user = Launch {
+        link: Some("#s=AQIEdm90ZQEFbm9kZXMABQAAAaCcAYDxBAAAAQHgxlsBoI0GAA"),
+        ..Launch::default()
+    };
+    let user = user.open();
+    let toast = user.session.toasts().latest().expect("there is a notice");
+    assert!(render(&toast.text, Lang::En).contains("pre-release version"));
 }
 
 #[test]
