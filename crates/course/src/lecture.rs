@@ -173,18 +173,6 @@ impl Slide {
 }
 
 impl Lecture {
-    /// Assigns the lecture's format version to scenarios that do not specify one.
-    fn with_inherited_versions(mut self) -> Lecture {
-        for slide in &mut self.slides {
-            if let SlideContent::Custom(step) = &mut slide.content
-                && step.scenario.version == 0
-            {
-                step.scenario.version = self.version;
-            }
-        }
-        self
-    }
-
     pub fn new(title: LocalizedString) -> Lecture {
         Lecture {
             version: VERSION,
@@ -230,8 +218,7 @@ impl Lecture {
 pub fn built_in() -> &'static Lecture {
     static LECTURE: LazyLock<Lecture> = LazyLock::new(|| {
         let text = include_str!("../../../static/lectures/quorums.json");
-        let lecture: Lecture = parse::parse_bundled("quorums", text);
-        lecture.with_inherited_versions()
+        parse::parse_bundled("quorums", text)
     });
     &LECTURE
 }
@@ -240,7 +227,6 @@ pub fn built_in() -> &'static Lecture {
 /// field.
 pub fn parse(file: &[u8]) -> Result<Lecture, LocalizedMsg> {
     let lecture: Lecture = parse::deserialize(file)?;
-    let lecture = lecture.with_inherited_versions();
     lecture.validate()?;
     for (index, slide) in lecture.slides.iter().enumerate() {
         if let SlideContent::Custom(step) = &slide.content {

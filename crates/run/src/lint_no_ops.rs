@@ -138,7 +138,7 @@ mod tests {
 
     fn warnings(schedule: &str) -> Vec<String> {
         let file = format!(
-            r#"{{"version": 1, "protocol": "vote", "params": {{"nodes": 5}}, "plan": [{schedule}]}}"#
+            r#"{{"version": 2, "protocol": "vote", "params": {{"nodes": 5}}, "plan": [{schedule}]}}"#
         );
         let file = parse::scenario_file(file.as_bytes()).expect("the scenario should parse");
         let warnings = find_no_ops(&file, Deadline::NEVER).into_iter();
@@ -157,7 +157,7 @@ mod tests {
 
     #[test]
     fn late_captions_and_unused_params_are_reported() {
-        let file = r#"{"version": 1, "protocol": "vote", "params": {"nodes": 5, "votes": 2},
+        let file = r#"{"version": 2, "protocol": "vote", "params": {"nodes": 5, "votes": 2},
             "captions": [{"at": "1s", "en": "It ends."}, {"at": "3s", "en": "Nobody sees this."}],
             "expect": {"until": "2s"}}"#;
         let file = parse::scenario_file(file.as_bytes()).expect("the scenario should parse");

@@ -5,7 +5,7 @@ use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::view_model::ProtocolInfo;
-use quorate_sim::scenario::{SEEDED_SELECTION_SINCE, Scenario};
+use quorate_sim::scenario::Scenario;
 
 use crate::any::AnyProtocol;
 use crate::registry;
@@ -42,11 +42,5 @@ pub(crate) fn is_program(protocol: &AnyProtocol) -> bool {
 }
 
 fn param_reader(scenario: &Scenario) -> ParamReader<'_> {
-    // Scenarios in older formats did not pass their seed to the protocol.
-    let seed = if scenario.version < SEEDED_SELECTION_SINCE {
-        0
-    } else {
-        scenario.seed
-    };
-    ParamReader::new(&scenario.params, &scenario.disabled_rules, seed)
+    ParamReader::new(&scenario.params, &scenario.disabled_rules, scenario.seed)
 }

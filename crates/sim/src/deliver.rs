@@ -16,7 +16,6 @@ use crate::digest::tag;
 use crate::observer::{DeliveryStatus, LossReason, Observer, SentMessage, SimEvent};
 use crate::queue::{PendingEvent, QueuedEvent};
 use crate::rng::{KeyedRng, RngPurpose, sample_duration};
-use crate::scenario::BACKOFF_PER_ROUND_SINCE;
 use crate::world::{ActiveTimer, InFlight, World};
 
 /// The maximum number of times that a client's timeout doubles.
@@ -320,11 +319,7 @@ impl<P: Protocol> World<P> {
                 // round over the nodes. This avoids retry storms while still moving past crashed
                 // nodes quickly. Jitter keeps clients from synchronizing.
                 let retries = pending.attempts - 1;
-                let rounds = if self.version < BACKOFF_PER_ROUND_SINCE {
-                    retries
-                } else {
-                    retries / u32::from(sim_client.retry_nodes.len()).max(1)
-                };
+                let rounds = retries / u32::from(sim_client.retry_nodes.len()).max(1);
                 let base = self.client_settings.timeout.0 << rounds.min(MAX_BACKOFF_DOUBLINGS);
                 let max_jitter = base / 4;
                 let mut rng = KeyedRng::new(

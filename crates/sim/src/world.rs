@@ -123,8 +123,6 @@ pub struct World<P: Protocol> {
     pub(crate) digest: Digest,
     pub(crate) seed: u64,
     pub(crate) client_settings: ClientSettings,
-    /// The scenario's format version, which selects the clients' backoff rule.
-    pub(crate) version: u16,
     /// Reused across steps to avoid allocation.
     pub(crate) outbox: Outbox<P>,
 }
@@ -156,7 +154,6 @@ impl<P: Protocol> World<P> {
             digest: Digest::default(),
             seed,
             client_settings,
-            version: scenario.version,
             outbox: Outbox::default(),
             byzantine_protocol: Rc::new(protocol.byzantine_variant()),
             protocol,

@@ -8,7 +8,7 @@ import { readRepositoryFile, readRepositoryJson } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 
 const SCENARIO = {
-  version: 1,
+  version: 2,
   title: { en: "Seven nodes, one falls", zh: "七个节点，停一个" },
   description: { en: "Six nodes are still a majority." },
   layout: "chart",

@@ -222,7 +222,7 @@ test("a custom lecture is edited, stored, presented, saved and reopened", SOAK, 
 
 test("a lecture hosted next to the app opens by URL", SOAK, async ({ page, server }) => {
   const slides = [{ content: "replication/2" }, { content: "even-cluster-sizes/1", notes: { en: "Ask the last row." } }];
-  server.overrides.set("week6.json", JSON.stringify({ version: 1, title: { en: "Week 6" }, slides }));
+  server.overrides.set("week6.json", JSON.stringify({ version: 2, title: { en: "Week 6" }, slides }));
   await page.goto("?lecture=week6.json&step=2");
   await expectSlideQuestion(page, "How many crashes can four nodes tolerate?");
   const speaker = await openSpeakerWindow(page);

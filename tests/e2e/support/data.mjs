@@ -24,7 +24,7 @@ export const CHINESE_TEXT = /[\u4e00-\u9fff]/;
 
 /** A scenario with a title, a description, captions and a question. */
 export const QUIZ_SCENARIO = {
-  version: 1,
+  version: 2,
   title: { en: "One of five is gone", zh: "五个少了一个" },
   description: { en: "Node 5 goes down, then A writes.", zh: "节点 5 宕机，随后 A 写入。" },
   protocol: "vote",

@@ -107,7 +107,7 @@ fn unreadable_file_exits_with_2_and_others_are_still_graded() {
 fn progress_file_is_graded_by_its_programs_and_tasks_are_detected() {
     let progress = json!({
         "format": "quorate-progress",
-        "version": 1,
+        "version": 2,
         "solved_tasks": ["durability"],
         "programs": { "durability": forgetful_program() },
     });

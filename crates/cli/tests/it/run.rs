@@ -80,7 +80,7 @@ fn captions_are_listed_up_to_the_end_of_the_run() {
 
 #[test]
 fn invalid_scenario_exits_with_2_and_names_the_problem() {
-    let vote = |fields: &str| format!(r#"{{"version":1,"protocol":"vote",{fields}}}"#);
+    let vote = |fields: &str| format!(r#"{{"version":2,"protocol":"vote",{fields}}}"#);
     let cases = [
         ("{".to_owned(), "Unexpected end of file"),
         (vote(r#""params":{"nodes":0}"#), "nodes"),
@@ -96,7 +96,7 @@ fn invalid_scenario_exits_with_2_and_names_the_problem() {
             "/plan/0/action/kill",
         ),
         (
-            r#"{"version":1,"protocol":"paxos-with-bells"}"#.to_owned(),
+            r#"{"version":2,"protocol":"paxos-with-bells"}"#.to_owned(),
             "protocol",
         ),
     ];

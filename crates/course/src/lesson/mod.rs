@@ -125,29 +125,6 @@ impl Lesson {
         self
     }
 
-    /// Assigns the lesson's format version to scenarios that do not specify one.
-    fn with_inherited_versions(mut self) -> Lesson {
-        let steps = self.steps.iter_mut().map(|step| &mut step.scenario);
-        let trials = self
-            .parameter_exercise
-            .iter_mut()
-            .flat_map(|exercise| &mut exercise.trials);
-        let mut scenarios: Vec<&mut Scenario> = steps
-            .chain(trials.map(|trial| &mut trial.scenario))
-            .collect();
-        let mut next = self.challenge.as_mut();
-        while let Some(challenge) = next {
-            scenarios.push(&mut challenge.scenario);
-            next = challenge.next.as_deref_mut();
-        }
-        for scenario in scenarios {
-            if scenario.version == 0 {
-                scenario.version = self.version;
-            }
-        }
-        self
-    }
-
     /// Returns the text to match search queries against, in both languages.
     pub fn search_text(&self) -> String {
         let step_texts = self
@@ -322,7 +299,7 @@ struct BuiltInLessons {
 }
 
 static BUILT_IN: Bundled<BuiltInLessons> = Bundled::new(|| {
-    let lessons = bundle::parse_files("lessons/").map(Lesson::with_inherited_versions);
+    let lessons = bundle::parse_files("lessons/");
     let (available, planned) = lessons.partition(|lesson: &Lesson| !lesson.steps.is_empty());
     BuiltInLessons { available, planned }
 });
@@ -331,7 +308,6 @@ static BUILT_IN: Bundled<BuiltInLessons> = Bundled::new(|| {
 /// field.
 pub fn parse(text: &str) -> Result<Lesson, LocalizedMsg> {
     let lesson: Lesson = parse::deserialize(text.as_bytes())?;
-    let lesson = lesson.with_inherited_versions();
     lesson.validate()?;
     Ok(lesson)
 }

@@ -61,7 +61,7 @@ fn captured_slide_round_trips_through_file() {
 #[test]
 fn invalid_lecture_errors_name_the_field() {
     let lecture =
-        |slides: &str| format!(r#"{{"version":1,"title":{{"en":"x"}},"slides":[{slides}]}}"#);
+        |slides: &str| format!(r#"{{"version":2,"title":{{"en":"x"}},"slides":[{slides}]}}"#);
     let with_inline_step = |extra_fields: &str| {
         let run = r#""run":{"protocol":"vote"},"ask_at":"1s","until":"2s""#;
         lecture(&format!(r#"{{"content":{{{run}{extra_fields}}}}}"#))
@@ -110,7 +110,7 @@ fn invalid_lecture_errors_name_the_field() {
             "/slides/0/content/options: ",
         ),
         (
-            with_inline_step("").replace(r#""version":1"#, r#""version":9"#),
+            with_inline_step("").replace(r#""version":2"#, r#""version":9"#),
             "/version: ",
         ),
     ] {

@@ -25,7 +25,8 @@ pub const FILE_NAME: &str = "quorate-progress.json";
 
 /// The value of the `format` field, which distinguishes progress files from other JSON.
 const FORMAT: &str = "quorate-progress";
-const VERSION: u32 = 1;
+/// Version 1 has the lesson and task ids of pre-release versions.
+const VERSION: u32 = 2;
 
 /// The maximum number of lessons, of solved tasks and of programs.
 const MAX_IDS: usize = 500;
@@ -89,8 +90,10 @@ impl Progress {
         let damaged =
             |error: serde_json::Error| msg!("progress_file.damaged", line = error.line() as u32);
         let Preamble { version } = serde_json::from_slice(bytes).map_err(damaged)?;
-        if version != VERSION {
-            return Err(msg!("error.unsupported_version", known = VERSION));
+        match version {
+            VERSION => {}
+            1 => return Err(msg!("file.pre_release")),
+            _ => return Err(msg!("error.unsupported_version", known = VERSION)),
         }
         let mut progress: Progress = serde_json::from_slice(bytes).map_err(damaged)?;
         check_ids("/lessons", progress.lessons.iter())?;

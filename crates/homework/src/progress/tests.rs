@@ -4,10 +4,9 @@ use super::*;
 
 const RULE: &str = "raft_log_up_to_date";
 
-/// A file as written by the first version of the format. It must always load.
-const VERSION_1: &str = r#"{
+const EXAMPLE: &str = r#"{
   "format": "quorate-progress",
-  "version": 1,
+  "version": 2,
   "student": "张三",
   "lessons": ["replication", "partitions"],
   "resume_at": "even-cluster-sizes/2",
@@ -18,7 +17,7 @@ const VERSION_1: &str = r#"{
 }"#;
 
 fn example() -> Progress {
-    Progress::parse(VERSION_1.as_bytes()).unwrap()
+    Progress::parse(EXAMPLE.as_bytes()).unwrap()
 }
 
 fn with_program(task: &str, program: &str) -> Progress {
@@ -40,30 +39,31 @@ fn error_text(file: &str) -> String {
 }
 
 #[test]
-fn version_1_is_read_and_written_unchanged() {
+fn file_is_read_and_written_unchanged() {
     let as_value = |text: &str| serde_json::from_str::<serde_json::Value>(text).unwrap();
-    assert_eq!(as_value(&example().to_json()), as_value(VERSION_1));
+    assert_eq!(as_value(&example().to_json()), as_value(EXAMPLE));
 }
 
 #[test]
 fn byte_order_mark_is_ignored() {
-    let file = format!("\u{feff}{VERSION_1}");
+    let file = format!("\u{feff}{EXAMPLE}");
     assert!(is_progress_file(file.as_bytes()));
     assert_eq!(Progress::parse(file.as_bytes()), Ok(example()));
 }
 
 #[test]
 fn truncated_file_is_recognized_and_reported_as_damaged() {
-    let (truncated, _) = VERSION_1.split_once("\"partitions\"").unwrap();
+    let (truncated, _) = EXAMPLE.split_once("\"partitions\"").unwrap();
     assert!(is_progress_file(truncated.as_bytes()));
     assert!(error_text(truncated).contains("damaged at line 5"));
     assert!(!is_progress_file(br#"{"version": 2, "protocol": "vote"}"#));
 }
 
 #[test]
-fn newer_version_is_reported_before_its_fields() {
-    let file = r#"{"format": "quorate-progress", "lessons": 3, "version": 2}"#;
+fn other_version_is_reported_before_its_fields() {
+    let file = r#"{"format": "quorate-progress", "lessons": 3, "version": 3}"#;
     assert!(error_text(file).starts_with("Unsupported version"));
+    assert!(error_text(&file.replace("3}", "1}")).contains("pre-release version"));
 }
 
 #[test]

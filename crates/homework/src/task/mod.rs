@@ -164,14 +164,12 @@ pub fn from_link(text: &str) -> Result<Content<Task>, LocalizedMsg> {
 
 static BUILT_IN: Bundled<Vec<Task>> = Bundled::new(|| {
     let tasks = bundle::parse_files("tasks/");
-    let tasks = tasks.map(Task::with_inherited_version);
     tasks.map(Task::with_implied_checks).collect()
 });
 
 /// Parses and validates an untrusted task file. Errors include the JSON path of the invalid field.
 pub fn parse(file: &[u8]) -> Result<Task, LocalizedMsg> {
     let task: Task = parse::deserialize(file)?;
-    let task = task.with_inherited_version();
     task.validate()?;
     let task = task.with_implied_checks();
     task.validate_check_ids()?;
@@ -189,14 +187,6 @@ fn encode_without_answers(file: &[u8]) -> Option<String> {
 }
 
 impl Task {
-    /// Assigns the task's format version to its scenario if that does not specify one.
-    fn with_inherited_version(mut self) -> Task {
-        if self.scenario.version == 0 {
-            self.scenario.version = self.version;
-        }
-        self
-    }
-
     /// Adds the checks that `expect`, `tolerates_slow_network` and `searches` stand for.
     fn with_implied_checks(mut self) -> Task {
         if let Some(expect) = self.expect.take() {

@@ -45,8 +45,6 @@ fn variants() -> Vec<(String, Scenario)> {
     let mut variants = Vec::new();
     for (protocol, ..) in PROTOCOLS {
         let mut base = catalog::default_for_protocol(protocol);
-        // The hashes were recorded with version 1, which has different client timeouts.
-        base.version = 1;
         base.schedule.truncate(1);
         base.clients.count = 3;
         base.clients.request_interval = Some(Micros::from_millis(70));

@@ -75,7 +75,7 @@ fn every_action_matches_schema() {
         json!({ "admin": { "node": 1, "command": { "transfer_leadership": 2 } } }),
     ] {
         let file = json!({
-            "version": 1, "protocol": "vote", "plan": [{ "at": 5, "action": action }],
+            "version": 2, "protocol": "vote", "plan": [{ "at": 5, "action": action }],
         });
         validate(&file).unwrap_or_else(|error| panic!("{action}: {error}"));
         let parsed = parse::scenario_file(file.to_string().as_bytes());
@@ -143,7 +143,7 @@ fn optional_fields_match_schema_and_round_trip() {
             { "stored": [{ "node": 1, "key": "x", "value": 4 }, { "node": 2, "key": "x" }] },
         ] } }),
     ] {
-        let mut file = json!({ "version": 1, "protocol": "vote" });
+        let mut file = json!({ "version": 2, "protocol": "vote" });
         let fields = file.as_object_mut().expect("an object");
         fields.extend(extra.as_object().expect("an object").clone());
         validate(&file).unwrap_or_else(|error| panic!("{extra}: {error}"));
@@ -158,7 +158,7 @@ fn optional_fields_match_schema_and_round_trip() {
 #[test]
 fn times_may_have_units() {
     let file = json!({
-        "version": 1, "protocol": "vote",
+        "version": 2, "protocol": "vote",
         "network": { "delay": { "fixed": "0.5ms" } },
         "clients": { "count": 1, "timeout": "1.25s" },
         "plan": [{ "at": "620ms", "action": "heal_all" }],
@@ -187,7 +187,7 @@ fn schema_and_parser_reject_invalid_files() {
         json!({ "captions": [{ "at": 1, "en": "x".repeat(601) }] }),
         json!({ "title": { "fr": "Un titre" } }),
     ] {
-        let mut file = json!({ "version": 1, "protocol": "vote" });
+        let mut file = json!({ "version": 2, "protocol": "vote" });
         let fields = file.as_object_mut().expect("an object");
         fields.extend(extra.as_object().expect("an object").clone());
         assert!(validate(&file).is_err(), "{extra}");

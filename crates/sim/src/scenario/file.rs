@@ -37,7 +37,7 @@ const MAX_NAMES: usize = 100;
 #[cfg_attr(feature = "schema", schemars(title = "A scenario for Quorate", transform = schema::deny_null))]
 pub struct ScenarioFile {
     /// The version of the file format.
-    #[cfg_attr(feature = "schema", schemars(range(min = 1, max = super::VERSION)))]
+    #[cfg_attr(feature = "schema", schemars(range(min = super::VERSION, max = super::VERSION)))]
     pub version: u16,
     /// The name of the run, as menus show it.
     #[serde(default, skip_serializing_if = "Option::is_none")]

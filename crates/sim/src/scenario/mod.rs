@@ -20,16 +20,8 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use crate::action::{Action, TimedAction};
 use crate::delay::Delay;
 
-/// The format version that this program writes. Scenarios of older versions keep their original
-/// behavior.
+/// The format version of scenario, lesson, lecture and task files.
 pub const VERSION: u16 = 2;
-
-/// The first format version in which a client's timeout doubles after each round over all nodes,
-/// instead of after each attempt.
-pub(crate) const BACKOFF_PER_ROUND_SINCE: u16 = 2;
-
-/// The first format version in which a protocol's random choice of nodes depends on the seed.
-pub const SEEDED_SELECTION_SINCE: u16 = 2;
 
 /// The input of a run. Equal scenarios produce identical runs.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]

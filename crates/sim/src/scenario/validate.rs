@@ -145,9 +145,12 @@ impl Scenario {
     }
 }
 
-/// Checks that this program supports the format version of a scenario or lesson.
+/// Checks that this program supports the format version of a file.
 pub fn validate_version(version: u16) -> Result<(), LocalizedMsg> {
-    ensure_field("/version", (1..=VERSION).contains(&version), || {
+    if version == 1 {
+        return Err(msg!("file.pre_release"));
+    }
+    ensure_field("/version", version == VERSION, || {
         msg!("error.unsupported_version", known = u32::from(VERSION))
     })
 }

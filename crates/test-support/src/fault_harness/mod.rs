@@ -137,8 +137,6 @@ pub fn scenario(seed: u64) -> Scenario {
         },
     };
     Scenario {
-        // Also cover version 1, which old permalinks use.
-        version: 1 + (seed / 2 % 2) as u16,
         seed,
         network: NetworkSettings {
             delay,

@@ -130,7 +130,7 @@ mod tests {
 
     #[test]
     fn byte_order_mark_is_ignored() {
-        let text = "\u{feff}{\"version\":1,\"protocol\":\"vote\"}";
+        let text = "\u{feff}{\"version\":2,\"protocol\":\"vote\"}";
         let file = scenario_file(text.as_bytes()).expect("the file is valid");
         assert_eq!(file.protocol, "vote");
     }
