@@ -2,17 +2,17 @@
 
 use quorate_content::validate::{check_id, check_plain_line};
 use quorate_core::i18n::{Lang, render};
-use quorate_core::ids::{ClientId, MAX_NODES, Micros, NodeId, NodeSet};
+use quorate_core::ids::{MAX_NODES, Micros, NodeSet};
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::msg;
-use quorate_core::op::{Command, Key};
+use quorate_core::op::Key;
 use quorate_sim::scenario::file::Expectations;
 use quorate_sim::scenario::validate::{CLIENT_TIMEOUT_RANGE, ensure_field, ensure_time_in_range};
 use serde::Deserialize;
 
 const MAX_RUNS: u32 = 100_000;
 const MAX_EVENTS: u32 = 2_000_000;
-pub(super) const DEFAULT_MAX_EVENTS: u32 = 100_000;
+const DEFAULT_MAX_EVENTS: u32 = 100_000;
 const MAX_REQUESTS: u32 = 100;
 const MAX_CONCURRENCY: u32 = 8;
 /// The most runs that a pass rate may excuse. They do not count toward the work limit.
@@ -59,9 +59,6 @@ pub(super) struct RandomRuns {
     pub faults: Faults,
     #[serde(default)]
     pub progress: Option<LivenessRequirement>,
-    /// Makes clients retry writes even if those of the task's scenario do not.
-    #[serde(skip)]
-    pub forces_retries: bool,
 }
 
 /// A safety property. Runtime errors and failed assertions are violations in every check.
@@ -111,16 +108,6 @@ pub(super) struct Requests {
     pub concurrency: u8,
     /// Whether a key may be written more than once.
     pub overwrite: bool,
-    /// If not empty, these requests replace the generated ones. Each client sends its own in order.
-    #[serde(skip)]
-    pub script: Vec<ScriptedRequest>,
-}
-
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub(super) struct ScriptedRequest {
-    pub client: ClientId,
-    pub node: Option<NodeId>,
-    pub command: Command,
 }
 
 /// The maximum number of faults of each kind in one run.
@@ -192,7 +179,6 @@ impl Default for Requests {
             keys: 1,
             concurrency: 1,
             overwrite: true,
-            script: Vec::new(),
         }
     }
 }

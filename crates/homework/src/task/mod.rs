@@ -2,11 +2,10 @@
 //!
 //! A task is a specification made of named *checks*. A typical check simulates hundreds of random
 //! runs, called *trials*, and judges what the clients observe in each. The file format is described
-//! in `docs/task-format.md`; the serde aliases accept the field names of older files.
+//! in `docs/task-format.md`.
 
 mod check;
 mod grader;
-mod legacy;
 mod report;
 mod scenario_checks;
 mod trial;
@@ -61,7 +60,7 @@ pub struct Task {
     /// The scenario that plays while the learner edits. The checks use its protocol parameters.
     #[serde(rename = "run")]
     pub scenario: Scenario,
-    /// The checks that a program must pass. After loading, they include those that the next three
+    /// The checks that a program must pass. After loading, they include those that the next two
     /// fields imply.
     #[serde(default)]
     pub checks: Vec<Check>,
@@ -73,9 +72,6 @@ pub struct Task {
     #[serde(default)]
     #[serde(alias = "slower")]
     tolerates_slow_network: bool,
-    /// The checks of older files.
-    #[serde(default)]
-    searches: Vec<legacy::Search>,
     /// The starter program, which must fail.
     #[serde(alias = "begin")]
     pub starter: FailingProgram,
@@ -102,13 +98,6 @@ pub struct FailingProgram {
     /// The id of a check that the program fails, or `None` if any will do.
     #[serde(default)]
     pub check: Option<String>,
-    /// Part of older files, and ignored.
-    #[serde(default)]
-    search: Option<u32>,
-    /// Part of older files, and ignored.
-    #[serde(default)]
-    #[serde(alias = "promise")]
-    property: Option<String>,
     #[serde(alias = "why")]
     pub explanation: LocalizedString,
 }
@@ -187,7 +176,7 @@ fn encode_without_answers(file: &[u8]) -> Option<String> {
 }
 
 impl Task {
-    /// Adds the checks that `expect`, `tolerates_slow_network` and `searches` stand for.
+    /// Adds the checks that `expect` and `tolerates_slow_network` stand for.
     fn with_implied_checks(mut self) -> Task {
         if let Some(expect) = self.expect.take() {
             let example = Check {
@@ -196,10 +185,6 @@ impl Task {
                 method: Method::Example(expect),
             };
             self.checks.insert(0, example);
-        }
-        for (number, search) in (1..).zip(std::mem::take(&mut self.searches)) {
-            self.checks
-                .push(search.to_check(number, &self.scenario).into());
         }
         if self.tolerates_slow_network {
             self.checks.push(Check {
@@ -265,18 +250,12 @@ impl Task {
             PROGRAM_PARAM => msg!("error.param", field = "/solution", reason = error.reason),
             _ => prefix_path(error.into_message(), "/run"),
         })?;
-        ensure_few("/checks", self.checks.len() + self.searches.len())?;
+        ensure_few("/checks", self.checks.len())?;
         for (index, check) in self.checks.iter().enumerate() {
             if let Method::Random(runs) = &check.method {
                 let path = format!("/checks/{index}");
                 runs.validate().map_err(|error| prefix_path(error, &path))?;
             }
-        }
-        for (index, search) in self.searches.iter().enumerate() {
-            let path = format!("/searches/{index}");
-            search
-                .validate(&self.scenario)
-                .map_err(|error| prefix_path(error, &path))?;
         }
         for (path, failing) in self.failing_programs() {
             check_markup(

@@ -16,9 +16,9 @@ fn in_english(messages: &[LocalizedMsg]) -> Vec<String> {
         .collect()
 }
 
-/// Reads the tasks in a directory of the repository, so that editing one needs no rebuild.
-fn load_tasks_in(directory: &str) -> Vec<(String, Task)> {
-    let paths = list_repo_dir(directory);
+/// Reads the tasks from the repository, so that editing one needs no rebuild.
+pub(crate) fn load_tasks() -> Vec<(String, Task)> {
+    let paths = list_repo_dir("static/tasks");
     let tasks = paths.iter().map(|path| {
         let name = path
             .file_stem()
@@ -29,10 +29,6 @@ fn load_tasks_in(directory: &str) -> Vec<(String, Task)> {
         (name.into_owned(), task)
     });
     tasks.collect()
-}
-
-pub(crate) fn load_tasks() -> Vec<(String, Task)> {
-    load_tasks_in("static/tasks")
 }
 
 fn load_task(id: &str) -> Task {

@@ -97,7 +97,7 @@ impl<'a> Commands<'a> {
     /// one outcome.
     pub fn for_next_attempt(&mut self, command: Command) -> Command {
         match command {
-            Command::Write { key, .. } if self.requests.script.is_empty() => Command::Write {
+            Command::Write { key, .. } => Command::Write {
                 key,
                 value: self.new_value(key),
             },

@@ -135,7 +135,7 @@ impl Trial<'_> {
     pub fn run(&self, omissions: &Omissions) -> Outcome {
         let protocol = ScriptedProtocol {
             nodes: self.nodes,
-            retry_writes: self.retries_writes(),
+            retry_writes: self.protocol.retry_writes,
             ..self.protocol.clone()
         };
         let cluster = Cluster::new(protocol, &self.settings());
@@ -183,19 +183,12 @@ impl Trial<'_> {
             ..self.settings()
         };
         scenario.set_param("nodes", ParamValue::Number(self.nodes.into()));
-        if self.check.forces_retries {
-            scenario.set_param("retry_writes", ParamValue::switch(true));
-        }
         let requests = scenario
             .schedule
             .iter()
             .filter_map(|entry| entry.action.as_request());
         scenario.clients.count = requests.map(|(client, ..)| client.0 + 1).max().unwrap_or(1);
         scenario
-    }
-
-    fn retries_writes(&self) -> bool {
-        self.protocol.retry_writes || self.check.forces_retries
     }
 
     /// Returns the trial's scenario without its parameters and actions.
@@ -213,7 +206,7 @@ impl Trial<'_> {
             Delay::Uniform { min, max }
         };
         // A client that does not try another node waits as long as possible.
-        let timeout = if self.retries_writes() {
+        let timeout = if self.protocol.retry_writes {
             self.scenario.clients.timeout
         } else {
             CLIENT_TIMEOUT_RANGE.1

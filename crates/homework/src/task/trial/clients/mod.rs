@@ -10,7 +10,7 @@ use quorate_sim::scenario::validate::CLIENT_TIMEOUT_RANGE;
 use super::cluster::Cluster;
 use super::commands::Commands;
 use super::{GraderRng, MAX_DELAY_MS, Stream};
-use crate::task::check::{LivenessRequirement, RandomRuns, ScriptedRequest};
+use crate::task::check::{LivenessRequirement, RandomRuns};
 
 /// Each run draws one of these as the share of requests that wait for an earlier one to end or
 /// stall, instead of starting after a random pause.
@@ -46,10 +46,9 @@ pub(super) struct Clients<'a> {
     fails_over: bool,
     /// The longest pause between two requests.
     max_gap_ms: u64,
-    /// The number of generated requests that have not been sent.
+    /// The number of requests that have not been sent.
     unsent_count: u8,
-    unsent_script: Vec<ScriptedRequest>,
-    /// The next generated command, while it waits for a node that can take it.
+    /// The next command, while it waits for a node that can take it.
     next_command: Option<Command>,
     /// The node for the next request, if it is available then.
     next_node: Option<NodeId>,
@@ -80,7 +79,6 @@ impl<'a> Clients<'a> {
             commands: Commands::new(seed, check),
             fails_over: cluster.world.protocol.retry_writes,
             unsent_count: check.requests.count,
-            unsent_script: check.requests.script.clone(),
             next_command: None,
             next_node: None,
             final_nodes: None,
@@ -97,7 +95,6 @@ impl<'a> Clients<'a> {
     pub fn is_done(&self) -> bool {
         self.pending.is_empty()
             && self.unsent_count == 0
-            && self.unsent_script.is_empty()
             && self.final_nodes.is_none_or(NodeSet::is_empty)
     }
 
@@ -121,7 +118,6 @@ impl<'a> Clients<'a> {
     pub fn stop(&mut self) {
         self.pending.clear();
         self.unsent_count = 0;
-        self.unsent_script.clear();
     }
 
     /// Starts sending one request to each of `nodes` in turn.
@@ -142,7 +138,7 @@ impl<'a> Clients<'a> {
     pub fn protected_nodes(&self, cluster: &Cluster) -> NodeSet {
         if self.fails_over {
             NodeSet::EMPTY
-        } else if self.is_sequential() && self.check.requests.script.is_empty() {
+        } else if self.is_sequential() {
             cluster
                 .awaiting_requests()
                 .union(cluster.handling(|_, _| true))
@@ -277,9 +273,6 @@ impl<'a> Clients<'a> {
 
     /// Takes the next request, if a client and a node are available for it.
     fn next_request(&mut self, cluster: &Cluster) -> Option<(ClientId, NodeId, Command)> {
-        if !self.unsent_script.is_empty() {
-            return self.next_scripted_request(cluster);
-        }
         let candidates = match self.final_nodes {
             Some(nodes) => nodes,
             None if self.unsent_count > 0 => cluster.running(),
@@ -324,26 +317,5 @@ impl<'a> Clients<'a> {
             _ => nodes,
         };
         self.rng.node(preferred)
-    }
-
-    fn next_scripted_request(&mut self, cluster: &Cluster) -> Option<(ClientId, NodeId, Command)> {
-        let script = &self.unsent_script;
-        let node_of = |request: &ScriptedRequest| {
-            request
-                .node
-                .unwrap_or(NodeId(request.client.0 % cluster.size()))
-        };
-        let is_ready = |index: &usize| {
-            let request = &script[*index];
-            self.is_free(cluster, request.client)
-                && (self.fails_over || cluster.running().contains(node_of(request)))
-                && script[..*index]
-                    .iter()
-                    .all(|earlier| earlier.client != request.client)
-        };
-        let ready: Vec<usize> = (0..script.len()).filter(is_ready).collect();
-        let index = (!ready.is_empty()).then(|| self.rng.pick(&ready))?;
-        let request = self.unsent_script.remove(index);
-        Some((request.client, node_of(&request), request.command))
     }
 }

@@ -39,12 +39,11 @@ impl Clients<'_> {
         let has_succeeded = matches!(response, Response::Done { .. } | Response::Swapped { .. });
         let Some(progress) = request.liveness.filter(|_| !has_succeeded) else {
             // A request with an unknown outcome is concurrent with all later ones.
-            if response == Response::Indeterminate && self.check.has(Property::Linearizable) {
-                self.unsent_script
-                    .retain(|request| request.client != client);
-                if self.is_sequential() {
-                    self.stop();
-                }
+            if response == Response::Indeterminate
+                && self.is_sequential()
+                && self.check.has(Property::Linearizable)
+            {
+                self.stop();
             }
             return Ok(());
         };
