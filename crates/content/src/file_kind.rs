@@ -68,7 +68,6 @@ mod tests {
         for (file, kind) in [
             (lesson, FileKind::Lesson),
             (&lesson.replace("steps", "Step"), FileKind::Lesson),
-            (&lesson.replace("steps", "beats"), FileKind::Lesson),
             (&format!("\u{feff}{lesson}"), FileKind::Lesson),
             (task, FileKind::Task),
             (lecture, FileKind::Lecture),

@@ -58,7 +58,6 @@ pub enum Command {
     /// each other and may encode the voters; see `Command::new_voters`.
     #[cfg_attr(feature = "schema", schemars(skip))]
     Reconfigure {
-        #[serde(alias = "mark")]
         config_tag: u32,
     },
     /// Appends a decimal digit from 1 to 9 to the current value.
@@ -127,7 +126,6 @@ impl Command {
 #[serde(rename_all = "snake_case")]
 pub enum AdminCommand {
     /// Transfers leadership to the node.
-    #[serde(alias = "hand_over")]
     TransferLeadership(NodeId),
     /// Adds the node as a non-voting member.
     AddLearner(NodeId),
@@ -136,7 +134,6 @@ pub enum AdminCommand {
     /// Removes the node from the cluster.
     Remove(NodeId),
     /// Replaces the set of voting members.
-    #[serde(alias = "voters")]
     SetVoters(NodeSet),
 }
 

@@ -1,8 +1,7 @@
 //! Lectures: sequences of slides, each showing a step of a built-in lesson or a custom run.
 //!
 //! A *step* ([`LessonStep`]) is a scenario with a question about its outcome. The built-in lecture
-//! and user-defined lectures share one file format, whose serde aliases accept the field names of
-//! older files.
+//! and user-defined lectures share one file format.
 //!
 //! The *stage* is the drawing of the cluster. A run's *cursor* is its current playback position.
 
@@ -39,7 +38,6 @@ pub struct Lecture {
     /// The takeaways shown at the end.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub closing: Vec<LocalizedString>,
-    #[serde(alias = "moments")]
     pub slides: Vec<Slide>,
 }
 
@@ -47,12 +45,10 @@ pub struct Lecture {
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Slide {
-    #[serde(alias = "beat")]
     pub content: SlideContent,
     /// The number of events processed when the slide starts. Disambiguates events with the same
     /// timestamp.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(alias = "step")]
     pub start_event: Option<u64>,
     /// The stage layout. Defaults to a ring.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -67,7 +63,6 @@ pub struct Slide {
     /// The length in minutes of the shortest abridged lecture that includes this slide. If `None`,
     /// only the full lecture does.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(alias = "short")]
     pub shortest_version: Option<u32>,
     /// The planned speaking time.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -16,7 +16,6 @@
 //! - A *slot* is a zero-based position in the sequence of decisions, such as a log index.
 //! - *Durable* state survives a restart, and *volatile* state does not.
 
-pub mod aliases;
 mod capabilities;
 pub mod extensions;
 pub mod fields;

@@ -69,25 +69,21 @@ pub enum Action {
         both: bool,
     },
     /// Restores a link that was cut, in one or both directions.
-    #[serde(alias = "mend")]
     Heal {
         from: Endpoint,
         to: Endpoint,
         both: bool,
     },
     /// Partitions the network between these nodes and all other nodes.
-    #[serde(alias = "split")]
     Partition(NodeSet),
     /// Cuts all links between this node and the other nodes.
     Isolate(NodeId),
     /// Restores every link and removes all per-link overrides.
     HealAll,
     /// Makes the link between two peers slow or lossy, in both directions.
-    #[serde(alias = "trouble")]
     Degrade {
         a: Endpoint,
         b: Endpoint,
-        #[serde(alias = "trouble")]
         settings: LinkOverride,
     },
     /// Drops a message that is in flight.
@@ -110,19 +106,12 @@ pub enum Action {
     },
     /// Fires one of a node's active timers immediately. `timer` is its index among them, in the
     /// protocol's timer order.
-    #[serde(alias = "ring")]
     FireTimer { node: NodeId, timer: u8 },
     /// Sends an administrative command to a node.
-    #[serde(alias = "order")]
-    Admin {
-        node: NodeId,
-        #[serde(alias = "order")]
-        command: AdminCommand,
-    },
+    Admin { node: NodeId, command: AdminCommand },
     /// Crashes a node and erases its disk. It restarts with empty state.
     LoseDisk(NodeId),
     /// The node becomes Byzantine: from now on these peers talk to a separate copy of it.
-    #[serde(alias = "lie")]
     Equivocate { node: NodeId, to: EndpointSet },
     /// Makes a client send a request that it does not retry. If no response arrives in time, the
     /// outcome is unknown. While nodes refuse the request because they know no reachable leader, the

@@ -73,14 +73,8 @@ impl BudgetKind {
         }
     }
 
-    /// Looks up a budget by its current or former name.
     pub fn from_name(name: &str) -> Option<BudgetKind> {
-        match name {
-            "orders" => Some(BudgetKind::Admin),
-            "disks" => Some(BudgetKind::LoseDisk),
-            "liars" => Some(BudgetKind::Byzantine),
-            _ => BudgetKind::ALL.into_iter().find(|kind| kind.name() == name),
-        }
+        BudgetKind::ALL.into_iter().find(|kind| kind.name() == name)
     }
 }
 
@@ -164,10 +158,9 @@ mod tests {
     }
 
     #[test]
-    fn current_and_former_names_are_accepted() {
+    fn names_are_unique() {
         for kind in BudgetKind::ALL {
             assert_eq!(BudgetKind::from_name(kind.name()), Some(kind));
         }
-        assert_eq!(BudgetKind::from_name("liars"), Some(BudgetKind::Byzantine));
     }
 }

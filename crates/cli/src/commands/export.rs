@@ -55,9 +55,6 @@ pub struct Args {
     /// Write to this file instead of standard output
     #[arg(short, long, value_name = "FILE")]
     out: Option<PathBuf>,
-    /// Accepted for compatibility, and ignored
-    #[arg(long = "json", hide = true)]
-    _json: bool,
 }
 
 pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {

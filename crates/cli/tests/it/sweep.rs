@@ -105,8 +105,7 @@ fn varied_sweeps_merge_per_value() {
 
 #[test]
 fn merge_rejects_gaps_overlaps_and_foreign_input() {
-    // `--up` is the former name of `--availability`.
-    let other_sweep = sweep("3..4", &["--json", "--up", "50"]);
+    let other_sweep = sweep("3..4", &["--json", "--availability", "50"]);
     let cases = [
         (shard("5..6"), "seeds 3..4 are missing"),
         (shard("2..3"), "seeds 2..2 are in more than one shard"),

@@ -75,7 +75,10 @@ fn typos_exit_with_2_and_a_suggestion() {
         (&["explore", "paxos-regster"], "'paxos-register'?"),
         (&["explore", "abd", "--budget", "kils=1"], "'kills'?"),
         (&["explore", "abd", "--set", "server=1"], "'servers'?"),
-        (&["explore", &file, "--about", "agrement"], "'agreement'?"),
+        (
+            &["explore", &file, "--property", "agrement"],
+            "'agreement'?",
+        ),
         (&["formula", "double-spent"], "'double-spend'?"),
         (&["grade", "replicaton", "."], "'replication'?"),
     ];

@@ -63,10 +63,8 @@ pub enum ActionCategory {
     /// Skew clocks and fire timers.
     Clocks,
     /// Issue admin commands.
-    #[serde(alias = "orders")]
     Admin,
     /// Make nodes Byzantine.
-    #[serde(alias = "lies")]
     Byzantine,
 }
 

@@ -11,7 +11,6 @@ pub struct ClassifyExercise {
     pub text: LocalizedString,
     /// The categories, which are the same for every item.
     pub kinds: Vec<LocalizedString>,
-    #[serde(alias = "things")]
     pub items: Vec<ClassifyItem>,
 }
 

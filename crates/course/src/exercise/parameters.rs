@@ -54,7 +54,6 @@ pub struct Trial {
     pub goal: Assertions,
     /// If set, nodes fail at random, and the goal must hold with the given probability.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(alias = "up")]
     pub availability: Option<AvailabilityTarget>,
 }
 

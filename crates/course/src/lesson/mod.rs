@@ -3,7 +3,7 @@
 //!
 //! Each step carries assertions for the claims in its text. `verify` checks them by simulation, so
 //! a lesson cannot silently diverge from the protocol it teaches. The file format is described in
-//! `docs/lesson-format.md`; the serde aliases accept the field names of older files.
+//! `docs/lesson-format.md`.
 //!
 //! The *stage* is the drawing of the cluster.
 
@@ -51,17 +51,13 @@ pub struct Lesson {
     pub layout: Option<LayoutName>,
     /// Empty for a lesson that is planned but not yet written.
     #[serde(default)]
-    #[serde(alias = "beats")]
     pub steps: Vec<LessonStep>,
     /// The closing exercise. `parameter_exercise` and `classify_exercise` are alternatives to it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(alias = "task")]
     pub challenge: Option<Challenge>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(alias = "choose")]
     pub parameter_exercise: Option<ParameterExercise>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(alias = "sort")]
     pub classify_exercise: Option<ClassifyExercise>,
     /// Real systems that use the technique.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -72,7 +68,6 @@ pub struct Lesson {
     pub next: Option<String>,
     /// Describes content that is planned but not yet written.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(alias = "coming")]
     pub planned: Option<LocalizedString>,
 }
 
@@ -81,9 +76,6 @@ pub struct Lesson {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Default, Serialize, Deserialize)]
 pub struct StepIndex {
     pub lesson: usize,
-    // The index of the step within the lesson. The serialized name differs, for compatibility with
-    // saved progress.
-    #[serde(rename = "beat")]
     pub step: usize,
 }
 
@@ -159,28 +151,23 @@ pub struct LessonStep {
     pub card: LocalizedString,
     /// The question.
     #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
-    #[serde(alias = "ask")]
     pub prompt: LocalizedString,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub options: Vec<QuizOption>,
     /// Describes the outcome.
     #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
-    #[serde(alias = "happened")]
     pub outcome: LocalizedString,
     /// Explains the outcome.
     #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
-    #[serde(alias = "why")]
     pub explanation: LocalizedString,
     /// Speaker notes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notes: Option<LocalizedString>,
     /// The id of a related experiment.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(alias = "numbers")]
     pub experiment: Option<String>,
     /// Assertions that check the claims in the texts against the run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[serde(alias = "truth")]
     pub assertions: Vec<Assertions>,
 }
 

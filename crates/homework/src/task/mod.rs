@@ -70,10 +70,8 @@ pub struct Task {
     /// Requires that some request in the scenario is answered when messages take longer than the
     /// program's pauses.
     #[serde(default)]
-    #[serde(alias = "slower")]
     tolerates_slow_network: bool,
     /// The starter program, which must fail.
-    #[serde(alias = "begin")]
     pub starter: FailingProgram,
     /// Hints, from the gentlest to the most revealing.
     pub hints: Vec<LocalizedString>,
@@ -98,7 +96,6 @@ pub struct FailingProgram {
     /// The id of a check that the program fails, or `None` if any will do.
     #[serde(default)]
     pub check: Option<String>,
-    #[serde(alias = "why")]
     pub explanation: LocalizedString,
 }
 

@@ -125,7 +125,6 @@ pub enum StatusKind {
     Working,
     Committed,
     Blocked,
-    #[serde(alias = "broken")]
     Violated,
     /// A request that is not retried got no response, so its outcome is unknown.
     TimedOut,

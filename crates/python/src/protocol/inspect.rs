@@ -21,7 +21,7 @@ use crate::introspect::{PendingRpc, ReplyFilter};
 use crate::value::{Obj, Packet, Val, display_string, is_truthy, write_display};
 use crate::vm::{DurableState, Timer, WaitState};
 
-/// The default program. Links that omit the program rely on it, so its behavior must not change.
+/// The default program. Scenarios that omit the program rely on its behavior.
 const DEFAULT_PROGRAM: &str = include_str!("default.py");
 
 /// Builds the protocol from a scenario's parameters.

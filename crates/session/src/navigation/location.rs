@@ -20,8 +20,8 @@ use crate::course::position::CoursePosition;
 use crate::practice::{Practice, Round};
 use crate::{ActiveRun, View, startup};
 
-/// The query parameters that select what is shown. `beat` is the old spelling of `step`.
-pub(crate) const LOCATION_PARAMS: [&str; 12] = [
+/// The query parameters that select what is shown.
+pub(crate) const LOCATION_PARAMS: [&str; 11] = [
     "view",
     "lesson",
     "lecture",
@@ -29,7 +29,6 @@ pub(crate) const LOCATION_PARAMS: [&str; 12] = [
     "task",
     "open",
     "step",
-    "beat",
     "challenge",
     "sandbox",
     "practice",

@@ -214,10 +214,7 @@ impl QueryRequest<'_> {
             let seed = get("round").and_then(|seed| seed.parse().ok());
             return Some(QueryRequest::Round(topic, seed));
         }
-        // Older links spell the parameter `beat`.
-        let step_number = get("step")
-            .or(get("beat"))
-            .and_then(|number| number.parse::<usize>().ok());
+        let step_number = get("step").and_then(|number| number.parse::<usize>().ok());
         let step = step_index.unwrap_or(step_number.unwrap_or(1).saturating_sub(1));
         Some(match (get("lecture"), get("lesson"), get("open")) {
             (Some(lecture::BUILT_IN_ID), ..) => {

@@ -28,14 +28,12 @@ pub struct Assertions {
     pub at: Option<Micros>,
     /// The overall status of the cluster.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(alias = "verdict")]
     pub status: Option<StatusKind>,
     /// How many requests of each client have been answered.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub answered: BTreeMap<ClientId, u32>,
     /// The status of each property.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    #[serde(alias = "promises")]
     pub properties: BTreeMap<String, PropertyStatus>,
     /// Events that have occurred by then.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -61,15 +59,12 @@ pub enum PropertyStatus {
     /// check is inconclusive.
     Pending,
     /// Liveness: cannot be satisfied until a fault is repaired.
-    #[serde(alias = "waits")]
     Blocked,
     /// Reachability: observed.
     Reached,
     /// Safety or liveness: the run contradicts the property.
-    #[serde(alias = "broken")]
     Violated,
     /// The protocol does not guarantee the property with these settings.
-    #[serde(alias = "not_made")]
     NotGuaranteed,
 }
 
@@ -125,7 +120,6 @@ pub enum ExpectedEvent {
         node: Option<NodeId>,
     },
     /// A client received the outcome of an update.
-    #[serde(alias = "told")]
     Response {
         client: ClientId,
         outcome: ExpectedResponse,
@@ -141,7 +135,6 @@ pub enum ExpectedEvent {
         node: Option<NodeId>,
     },
     /// A node became leader in this term or a later one.
-    #[serde(alias = "leads")]
     Elected {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         node: Option<NodeId>,
@@ -149,7 +142,6 @@ pub enum ExpectedEvent {
         term: Option<u32>,
     },
     /// A node lost a value that it had decided.
-    #[serde(alias = "taken_back")]
     Revoked {
         key: Key,
         #[cfg_attr(feature = "schema", schemars(range(max = u32::MAX)))]
@@ -158,7 +150,6 @@ pub enum ExpectedEvent {
         node: Option<NodeId>,
     },
     /// A node truncated its log.
-    #[serde(alias = "overwritten")]
     Truncated {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         node: Option<NodeId>,

@@ -9,9 +9,8 @@ use std::collections::BTreeMap;
 use quorate_core::ids::Micros;
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::msg;
-use quorate_protocol_api::aliases::{self, IdForm};
 use quorate_protocol_api::params::Params;
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 use super::assertions::{Assertions, PropertyStatus, validate_assertions};
 use super::catalog::BUILT_IN_SCENARIOS;
@@ -33,7 +32,7 @@ const MAX_NAMES: usize = 100;
 /// A scenario with its description and expected outcome. Omitted fields have their defaults.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(remote = "Self", deny_unknown_fields)]
+#[serde(deny_unknown_fields)]
 #[cfg_attr(feature = "schema", schemars(title = "A scenario for Quorate", transform = schema::deny_null))]
 pub struct ScenarioFile {
     /// The version of the file format.
@@ -46,7 +45,6 @@ pub struct ScenarioFile {
     /// A summary of the run, in a sentence or two.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph"))]
-    #[serde(alias = "about")]
     pub description: Option<LocalizedString>,
     /// The run shows a known failure. The library lists such runs separately.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
@@ -63,7 +61,6 @@ pub struct ScenarioFile {
     /// The ids of protocol rules to disable, in order to show why they are needed.
     #[serde(default)]
     #[cfg_attr(feature = "schema", schemars(length(max = MAX_NAMES)))]
-    #[serde(alias = "broken_rules")]
     pub disabled_rules: Vec<String>,
     /// The seed for all random choices. The same seed always produces the same run.
     #[serde(default)]
@@ -80,7 +77,6 @@ pub struct ScenarioFile {
     pub schedule: Vec<TimedAction>,
     /// The id of a built-in scenario to show side by side. Its setup runs this file's actions.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(alias = "beside")]
     pub compare_with: Option<String>,
     /// Captions, sorted by time.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -91,27 +87,6 @@ pub struct ScenarioFile {
     pub question: Option<Quiz>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expect: Option<Expectations>,
-}
-
-impl Serialize for ScenarioFile {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        ScenarioFile::serialize(self, serializer)
-    }
-}
-
-// With `#[serde(remote = "Self")]`, the derive macros generate inherent methods instead of trait
-// implementations. The trait implementations below call those methods.
-impl<'de> Deserialize<'de> for ScenarioFile {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let mut file = ScenarioFile::deserialize(deserializer)?;
-        aliases::convert(
-            IdForm::Current,
-            &mut file.protocol,
-            &mut file.params,
-            &mut file.disabled_rules,
-        );
-        Ok(file)
-    }
 }
 
 /// The arrangement of the cluster on screen.
@@ -171,12 +146,10 @@ pub struct Expectations {
     pub until: Micros,
     /// The expected status of each property. Safety properties that are left out must hold.
     #[serde(default)]
-    #[serde(alias = "promises")]
     pub properties: BTreeMap<String, PropertyStatus>,
     /// Assertions about specific times in the run.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[cfg_attr(feature = "schema", schemars(length(max = super::assertions::MAX_ASSERTIONS)))]
-    #[serde(alias = "moments")]
     pub assertions: Vec<Assertions>,
     /// How many operations must have been answered by the end.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -13,9 +13,8 @@ pub mod tree;
 pub mod validate;
 
 use quorate_core::ids::Micros;
-use quorate_protocol_api::aliases::{self, IdForm};
 use quorate_protocol_api::params::{ParamValue, Params};
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 use crate::action::{Action, TimedAction};
 use crate::delay::Delay;
@@ -25,7 +24,7 @@ pub const VERSION: u16 = 2;
 
 /// The input of a run. Equal scenarios produce identical runs.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
-#[serde(remote = "Self", deny_unknown_fields)]
+#[serde(deny_unknown_fields)]
 pub struct Scenario {
     /// The format version, which a scenario within a lesson, lecture or task may omit.
     #[serde(default = "current_version")]
@@ -36,7 +35,6 @@ pub struct Scenario {
     pub params: Params,
     /// The ids of the protocol rules that are disabled to inject a bug.
     #[serde(default)]
-    #[serde(alias = "broken_rules")]
     pub disabled_rules: Vec<String>,
     #[serde(default)]
     pub seed: u64,
@@ -50,38 +48,9 @@ pub struct Scenario {
     pub schedule: Vec<TimedAction>,
 }
 
-impl Serialize for Scenario {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        Scenario::serialize(self, serializer)
-    }
-}
-
-// With `#[serde(remote = "Self")]`, the derive macros generate inherent methods instead of trait
-// implementations. The trait implementations below call those methods.
-impl<'de> Deserialize<'de> for Scenario {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let mut scenario = Scenario::deserialize(deserializer)?;
-        scenario.convert_ids(IdForm::Current);
-        Ok(scenario)
-    }
-}
-
 impl Scenario {
-    /// Converts the ids of the protocol, parameters and rules to their current or former form.
-    pub fn convert_ids(&mut self, form: IdForm) {
-        aliases::convert(
-            form,
-            &mut self.protocol,
-            &mut self.params,
-            &mut self.disabled_rules,
-        );
-    }
-
-    /// Sets a parameter whose id and value come from the user, and may be in their former form.
     pub fn set_param(&mut self, id: &str, value: ParamValue) {
-        let mut param = Params::from([(id.to_owned(), value)]);
-        aliases::convert(IdForm::Current, &mut self.protocol, &mut param, &mut []);
-        self.params.extend(param);
+        self.params.insert(id.to_owned(), value);
     }
 
     /// Returns the number of clients at `time` in a cluster of `nodes` nodes, including those that
@@ -148,12 +117,10 @@ pub struct ClientSettings {
     /// How long a client waits before it retries at another node.
     #[serde(default = "default_timeout")]
     #[cfg_attr(feature = "schema", schemars(extend("minimum" = validate::CLIENT_TIMEOUT_RANGE.0, "maximum" = validate::CLIENT_TIMEOUT_RANGE.1)))]
-    #[serde(alias = "patience")]
     pub timeout: Micros,
     /// If set, clients generate requests on their own, each this long after the previous response.
     #[serde(default)]
     #[cfg_attr(feature = "schema", schemars(extend("minimum" = Micros::from_millis(1))))]
-    #[serde(alias = "busy_every")]
     pub request_interval: Option<Micros>,
     /// The percentage of generated requests that are reads. Those that are not reads, swaps or
     /// appends are writes.

@@ -34,18 +34,15 @@ pub struct Quiz {
     pub until: Micros,
     /// The text of the question.
     #[cfg_attr(feature = "schema", schemars(with = "schema::Title"))]
-    #[serde(alias = "ask")]
     pub prompt: LocalizedString,
     /// The possible answers. Exactly one must be correct.
     #[cfg_attr(feature = "schema", schemars(length(min = 2, max = MAX_OPTIONS)))]
     pub options: Vec<QuizOption>,
     /// The outcome of the run.
     #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph"))]
-    #[serde(alias = "happened")]
     pub outcome: LocalizedString,
     /// The explanation of the outcome.
     #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph"))]
-    #[serde(alias = "why")]
     pub explanation: LocalizedString,
 }
 
@@ -59,11 +56,9 @@ pub struct QuizOption {
     pub text: LocalizedString,
     /// Whether this is the correct answer.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    #[serde(alias = "right")]
     pub correct: bool,
     /// Assertions that would hold for the run if this answer were correct.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(alias = "holds")]
     pub asserts: Option<Assertions>,
 }
 
@@ -108,7 +103,6 @@ pub struct Narration {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub title: Option<LocalizedString>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(alias = "about")]
     pub description: Option<LocalizedString>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub captions: Vec<Caption>,

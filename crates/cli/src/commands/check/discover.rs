@@ -9,11 +9,8 @@ use serde_json::Value;
 
 use crate::input::Input;
 
-/// Top-level fields that identify a scenario, lesson, lecture or task, including the former
-/// names of `steps` and `slides`.
-const IDENTIFYING_FIELDS: [&str; 6] = [
-    "protocol", "steps", "slides", "searches", "beats", "moments",
-];
+/// Top-level fields that identify a scenario, lesson, lecture or task.
+const IDENTIFYING_FIELDS: [&str; 4] = ["protocol", "steps", "slides", "starter"];
 
 /// Replaces each directory by the documents in it, recursively and sorted by name.
 ///

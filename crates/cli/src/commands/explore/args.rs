@@ -71,12 +71,7 @@ pub struct Args {
     first: bool,
 
     /// Search strategy
-    #[arg(
-        long,
-        alias = "order",
-        default_value = "breadth",
-        help_heading = "Search"
-    )]
+    #[arg(long, default_value = "breadth", help_heading = "Search")]
     strategy: Strategy,
     /// States kept per level by the beam search
     #[arg(
@@ -94,7 +89,6 @@ pub struct Args {
     /// Check only this property, which needs fewer states (repeatable)
     #[arg(
         long = "property",
-        alias = "about",
         value_name = "PROPERTY",
         help_heading = "Scenarios only"
     )]
@@ -106,7 +100,7 @@ pub struct Args {
     ///
     /// Finds livelocks and, with `--property stable_leader` or `--property no_leader_disruption`, endless or
     /// unnecessary elections.
-    #[arg(long, alias = "ahead", help_heading = "Scenarios only")]
+    #[arg(long, help_heading = "Scenarios only")]
     pub livelocks: bool,
     /// Save the first safety counterexample as a scenario for `quorate run`
     #[arg(long, value_name = "FILE", help_heading = "Scenarios only")]

@@ -81,8 +81,6 @@ fn read_parameters<const N: usize>(args: &Args, parameters: [Parameter; N]) -> R
     let names = parameters.each_ref().map(|(name, ..)| *name);
     let mut values = parameters.each_ref().map(|(.., default)| *default);
     for (key, text) in &args.set {
-        // `liar` is the former name of `faulty`.
-        let key = if key == "liar" { "faulty" } else { key };
         let index = names.iter().position(|name| *name == key);
         let index = index.ok_or_else(|| unknown_name("parameter", key, names))?;
         let (_, range, _) = &parameters[index];

@@ -39,7 +39,7 @@ pub struct Args {
     #[command(flatten)]
     until: UntilOption,
     /// Probability that each node is up; the others are down from the start
-    #[arg(long = "availability", alias = "up", value_name = "PERCENT")]
+    #[arg(long = "availability", value_name = "PERCENT")]
     #[arg(default_value = "100", value_parser = parse_percent)]
     availability_permille: u16,
     /// Repeat the sweep for each value of a parameter, such as nodes=3..9

@@ -95,7 +95,7 @@ fn every_location_has_a_url_that_opens_it_in_a_fresh_profile() {
 
 #[test]
 fn old_step_parameter_is_rewritten_and_unknown_parameters_are_kept() {
-    let user = open_url("file:///course/quorate.html?from=moodle&lesson=partitions&beat=3");
+    let user = open_url("file:///course/quorate.html?from=moodle&lesson=partitions&step=3");
     assert_eq!(user.step_index(), 2);
     assert_eq!(
         user.url(),

@@ -9,7 +9,6 @@ use serde::de::{
 };
 use serde::forward_to_deserialize_any;
 
-use super::aliases::join_names;
 use super::error::{ParseError, sanitize};
 use super::json::Value;
 
@@ -142,7 +141,7 @@ impl<'de> Deserializer<'de> for &'de Value {
             _ => {
                 return Err(ParseError::new(msg!(
                     "file.one_of",
-                    known = join_names(known).as_str()
+                    known = known.join(", ").as_str()
                 )));
             }
         };

@@ -7,8 +7,6 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use serde::de::{self, Expected, Unexpected};
 
-use super::aliases::join_names;
-
 /// The maximum number of characters that an error message quotes from the file.
 const MAX_QUOTED_CHARS: usize = 40;
 
@@ -96,7 +94,7 @@ impl de::Error for ParseError {
     }
 
     fn unknown_variant(found: &str, known: &'static [&'static str]) -> ParseError {
-        let (found, known) = (sanitize(found), join_names(known));
+        let (found, known) = (sanitize(found), known.join(", "));
         ParseError::new(msg!(
             "file.unknown_variant",
             found = found.as_str(),
@@ -105,7 +103,7 @@ impl de::Error for ParseError {
     }
 
     fn unknown_field(found: &str, known: &'static [&'static str]) -> ParseError {
-        let known = join_names(known);
+        let known = known.join(", ");
         ParseError::new(msg!("file.unknown_field", known = known.as_str())).in_field(found)
     }
 

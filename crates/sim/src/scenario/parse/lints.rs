@@ -33,7 +33,7 @@ pub fn lint(file: &[u8]) -> Vec<LocalizedMsg> {
     };
     // Lectures (files with `slides`) are written in one language, even if their generated title
     // has both.
-    let slides = file.field("slides").or(file.field("moments"));
+    let slides = file.field("slides");
     let title_languages = match (file.field("title"), slides) {
         (Some(title), None) => languages(title),
         _ => [false; 2],

@@ -3,7 +3,6 @@
 //! `serde_json` only parses the text. A custom deserializer maps the values to Rust types, so that
 //! errors are localized and carry the JSON Pointer of the offending value.
 
-mod aliases;
 mod deserializer;
 mod detect_kind;
 pub mod error;
