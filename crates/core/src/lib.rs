@@ -7,7 +7,6 @@
 //!   invalid ones.
 
 mod download;
-pub mod expected;
 pub mod i18n;
 pub mod ids;
 pub mod localized;

@@ -26,8 +26,7 @@ impl Key {
 /// An operation on the replicated key-value store.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(rename_all = "lowercase")]
-#[cfg_attr(feature = "schema", schemars(deny_unknown_fields))]
+#[serde(rename_all = "lowercase", deny_unknown_fields)]
 pub enum Command {
     /// Fills a gap in a log. Never issued by a client.
     #[cfg_attr(feature = "schema", schemars(skip))]

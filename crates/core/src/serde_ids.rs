@@ -8,8 +8,7 @@ use std::fmt;
 use serde::de::{Error, Unexpected, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::expected::ExpectedValue;
-use crate::ids::{ClientId, MAX_NODES, Micros, NodeId};
+use crate::ids::{ClientId, MAX_CLIENTS, MAX_NODES, Micros, NodeId};
 use crate::op::Key;
 
 impl Serialize for NodeId {
@@ -32,7 +31,7 @@ impl<'de> Deserialize<'de> for NodeId {
             label @ 1.. if label <= MAX_NODES.into() => Ok(NodeId((label - 1) as u8)),
             label => Err(D::Error::invalid_value(
                 Unexpected::Unsigned(label),
-                &ExpectedValue::Node,
+                &format!("a node number from 1 to {MAX_NODES}, without quotation marks").as_str(),
             )),
         }
     }
@@ -57,7 +56,7 @@ impl<'de> Deserialize<'de> for ClientId {
             letter @ 'A'..='Z' => Ok(ClientId(letter as u8 - b'A')),
             other => Err(D::Error::invalid_value(
                 Unexpected::Char(other),
-                &ExpectedValue::Client,
+                &format!("a client from A to {}", ClientId(MAX_CLIENTS - 1).letter()).as_str(),
             )),
         }
     }
@@ -79,8 +78,12 @@ impl<'de> Deserialize<'de> for Key {
             return u8::deserialize(deserializer).map(Key);
         }
         let letter = char::deserialize(deserializer)?;
-        let found = (0..Key::COUNT).map(Key).find(|key| key.letter() == letter);
-        found.ok_or_else(|| D::Error::invalid_value(Unexpected::Char(letter), &ExpectedValue::Key))
+        let keys = || (0..Key::COUNT).map(Key);
+        keys().find(|key| key.letter() == letter).ok_or_else(|| {
+            let letters: Vec<String> = keys().map(|key| key.letter().to_string()).collect();
+            let expected = format!("one of these keys: {}", letters.join(", "));
+            D::Error::invalid_value(Unexpected::Char(letter), &expected.as_str())
+        })
     }
 }
 
@@ -102,7 +105,7 @@ impl Visitor<'_> for MicrosVisitor {
     type Value = Micros;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(ExpectedValue::Time.description())
+        f.write_str(r#"a time such as "620ms" or "2.6s", or an integer number of microseconds"#)
     }
 
     fn visit_u64<E: Error>(self, micros: u64) -> Result<Micros, E> {

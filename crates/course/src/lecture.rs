@@ -9,11 +9,9 @@ use std::fmt;
 use std::sync::LazyLock;
 
 use quorate_content::validate::prefix_path;
-use quorate_core::expected::ExpectedValue;
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::msg;
-use quorate_run::Deadline;
-use quorate_run::Run;
+use quorate_run::{Deadline, Run};
 use quorate_sim::scenario::file::{Caption, LayoutName};
 use quorate_sim::scenario::quiz::Narration;
 use quorate_sim::scenario::{VERSION, parse};
@@ -21,8 +19,7 @@ use serde::de::value::MapAccessDeserializer;
 use serde::de::{Error, MapAccess, Unexpected, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::lesson::verify;
-use crate::lesson::{LessonStep, StepIndex};
+use crate::lesson::{LessonStep, StepIndex, verify};
 
 pub const MAX_SLIDES: usize = 100;
 /// The maximum number of takeaways on the closing slide.
@@ -256,7 +253,7 @@ impl<'de> Visitor<'de> for SlideContentVisitor {
     type Value = SlideContent;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(ExpectedValue::LessonStep.description())
+        f.write_str(r#"a step of a built-in lesson, such as "partitions/1", or a step object"#)
     }
 
     fn visit_str<E: Error>(self, name: &str) -> Result<SlideContent, E> {
@@ -266,7 +263,7 @@ impl<'de> Visitor<'de> for SlideContentVisitor {
         let id = name.split('/').next();
         let found = Unexpected::Str(name);
         Err(if id.is_some_and(crate::lesson::is_built_in) {
-            E::invalid_value(found, &ExpectedValue::LessonStepNumber)
+            E::invalid_value(found, &"a step that the lesson has, numbered from 1")
         } else {
             E::invalid_value(found, &self)
         })

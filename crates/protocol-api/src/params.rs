@@ -4,7 +4,6 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use quorate_core::expected::ExpectedValue;
 use quorate_core::i18n::{Lang, TextKey, render};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
@@ -99,7 +98,11 @@ impl<'de> Visitor<'de> for ParamValueVisitor {
     type Value = ParamValue;
 
     fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.write_str(ExpectedValue::Parameter.description())
+        write!(
+            formatter,
+            "a string, an integer up to {}, true or false",
+            u32::MAX
+        )
     }
 
     fn visit_u64<E: Error>(self, number: u64) -> Result<ParamValue, E> {

@@ -18,7 +18,7 @@ use crate::{
 /// change when unrelated messages are added or removed.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[cfg_attr(feature = "schema", schemars(deny_unknown_fields))]
+#[serde(deny_unknown_fields)]
 pub struct MessageKey {
     pub from: Endpoint,
     pub to: Endpoint,
@@ -32,6 +32,7 @@ pub struct MessageKey {
 /// Overrides the network settings for one link.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[serde(deny_unknown_fields)]
 pub struct LinkOverride {
     /// Scales message delays: 100 is normal, and 200 takes twice as long.
     #[cfg_attr(feature = "schema", schemars(range(min = 1, max = 10_000)))]
@@ -44,8 +45,7 @@ pub struct LinkOverride {
 /// A fault, repair or request that is applied to the cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(rename_all = "snake_case")]
-#[cfg_attr(feature = "schema", schemars(deny_unknown_fields))]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Action {
     /// Crashes a node. It loses its volatile state.
     Kill(NodeId),
@@ -207,7 +207,7 @@ impl Action {
 /// A scheduled action. It runs after all other events at the same time.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[cfg_attr(feature = "schema", schemars(deny_unknown_fields))]
+#[serde(deny_unknown_fields)]
 pub struct TimedAction {
     pub at: Micros,
     pub action: Action,

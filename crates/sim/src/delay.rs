@@ -8,8 +8,7 @@ use crate::rng::KeyedRng;
 /// The distribution of message delays.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(rename_all = "snake_case")]
-#[cfg_attr(feature = "schema", schemars(deny_unknown_fields))]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
 pub enum Delay {
     /// Every message takes the same time.
     Fixed(#[cfg_attr(feature = "schema", schemars(extend("maximum" = MAX_DELAY)))] Micros),

@@ -87,6 +87,11 @@ fn invalid_scenario_exits_with_2_and_names_the_problem() {
         (vote(r#""params":{"nodes":4294967296}"#), "/params/nodes"),
         (vote(r#""disabled_rules":["none"]"#), "none"),
         (vote(r#""sed":1"#), "sed"),
+        (vote(r#""broken_rules":[]"#), "pre-release version"),
+        (
+            r#"{"version":1,"protocol":"vote"}"#.to_owned(),
+            "pre-release version",
+        ),
         (
             vote(r#""plan":[{"at":-1,"action":"heal_all"}]"#),
             "/plan/0/at",

@@ -72,15 +72,15 @@ fn invalid_lecture_errors_name_the_field() {
         (lecture(""), "/slides: "),
         (
             lecture(r#"{"content":"partitions/99"}"#),
-            "/slides/0/content: The lesson has no such step",
+            "/slides/0/content: Expected a step that the lesson has",
         ),
         (
             lecture(r#"{"content":"splitt/1"}"#),
-            "/slides/0/content: Expected a step",
+            "/slides/0/content: Expected a step of a built-in lesson",
         ),
         (
             lecture(r#"{"content":7}"#),
-            "/slides/0/content: Expected a step",
+            "/slides/0/content: Expected a step of a built-in lesson",
         ),
         (
             lecture(r#"{"content":"partitions/1","colour":1}"#),

@@ -107,8 +107,8 @@ pub struct MessageCount {
 /// An event of the run. Without a node, it may have happened at any node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-#[serde(rename_all = "snake_case")]
-#[cfg_attr(feature = "schema", schemars(deny_unknown_fields, transform = schema::deny_null))]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+#[cfg_attr(feature = "schema", schemars(transform = schema::deny_null))]
 pub enum ExpectedEvent {
     /// A client read this value, or an unset key if `value` is left out.
     Read {

@@ -1,12 +1,10 @@
 //! Helpers for guessing a file's kind from its top-level field names. Matching is fuzzy, so that
 //! one misspelled field does not make a lesson parse as a scenario and produce misleading errors.
 
-use quorate_core::msg;
-use serde::de::{DeserializeOwned, Deserializer, Visitor};
+use serde::de::{DeserializeOwned, Deserializer, Error as _, Visitor};
 use serde::forward_to_deserialize_any;
+use serde_json::{Error, Value};
 
-use super::error::ParseError;
-use super::json::Value;
 use super::parse_json;
 
 /// Returns the top-level field names in lowercase, or nothing if the file is not a JSON object.
@@ -14,7 +12,7 @@ pub fn top_level_fields(file: &[u8]) -> Vec<String> {
     let Ok(Value::Object(fields)) = parse_json(file) else {
         return Vec::new();
     };
-    let names = fields.iter().map(|(name, _)| name.to_ascii_lowercase());
+    let names = fields.keys().map(|name| name.to_ascii_lowercase());
     names.collect()
 }
 
@@ -40,20 +38,20 @@ pub fn struct_fields<T: DeserializeOwned>() -> &'static [&'static str] {
 struct FieldNameCollector<'a>(&'a mut &'static [&'static str]);
 
 impl<'de> Deserializer<'de> for FieldNameCollector<'_> {
-    type Error = ParseError;
+    type Error = Error;
 
     fn deserialize_struct<V: Visitor<'de>>(
         self,
         _: &'static str,
         names: &'static [&'static str],
         visitor: V,
-    ) -> Result<V::Value, ParseError> {
+    ) -> Result<V::Value, Error> {
         *self.0 = names;
         self.deserialize_any(visitor)
     }
 
-    fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, ParseError> {
-        Err(ParseError::new(msg!("file.missing")))
+    fn deserialize_any<V: Visitor<'de>>(self, _: V) -> Result<V::Value, Error> {
+        Err(Error::custom("only the field names are needed"))
     }
 
     forward_to_deserialize_any! {

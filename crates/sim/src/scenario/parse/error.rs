@@ -1,49 +1,93 @@
-//! The error type for parsing files.
+//! Turns deserialization errors into messages that name the offending value.
 
-use std::fmt;
-
-use quorate_core::expected::ExpectedValue;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use serde::de::{self, Expected, Unexpected};
+use serde_json::Value;
+use serde_path_to_error::{Error, Segment};
 
 /// The maximum number of characters that an error message quotes from the file.
 const MAX_QUOTED_CHARS: usize = 40;
 
-/// A localizable error message and the location in the file that it refers to.
-#[derive(Debug)]
-pub struct ParseError {
-    /// A JSON Pointer to the offending value; empty for the whole file.
-    path: String,
-    message: LocalizedMsg,
+/// Describes why `document` does not match the type that it was deserialized to.
+///
+/// Serde reports the kind of an error only as text, in the form "PROBLEM, expected EXPECTED". The
+/// problem quotes the file without a limit, so it is never shown.
+pub(super) fn describe(error: &Error<serde_json::Error>, document: &Value) -> LocalizedMsg {
+    let mut path = String::new();
+    for segment in error.path() {
+        match segment {
+            Segment::Seq { index } => push_segment(&mut path, &index.to_string()),
+            Segment::Map { key: name } | Segment::Enum { variant: name } => {
+                push_segment(&mut path, name);
+            }
+            Segment::Unknown => {}
+        }
+    }
+    let text = error.inner().to_string();
+    let reason = if let Some(name) = text.strip_prefix("missing field ") {
+        push_segment(&mut path, name.trim_matches('`'));
+        msg!("file.missing")
+    } else if let Some((problem, expected)) = text.rsplit_once(", expected ") {
+        let found = document.pointer(&path).and_then(Value::as_str);
+        let suggestion = found.and_then(|found| suggest_object(found, expected));
+        suggestion.unwrap_or_else(|| mismatch(problem, expected))
+    } else {
+        msg!("file.invalid_value", found = sanitize(&text))
+    };
+    at_path(&path, reason)
 }
 
-impl ParseError {
-    pub(crate) fn new(message: LocalizedMsg) -> ParseError {
-        ParseError {
-            path: String::new(),
-            message,
-        }
+fn mismatch(problem: &str, expected: &str) -> LocalizedMsg {
+    let known = || {
+        let names: Vec<&str> = expected.split('`').skip(1).step_by(2).collect();
+        names.join(", ")
+    };
+    if problem.starts_with("unknown field") {
+        return msg!("file.unknown_field", known = known());
     }
+    if let Some(name) = problem.strip_prefix("unknown variant ") {
+        let found = sanitize(name.trim_matches('`'));
+        return msg!("file.unknown_variant", found = found, known = known());
+    }
+    // Serde describes these by their Rust types, which mean nothing to the file's author.
+    match expected {
+        "unit" => msg!("file.variant_takes_no_value"),
+        "newtype variant" | "struct variant" => msg!("file.variant_needs_value"),
+        _ if expected.starts_with("struct ") => msg!("file.expected_object"),
+        _ => msg!("file.expected", expected = expected),
+    }
+}
 
-    /// Prepends a segment to the path.
-    pub(crate) fn in_field(mut self, segment: &str) -> ParseError {
-        self.path.insert_str(0, &sanitize(segment));
-        self.path.insert(0, '/');
-        self
-    }
+/// Suggests the object to write instead of a bare string, if a localized text or a delay
+/// distribution is expected.
+fn suggest_object(text: &str, expected: &str) -> Option<LocalizedMsg> {
+    let field = match expected {
+        "struct LocalizedString" if text.is_ascii() => "en",
+        "struct LocalizedString" => "zh",
+        _ if expected.starts_with("one of `fixed`") => "fixed",
+        _ => return None,
+    };
+    let found = format!("\"{}\"", sanitize(text));
+    let suggestion = format!("{{ \"{field}\": {found} }}");
+    Some(msg!(
+        "file.wrong_character",
+        expected = suggestion,
+        found = found
+    ))
+}
 
-    /// Converts the error to a message that includes the path.
-    pub(crate) fn into_message(self) -> LocalizedMsg {
-        if self.path.is_empty() {
-            return self.message;
-        }
-        msg!(
-            "error.param",
-            field = self.path.as_str(),
-            reason = self.message
-        )
+/// Appends a segment to a JSON Pointer.
+pub(super) fn push_segment(path: &mut String, segment: &str) {
+    path.push('/');
+    path.push_str(&sanitize(segment));
+}
+
+/// Prefixes a message with a JSON Pointer, unless that refers to the whole file.
+pub(super) fn at_path(path: &str, reason: LocalizedMsg) -> LocalizedMsg {
+    if path.is_empty() {
+        return reason;
     }
+    msg!("error.param", field = path, reason = reason)
 }
 
 /// Makes untrusted text safe to quote by truncating it and replacing control and bidirectional
@@ -66,56 +110,4 @@ pub fn sanitize(text: &str) -> String {
         sanitized.push('…');
     }
     sanitized
-}
-
-impl fmt::Display for ParseError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}: {}", self.path, self.message.key)
-    }
-}
-
-impl std::error::Error for ParseError {}
-
-impl de::Error for ParseError {
-    fn custom<T: fmt::Display>(description: T) -> ParseError {
-        let description = description.to_string();
-        ParseError::new(msg!(
-            "file.invalid_value",
-            found = sanitize(&description).as_str()
-        ))
-    }
-
-    fn invalid_type(_: Unexpected<'_>, expected: &dyn Expected) -> ParseError {
-        ParseError::new(expected_message(expected))
-    }
-
-    fn invalid_value(_: Unexpected<'_>, expected: &dyn Expected) -> ParseError {
-        ParseError::new(expected_message(expected))
-    }
-
-    fn unknown_variant(found: &str, known: &'static [&'static str]) -> ParseError {
-        let (found, known) = (sanitize(found), known.join(", "));
-        ParseError::new(msg!(
-            "file.unknown_variant",
-            found = found.as_str(),
-            known = known.as_str()
-        ))
-    }
-
-    fn unknown_field(found: &str, known: &'static [&'static str]) -> ParseError {
-        let known = known.join(", ");
-        ParseError::new(msg!("file.unknown_field", known = known.as_str())).in_field(found)
-    }
-
-    fn missing_field(name: &'static str) -> ParseError {
-        ParseError::new(msg!("file.missing")).in_field(name)
-    }
-}
-
-fn expected_message(expected: &dyn Expected) -> LocalizedMsg {
-    let description = expected.to_string();
-    match ExpectedValue::from_description(&description) {
-        Some(expected) => expected.message(),
-        None => msg!("file.invalid_value", found = sanitize(&description)),
-    }
 }

@@ -2,9 +2,9 @@
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use serde_json::Value;
 
 use super::error::sanitize;
-use super::json::Value;
 use super::parse_json;
 
 const MAX_WARNINGS: usize = 8;
@@ -33,8 +33,8 @@ pub fn lint(file: &[u8]) -> Vec<LocalizedMsg> {
     };
     // Lectures (files with `slides`) are written in one language, even if their generated title
     // has both.
-    let slides = file.field("slides");
-    let title_languages = match (file.field("title"), slides) {
+    let slides = file.get("slides");
+    let title_languages = match (file.get("title"), slides) {
         (Some(title), None) => languages(title),
         _ => [false; 2],
     };
@@ -52,11 +52,12 @@ fn lint_value(
     warnings: &mut Vec<LocalizedMsg>,
 ) {
     match value {
-        Value::Unsigned(number) => {
+        Value::Number(number) => {
+            let number = number.as_u64().unwrap_or_default();
             let time = TIME_FIELDS.iter().find(|(field, _)| path.ends_with(field));
             // The `from` of a compare-and-swap is a value, not a time.
             let time = time.filter(|_| !path.ends_with("/swap/from"));
-            if time.is_some_and(|(_, min)| (1..*min).contains(number)) {
+            if time.is_some_and(|(_, min)| (1..*min).contains(&number)) {
                 let number = number.to_string();
                 warnings.push(msg!(
                     "file.bare_microseconds",
@@ -91,7 +92,7 @@ fn lint_value(
 
 /// Returns whether a localized text has each of [`LANGUAGES`].
 fn languages(text: &Value) -> [bool; 2] {
-    LANGUAGES.map(|lang| matches!(text.field(lang), Some(Value::String(text)) if !text.is_empty()))
+    LANGUAGES.map(|lang| matches!(text.get(lang), Some(Value::String(text)) if !text.is_empty()))
 }
 
 #[cfg(test)]

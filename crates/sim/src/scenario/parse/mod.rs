@@ -1,28 +1,31 @@
 //! Parses untrusted JSON files within size limits.
 //!
-//! `serde_json` only parses the text. A custom deserializer maps the values to Rust types, so that
-//! errors are localized and carry the JSON Pointer of the offending value.
+//! Errors carry the JSON Pointer of the offending value. Descriptions of an expected type come from
+//! serde and are in English; everything else is localized.
 
-mod deserializer;
 mod detect_kind;
-pub mod error;
-pub mod json;
+mod error;
+mod json;
 mod lints;
 
 use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_core::msg;
+use serde::Deserialize as _;
 use serde::de::DeserializeOwned;
+use serde_json::Value;
 
 use super::file::ScenarioFile;
-use super::validate::validate_timed_action;
+use super::validate::{validate_timed_action, validate_version};
 pub use detect_kind::{count_matching_fields, struct_fields, top_level_fields};
-use error::ParseError;
 pub use error::sanitize;
-use json::Value;
 pub use lints::lint;
 
 /// The maximum file size, in bytes.
 pub const MAX_FILE_BYTES: usize = 4 << 20;
+
+/// Top-level fields that identify the files of pre-release versions, some of which have the current
+/// version number.
+const PRE_RELEASE_FIELDS: [&str; 5] = ["about", "beats", "broken_rules", "moments", "searches"];
 
 /// Parses a scenario file and validates it as far as possible without running it.
 pub fn scenario_file(bytes: &[u8]) -> Result<ScenarioFile, LocalizedMsg> {
@@ -36,9 +39,23 @@ pub fn scenario_file(bytes: &[u8]) -> Result<ScenarioFile, LocalizedMsg> {
     Ok(file)
 }
 
-/// Deserializes a JSON file, rejecting unknown fields.
+/// Deserializes a JSON file.
 pub fn deserialize<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, LocalizedMsg> {
-    T::deserialize(&parse_json(bytes)?).map_err(ParseError::into_message)
+    let document = parse_json(bytes)?;
+    check_version(&document)?;
+    serde_path_to_error::deserialize(&document).map_err(|error| error::describe(&error, &document))
+}
+
+/// Rejects a file of another version, whose fields would only cause misleading errors.
+fn check_version(document: &Value) -> Result<(), LocalizedMsg> {
+    if PRE_RELEASE_FIELDS
+        .iter()
+        .any(|name| document.get(name).is_some())
+    {
+        return Err(msg!("file.pre_release"));
+    }
+    let version = u16::deserialize(&document["version"]);
+    version.map_or(Ok(()), validate_version)
 }
 
 fn parse_json(bytes: &[u8]) -> Result<Value, LocalizedMsg> {
@@ -49,7 +66,7 @@ fn parse_json(bytes: &[u8]) -> Result<Value, LocalizedMsg> {
     let text = std::str::from_utf8(bytes).map_err(|_| msg!("file.not_text"))?;
     // Some editors prepend a byte order mark.
     let text = text.strip_prefix('\u{feff}').unwrap_or(text);
-    json::parse(text).map_err(ParseError::into_message)
+    json::parse(text)
 }
 
 /// Parses a bundled file. Panics if it is invalid.
@@ -112,6 +129,22 @@ mod tests {
                 text.contains("/plan/0/action/override_rule") && text.contains(expected),
                 "{text}"
             );
+        }
+    }
+
+    #[test]
+    fn errors_do_not_quote_long_or_unsafe_text() {
+        let text = "\u{202e}".to_owned() + &"x".repeat(1_000);
+        for field in [
+            format!(r#""{text}": 1"#),
+            format!(r#""seed": "{text}""#),
+            format!(r#""layout": "{text}""#),
+            format!(r#""title": "{text}""#),
+            format!(r#""seed": "{text}, expected {text}""#),
+            format!(r#""layout": "{text}, expected {text}""#),
+        ] {
+            let error = error_text(&format!(r#"{{"version": 2, "protocol": "vote", {field}}}"#));
+            assert!(error.len() < 400 && !error.contains('\u{202e}'), "{error}");
         }
     }
 

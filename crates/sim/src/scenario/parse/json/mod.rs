@@ -1,4 +1,4 @@
-//! Parses JSON text into a value tree within size limits. Duplicate keys are rejected because
+//! Parses JSON text within size limits. Duplicate keys are rejected because
 //! parsers disagree on their meaning.
 
 #[cfg(test)]
@@ -9,8 +9,9 @@ use std::fmt;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use serde::de::{DeserializeSeed, Deserializer, Error, MapAccess, SeqAccess, Visitor};
+use serde_json::{Map, Value};
 
-use super::error::{ParseError, sanitize};
+use super::error::{at_path, push_segment, sanitize};
 
 /// The maximum nesting depth. A scenario needs nine levels.
 const MAX_DEPTH: usize = 16;
@@ -21,32 +22,7 @@ const MAX_STRING_BYTES: usize = 8_000;
 /// The maximum number of fields in an object.
 const MAX_FIELDS: usize = 100;
 
-/// A JSON value. Objects keep their fields in file order.
-#[derive(PartialEq, Debug)]
-pub enum Value {
-    Null,
-    Bool(bool),
-    Unsigned(u64),
-    Negative(i64),
-    /// A number that has a fraction or exponent, or does not fit in 64 bits.
-    Float(f64),
-    String(String),
-    Array(Vec<Value>),
-    Object(Vec<(String, Value)>),
-}
-
-impl Value {
-    /// Returns a field's value, or `None` if it is missing or this is not an object.
-    pub(crate) fn field(&self, name: &str) -> Option<&Value> {
-        let Value::Object(fields) = self else {
-            return None;
-        };
-        let field = fields.iter().find(|(field, _)| field == name)?;
-        Some(&field.1)
-    }
-}
-
-pub fn parse(text: &str) -> Result<Value, ParseError> {
+pub(super) fn parse(text: &str) -> Result<Value, LocalizedMsg> {
     let mut state = ParseState::default();
     let mut json = serde_json::Deserializer::from_str(text);
     let value = ValueParser {
@@ -58,11 +34,11 @@ pub fn parse(text: &str) -> Result<Value, ParseError> {
         .and_then(|value| json.end().map(|()| value))
         .map_err(|error| {
             let reason = state.error.unwrap_or_else(|| syntax_error(text, &error));
-            let parse_error = ParseError::new(reason);
-            state
-                .error_path
-                .iter()
-                .fold(parse_error, |reason, segment| reason.in_field(segment))
+            let mut path = String::new();
+            for segment in state.error_path.iter().rev() {
+                push_segment(&mut path, segment);
+            }
+            at_path(&path, reason)
         })
 }
 
@@ -187,15 +163,15 @@ impl<'de> Visitor<'de> for ValueParser<'_> {
     }
 
     fn visit_u64<E>(self, number: u64) -> Result<Value, E> {
-        Ok(Value::Unsigned(number))
+        Ok(number.into())
     }
 
     fn visit_i64<E>(self, number: i64) -> Result<Value, E> {
-        Ok(Value::Negative(number))
+        Ok(number.into())
     }
 
     fn visit_f64<E>(self, number: f64) -> Result<Value, E> {
-        Ok(Value::Float(number))
+        Ok(number.into())
     }
 
     fn visit_str<E: Error>(mut self, text: &str) -> Result<Value, E> {
@@ -221,24 +197,23 @@ impl<'de> Visitor<'de> for ValueParser<'_> {
     }
 
     fn visit_map<A: MapAccess<'de>>(mut self, mut input: A) -> Result<Value, A::Error> {
-        let mut fields: Vec<(String, Value)> = Vec::new();
+        let mut fields = Map::new();
         while let Some(name) = input.next_key::<String>()? {
-            // This limit also bounds the quadratic search for duplicates.
             if fields.len() >= MAX_FIELDS {
                 return self.fail(msg!("file.too_many", max = MAX_FIELDS as u32));
             }
-            let value = if fields.iter().any(|(existing, _)| *existing == name) {
+            let value = if fields.contains_key(&name) {
                 self.fail(msg!("file.duplicate"))
             } else {
                 input.next_value_seed(self.child())
             };
             match value {
-                Ok(value) => fields.push((name, value)),
+                Ok(value) => fields.insert(name, value),
                 Err(error) => {
                     self.state.error_path.push(name);
                     return Err(error);
                 }
-            }
+            };
         }
         Ok(Value::Object(fields))
     }

@@ -6,30 +6,14 @@ use super::*;
 
 fn error_text(text: &str) -> String {
     let error = parse(text).expect_err("the text is invalid");
-    render(&error.into_message(), Lang::En)
+    render(&error, Lang::En)
 }
 
 #[test]
 fn parses_every_value_type() {
     let text = r#" { "a" : [ 1 , -2, 2.5, 1e3, true, null, 18446744073709551616 ], "b": "\u00e9\n\ud83d\ude00/" } "#;
-    let list = vec![
-        Value::Unsigned(1),
-        Value::Negative(-2),
-        Value::Float(2.5),
-        Value::Float(1e3),
-        Value::Bool(true),
-        Value::Null,
-        Value::Float(18446744073709551616.0),
-    ];
-    let text_value = Value::String("é\n😀/".to_owned());
-    let fields = vec![
-        ("a".to_owned(), Value::Array(list)),
-        ("b".to_owned(), text_value),
-    ];
-    assert_eq!(
-        parse(text).expect("the text is valid JSON"),
-        Value::Object(fields)
-    );
+    let expected: Value = serde_json::from_str(text).expect("the text is valid JSON");
+    assert_eq!(parse(text), Ok(expected));
 }
 
 #[test]
