@@ -10,6 +10,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::observer::NoopObserver;
+use quorate_sim::scenario::catalog::BUILT_IN_SCENARIOS;
 use quorate_sim::scenario::file::{Caption, ScenarioFile};
 use quorate_sim::world::World;
 
@@ -30,6 +31,7 @@ pub fn find_no_ops(file: &ScenarioFile, deadline: Deadline) -> Vec<LocalizedMsg>
     let quiz_end = file.question.as_ref().map(|question| question.until);
     let end = expect_end.or(quiz_end);
     let mut warnings = end.map_or(Vec::new(), |end| find_late_captions(&file.captions, end));
+    warnings.extend(find_unknown_comparison(file));
     warnings.extend(find_unused_settings(file));
     warnings.extend(find_skipped_actions(file, deadline));
     warnings.truncate(MAX_WARNINGS);
@@ -49,6 +51,12 @@ pub fn find_late_captions(captions: &[Caption], end: Micros) -> Vec<LocalizedMsg
         no_effect(&path, msg!("file.after_end", end = end))
     });
     warnings.collect()
+}
+
+fn find_unknown_comparison(file: &ScenarioFile) -> Option<LocalizedMsg> {
+    let id = file.compare_with.as_ref()?;
+    let is_known = BUILT_IN_SCENARIOS.iter().any(|entry| entry.id == id);
+    (!is_known).then(|| no_effect("/compare_with", msg!("file.unknown_scenario")))
 }
 
 /// Reports parameters and rules that only apply with other settings, such as `votes` with a
@@ -143,6 +151,14 @@ mod tests {
         let file = parse::scenario_file(file.as_bytes()).expect("the scenario should parse");
         let warnings = find_no_ops(&file, Deadline::NEVER).into_iter();
         warnings.map(|message| render(&message, Lang::En)).collect()
+    }
+
+    #[test]
+    fn unknown_comparison_is_a_warning() {
+        let file = br#"{"version": 2, "protocol": "vote", "compare_with": "no-such-run"}"#;
+        let file = parse::scenario_file(file).expect("the file is valid");
+        let expected = no_effect("/compare_with", msg!("file.unknown_scenario"));
+        assert_eq!(find_no_ops(&file, Deadline::NEVER), [expected]);
     }
 
     #[test]

@@ -13,7 +13,6 @@ use quorate_protocol_api::params::Params;
 use serde::{Deserialize, Serialize};
 
 use super::assertions::{Assertions, PropertyStatus, validate_assertions};
-use super::catalog::BUILT_IN_SCENARIOS;
 use super::quiz::Quiz;
 #[cfg(feature = "schema")]
 use super::schema;
@@ -214,12 +213,6 @@ impl ScenarioFile {
         };
         check_count("/params", self.params.len(), MAX_NAMES)?;
         check_count("/disabled_rules", self.disabled_rules.len(), MAX_NAMES)?;
-        let is_known = |id: &String| BUILT_IN_SCENARIOS.iter().any(|entry| entry.id == id);
-        ensure_field(
-            "/compare_with",
-            self.compare_with.as_ref().is_none_or(is_known),
-            || msg!("file.unknown_scenario"),
-        )?;
         validate_captions(&self.captions)?;
         if let Some(question) = &self.question {
             // The quiz card displays the title.
