@@ -1,9 +1,7 @@
 //! Embedded (iframe) mode: the `postMessage` API and the reduced layout.
 //!
 //! Commands are accepted only from the parent window, and only from the origin named in the query
-//! string. Event and field names are part of the public API, which `docs/embedding.md` describes:
-//! `moment` is a position in the run, `lane` a branch, `verdict` the status line and `promises`
-//! the properties.
+//! string. Event and field names are part of the public API, which `docs/embedding.md` describes.
 //!
 //! The *stage* is the drawing of the cluster.
 
@@ -26,7 +24,7 @@ use crate::browser::crash;
 use crate::course::embedded_quiz;
 use crate::widgets::status_kind_id;
 
-/// Minimum interval between `moment` events during playback.
+/// Minimum interval between `position` events during playback.
 const POSITION_INTERVAL_MS: f64 = 100.0;
 
 /// The maximum number of commands per animation frame. Further commands are dropped.
@@ -129,7 +127,7 @@ fn field(message: &JsValue, name: &str) -> Option<JsValue> {
 }
 
 impl App {
-    /// Executes a command from the parent window, or replies with a `refused` event.
+    /// Executes a command from the parent window, or replies with an `error` event.
     pub(super) fn on_embed_command(&mut self, message: &JsValue) -> bool {
         let Some(parent) = &mut self.parent else {
             return false;
@@ -140,7 +138,7 @@ impl App {
         }
         let number = |name: &str| field(message, name)?.as_f64();
         let string = |name: &str| field(message, name)?.as_string();
-        let name = string("do").unwrap_or_default();
+        let name = string("command").unwrap_or_default();
         let result = if number("quorate") == Some(VERSION.into()) {
             embed::parse_command(&name, number, string)
                 .and_then(|command| self.session.handle_command(command))
@@ -155,9 +153,9 @@ impl App {
             }
             Err(reason) => {
                 let reason = render(&reason, self.session.lang());
-                let fields = [("do", name.into()), ("why", reason.into())];
+                let fields = [("command", name.into()), ("message", reason.into())];
                 if let Some(parent) = &self.parent {
-                    parent.post_event("refused", &fields);
+                    parent.post_event("error", &fields);
                 }
             }
         }
@@ -216,16 +214,16 @@ impl App {
         };
         let is_first = !last_posted.ready;
         if is_first || (has_changed && is_due) {
-            let event = if is_first { "ready" } else { "moment" };
+            let event = if is_first { "ready" } else { "position" };
             parent.post_event(
                 event,
                 &[
-                    ("moment", position_to_js(position)),
+                    ("position", position_to_js(position)),
                     ("end", position_to_js(end)),
-                    ("lane", panels.branch.0.into()),
-                    ("lanes", (branch_count as u32).into()),
+                    ("branch", panels.branch.0.into()),
+                    ("branchCount", (branch_count as u32).into()),
                     ("playing", playing.into()),
-                    ("more", has_more.into()),
+                    ("hasNext", has_more.into()),
                 ],
             );
             parent.last_posted = LastPostedState {
@@ -243,7 +241,7 @@ impl App {
         self.post_status(&mut parent);
         let ended = next.is_none() && position.step >= end.step;
         if ended && !parent.last_posted.ended {
-            parent.post_event("ended", &[("moment", position_to_js(position))]);
+            parent.post_event("ended", &[("position", position_to_js(position))]);
         }
         parent.last_posted.ended = ended;
         self.parent = Some(parent);
@@ -272,14 +270,14 @@ impl App {
                 .unwrap_or_default();
         }
         parent.post_event(
-            "verdict",
+            "status",
             &[
                 ("kind", status_kind_id(status.kind).into()),
                 (
-                    "says",
+                    "text",
                     render_capitalized(&status.headline, self.session.lang()).into(),
                 ),
-                ("promises", by_property.into()),
+                ("properties", by_property.into()),
             ],
         );
         parent.last_posted.status = signature;

@@ -1,5 +1,4 @@
 // The app in an iframe on another origin, and its postMessage API (see docs/embedding.md).
-// In that API, a `moment` event reports the playback position and a `verdict` event the status line.
 
 import { fileURLToPath } from "node:url";
 import { expectAccessible } from "../support/accessibility.mjs";
@@ -47,7 +46,7 @@ class HostPage {
   }
 
   send(command) {
-    const message = { quorate: 1, ...command };
+    const message = { quorate: 2, ...command };
     return this.page.evaluate((message) => document.querySelector("iframe").contentWindow.postMessage(message, "*"), message);
   }
 
@@ -111,26 +110,26 @@ test("a clicker steps through a reveal.js deck and the run embedded in it", asyn
 
 test("the trusted origin receives events and controls playback", async ({ host, baseURL }) => {
   await host.embed();
-  expect(await host.receive("ready")).toMatchObject({ quorate: 1, origin: new URL(baseURL).origin });
-  await host.send({ do: "speed", speed: 3 });
-  await host.send({ do: "play" });
-  const started = await host.receive("moment", ({ moment, playing }) => playing && moment.ms > 0);
-  expect(started.end.ms).toBeGreaterThanOrEqual(started.moment.ms);
-  const verdict = await host.receive("verdict", ({ kind }) => kind === "committed");
-  expect(verdict).toMatchObject({ says: expect.stringMatching(/\w/), promises: { agreement: "holds" } });
+  expect(await host.receive("ready")).toMatchObject({ quorate: 2, origin: new URL(baseURL).origin });
+  await host.send({ command: "setSpeed", speed: 3 });
+  await host.send({ command: "play" });
+  const started = await host.receive("position", ({ position, playing }) => playing && position.ms > 0);
+  expect(started.end.ms).toBeGreaterThanOrEqual(started.position.ms);
+  const status = await host.receive("status", ({ kind }) => kind === "committed");
+  expect(status).toMatchObject({ text: expect.stringMatching(/\w/), properties: { agreement: "holds" } });
 
   // Playback does not stop where the lesson would ask its question.
-  await host.send({ do: "speed", speed: 5 });
-  await host.receive("moment", ({ moment }) => moment.ms > 700);
-  await host.send({ do: "goTo", ms: 128.5 });
-  const rewound = await host.receive("moment", ({ moment, playing }) => !playing && moment.ms === 128.5);
-  expect(rewound.end.ms).toBeGreaterThanOrEqual(rewound.moment.ms);
-  await host.send({ do: "goTo", step: 3 });
-  await host.receive("moment", ({ moment }) => moment.step === 3);
-  await host.send({ do: "stepOn" });
-  await host.receive("moment", ({ moment }) => moment.step === 4);
+  await host.send({ command: "setSpeed", speed: 5 });
+  await host.receive("position", ({ position }) => position.ms > 700);
+  await host.send({ command: "goTo", ms: 128.5 });
+  const rewound = await host.receive("position", ({ position, playing }) => !playing && position.ms === 128.5);
+  expect(rewound.end.ms).toBeGreaterThanOrEqual(rewound.position.ms);
+  await host.send({ command: "goTo", step: 3 });
+  await host.receive("position", ({ position }) => position.step === 3);
+  await host.send({ command: "stepForward" });
+  await host.receive("position", ({ position }) => position.step === 4);
 
-  await host.send({ do: "speak", lang: "zh" });
+  await host.send({ command: "setLanguage", lang: "zh" });
   await expectLanguage(host.frame, "zh");
   expect(await host.frame.locator("html").evaluate(() => localStorage.getItem("quorate-lang"))).toBeNull();
 });
@@ -139,18 +138,18 @@ test("invalid commands are rejected with a reason", SOAK, async ({ host }) => {
   await host.embed();
   await host.receive("ready");
   for (const [command, reason] of [
-    [{ quorate: 2, do: "play" }, /version 1/],
-    [{ do: "explode" }, /Unknown command/],
+    [{ quorate: 1, command: "play" }, /version 2/],
+    [{ command: "explode" }, /Unknown command/],
     [{}, /Unknown command/],
-    [{ do: "goTo", ms: -1 }, /^ms:/],
-    [{ do: "goTo", ms: NaN }, /^ms:/],
-    [{ do: "goTo", step: "<b>" }, /^ms:/],
-    [{ do: "goTo", step: 2 ** 60 }, /^step:/],
-    [{ do: "open", run: "s=" }, /^run:/],
-    [{ do: "open", run: "s=BQAA" }, /corrupted/],
+    [{ command: "goTo", ms: -1 }, /^ms:/],
+    [{ command: "goTo", ms: NaN }, /^ms:/],
+    [{ command: "goTo", step: "<b>" }, /^ms:/],
+    [{ command: "goTo", step: 2 ** 60 }, /^step:/],
+    [{ command: "open", run: "s=" }, /^run:/],
+    [{ command: "open", run: "s=BQAA" }, /corrupted/],
   ]) {
     await host.send(command);
-    expect((await host.receive("refused")).why, JSON.stringify(command)).toMatch(reason);
+    expect((await host.receive("error")).message, JSON.stringify(command)).toMatch(reason);
   }
 });
 
@@ -165,34 +164,34 @@ test("the open command loads a run, which links to the full app and plays to its
 
   await host.embed();
   await host.receive("ready");
-  await host.send({ do: "open", run: fragmentOf(link) });
+  await host.send({ command: "open", run: fragmentOf(link) });
   await expectRun(host.frame, { hash });
-  await host.receive("verdict");
+  await host.receive("status");
   const fullAppLink = await host.frame.getByTestId("embed-open").getAttribute("href");
   expect(fullAppLink.split("#")[0]).toBe(baseURL);
   await author.goto("about:blank");
   await openApp(author, `${EXPLORE}#${fragmentOf(fullAppLink)}`);
   await expectRun(author, { hash });
 
-  await host.send({ do: "speed", speed: 5 });
-  await host.send({ do: "play" });
-  expect((await host.receive("ended")).moment.step).toBeGreaterThan(10);
+  await host.send({ command: "setSpeed", speed: 5 });
+  await host.send({ command: "play" });
+  expect((await host.receive("ended")).position.step).toBeGreaterThan(10);
 });
 
 test("a frame handles playback keys and ignores other shortcuts and dropped files", async ({ page, host }) => {
   const { frame } = host;
   await host.embed(`${host.trustedQuery}&keys`);
   await host.receive("ready");
-  await host.send({ do: "pause" });
+  await host.send({ command: "pause" });
   await expectPaused(frame);
   // The click moves the focus into the frame.
   await frame.getByTestId("step-forward").click();
-  await host.receive("moment", ({ moment }) => moment.ms > 0);
+  await host.receive("position", ({ position }) => position.ms > 0);
   await press(page, "Home");
-  await host.receive("moment", ({ moment }) => moment.ms === 0);
+  await host.receive("position", ({ position }) => position.ms === 0);
 
   await press(page, ..."bcdefsvwlt/?", "ArrowRight");
-  await host.receive("moment", ({ moment }) => moment.ms > 0);
+  await host.receive("position", ({ position }) => position.ms > 0);
   await expect(frame.locator("dialog[open], .with-diagram, .comparing, [data-testid=partition-prompt], [data-view]")).toHaveCount(0);
   await expect(frame.locator("html")).toHaveAttribute("lang", "en");
   const storedKeys = await frame.locator("html").evaluate(() => Object.keys(localStorage));
@@ -222,7 +221,7 @@ test("clicker keys are forwarded to the host, which steps from caption to captio
   await host.embed(`${host.trustedQuery}#${fragmentOf(await shareLink(page))}`);
   await host.receive("ready");
   await expect(frame.getByTestId("embed-title")).toHaveText(QUIZ_SCENARIO.title.en);
-  await host.send({ do: "toStart" });
+  await host.send({ command: "toStart" });
   await expect(frame.getByText("Five are there.")).toBeVisible();
 
   await frame.getByTestId("status-headline").click();
@@ -230,16 +229,16 @@ test("clicker keys are forwarded to the host, which steps from caption to captio
   await host.receive("key", ({ key }) => key === "PageDown");
   await expectRun(frame, { at: 0 });
 
-  await host.send({ do: "speed", speed: 4 });
-  await host.send({ do: "next" });
-  await host.receive("moment", ({ moment, more, playing }) => moment.ms === 300 && more && !playing);
+  await host.send({ command: "setSpeed", speed: 4 });
+  await host.send({ command: "next" });
+  await host.receive("position", ({ position, hasNext, playing }) => position.ms === 300 && hasNext && !playing);
   await expect(frame.getByText("Node 5 goes down.")).toBeVisible();
   // After the last caption, one more `next` command plays to the end of the run.
-  await host.send({ do: "next" });
-  await host.receive("moment", ({ more, playing }) => !more && !playing);
-  await host.send({ do: "previous" });
-  await host.send({ do: "previous" });
-  await host.receive("moment", ({ moment, more }) => moment.ms === 0 && more);
+  await host.send({ command: "next" });
+  await host.receive("position", ({ hasNext, playing }) => !hasNext && !playing);
+  await host.send({ command: "previous" });
+  await host.send({ command: "previous" });
+  await host.receive("position", ({ position, hasNext }) => position.ms === 0 && hasNext);
 });
 
 test("an embedded run asks its question", SOAK, async ({ page }) => {
@@ -263,7 +262,7 @@ test("an untrusted origin receives no events and cannot control playback", async
     await pause(host.frame);
     // This listener runs after the app's, so the app has seen the command once it fires.
     await host.frame.locator("html").evaluate((html) => addEventListener("message", () => (html.dataset.delivered = "yes")));
-    await host.send({ do: "play" });
+    await host.send({ command: "play" });
     await expect(host.frame.locator("html")).toHaveAttribute("data-delivered", "yes");
     await waitForFrames(page, 5);
     expect(await host.frame.getByTestId("run").getAttribute("data-playing")).toBe("false");

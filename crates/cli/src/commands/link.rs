@@ -29,7 +29,7 @@ pub fn run(args: &Args, out: &mut dyn Write) -> Result<Status> {
     let page = args.page.as_deref().unwrap_or_default();
     write!(out, "{page}#s={}", permalink::encode(&file.scenario()))?;
     if let Some(narration) = permalink::encode_narration(&Narration::from_file(&file)) {
-        write!(out, "&say={narration}")?;
+        write!(out, "&narration={narration}")?;
     }
     writeln!(out)?;
     Ok(Status::Success)

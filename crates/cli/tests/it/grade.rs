@@ -155,7 +155,7 @@ fn replay_link_reaches_the_failure_and_depends_on_the_seed() {
         at: quorate_core::ids::Micros(at_micros.parse().unwrap()),
     };
     let tree = permalink::decode_tree(field("s=")).unwrap();
-    let narration = permalink::decode_narration(field("say=")).unwrap();
+    let narration = permalink::decode_narration(field("narration=")).unwrap();
     assert!(narration.into_file(tree.scenario(0)).is_ok());
     let (mut run, mut replay) = quorate_run::start_restore(&tree, Some(position)).unwrap();
     assert_eq!(

@@ -12,7 +12,7 @@ fn link_contains_the_scenario_and_its_narration() {
     let command = ["link", &path, "--page", "https://quorate.example/"];
     let link = quorate(&command).assert().success().text();
     let fragment = link.strip_prefix("https://quorate.example/#s=").unwrap();
-    let (run, narration) = fragment.trim_end().split_once("&say=").unwrap();
+    let (run, narration) = fragment.trim_end().split_once("&narration=").unwrap();
     assert_eq!(permalink::decode(run), Ok(file.scenario()));
     assert_eq!(
         permalink::decode_narration(narration),

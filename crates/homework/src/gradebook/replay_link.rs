@@ -35,7 +35,7 @@ impl Format<'_> {
         let (page, at_micros) = (self.page_url, replay.at.0);
         let run = permalink::encode(&replay.scenario);
         Some(format!(
-            "{page}#s={run}&at={ANY_STEP}.{at_micros}&say={narration}"
+            "{page}#s={run}&at={ANY_STEP}.{at_micros}&narration={narration}"
         ))
     }
 }

@@ -17,7 +17,7 @@ use crate::playback::speed::Speed;
 use crate::{Intent, LearnIntent};
 
 /// The protocol version, sent in the `quorate` field of every message.
-pub const VERSION: u32 = 1;
+pub const VERSION: u32 = 2;
 
 /// A command from the embedding page.
 #[derive(Clone, PartialEq, Debug)]
@@ -52,7 +52,7 @@ pub fn parse_command(
     Ok(match name {
         "play" => EmbedCommand::Play(true),
         "pause" => EmbedCommand::Play(false),
-        "stepOn" => EmbedCommand::StepForward,
+        "stepForward" => EmbedCommand::StepForward,
         "stepBack" => EmbedCommand::StepBack,
         "next" => EmbedCommand::Next,
         "previous" => EmbedCommand::Previous,
@@ -69,15 +69,14 @@ pub fn parse_command(
                 (number_field("ms").unwrap_or_default() * 1_000.0) as u64,
             ))
         }
-        // The public API calls a branch a lane.
-        "lane" => {
-            EmbedCommand::SwitchBranch(BranchId(integer_field("lane", u32::MAX.into())? as u32))
+        "switchBranch" => {
+            EmbedCommand::SwitchBranch(BranchId(integer_field("branch", u32::MAX.into())? as u32))
         }
-        "speed" => {
+        "setSpeed" => {
             let index = integer_field("speed", Speed::ALL.len() as u64 - 1)?;
             EmbedCommand::Speed(Speed::ALL[index as usize])
         }
-        "speak" => {
+        "setLanguage" => {
             let tag = string_field("lang");
             let lang = Lang::ALL
                 .into_iter()
@@ -108,7 +107,7 @@ pub(crate) fn check_branch(
         return Ok(branch);
     }
     let max = branches.len().saturating_sub(1) as u32;
-    Err(msg!("embed.number", field = "lane", max = max))
+    Err(msg!("embed.number", field = "branch", max = max))
 }
 
 /// Returns the intent for a key in an embedded page, or `None` if the page does not handle the key.
@@ -247,22 +246,22 @@ mod tests {
                 EmbedCommand::GoToStep(17),
             ),
             (
-                json!({"command": "lane", "lane": 2}),
+                json!({"command": "switchBranch", "branch": 2}),
                 EmbedCommand::SwitchBranch(BranchId(2)),
             ),
             (
-                json!({"command": "speed", "speed": 5}),
+                json!({"command": "setSpeed", "speed": 5}),
                 EmbedCommand::Speed(Speed::Max),
             ),
             (
-                json!({"command": "speak", "lang": "zh"}),
+                json!({"command": "setLanguage", "lang": "zh"}),
                 EmbedCommand::SetLanguage(Lang::Zh),
             ),
         ] {
             assert_eq!(parse(&message), Ok(expected), "{message}");
         }
-        let opened = parse(&json!({"command": "open", "run": "s=AQ&at=1.2"}));
-        assert!(matches!(opened, Ok(EmbedCommand::Open(fragment)) if fragment.scenario == "AQ"));
+        let opened = parse(&json!({"command": "open", "run": "s=BQ&at=1.2"}));
+        assert!(matches!(opened, Ok(EmbedCommand::Open(fragment)) if fragment.scenario == "BQ"));
     }
 
     #[test]
@@ -273,9 +272,9 @@ mod tests {
             json!({"command": "goTo"}),
             json!({"command": "goTo", "ms": -1}),
             json!({"command": "goTo", "step": 1e300}),
-            json!({"command": "lane", "lane": -0.5}),
-            json!({"command": "speed", "speed": 6}),
-            json!({"command": "speak", "lang": "fr"}),
+            json!({"command": "switchBranch", "branch": -0.5}),
+            json!({"command": "setSpeed", "speed": 6}),
+            json!({"command": "setLanguage", "lang": "fr"}),
             json!({"command": "open", "run": "javascript:alert(1)"}),
         ] {
             assert!(parse(&message).is_err(), "{message}");

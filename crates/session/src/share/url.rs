@@ -2,9 +2,9 @@
 //!
 //! - `s=RUN`: the encoded run (required)
 //! - `at=STEP.MICROS`: the position in the run
-//! - `vs=SCENARIO`: a second run to compare with
-//! - `say=NARRATION`: encoded narration
-//! - `ask=LESSON/STEP`: a question from a built-in lesson
+//! - `compare=SCENARIO`: a second run to compare with
+//! - `narration=NARRATION`: encoded narration
+//! - `question=LESSON/STEP`: a question from a built-in lesson
 //! - `task=TASK`: a programming task
 //! - `lang=zh`, `layout=chart`: display settings
 //! - `play`: start playing immediately
@@ -45,9 +45,9 @@ impl UrlFragment {
             match part.split_once('=') {
                 Some(("s", scenario)) => parsed.scenario = scenario.to_owned(),
                 Some(("at", position)) => parsed.position = parse_position(position),
-                Some(("vs", setup)) => parsed.comparison = Some(setup.to_owned()),
-                Some(("say", narration)) => parsed.narration = Some(narration.to_owned()),
-                Some(("ask", step)) => parsed.question = Some(step.to_owned()),
+                Some(("compare", setup)) => parsed.comparison = Some(setup.to_owned()),
+                Some(("narration", narration)) => parsed.narration = Some(narration.to_owned()),
+                Some(("question", step)) => parsed.question = Some(step.to_owned()),
                 Some(("task", task)) => parsed.task = Some(task.to_owned()),
                 Some(("lang", tag)) => {
                     parsed.lang = Lang::ALL.into_iter().find(|lang| lang.file_stem() == tag);
@@ -74,9 +74,9 @@ impl UrlFragment {
             fragment.push_str(&format!("&at={step}.{}", at.0));
         }
         let parts = [
-            ("vs", &self.comparison),
-            ("ask", &self.question),
-            ("say", &self.narration),
+            ("compare", &self.comparison),
+            ("question", &self.question),
+            ("narration", &self.narration),
             ("task", &self.task),
         ];
         for (name, part) in parts {
