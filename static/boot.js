@@ -75,7 +75,7 @@ if (self.document) {
   // pages or returning users.
   const hasSavedState = () => {
     try {
-      return localStorage.getItem("quorate-place") !== null;
+      return localStorage.getItem("quorate-course-position") !== null;
     } catch {
       return false;
     }

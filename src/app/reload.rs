@@ -11,7 +11,7 @@ use crate::browser::url;
 
 /// The `sessionStorage` key. It must stay the same across versions, because a reload may install a
 /// newer version of the app.
-const SAVED_STATE_KEY: &str = "quorate-left";
+const SAVED_STATE_KEY: &str = "quorate-reload-state";
 
 /// Returns `None` if storage is forbidden.
 fn storage() -> Option<Storage> {

@@ -13,9 +13,9 @@ use crate::program::{ProgramSlot, ProgramStore};
 use crate::{Storage, storage};
 
 /// Storage key of the completed lessons.
-pub(crate) const LESSONS_KEY: &str = "quorate-lessons";
+pub(crate) const LESSONS_KEY: &str = "quorate-completed-lessons";
 /// Storage key of the solved programming tasks.
-pub(crate) const TASKS_KEY: &str = "quorate-tasks";
+pub(crate) const TASKS_KEY: &str = "quorate-solved-tasks";
 
 /// A persistent set of lesson or task ids, stored separated by spaces.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]

@@ -10,9 +10,9 @@ use std::rc::Rc;
 use crate::Storage;
 
 /// The storage key of a slot's current version, without the task id.
-const CURRENT_KEY: &str = "quorate-program";
+const CURRENT_KEY: &str = "quorate-current-program";
 /// The storage key of a slot's other versions, a JSON array, without the task id.
-const OTHERS_KEY: &str = "quorate-versions";
+const OTHERS_KEY: &str = "quorate-other-programs";
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ProgramSlot {

@@ -13,6 +13,7 @@ mod intro;
 mod lessons;
 mod library;
 mod links;
+mod migration;
 mod modes;
 mod navigation;
 mod practice;

@@ -107,7 +107,7 @@ fn progress_file_moves_work_to_another_device_without_losing_any() {
         .storage
         .entries
         .borrow_mut()
-        .insert("quorate-lessons".into(), "replication".into());
+        .insert("quorate-completed-lessons".into(), "replication".into());
     laptop.dispatch(Intent::Progress(ProgressIntent::SetStudent("Ann".into())));
     let from_laptop = laptop.type_line("# laptop");
     laptop.dispatch(Intent::Task(TaskIntent::Start(1)));
@@ -119,7 +119,7 @@ fn progress_file_moves_work_to_another_device_without_losing_any() {
         .storage
         .entries
         .borrow_mut()
-        .insert("quorate-lessons".into(), "partitions".into());
+        .insert("quorate-completed-lessons".into(), "partitions".into());
     let from_phone = phone.type_line("# phone");
     for _ in 0..2 {
         open_progress(&mut phone, &file);
