@@ -6,6 +6,7 @@ use quorate_check::monitor::{Monitor, MonitorEvent};
 use quorate_core::ids::Micros;
 use quorate_sim::action::TimedAction;
 use quorate_sim::scenario::Scenario;
+use quorate_sim::stepper::Stepper;
 use quorate_sim::world::World;
 
 use crate::any::AnyProtocol;
@@ -55,13 +56,7 @@ impl Cursor {
 
     /// Returns the time of the next simulator event or scheduled action, whichever is earlier.
     pub(crate) fn next_at(&self, schedule: &[TimedAction]) -> Option<Micros> {
-        let scheduled = schedule
-            .get(self.next_action_index)
-            .map(|next| next.at.max(self.world.now()));
-        match (self.world.next_event_time(), scheduled) {
-            (Some(due), Some(scheduled)) => Some(due.min(scheduled)),
-            (due, scheduled) => due.or(scheduled),
-        }
+        Stepper::resume(schedule, self.next_action_index).next_time(&self.world)
     }
 
     /// Returns `true` if a simulator event is still due at the current time.
@@ -86,8 +81,7 @@ impl Cursor {
 
     /// Executes the next event or scheduled action. Returns `false` if there is none.
     ///
-    /// Scheduled actions run after simulator events with the same timestamp. Replayed events are
-    /// not recorded again. `monitor_events` is a scratch buffer.
+    /// Replayed events are not recorded again. `monitor_events` is a scratch buffer.
     pub(crate) fn step(
         &mut self,
         schedule: &[TimedAction],
@@ -100,20 +94,9 @@ impl Cursor {
             trace: is_new.then_some(trace),
             monitor_events,
         };
-        let advanced = match (
-            schedule.get(self.next_action_index),
-            self.world.next_event_time(),
-        ) {
-            (Some(next), due) if due.is_none_or(|due| next.at < due) => {
-                self.next_action_index += 1;
-                self.world.advance_to(next.at);
-                // Skip inapplicable actions: the schedule may have been written for other
-                // parameters.
-                let _ = self.world.apply_action(next.action, &mut recorder);
-                true
-            }
-            _ => self.world.step(&mut recorder),
-        };
+        let mut stepper = Stepper::resume(schedule, self.next_action_index);
+        let advanced = stepper.step(&mut self.world, &mut recorder);
+        self.next_action_index = stepper.next_action_index();
         if is_new {
             trace.blocks.update(&self.world);
         }

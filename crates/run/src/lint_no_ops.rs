@@ -8,10 +8,11 @@ use std::rc::Rc;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_sim::action::{Action, TimedAction};
+use quorate_sim::action::Action;
 use quorate_sim::observer::NoopObserver;
 use quorate_sim::scenario::catalog::BUILT_IN_SCENARIOS;
 use quorate_sim::scenario::file::{Caption, ScenarioFile};
+use quorate_sim::stepper::Stepper;
 use quorate_sim::world::World;
 
 use crate::Deadline;
@@ -84,12 +85,12 @@ fn find_skipped_actions(file: &ScenarioFile, deadline: Deadline) -> Vec<Localize
         return Vec::new();
     };
     let mut world = World::new(Rc::new(protocol), &scenario, &mut NoopObserver);
+    let mut stepper = Stepper::new(&scenario.schedule);
     let mut warnings = Vec::new();
     let mut events = 0;
     for (index, entry) in scenario.schedule.iter().enumerate() {
-        // Scheduled actions run after simulator events with the same timestamp.
-        while world.next_event_time().is_some_and(|due| due <= entry.at) {
-            world.step(&mut NoopObserver);
+        while stepper.next_action(&world).is_none() {
+            stepper.step(&mut world, &mut NoopObserver);
             events += 1;
             if events > MAX_EVENTS || deadline.has_passed() {
                 return warnings;
@@ -99,11 +100,9 @@ fn find_skipped_actions(file: &ScenarioFile, deadline: Deadline) -> Vec<Localize
         let result = world
             .validate_action(&entry.action)
             .and_then(|()| world.check_changes_links(&entry.action));
-        // A run executes an action even if it affects no link, so execute it here too.
-        let _ = world.apply_action(entry.action, &mut NoopObserver);
-        let later_actions = &scenario.schedule[index + 1..];
-        let result = result
-            .and_then(|()| check_override_applies(&world, entry.action, later_actions, deadline));
+        stepper.step(&mut world, &mut NoopObserver);
+        let result =
+            result.and_then(|()| check_override_applies(&world, entry.action, stepper, deadline));
         if let Err(reason) = result {
             let path = format!("/plan/{index}");
             warnings.push(no_effect(&path, reason));
@@ -117,7 +116,7 @@ fn find_skipped_actions(file: &ScenarioFile, deadline: Deadline) -> Vec<Localize
 fn check_override_applies(
     world: &World<AnyProtocol>,
     action: Action,
-    later_actions: &[TimedAction],
+    stepper: Stepper<'_>,
     deadline: Deadline,
 ) -> Result<(), LocalizedMsg> {
     if let Action::OverrideRule { message, rule, .. } = action
@@ -125,7 +124,7 @@ fn check_override_applies(
     {
         let mut lookahead = Lookahead {
             world: world.clone(),
-            schedule: later_actions,
+            stepper,
         };
         if !lookahead
             .find_delivery(message)

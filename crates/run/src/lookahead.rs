@@ -1,9 +1,10 @@
 //! Simulates a copy of a world to trace the rules of a step. Nothing is recorded or monitored.
 
 use quorate_core::ids::{Micros, NodeId};
-use quorate_sim::action::{MessageKey, TimedAction};
+use quorate_sim::action::MessageKey;
 use quorate_sim::observer::{Observer, SimEvent};
 use quorate_sim::rule_trace::StepTrace;
+use quorate_sim::stepper::Stepper;
 use quorate_sim::world::World;
 
 use crate::any::AnyProtocol;
@@ -14,7 +15,7 @@ pub(crate) const MAX_LOOKAHEAD_EVENTS: u64 = 20_000;
 /// A copy of a world, with the scheduled actions that it has not executed yet.
 pub(crate) struct Lookahead<'a> {
     pub world: World<AnyProtocol>,
-    pub schedule: &'a [TimedAction],
+    pub stepper: Stepper<'a>,
 }
 
 /// A traced step and the event in which it happened.
@@ -64,7 +65,7 @@ impl Observer<AnyProtocol> for Tracer {
 impl Lookahead<'_> {
     /// Returns whether any event or scheduled action remains.
     pub(crate) fn has_next(&self) -> bool {
-        self.world.next_event_time().is_some() || !self.schedule.is_empty()
+        self.stepper.next_time(&self.world).is_some()
     }
 
     /// Executes the next event, if there is one. Returns its trace if a traced node took a step.
@@ -76,19 +77,7 @@ impl Lookahead<'_> {
             trace: None,
         };
         // Inapplicable actions and arrivals at a paused node do not count as events.
-        while self.world.steps() == step && self.has_next() {
-            let due = self.world.next_event_time();
-            match self.schedule.split_first() {
-                Some((next, rest)) if due.is_none_or(|due| next.at < due) => {
-                    self.schedule = rest;
-                    self.world.advance_to(next.at);
-                    let _ = self.world.apply_action(next.action, &mut tracer);
-                }
-                _ => {
-                    self.world.step(&mut tracer);
-                }
-            }
-        }
+        while self.world.steps() == step && self.stepper.step(&mut self.world, &mut tracer) {}
         Some(TracedEvent {
             step,
             message_id: tracer.message_id,

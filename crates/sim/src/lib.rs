@@ -5,7 +5,8 @@
 //! time. An [`action::Action`] injects a fault or a request, and an [`observer::Observer`] receives
 //! everything that happens.
 //!
-//! A run is fully determined by its [`scenario::Scenario`], on every platform. The `scenario`
+//! A run is fully determined by its [`scenario::Scenario`], on every platform. [`stepper::simulate`]
+//! executes a scenario, and a [`stepper::Stepper`] does so one event at a time. The `scenario`
 //! module also defines the JSON file format and the permalink encoding.
 //!
 //! # Example
@@ -28,9 +29,7 @@
 //! let mut world = World::new(raft, &scenario, &mut NoopObserver);
 //!
 //! world.apply_action(Action::Kill(NodeId(0)), &mut NoopObserver).expect("the node is up");
-//! while world.next_event_time().is_some_and(|at| at <= Micros::from_millis(5_000)) {
-//!     world.step(&mut NoopObserver);
-//! }
+//! world.run_until(Micros::from_millis(5_000), &mut NoopObserver);
 //!
 //! let survivors = &world.nodes[1..];
 //! assert!(survivors.iter().any(|node| matches!(node.volatile.role, Role::Leader(_))));
@@ -51,4 +50,5 @@ mod queue;
 pub mod rng;
 pub mod rule_trace;
 pub mod scenario;
+pub mod stepper;
 pub mod world;

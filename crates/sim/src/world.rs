@@ -274,6 +274,14 @@ impl<P: Protocol> World<P> {
         true
     }
 
+    /// Processes all events due at or before `until`, and advances the clock to that time.
+    pub fn run_until(&mut self, until: Micros, observer: &mut impl Observer<P>) {
+        while self.next_event_time().is_some_and(|next| next <= until) {
+            self.step(observer);
+        }
+        self.advance_to(until);
+    }
+
     /// Generates a client's next command according to the workload mix.
     fn next_command(&mut self, client: ClientId) -> Command {
         let client_settings = self.client_settings;

@@ -1,16 +1,14 @@
 //! Starts a search from the middle of a run by converting the simulator's state, in-flight messages
 //! and history into a model state.
 
-use std::rc::Rc;
-
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::view_model::NodeStatus;
 use quorate_protocol_api::{MessageBody, Protocol, ProtocolEvent, TimerDuration};
-use quorate_sim::action::TimedAction;
 use quorate_sim::observer::Observer;
 use quorate_sim::scenario::Scenario;
-use quorate_sim::world::{SimNode, World};
+use quorate_sim::stepper::simulate;
+use quorate_sim::world::SimNode;
 use smallvec::SmallVec;
 
 use super::budgets::FaultState;
@@ -37,52 +35,11 @@ impl<P: Protocol> Observer<P> for InitialHistory {
     }
 }
 
-/// Simulates `scenario` up to and including the time `until`.
-pub(super) fn world_at<P: Protocol>(
-    protocol: &P,
-    scenario: &Scenario,
-    until: Micros,
-    observer: &mut impl Observer<P>,
-) -> World<P> {
-    let mut world = World::new(Rc::new(protocol.clone()), scenario, observer);
-    for timed_action in actions_until(scenario, until) {
-        run_until(&mut world, timed_action.at, observer);
-        // Actions that are invalid at their time are skipped, as in a normal run.
-        world
-            .apply_action(timed_action.action, observer)
-            .unwrap_or_default();
-    }
-    run_until(&mut world, until, observer);
-    world
-}
-
-pub(super) fn actions_until(
-    scenario: &Scenario,
-    until: Micros,
-) -> impl Iterator<Item = &TimedAction> {
-    scenario
-        .schedule
-        .iter()
-        .filter(move |timed_action| timed_action.at <= until)
-}
-
-/// Processes all events due at or before `until` and advances the clock to that time.
-pub(super) fn run_until<P: Protocol>(
-    world: &mut World<P>,
-    until: Micros,
-    observer: &mut impl Observer<P>,
-) {
-    while world.next_event_time().is_some_and(|next| next <= until) {
-        world.step(observer);
-    }
-    world.advance_to(until);
-}
-
 impl<P: Protocol> Cluster<P, ScriptedClients> {
     /// Uses the state of `scenario` at time `until` as the initial state.
     pub(super) fn starting_at(mut self, scenario: &Scenario, until: Micros) -> Self {
         let mut observer = InitialHistory::default();
-        let world = world_at(self.protocol(), scenario, until, &mut observer);
+        let world = simulate(self.protocol().clone(), scenario, until, &mut observer);
         let tracked = self.cache.tracked;
         let mut history = HistoryVars::new(self.cache.clients.count(), tracked.active_leader);
         let events = observer

@@ -15,9 +15,8 @@ use quorate_protocol_api::Protocol;
 use quorate_sim::action::{Action, LinkOverride, MessageKey, TimedAction};
 use quorate_sim::observer::NoopObserver;
 use quorate_sim::scenario::Scenario;
+use quorate_sim::stepper::simulate;
 use quorate_sim::world::World;
-
-use super::initial_state::{run_until, world_at};
 
 /// How long after the last step the undelivered messages arrive.
 const UNDELIVERED_DELAY: Micros = Micros::from_millis(10);
@@ -48,7 +47,7 @@ pub fn retime_deliveries<P: Protocol>(
         _ => None,
     });
     let mut retimer = Retimer {
-        world: world_at(protocol, &prefix, from, &mut NoopObserver),
+        world: simulate(protocol.clone(), &prefix, from, &mut NoopObserver),
         deliveries: deliveries.collect(),
         undelivered_arrival: steps.last()?.at.saturating_add(UNDELIVERED_DELAY),
         on_time: BTreeMap::new(),
@@ -64,7 +63,7 @@ pub fn retime_deliveries<P: Protocol>(
             matches!(step.action, Action::DeliverNow(key) if retimer.arrives_on_time(key));
         if !arrives_anyway {
             retimer.apply(step.action)?;
-            run_until(&mut retimer.world, step.at, &mut NoopObserver);
+            retimer.world.run_until(step.at, &mut NoopObserver);
         }
         retimer.retime_new_messages()?;
     }
@@ -130,7 +129,7 @@ impl<P: Protocol> Retimer<P> {
     /// Advances to the time `at`, retiming every message sent on the way.
     fn advance_to(&mut self, at: Micros) -> Option<()> {
         while let Some(next) = self.world.next_event_time().filter(|next| *next <= at) {
-            run_until(&mut self.world, next, &mut NoopObserver);
+            self.world.run_until(next, &mut NoopObserver);
             self.retime_new_messages()?;
         }
         self.world.advance_to(at);

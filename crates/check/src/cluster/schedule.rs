@@ -11,10 +11,10 @@ use quorate_sim::delay::{Delay, MAX_DELAY};
 use quorate_sim::observer::NoopObserver;
 use quorate_sim::scenario::validate::CLIENT_TIMEOUT_RANGE;
 use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario};
+use quorate_sim::stepper::simulate;
 use quorate_sim::world::World;
 
 use super::clients::ClientModel as _;
-use super::initial_state::{actions_until, run_until, world_at};
 use super::scripted_clients::ScriptedClients;
 use super::{Envelope, Step};
 
@@ -74,9 +74,10 @@ pub fn schedule_trace_with<P: Protocol, T>(
     trace: &[Step<P>],
     accept: impl Fn(&Scenario) -> Option<T>,
 ) -> Option<(ScheduledTrace, T)> {
-    let prefix = from.map(|from| Scenario {
-        schedule: actions_until(scenario, from).copied().collect(),
-        ..scenario.clone()
+    let prefix = from.map(|from| {
+        let mut prefix = scenario.clone();
+        prefix.schedule.retain(|entry| entry.at <= from);
+        prefix
     });
     let base = prefix.unwrap_or_else(|| Scenario {
         network: NetworkSettings {
@@ -105,7 +106,12 @@ pub fn schedule_trace_with<P: Protocol, T>(
     }
     let try_schedule = |clock_skew: Option<(NodeId, i16)>, interval| {
         let mut builder = ScheduleBuilder {
-            world: world_at(protocol, &base, from.unwrap_or_default(), &mut NoopObserver),
+            world: simulate(
+                protocol.clone(),
+                &base,
+                from.unwrap_or_default(),
+                &mut NoopObserver,
+            ),
             interval,
             tick: protocol.capabilities().time_unit,
             has_skew: clock_skew.is_some(),
@@ -215,7 +221,7 @@ impl<P: Protocol> ScheduleBuilder<P> {
                 }
                 Step::Tick(_) => {
                     let until = self.world.now().saturating_add(self.tick?);
-                    run_until(&mut self.world, until, &mut NoopObserver);
+                    self.world.run_until(until, &mut NoopObserver);
                 }
                 Step::FireTimer(node, timer, twin_index)
                     if self.has_fired(*node, timer, *twin_index) => {}
@@ -242,13 +248,13 @@ impl<P: Protocol> ScheduleBuilder<P> {
     fn add_action(&mut self, action: Action) -> Option<()> {
         let at = self.world.now().saturating_add(self.interval);
         if self.tick.is_some() {
-            run_until(&mut self.world, at, &mut NoopObserver);
+            self.world.run_until(at, &mut NoopObserver);
         } else if self.world.next_event_time().is_some_and(|next| next <= at) {
             return None;
         }
         self.world.advance_to(at);
         self.apply_now(action)?;
-        run_until(&mut self.world, at, &mut NoopObserver);
+        self.world.run_until(at, &mut NoopObserver);
         Some(())
     }
 

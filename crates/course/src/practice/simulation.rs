@@ -8,6 +8,7 @@ use quorate_run::{Run, build_protocol};
 use quorate_sim::action::{Action, MessageKey, TimedAction};
 use quorate_sim::rule_trace::StepTrace;
 use quorate_sim::scenario::Scenario;
+use quorate_sim::stepper::Stepper;
 use quorate_sim::world::World;
 
 use super::harm::HarmDetector;
@@ -19,7 +20,7 @@ pub(super) const MAX_QUESTION_LEAD: Micros = Micros::from_millis(15);
 /// The number of events after which a trial stops.
 const MAX_TRIAL_EVENTS: u64 = 5_000;
 
-/// A world and its schedule. Events and actions execute in the same order as in a [`Run`].
+/// A world and its schedule.
 #[derive(Clone)]
 pub(super) struct Simulation {
     pub world: World<AnyProtocol>,
@@ -99,30 +100,23 @@ impl Simulation {
             .is_some_and(|limit| self.detector.harm.is_some() || self.world.steps() >= limit)
     }
 
-    /// Returns the next scheduled action, unless an event comes first.
-    fn due_action(&self) -> Option<TimedAction> {
-        let next = *self.schedule.get(self.next_action_index)?;
-        let next_event = self.world.next_event_time();
-        next_event.is_none_or(|due| next.at < due).then_some(next)
+    fn stepper(&self) -> Stepper<'_> {
+        Stepper::resume(&self.schedule, self.next_action_index)
     }
 
     /// Executes the next event or action if it is due by `until`. Returns whether it did.
     pub fn step(&mut self, until: Micros) -> bool {
-        let action = self.due_action();
-        let due = action.map(|next| next.at).or(self.world.next_event_time());
+        let due = self.stepper().next_time(&self.world);
         let Some(due) = due.filter(|due| *due <= until && !self.has_stopped()) else {
             return false;
         };
         self.set_time(due);
-        if let Some(next) = action {
-            self.next_action_index += 1;
+        let mut stepper = Stepper::resume(&self.schedule, self.next_action_index);
+        if stepper.next_action(&self.world).is_some() {
             self.previous_instant = self.now;
-            self.world.advance_to(next.at);
-            // As in a run, an inapplicable action is skipped.
-            let _ = self.world.apply_action(next.action, &mut self.detector);
-        } else {
-            self.world.step(&mut self.detector);
         }
+        stepper.step(&mut self.world, &mut self.detector);
+        self.next_action_index = stepper.next_action_index();
         true
     }
 
@@ -167,7 +161,7 @@ impl Simulation {
     }
 
     fn preview_delivery(&self) -> Option<Delivery> {
-        if self.due_action().is_some() {
+        if self.stepper().next_action(&self.world).is_some() {
             return None;
         }
         let step = self.world.preview_next_delivery()?;

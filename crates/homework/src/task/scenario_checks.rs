@@ -16,6 +16,7 @@ use quorate_sim::observer::{Observer, SentMessage};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::Expectations;
 use quorate_sim::scenario::validate::CLIENT_TIMEOUT_RANGE;
+use quorate_sim::stepper::Stepper;
 use quorate_sim::world::World;
 
 use super::report::{Bounds, CheckResult, Failure, FailureKind, Replay};
@@ -165,22 +166,14 @@ fn simulate(
 ) -> (World<ScriptedProtocol>, Recorder) {
     let mut recorder = Recorder::default();
     let mut world = World::new(Rc::new(protocol.clone()), scenario, &mut recorder);
-    let mut schedule = scenario
-        .schedule
-        .iter()
-        .filter(|entry| entry.at <= until)
-        .peekable();
+    let mut stepper = Stepper::new(&scenario.schedule);
     while recorder.work < MAX_EVENTS * EVENT_COST {
-        let next_event = world.next_event_time().filter(|at| *at <= until);
-        if let Some(entry) = schedule.next_if(|entry| next_event.is_none_or(|at| entry.at < at)) {
-            world.advance_to(entry.at);
-            // As in any run, an action that does not apply is skipped.
-            world.apply_action(entry.action, &mut recorder).ok();
-        } else if next_event.is_some() {
-            world.step(&mut recorder);
-            recorder.work += EVENT_COST;
-        } else {
+        let is_event = stepper.next_action(&world).is_none();
+        if !stepper.step_if_due(&mut world, until, &mut recorder) {
             break;
+        }
+        if is_event {
+            recorder.work += EVENT_COST;
         }
     }
     (world, recorder)

@@ -16,6 +16,7 @@ use quorate_protocol_api::{Input, MessageBody, Protocol};
 use quorate_sim::action::Action;
 use quorate_sim::observer::{DeliveryStatus, SimEvent};
 use quorate_sim::rule_trace::override_time;
+use quorate_sim::stepper::Stepper;
 
 use super::MessageId;
 use super::timeline::{describe_command, endpoint_label};
@@ -238,7 +239,7 @@ impl Run {
     fn lookahead_from(&self, cursor: &Cursor) -> Lookahead<'_> {
         Lookahead {
             world: cursor.world.clone(),
-            schedule: &self.branch().schedule[cursor.next_action_index..],
+            stepper: Stepper::resume(&self.branch().schedule, cursor.next_action_index),
         }
     }
 }

@@ -24,5 +24,6 @@ mod schema;
 mod schema_generation;
 mod search;
 mod status_line;
+mod stepper;
 mod undo_redo;
 mod vote_sizes;
