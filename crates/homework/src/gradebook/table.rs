@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use quorate_core::csv::push_row;
+
 /// Spreadsheets evaluate a cell that starts with one of these characters as a formula.
 const FORMULA_PREFIXES: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '＠'];
 
@@ -49,14 +51,13 @@ impl Table {
         let header = self.header.iter().map(|name| Cell::text(name)).collect();
         let mut csv = String::from('\u{feff}');
         for row in std::iter::once(&header).chain(&self.rows) {
-            let fields: Vec<String> = row.iter().map(csv_field).collect();
-            csv += &fields.join(",");
-            csv += "\r\n";
+            push_row(&mut csv, row.iter().map(csv_field));
         }
         csv
     }
 }
 
+/// Returns the text of a cell in a form that is safe to open in a spreadsheet.
 fn csv_field(cell: &Cell) -> String {
     let text = cell.to_string();
     if text.chars().count() > MAX_CELL_CHARS {
@@ -64,12 +65,7 @@ fn csv_field(cell: &Cell) -> String {
     }
     // Where Excel splits at semicolons instead of commas, a cell can also start after one.
     let parts: Vec<String> = text.split(';').map(escape_formula).collect();
-    let text = parts.join(";");
-    if text.contains([',', '"']) {
-        format!("\"{}\"", text.replace('"', "\"\""))
-    } else {
-        text
-    }
+    parts.join(";")
 }
 
 fn escape_formula(text: &str) -> String {
@@ -100,7 +96,7 @@ mod tests {
         for (text, field) in [
             ("=1+1", "'=1+1"),
             ("\t@SUM(A1)", "' @SUM(A1)"),
-            ("-2,3", "\"'-2,3\""),
+            ("-2,3", "'-2,3"),
             ("ann;=1+1", "ann;'=1+1"),
             ("x = 4", "x = 4"),
         ] {

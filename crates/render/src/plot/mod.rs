@@ -2,9 +2,9 @@
 
 mod scale;
 
-use std::fmt::Write as _;
 use std::iter::repeat;
 
+use quorate_core::csv::push_row;
 use quorate_core::i18n::{Lang, TextKey, t};
 use quorate_core::key;
 use quorate_run::sweep::SweepSummary;
@@ -118,26 +118,19 @@ impl ExperimentPlot<'_> {
 
     /// Returns the data as CSV, with one row per x value.
     pub fn csv(&self) -> String {
-        let name = |key| t(self.lang, key).replace('"', "\"\"");
-        let experiment = self.experiment;
-        let mut out = format!("\"{}\"", name(experiment.x_label));
-        for curve in experiment.curves {
-            let _ = write!(out, ",\"{}\"", name(curve.name));
-        }
-        let measured_label = t(self.lang, key!("experiment.measured"));
-        let _ = writeln!(out, ",\"{measured_label}\",\"±\"");
+        let mut header = vec![t(self.lang, self.experiment.x_label)];
+        let curves = self.experiment.curves.iter();
+        header.extend(curves.map(|curve| t(self.lang, curve.name)));
+        header.extend([t(self.lang, key!("experiment.measured")), "±"]);
+        let mut out = String::new();
+        push_row(&mut out, header);
         for row in self.rows() {
-            let _ = write!(out, "{}", row.x);
-            for value in row.curves {
-                let _ = write!(out, ",{value}");
-            }
-            let _ = match row.measured {
-                Some(Estimate {
-                    value,
-                    standard_error,
-                }) => writeln!(out, ",{value},{standard_error}"),
-                None => writeln!(out, ",,"),
-            };
+            let mut fields = vec![row.x.to_string()];
+            fields.extend(row.curves.iter().map(f64::to_string));
+            fields.extend(row.measured.map_or_else(Default::default, |estimate| {
+                [estimate.value, estimate.standard_error].map(|value| value.to_string())
+            }));
+            push_row(&mut out, fields);
         }
         out
     }
