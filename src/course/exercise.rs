@@ -4,7 +4,7 @@
 use quorate_core::i18n::render;
 use quorate_core::localized::LocalizedString;
 use quorate_core::{key, msg};
-use quorate_course::exercise::parameters::{ParamRange, Trial, TrialResult};
+use quorate_course::exercise::parameters::{ParamRange, ParameterTrial, ParameterTrialResult};
 use quorate_course::lesson::{ClassifyExercise, ParameterExercise};
 use quorate_session::Intent;
 use yew::prelude::*;
@@ -23,7 +23,7 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
     let lang = context.lang;
     let exercise = &props.exercise;
     let values = use_state(|| vec![None; exercise.settings.len()]);
-    let results = use_state(Vec::<TrialResult>::new);
+    let results = use_state(Vec::<ParameterTrialResult>::new);
     let setting = |(index, setting): (usize, &ParamRange)| {
         let value = |value: u32| {
             let (values, results) = (values.clone(), results.clone());
@@ -57,7 +57,7 @@ pub(crate) fn ParameterExerciseView(props: &ParameterExerciseProps) -> Html {
             }
         }
     };
-    let trial_row = |(trial, result): (&Trial, &TrialResult)| {
+    let trial_row = |(trial, result): (&ParameterTrial, &ParameterTrialResult)| {
         let availability = result.availability.map(|basis_points| {
             let percent = format!("{}.{:02}", basis_points / 100, basis_points % 100);
             render(

@@ -23,7 +23,7 @@ pub struct ParameterExercise {
     pub text: LocalizedString,
     /// The parameters that the learner chooses.
     pub settings: Vec<ParamRange>,
-    pub trials: Vec<Trial>,
+    pub trials: Vec<ParameterTrial>,
     /// The lexicographically smallest values that pass every trial.
     pub best: Vec<u32>,
 }
@@ -43,7 +43,7 @@ pub struct ParamRange {
 /// A scenario that must reach its goal with the chosen values.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub struct Trial {
+pub struct ParameterTrial {
     /// The requirement, as shown to the learner.
     pub text: LocalizedString,
     #[serde(rename = "run")]
@@ -70,7 +70,7 @@ pub struct AvailabilityTarget {
 }
 
 #[derive(Clone, PartialEq, Debug)]
-pub struct TrialResult {
+pub struct ParameterTrialResult {
     pub passed: bool,
     /// A scenario that demonstrates the result.
     pub scenario: Rc<Scenario>,
@@ -87,8 +87,8 @@ const BASIS_POINTS_PER_UNIT: f64 = 10_000.0;
 
 impl ParameterExercise {
     /// Runs every trial with `values`, which has one entry per setting.
-    pub fn run_trials(&self, values: &[u32]) -> Vec<TrialResult> {
-        let run_trial = |trial: &Trial| {
+    pub fn run_trials(&self, values: &[u32]) -> Vec<ParameterTrialResult> {
+        let run_trial = |trial: &ParameterTrial| {
             let mut scenario = trial.scenario.clone();
             for (setting, value) in self.settings.iter().zip(values) {
                 let value = ParamValue::Number(*value);
@@ -100,11 +100,11 @@ impl ParameterExercise {
     }
 }
 
-impl Trial {
-    fn evaluate(&self, scenario: Scenario) -> TrialResult {
+impl ParameterTrial {
+    fn evaluate(&self, scenario: Scenario) -> ParameterTrialResult {
         match self.availability {
             Some(target) => self.evaluate_availability(&scenario, target),
-            None => TrialResult {
+            None => ParameterTrialResult {
                 passed: self.reaches_goal(&scenario),
                 scenario: Rc::new(scenario),
                 availability: None,
@@ -125,7 +125,7 @@ impl Trial {
         &self,
         scenario: &Scenario,
         target: AvailabilityTarget,
-    ) -> TrialResult {
+    ) -> ParameterTrialResult {
         let nodes = match scenario.params.get("nodes") {
             Some(ParamValue::Number(nodes)) => (*nodes).min(MAX_TRIAL_NODES),
             _ => 1,
@@ -150,7 +150,7 @@ impl Trial {
                 first_failing.get_or_insert(scenario);
             }
         }
-        TrialResult {
+        ParameterTrialResult {
             passed: availability >= probability(target.cluster_per_thousand),
             scenario: Rc::new(first_failing.unwrap_or_else(|| scenario.clone())),
             availability: Some((availability * BASIS_POINTS_PER_UNIT) as u32),

@@ -2,12 +2,12 @@
 //!
 //! A [`Probe`] clones the state at the cursor, applies faults or repairs to the clone, and
 //! simulates it to see whether a request is answered. The protocol's quorum rule is used only to
-//! choose which trials are worth running.
+//! choose which what-ifs are worth running.
 //!
 //! A probe samples a few continuations, so its result is evidence, not proof. See `search`
 //! for model checking.
 //!
-//! A *trial* asks whether a request is answered after a list of actions, and a *rollout* is the
+//! A *what-if* asks whether a request is answered after a list of actions, and a *rollout* is the
 //! simulation that answers it. A node is *critical* if its failure alone makes the cluster
 //! unavailable.
 
@@ -30,7 +30,7 @@ use crate::view_model::BranchId;
 use candidates::{SMALL_CLUSTER_SIZE, chunks, cyclic_windows};
 use connectivity::Connectivity;
 pub use diagnosis::{Blocker, CombinedRepair, Diagnosis, Repair};
-use rollout::{Rollout, Trial};
+use rollout::{Rollout, WhatIf};
 
 /// Runs a probe of the state at the cursor to completion.
 pub fn diagnose(run: &Run) -> Diagnosis {
@@ -107,7 +107,7 @@ pub(crate) enum PredictedOutcome {
 }
 
 /// In a large cluster, once this many nodes prove critical, other nodes needed for a quorum are
-/// assumed critical without a trial.
+/// assumed critical without a what-if.
 const CRITICAL_SAMPLE_SIZE: u8 = 3;
 
 /// Limits the simulation that predicts a request's outcome. The limit on events is this number
@@ -119,7 +119,7 @@ struct OutOfBudget;
 
 /// An availability diagnosis computed in time slices.
 ///
-/// The analysis is ordinary sequential code with memoized trials. When the budget runs out it
+/// The analysis is ordinary sequential code with memoized what-ifs. When the budget runs out it
 /// returns early; the next slice starts again from the top and reuses the cached results.
 #[derive(Debug)]
 pub struct Probe {
@@ -127,9 +127,9 @@ pub struct Probe {
     monitor: Monitor,
     /// The client with the oldest pending request.
     oldest_client: Option<ClientId>,
-    /// Completed trials, and whether each was answered.
-    results: Vec<(Trial, bool)>,
-    /// The suspended rollout of the first incomplete trial.
+    /// Completed what-ifs, and whether each was answered.
+    results: Vec<(WhatIf, bool)>,
+    /// The suspended rollout of the first incomplete what-if.
     suspended: Option<Rollout>,
     /// Events remaining in the current slice.
     budget: u64,
@@ -212,7 +212,7 @@ impl Probe {
             return Ok(serving);
         }
         for nodes in Connectivity::of(&self.world).equivalence_classes() {
-            if self.run_trial(Trial::new(Vec::new(), nodes))? {
+            if self.is_answered_in(WhatIf::new(Vec::new(), nodes))? {
                 serving = serving.union(nodes);
             }
         }
@@ -261,7 +261,7 @@ impl Probe {
         }
     }
 
-    /// Predicts the outcome of the oldest pending request in one call. If the trials take too many
+    /// Predicts the outcome of the oldest pending request in one call. If the what-ifs take too many
     /// events, the protocol's quorum rule decides.
     pub(crate) fn predicted_outcome(mut self) -> PredictedOutcome {
         self.budget = MAX_PREDICTION_WORK / u64::from(self.world.protocol.size());
@@ -313,7 +313,7 @@ impl Probe {
         let mut harmless = NodeSet::EMPTY;
         if self.world.network.is_healthy() {
             // If the cluster tolerates the failure of a whole group, it tolerates the failure of
-            // each member. Testing groups first saves many trials.
+            // each member. Testing groups first saves many what-ifs.
             let group_size = failure_sets.first().map_or(0, |failed| failed.len() - 1);
             for nodes in chunks(running, group_size) {
                 if self.survives(nodes)? {
@@ -367,8 +367,8 @@ impl Probe {
     fn answers_after(&mut self, actions: &[Action]) -> Result<bool, OutOfBudget> {
         let client = self.oldest_client;
         let all_nodes = NodeSet::all(self.world.protocol.size());
-        let trial = Trial::new(actions.to_vec(), all_nodes);
-        self.run_trial(Trial { client, ..trial })
+        let what_if = WhatIf::new(actions.to_vec(), all_nodes);
+        self.is_answered_in(WhatIf { client, ..what_if })
     }
 
     /// Like `answers_after`, but also requires a further request to be answered. A new leader may
@@ -376,30 +376,30 @@ impl Probe {
     fn recovers_after(&mut self, actions: &[Action]) -> Result<bool, OutOfBudget> {
         let all_nodes = NodeSet::all(self.world.protocol.size());
         Ok(self.answers_after(actions)?
-            && self.run_trial(Trial::new(actions.to_vec(), all_nodes))?)
+            && self.is_answered_in(WhatIf::new(actions.to_vec(), all_nodes))?)
     }
 
     /// Returns whether a new request is answered after these nodes crash.
     fn survives(&mut self, failed: NodeSet) -> Result<bool, OutOfBudget> {
         let all_nodes = NodeSet::all(self.world.protocol.size());
-        self.run_trial(Trial::new(
+        self.is_answered_in(WhatIf::new(
             failed.iter().map(Action::Kill).collect(),
             all_nodes,
         ))
     }
 
-    /// Returns whether a trial's request is answered, running or resuming its rollout unless the
+    /// Returns whether a what-if's request is answered, running or resuming its rollout unless the
     /// result is cached.
-    fn run_trial(&mut self, trial: Trial) -> Result<bool, OutOfBudget> {
-        if let Some((_, answered)) = self.results.iter().find(|(cached, _)| *cached == trial) {
+    fn is_answered_in(&mut self, what_if: WhatIf) -> Result<bool, OutOfBudget> {
+        if let Some((_, answered)) = self.results.iter().find(|(cached, _)| *cached == what_if) {
             return Ok(*answered);
         }
-        let start = || Rollout::new(&trial, &self.world, &self.monitor);
+        let start = || Rollout::new(&what_if, &self.world, &self.monitor);
         let mut rollout = self.suspended.take().unwrap_or_else(start);
         let answered = rollout.run(&mut self.budget, &self.monitor);
         match answered {
-            Some(answered) => self.results.push((trial, answered)),
-            // The next slice reaches this trial again and resumes it.
+            Some(answered) => self.results.push((what_if, answered)),
+            // The next slice reaches this what-if again and resumes it.
             None => self.suspended = Some(rollout),
         }
         answered.ok_or(OutOfBudget)

@@ -1,4 +1,4 @@
-//! One simulated continuation: applies a trial's actions to a cloned world and runs until a client
+//! One simulated continuation: applies a what-if's actions to a cloned world and runs until a client
 //! is answered or times out.
 //!
 //! A probe simulates copies of the current state to find out whether requests would be answered,
@@ -26,9 +26,9 @@ const DETECTION_FACTOR: u64 = 4;
 /// A rollout that reaches this many events counts as unanswered.
 const MAX_EVENTS: u64 = 300_000;
 
-/// A what-if question: is a request answered after these actions?
+/// A question for the simulator: is a request answered after these actions?
 #[derive(Clone, PartialEq, Debug)]
-pub(crate) struct Trial {
+pub(crate) struct WhatIf {
     pub actions: Vec<Action>,
     /// The client whose pending request is observed. If `None`, the probe adds its own client,
     /// called the synthetic client, which sends new requests.
@@ -37,10 +37,10 @@ pub(crate) struct Trial {
     pub targets: NodeSet,
 }
 
-impl Trial {
-    pub(crate) fn new(actions: Vec<Action>, targets: NodeSet) -> Trial {
+impl WhatIf {
+    pub(crate) fn new(actions: Vec<Action>, targets: NodeSet) -> WhatIf {
         let client = None;
-        Trial {
+        WhatIf {
             actions,
             client,
             targets,
@@ -48,7 +48,7 @@ impl Trial {
     }
 }
 
-/// A trial in progress.
+/// A what-if in progress.
 #[derive(Debug)]
 pub(crate) struct Rollout {
     world: World<AnyProtocol>,
@@ -87,11 +87,15 @@ impl Observer<AnyProtocol> for ResponseObserver {
 }
 
 impl Rollout {
-    /// Clones the world and applies the trial's actions. No further faults are injected.
-    pub(crate) fn new(trial: &Trial, initial: &World<AnyProtocol>, monitor: &Monitor) -> Rollout {
+    /// Clones the world and applies the what-if's actions. No further faults are injected.
+    pub(crate) fn new(
+        what_if: &WhatIf,
+        initial: &World<AnyProtocol>,
+        monitor: &Monitor,
+    ) -> Rollout {
         let mut world = initial.clone();
         world.prepare_clients_for_probe();
-        for action in &trial.actions {
+        for action in &what_if.actions {
             // Inapplicable actions are skipped, as in a schedule.
             let _ = world.apply_action(*action, &mut NoopObserver);
         }
@@ -106,7 +110,7 @@ impl Rollout {
         let timeout = timeout.max(initial.protocol.capabilities().max_response_time);
         let mut rollout = Rollout {
             deadline: world.now().saturating_add(timeout),
-            client: trial.client.unwrap_or_else(|| world.add_client()),
+            client: what_if.client.unwrap_or_else(|| world.add_client()),
             keys: Vec::new(),
             delayed_start: None,
             is_reading_back: false,
@@ -115,7 +119,7 @@ impl Rollout {
             events: 0,
             world,
         };
-        match trial.client {
+        match what_if.client {
             Some(client) => {
                 let nodes = rollout.nodes_likely_to_answer(rollout.all_nodes(), monitor);
                 rollout
@@ -124,9 +128,9 @@ impl Rollout {
             }
             None => {
                 // A Byzantine node may never answer, which says nothing about the honest ones.
-                let honest = trial.targets.difference(initial.byzantine_nodes());
+                let honest = what_if.targets.difference(initial.byzantine_nodes());
                 let targets = if honest.is_empty() {
-                    trial.targets
+                    what_if.targets
                 } else {
                     honest
                 };
@@ -174,7 +178,7 @@ impl Rollout {
         None
     }
 
-    /// Handles a response. Returns the trial's result if it is now known.
+    /// Handles a response. Returns the what-if's result if it is now known.
     fn on_response(&mut self, response: Response, monitor: &Monitor) -> Option<bool> {
         let is_done = matches!(response, Response::Done { .. } | Response::Swapped { .. });
         let Some(key) = self.keys.last().copied() else {

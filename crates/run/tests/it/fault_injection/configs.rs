@@ -13,7 +13,7 @@ use quorate_protocols::vote::coordinator::CoordinatorVote;
 use quorate_protocols::{paxos, vote};
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 
-use super::driver::{Outcome, Trial};
+use super::driver::{FaultRun, Outcome};
 
 const TIMEOUT: Micros = Micros::from_millis(250);
 const CLUSTER_SIZES: [u8; 7] = [1, 2, 3, 4, 5, 7, 8];
@@ -68,9 +68,9 @@ pub fn any_vote(seed: u64) -> vote::Config {
 
 pub fn run_vote(config: vote::Config, seed: u64, faults: usize) -> Outcome {
     if config.mode == vote::Mode::Coordinator {
-        Trial::new(CoordinatorVote(config), config, seed).run_with_faults(faults)
+        FaultRun::new(CoordinatorVote(config), config, seed).run_with_faults(faults)
     } else {
-        Trial::new(BallotlessVote(config), config, seed).run_with_faults(faults)
+        FaultRun::new(BallotlessVote(config), config, seed).run_with_faults(faults)
     }
 }
 
@@ -103,16 +103,16 @@ pub fn any_paxos(seed: u64) -> paxos::Config {
     paxos_config(nodes, system)
 }
 
-/// Creates a trial of single-decree Paxos. Clients use every key, because each key is decided only
+/// Creates a run of single-decree Paxos. Clients use every key, because each key is decided only
 /// once.
-pub fn single_paxos_trial(config: paxos::Config, seed: u64) -> Trial<SinglePaxos> {
-    Trial::new(SinglePaxos(config), config, seed)
+pub fn single_paxos_run(config: paxos::Config, seed: u64) -> FaultRun<SinglePaxos> {
+    FaultRun::new(SinglePaxos(config), config, seed)
         .keys(Key::COUNT)
         .appends(seed % 3 == 2)
 }
 
-pub fn multi_paxos_trial(config: paxos::Config, seed: u64) -> Trial<MultiPaxos> {
-    Trial::new(MultiPaxos(config), config, seed).appends(seed % 3 == 2)
+pub fn multi_paxos_run(config: paxos::Config, seed: u64) -> FaultRun<MultiPaxos> {
+    FaultRun::new(MultiPaxos(config), config, seed).appends(seed % 3 == 2)
 }
 
 /// Returns a Raft configuration with a random cluster size and random options.
@@ -144,8 +144,8 @@ pub fn any_raft(seed: u64) -> raft::Config {
     }
 }
 
-pub fn raft_trial(config: raft::Config, seed: u64) -> Trial<Raft> {
-    Trial::new(Raft(config), config, seed).appends(seed % 3 == 2)
+pub fn raft_run(config: raft::Config, seed: u64) -> FaultRun<Raft> {
+    FaultRun::new(Raft(config), config, seed).appends(seed % 3 == 2)
 }
 
 /// Returns a random configuration of an atomic register: R + W > N, with a query phase and
@@ -178,5 +178,5 @@ pub fn any_atomic_register(seed: u64) -> Register {
 }
 
 pub fn run_register(register: Register, seed: u64, faults: usize) -> Outcome {
-    Trial::new(register, register, seed).run_with_faults(faults)
+    FaultRun::new(register, register, seed).run_with_faults(faults)
 }

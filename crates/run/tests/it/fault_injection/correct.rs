@@ -7,10 +7,10 @@ use quorate_test_support::any_scenario::random_scenario;
 use quorate_test_support::{par_map, scenario_with, tier};
 
 use super::configs::{
-    VARIANTS, any_atomic_register, any_paxos, any_raft, any_vote, multi_paxos_trial, raft_trial,
-    run_register, run_vote, single_paxos_trial,
+    VARIANTS, any_atomic_register, any_paxos, any_raft, any_vote, multi_paxos_run, raft_run,
+    run_register, run_vote, single_paxos_run,
 };
-use super::driver::{Outcome, Trial};
+use super::driver::{FaultRun, Outcome};
 use super::raft_faults;
 
 /// A family of configurations that must be safe under any faults.
@@ -18,7 +18,7 @@ struct Target {
     protocol: &'static str,
 
     runs: Runs,
-    /// Runs the trial for one seed.
+    /// Performs the run for one seed.
     run: Box<dyn Fn(u64) -> Outcome + Send>,
     liveness: Liveness,
     /// Checks that the runs did enough work for the properties to mean something.
@@ -154,7 +154,7 @@ fn targets() -> Vec<Target> {
                 quick: 175,
                 soak: 10_000,
             },
-            |seed| single_paxos_trial(any_paxos(seed), seed).run_with_faults(50),
+            |seed| single_paxos_run(any_paxos(seed), seed).run_with_faults(50),
         )
         .progress(some_commits),
         Target::new(
@@ -164,7 +164,7 @@ fn targets() -> Vec<Target> {
                 soak: 1_250,
             },
             |seed| {
-                multi_paxos_trial(any_paxos(seed), seed)
+                multi_paxos_run(any_paxos(seed), seed)
                     .keys(3)
                     .run_with_faults(400)
             },
@@ -176,7 +176,7 @@ fn targets() -> Vec<Target> {
                 quick: 35,
                 soak: 300,
             },
-            |seed| single_paxos_trial(without_backoff(seed), seed).run_with_faults(100),
+            |seed| single_paxos_run(without_backoff(seed), seed).run_with_faults(100),
         )
         .liveness(Liveness::NotRequired)
         .progress(some_commits),
@@ -187,8 +187,8 @@ fn targets() -> Vec<Target> {
                 soak: 300,
             },
             |seed| {
-                let trial = multi_paxos_trial(without_backoff(seed), seed);
-                trial.keys(3).run_with_faults(100)
+                let run = multi_paxos_run(without_backoff(seed), seed);
+                run.keys(3).run_with_faults(100)
             },
         )
         .liveness(Liveness::NotRequired)
@@ -199,7 +199,7 @@ fn targets() -> Vec<Target> {
                 quick: 15,
                 soak: 500,
             },
-            |seed| raft_trial(any_raft(seed), seed).run_with_faults(1_000),
+            |seed| raft_run(any_raft(seed), seed).run_with_faults(1_000),
         ),
         Target::new(
             "raft",
@@ -211,9 +211,8 @@ fn targets() -> Vec<Target> {
                 // Offset the seed, so that this target tests different configurations than the
                 // previous one.
                 let seed = seed + 500_000;
-                let trial = raft_trial(any_raft(seed), seed);
-                trial
-                    .fault_sequence(raft_faults::administer)
+                let run = raft_run(any_raft(seed), seed);
+                run.fault_sequence(raft_faults::administer)
                     .run_with_faults(1_000)
             },
         ),
@@ -226,7 +225,7 @@ fn targets() -> Vec<Target> {
                 quick: 3,
                 soak: 300,
             },
-            move |seed| Trial::from_scenario(&scenario, seed).run_with_faults(1_000),
+            move |seed| FaultRun::from_scenario(&scenario, seed).run_with_faults(1_000),
         ));
     }
     for &(protocol, ..) in PROTOCOLS {
@@ -235,8 +234,8 @@ fn targets() -> Vec<Target> {
             continue;
         }
         let target = Target::new(protocol, Runs { quick: 8, soak: 60 }, move |seed| {
-            let trial = Trial::from_scenario(&random_scenario(protocol, seed, &[]), seed);
-            trial.keys(2).appends(true).run_with_faults(300)
+            let run = FaultRun::from_scenario(&random_scenario(protocol, seed, &[]), seed);
+            run.keys(2).appends(true).run_with_faults(300)
         });
         let target = target.liveness(Liveness::IfGuaranteed);
         targets.push(target.progress(some_commits));

@@ -17,10 +17,10 @@ use quorate_sim::scenario::Scenario;
 use quorate_test_support::{par_map, scenario_with, tier};
 
 use super::configs::{
-    VARIANTS, multi_paxos_trial, paxos_config, raft_trial, run_register, run_vote,
-    single_paxos_trial, vote_config,
+    VARIANTS, multi_paxos_run, paxos_config, raft_run, run_register, run_vote, single_paxos_run,
+    vote_config,
 };
-use super::driver::{FaultSequence, Outcome, Trial};
+use super::driver::{FaultRun, FaultSequence, Outcome};
 use super::raft_faults;
 
 type Properties = BTreeSet<PropertyId>;
@@ -30,7 +30,7 @@ const FAULTS: usize = 300;
 /// A protocol that is known to be unsafe.
 struct Defect {
     name: String,
-    /// Runs the trial for one seed.
+    /// Performs the run for one seed.
     run: Box<dyn Fn(u64) -> Outcome + Send>,
     /// The properties that the defect must violate, each with at least one pinned seed.
     expected: Properties,
@@ -311,8 +311,8 @@ fn paxos(
     };
     let run = move |seed| {
         assert_answered(match decrees {
-            Decrees::Single => single_paxos_trial(config, seed).run_with_faults(60),
-            Decrees::Multi => multi_paxos_trial(config, seed).run_with_faults(FAULTS),
+            Decrees::Single => single_paxos_run(config, seed).run_with_faults(60),
+            Decrees::Multi => multi_paxos_run(config, seed).run_with_faults(FAULTS),
         })
     };
     Defect {
@@ -359,7 +359,7 @@ fn raft(
         };
         assert_violates_only(
             &allowed,
-            raft_trial(config, seed)
+            raft_run(config, seed)
                 .fault_sequence(fault_sequence)
                 .run_with_faults(FAULTS),
         )
@@ -393,7 +393,7 @@ fn variants(protocol: &str, rule: &str, pinned: &'static [u64]) -> Defect {
         expected: expected.collect(),
         run: Box::new(move |seed| {
             let (scenario, allowed) = &variants[(seed % count) as usize];
-            let outcome = Trial::from_scenario(scenario, seed / count).run_with_faults(FAULTS);
+            let outcome = FaultRun::from_scenario(scenario, seed / count).run_with_faults(FAULTS);
             assert_violates_only(allowed, outcome)
         }),
         pinned,

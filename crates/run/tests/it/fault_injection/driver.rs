@@ -25,7 +25,7 @@ const FAULT_SEQUENCE_PERMILLE: u16 = 50;
 const BYZANTINE_RETARGET_INTERVAL: usize = 100;
 
 /// One fault injection run, configured but not yet started.
-pub struct Trial<P: Inspect> {
+pub struct FaultRun<P: Inspect> {
     harness: FaultHarness<P>,
     seed: u64,
     fault_sequence: Option<FaultSequence<P>>,
@@ -33,7 +33,7 @@ pub struct Trial<P: Inspect> {
     description: String,
 }
 
-/// The result of a [`Trial`].
+/// The result of a [`FaultRun`].
 #[derive(Debug)]
 pub struct Outcome {
     /// The seed, the configuration and the explanation of each violation.
@@ -56,15 +56,15 @@ pub struct Outcome {
     pub responses: u64,
 }
 
-impl<P: Inspect> Trial<P> {
-    /// Creates a trial in which clients read, write and compare-and-swap a single key. Operations
+impl<P: Inspect> FaultRun<P> {
+    /// Creates a run in which clients read, write and compare-and-swap a single key. Operations
     /// that the protocol does not support are left out.
     pub fn new(protocol: P, config: impl Debug, seed: u64) -> Self {
         let info = protocol.info();
         let mut harness = FaultHarness::new(protocol, &fault_harness::scenario(seed));
         harness.reads = info.supports_read;
         harness.swaps = info.supports_swap;
-        Trial {
+        FaultRun {
             harness,
             seed,
             fault_sequence: None,
@@ -212,13 +212,13 @@ impl<P: Inspect> Trial<P> {
     }
 }
 
-impl Trial<AnyProtocol> {
-    /// Creates a trial of the protocol, parameters and disabled rules of `scenario`.
+impl FaultRun<AnyProtocol> {
+    /// Creates a run of the protocol, parameters and disabled rules of `scenario`.
     pub fn from_scenario(scenario: &Scenario, seed: u64) -> Self {
         let protocol = build_protocol(scenario).expect("the scenario is valid");
-        let mut trial = Trial::new(protocol, (&scenario.protocol, &scenario.params), seed);
-        trial.harness.subject_of = message_subject;
-        trial
+        let mut run = FaultRun::new(protocol, (&scenario.protocol, &scenario.params), seed);
+        run.harness.subject_of = message_subject;
+        run
     }
 }
 
