@@ -2,16 +2,18 @@
 //!
 //! A history is linearizable if each operation can be placed between its invocation and its
 //! response such that all responses match those of a single copy of the data. A violation is
-//! reported with a message and the conflicting operations. After a violation, the monitor falls
+//! reported with its anomaly and the conflicting operations. After a violation, the monitor falls
 //! back to checking sequential consistency.
 
 use quorate_core::ids::Micros;
-use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
 use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_linearizability::incremental::{IncrementalChecker, KeyStatus, OperationId};
 use quorate_linearizability::sequential::{self, SequentialResult};
 use quorate_linearizability::{Action, Conflict, Model, Value};
+use quorate_protocol_api::Protocol;
+use quorate_sim::world::World;
+
+use crate::monitor::MonitorEvent;
 
 /// The search budget for checking one response.
 const MAX_STEPS_PER_RESPONSE: u64 = 20_000;
@@ -33,9 +35,48 @@ pub struct ConsistencyViolation {
     pub step: u64,
     /// The simulated time of the detection.
     pub at: Micros,
-    pub message: LocalizedMsg,
-    /// The conflicting operations, starting with the one that could not be linearized.
-    pub operations: Vec<RequestId>,
+    /// The operation that could not be linearized.
+    pub operation: Invocation,
+    pub key: Key,
+    pub anomaly: Anomaly,
+}
+
+impl ConsistencyViolation {
+    /// Returns whether `request` is one of the conflicting operations.
+    pub fn involves(&self, request: RequestId) -> bool {
+        let other = match self.anomaly {
+            Anomaly::NotYetWritten { write: other, .. }
+            | Anomaly::StaleRead { newer: other, .. }
+            | Anomaly::SwappedTwice { other, .. } => Some(other.id),
+            Anomaly::NeverWritten { .. } | Anomaly::NoValidOrder => None,
+        };
+        request == self.operation.id || other == Some(request)
+    }
+}
+
+/// The reason an operation could not be linearized. A value of `None` is an empty key.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Anomaly {
+    /// The operation observed a value that nobody wrote.
+    NeverWritten { value: Option<u32> },
+    /// The operation observed a value before `write`, its first write, was sent.
+    NotYetWritten {
+        value: Option<u32>,
+        write: Invocation,
+    },
+    /// The operation observed `old`, although `newer` had already read or written `new`.
+    StaleRead {
+        old: Option<u32>,
+        new: Option<u32>,
+        newer: Invocation,
+    },
+    /// The operation and `other` both replaced `value` by compare-and-swap.
+    SwappedTwice {
+        value: Option<u32>,
+        other: Invocation,
+    },
+    /// No simpler explanation applies.
+    NoValidOrder,
 }
 
 /// The result of checking a history against a consistency model.
@@ -47,10 +88,11 @@ pub enum Consistency {
     Unknown,
 }
 
-#[derive(Clone, Copy, Debug)]
-struct Invocation {
-    id: RequestId,
-    command: Command,
+/// A client's request and its command.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Invocation {
+    pub id: RequestId,
+    pub command: Command,
 }
 
 /// Checks the operations of all clients as they complete.
@@ -134,6 +176,19 @@ impl ConsistencyMonitor {
         self.inconclusive = true;
     }
 
+    /// Processes the events of the simulation step that produced `world`.
+    pub fn observe<P: Protocol>(&mut self, world: &World<P>, events: &[MonitorEvent]) {
+        for event in events {
+            match *event {
+                MonitorEvent::Invoked(id, command) => self.on_invoke(id, command),
+                MonitorEvent::Completed(id, response) => {
+                    self.on_response(id, response, world.steps(), world.now());
+                }
+                _ => {}
+            }
+        }
+    }
+
     /// Records an invocation. Commands without a key are ignored.
     pub fn on_invoke(&mut self, id: RequestId, command: Command) {
         let Some(key) = command.key() else { return };
@@ -190,12 +245,12 @@ impl ConsistencyMonitor {
                 failed_op,
                 conflict,
             } if self.violation.is_none() => {
-                let (message, operations) = self.describe_conflict(key, failed_op, &conflict);
                 self.violation = Some(ConsistencyViolation {
                     step,
                     at,
-                    message,
-                    operations,
+                    operation: self.invocations[failed_op],
+                    key,
+                    anomaly: self.to_anomaly(key, &conflict),
                 });
             }
             KeyStatus::NotLinearizable { .. } => {}
@@ -251,101 +306,35 @@ impl ConsistencyMonitor {
         self.pruned = true;
     }
 
-    /// Returns a description of the conflict and the operations involved.
-    fn describe_conflict(
-        &self,
-        key: Key,
-        failed_op: OperationId,
-        conflict: &Conflict,
-    ) -> (LocalizedMsg, Vec<RequestId>) {
-        let id = |op_id: OperationId| self.invocations[op_id].id;
-        let label_of = |value: Value| self.value_label(key, value);
-        let generic_conflict = || {
-            let reason = msg!("anomaly.no_order", client = id(failed_op).client);
-            (reason, vec![id(failed_op)])
-        };
-        match *conflict {
-            Conflict::NeverWritten { .. } if self.pruned => generic_conflict(),
-            Conflict::NeverWritten { value } => {
-                let client = id(failed_op).client;
-                let reason = msg!(
-                    "anomaly.never_written",
-                    client = client,
-                    value = label_of(value)
-                );
-                (reason, vec![id(failed_op)])
-            }
-            Conflict::NotYetWritten { value, write } => {
-                let (client, writer) = (id(failed_op).client, id(write).client);
-                let label = label_of(value);
-                let reason = msg!(
-                    "anomaly.future_read",
-                    client = client,
-                    value = label,
-                    writer = writer
-                );
-                (reason, vec![id(failed_op), id(write)])
-            }
-            Conflict::StaleRead {
-                old, new, newer_op, ..
-            } => {
-                let newer_effect = match self.invocations[newer_op].command {
-                    Command::Read { .. } => {
-                        msg!(
-                            "anomaly.had_read",
-                            client = id(newer_op).client,
-                            value = label_of(new)
-                        )
-                    }
-                    _ => msg!(
-                        "anomaly.had_written",
-                        client = id(newer_op).client,
-                        value = label_of(new)
-                    ),
-                };
-                let client = id(failed_op).client;
-                let reason = match self.invocations[failed_op].command {
-                    Command::CompareAndSwap { .. } => {
-                        msg!(
-                            "anomaly.stale_swap",
-                            client = client,
-                            value = label_of(old),
-                            earlier_op = newer_effect
-                        )
-                    }
-                    _ => msg!(
-                        "anomaly.stale",
-                        client = client,
-                        value = label_of(old),
-                        earlier_op = newer_effect
-                    ),
-                };
-                (reason, vec![id(failed_op), id(newer_op)])
-            }
-            Conflict::SwappedTwice { value, other } => {
-                let (client, other_client) = (id(failed_op).client, id(other).client);
-                let reason = msg!(
-                    "anomaly.double_swap",
-                    client = client,
-                    other_client = other_client,
-                    value = label_of(value)
-                );
-                (reason, vec![id(failed_op), id(other)])
-            }
-            Conflict::NoValidOrder => generic_conflict(),
-        }
-    }
-
-    /// Formats a value of `key` for a violation message.
-    fn value_label(&self, key: Key, value: Value) -> LocalizedMsg {
+    /// Restates a conflict on `key` in terms of requests and their values.
+    fn to_anomaly(&self, key: Key, conflict: &Conflict) -> Anomaly {
         let checker = if self.appended[usize::from(key.0 % Key::COUNT)] {
             &self.strings
         } else {
             &self.registers
         };
-        match checker.history().values.text(value).parse() {
-            Ok(value) => msg!("anomaly.value", value = Command::Write { key, value }),
-            Err(_) => msg!("anomaly.no_value", key = &*key.letter().to_string()),
+        let number = |value: Value| checker.history().values.text(value).parse().ok();
+        match *conflict {
+            Conflict::NeverWritten { .. } if self.pruned => Anomaly::NoValidOrder,
+            Conflict::NeverWritten { value } => Anomaly::NeverWritten {
+                value: number(value),
+            },
+            Conflict::NotYetWritten { value, write } => Anomaly::NotYetWritten {
+                value: number(value),
+                write: self.invocations[write],
+            },
+            Conflict::StaleRead {
+                old, new, newer_op, ..
+            } => Anomaly::StaleRead {
+                old: number(old),
+                new: number(new),
+                newer: self.invocations[newer_op],
+            },
+            Conflict::SwappedTwice { value, other } => Anomaly::SwappedTwice {
+                value: number(value),
+                other: self.invocations[other],
+            },
+            Conflict::NoValidOrder => Anomaly::NoValidOrder,
         }
     }
 }

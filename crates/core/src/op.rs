@@ -117,6 +117,14 @@ impl Command {
             | Command::Append { key, .. } => Some(key),
         }
     }
+
+    /// Returns whether the command can change the value of a key.
+    pub fn is_write(self) -> bool {
+        matches!(
+            self,
+            Command::Write { .. } | Command::Append { .. } | Command::CompareAndSwap { .. }
+        )
+    }
 }
 
 /// An administrative command. A node that cannot carry it out ignores it.

@@ -33,11 +33,10 @@ use std::fmt::Debug;
 use std::hash::Hash;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId, Response};
 
 pub use capabilities::Capabilities;
-pub use property::{PropertyId, PropertyKind, UnknownPropertyError};
+pub use property::{InvariantViolation, PropertyId, PropertyKind, UnknownPropertyError};
 use rules::{DecisionPoint, RuleRecorder};
 
 /// A protocol together with its configuration. All nodes of a cluster run the same value.
@@ -124,8 +123,8 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
         true
     }
 
-    /// Describes the invariant that `durable` violates, if any.
-    fn invariant_violation(&self, _durable: &Self::Durable) -> Option<LocalizedMsg> {
+    /// Returns how `durable` violates an invariant of this protocol, if it does.
+    fn invariant_violation(&self, _durable: &Self::Durable) -> Option<InvariantViolation> {
         None
     }
 
@@ -145,6 +144,16 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
 
 /// A zero-based position in the sequence of decisions, such as a log index.
 pub type Slot = u32;
+
+/// The most recent decision and the nodes that store it durably.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct LastDecision {
+    /// `None` if the protocol does not order its decisions.
+    pub slot: Option<Slot>,
+    pub log_command: LogCommand,
+    /// The nodes that store the decision durably.
+    pub holders: NodeSet,
+}
 
 /// The content of one slot in a node's durable state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

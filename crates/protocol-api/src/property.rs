@@ -4,6 +4,8 @@ use std::error::Error;
 use std::fmt;
 use std::str::FromStr;
 
+use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::Command;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
 /// When a property has to hold.
@@ -15,6 +17,36 @@ pub enum PropertyKind {
     Eventually,
     /// Reachability: in at least one state. Guards against vacuous safety.
     Sometimes,
+}
+
+/// A violation of a property that can be checked in the durable state of a single node.
+#[derive(Clone, PartialEq, Debug)]
+pub enum InvariantViolation {
+    /// This payment spends a coin that was already spent.
+    DoubleSpend(Command),
+    /// This write was accepted although its fencing token was stale.
+    StaleTokenWrite(Command),
+    /// This job took effect a second time.
+    AppliedTwice(Command),
+    /// A user's program stopped with an error.
+    ProgramFailure {
+        /// The one-based line of the source.
+        line: u32,
+        is_assertion: bool,
+        /// The message of the exception that the program raised.
+        reason: LocalizedMsg,
+    },
+}
+
+impl InvariantViolation {
+    pub fn property(&self) -> PropertyId {
+        match self {
+            InvariantViolation::DoubleSpend(_) => PropertyId::NoDoubleSpend,
+            InvariantViolation::StaleTokenWrite(_) => PropertyId::NoStaleTokenWrite,
+            InvariantViolation::AppliedTwice(_) => PropertyId::AtMostOnceEffect,
+            InvariantViolation::ProgramFailure { .. } => PropertyId::NoProgramFailure,
+        }
+    }
 }
 
 macro_rules! properties {

@@ -10,7 +10,7 @@ use quorate_protocol_api::inspect::{Inspect, LogView, MessageReport, NodeReport}
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_protocol_api::{
-    Capabilities, Input, Outbox, Output, Protocol, Slot, SlotContent, State,
+    Capabilities, Input, InvariantViolation, Outbox, Output, Protocol, Slot, SlotContent, State,
 };
 use quorate_protocols::bracha::Bracha;
 use quorate_protocols::fenced_lock::FencedLock;
@@ -192,7 +192,7 @@ macro_rules! any_protocol {
                 }
             }
 
-            fn invariant_violation(&self, durable: &AnyDurable) -> Option<LocalizedMsg> {
+            fn invariant_violation(&self, durable: &AnyDurable) -> Option<InvariantViolation> {
                 match (self, durable) {
                     $((Self::$name(protocol), AnyDurable::$name(durable)) => {
                         protocol.invariant_violation(durable)

@@ -4,43 +4,26 @@
 //! A decided value *survives* as long as every quorum contains a node that stores it durably.
 //!
 //! Protocols report what their nodes store and decide. The monitor checks these events against a
-//! global view of all durable state and records the first violation of each property.
+//! global view of all durable state and records the first violation of each property. Violations are
+//! plain data, so monitoring a protocol needs none of its display code.
 
+mod events;
+mod monitored_run;
 mod unordered_write;
+mod violation;
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
-use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand};
-use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::NodeStatus;
-use quorate_protocol_api::view_model::input::LastDecision;
-use quorate_protocol_api::{Protocol, ProtocolEvent, Slot, SlotContent};
+use quorate_protocol_api::{LastDecision, PropertyId, Protocol, ProtocolEvent, Slot, SlotContent};
 use quorate_sim::world::World;
 
+pub use self::events::{MonitorEvent, MonitorEvents};
+pub use self::monitored_run::MonitoredRun;
 use self::unordered_write::locate_write;
+pub use self::violation::{Decision, Violation, ViolationKind};
 use crate::bounded_map::BoundedMap;
 use crate::predicates::{Membership, divergent_replicas, preserves, survival_violation};
-
-/// An occurrence within a simulation step that is relevant to a property.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub enum MonitorEvent {
-    Protocol(NodeId, ProtocolEvent),
-    Started(NodeId),
-    DiskLost(NodeId),
-    /// An action was applied to the cluster.
-    ActionApplied,
-}
-
-/// A property violation and the step and time at which it occurred.
-#[derive(Clone, PartialEq, Debug)]
-pub struct Violation {
-    /// The number of events simulated when the violation occurred.
-    pub step: u64,
-    /// The simulated time of the violation.
-    pub at: Micros,
-    pub message: LocalizedMsg,
-}
 
 #[derive(Clone, PartialEq, Debug)]
 struct DecidedSlot {
@@ -55,25 +38,19 @@ struct DecidedSlot {
 #[derive(Clone, PartialEq, Debug, Default)]
 pub struct Monitor {
     decided: BoundedMap<DecidedSlot>,
-    /// Two different values were decided for one slot.
-    pub agreement: Option<Violation>,
-    /// A quorum existed in which no node stored a decided value.
-    pub survival: Option<Violation>,
-    /// The slot that the `survival` message refers to.
-    survival_slot: Slot,
-    /// A node's durable state violated a protocol-specific invariant.
-    pub invariant: Option<Violation>,
-    /// A decision was revoked and its value lost.
-    pub revoked: Option<Violation>,
+    /// The first violation of each property, in order of occurrence.
+    violations: Vec<Violation>,
+    /// The violations in the step being observed. Empty between steps.
+    found: Vec<ViolationKind>,
     /// The leader of each recent term.
     leaders: BoundedMap<NodeId>,
-    /// Two nodes were leader in the same term.
-    pub election_safety: Option<Violation>,
     /// The number of terms that have had a leader.
     pub terms_with_leader: u64,
     membership: Option<Membership>,
     /// The number of slots decided so far.
     pub commits: u64,
+    /// How many of those slots hold a write.
+    pub decided_writes: u64,
     /// The number of completed writes, for protocols without log slots.
     pub writes: u64,
     /// The most recent of the writes counted in `writes`.
@@ -85,8 +62,13 @@ pub struct Monitor {
 }
 
 impl Monitor {
-    /// Processes the events of the simulation step that produced `world`.
-    pub fn observe<P: Inspect>(&mut self, world: &World<P>, events: &[MonitorEvent]) {
+    /// Processes the events of the simulation step that produced `world`. Returns the violations in
+    /// that step, including those of properties that were violated before.
+    pub fn observe<P: Protocol>(
+        &mut self,
+        world: &World<P>,
+        events: &[MonitorEvent],
+    ) -> Vec<ViolationKind> {
         for event in events {
             match *event {
                 MonitorEvent::Protocol(node, ProtocolEvent::Decided { slot, log_command }) => {
@@ -104,7 +86,7 @@ impl Monitor {
                         lost,
                     },
                 ) => {
-                    self.on_revoked(world, node, (slot, log_command), lost);
+                    self.on_revoked(node, slot, log_command, lost);
                 }
                 MonitorEvent::Protocol(node, ProtocolEvent::Compacted { .. }) => {
                     self.rescan_durable_state(world, node);
@@ -131,7 +113,7 @@ impl Monitor {
                     },
                 ),
                 MonitorEvent::Protocol(node, ProtocolEvent::BecameLeader { term }) => {
-                    self.on_leader_elected(world, node, term);
+                    self.on_leader_elected(node, term);
                 }
                 MonitorEvent::Protocol(_, ProtocolEvent::WriteCommitted { command }) => {
                     self.writes += 1;
@@ -141,19 +123,52 @@ impl Monitor {
                     _,
                     ProtocolEvent::Discarded { .. } | ProtocolEvent::Abandoned { .. },
                 ) => {}
-                MonitorEvent::Started(node) => self.rescan_durable_state(world, node),
+                MonitorEvent::Restarted(node) => self.rescan_durable_state(world, node),
                 MonitorEvent::DiskLost(node) => {
                     self.lost_disks.push((world.now(), node));
                     self.rescan_durable_state(world, node);
                 }
                 MonitorEvent::ActionApplied => self.last_action_applied_at = world.now(),
+                MonitorEvent::Invoked(..) | MonitorEvent::Completed(..) => {}
             }
+        }
+        let found = std::mem::take(&mut self.found);
+        for kind in &found {
+            self.record(kind, world.steps(), world.now());
+        }
+        found
+    }
+
+    /// Returns the first violation of each property, in order of occurrence.
+    pub fn violations(&self) -> &[Violation] {
+        &self.violations
+    }
+
+    /// Returns the first violation of `property`. Consistency and liveness are checked elsewhere.
+    pub fn violation(&self, property: PropertyId) -> Option<&Violation> {
+        let mut violations = self.violations.iter();
+        violations.find(|violation| violation.kind.property() == property)
+    }
+
+    /// Keeps a violation if it is the first of its property.
+    fn record(&mut self, kind: &ViolationKind, step: u64, at: Micros) {
+        let mut violations = self.violations.iter_mut();
+        let Some(first) = violations.find(|first| first.kind.property() == kind.property()) else {
+            let kind = kind.clone();
+            return self.violations.push(Violation { step, at, kind });
+        };
+        // For durability, keep the time of the first violation but describe the highest affected
+        // slot, since earlier slots may have been replicated by now.
+        if let ViolationKind::NotDurable { slot, .. } = *kind
+            && matches!(first.kind, ViolationKind::NotDurable { slot: known, .. } if known < slot)
+        {
+            first.kind = kind.clone();
         }
     }
 
     /// Recomputes which decided values a node stores, after its durable state changed without
     /// per-slot events.
-    fn rescan_durable_state<P: Inspect>(&mut self, world: &World<P>, node: NodeId) {
+    fn rescan_durable_state<P: Protocol>(&mut self, world: &World<P>, node: NodeId) {
         for slot in self.decided.keys_from(0) {
             self.update_holder(world, node, slot, durable_content(world, node, slot));
         }
@@ -167,26 +182,13 @@ impl Monitor {
 
     fn check_invariants<P: Protocol>(&mut self, world: &World<P>, node: NodeId) {
         let durable = &world.nodes[node.index()].durable;
-        if let (None, Some(message)) =
-            (&self.invariant, world.protocol.invariant_violation(durable))
-        {
-            self.invariant = Some(Violation {
-                step: world.steps(),
-                at: world.now(),
-                message,
-            });
-        }
+        let violation = world.protocol.invariant_violation(durable);
+        self.found.extend(violation.map(ViolationKind::Invariant));
     }
 
     /// Handles a revoked decision. Another value may now be decided for the slot without violating
     /// agreement.
-    fn on_revoked<P: Inspect>(
-        &mut self,
-        world: &World<P>,
-        node: NodeId,
-        (slot, log_command): (Slot, LogCommand),
-        lost: bool,
-    ) {
+    fn on_revoked(&mut self, node: NodeId, slot: Slot, log_command: LogCommand, lost: bool) {
         if self
             .decided
             .get(slot)
@@ -194,17 +196,11 @@ impl Monitor {
         {
             self.decided.remove(slot);
         }
-        if lost && self.revoked.is_none() {
-            let label = world.protocol.labels().slot_label(slot);
-            self.revoked = Some(Violation {
-                step: world.steps(),
-                at: world.now(),
-                message: msg!(
-                    "violation.finality",
-                    node = node,
-                    command = log_command.command,
-                    position = label
-                ),
+        if lost {
+            self.found.push(ViolationKind::Reverted {
+                node,
+                slot,
+                command: log_command.command,
             });
         }
     }
@@ -218,7 +214,7 @@ impl Monitor {
         self.leaders.last().copied()
     }
 
-    fn on_leader_elected<P: Protocol>(&mut self, world: &World<P>, node: NodeId, term: u32) {
+    fn on_leader_elected(&mut self, node: NodeId, term: u32) {
         let first = match self.leaders.get(term) {
             Some(first) => *first,
             None => {
@@ -227,21 +223,16 @@ impl Monitor {
                 node
             }
         };
-        if first != node && self.election_safety.is_none() {
-            self.election_safety = Some(Violation {
-                step: world.steps(),
-                at: world.now(),
-                message: msg!(
-                    "violation.election_safety",
-                    node = first,
-                    other_node = node,
-                    term = term
-                ),
+        if first != node {
+            self.found.push(ViolationKind::TwoLeaders {
+                term,
+                first,
+                second: node,
             });
         }
     }
 
-    fn on_decided<P: Inspect>(
+    fn on_decided<P: Protocol>(
         &mut self,
         world: &World<P>,
         node: NodeId,
@@ -252,21 +243,14 @@ impl Monitor {
             if decision.value == value {
                 return;
             }
-            if self.agreement.is_none() {
-                let message = msg!(
-                    "violation.agreement",
-                    node = decision.decided_by,
-                    value = world.protocol.labels().decision_label(decision.value),
-                    other_node = node,
-                    other_value = world.protocol.labels().decision_label(value),
-                    position = world.protocol.labels().slot_label(slot),
-                );
-                self.agreement = Some(Violation {
-                    step: world.steps(),
-                    at: world.now(),
-                    message,
-                });
-            }
+            self.found.push(ViolationKind::Disagreement {
+                slot,
+                first: Decision {
+                    node: decision.decided_by,
+                    value: decision.value,
+                },
+                second: Decision { node, value },
+            });
             if world
                 .protocol
                 .quorum_disjoint_from(decision.holders)
@@ -282,6 +266,7 @@ impl Monitor {
             return; // older than every tracked slot
         }
         self.commits += 1;
+        self.decided_writes += u64::from(value.command.is_write());
         let nodes = (0..world.protocol.size()).map(NodeId);
         let holders = nodes
             .filter(|&n| preserves(durable_content(world, n, slot), value))
@@ -298,7 +283,7 @@ impl Monitor {
     }
 
     /// Records what a node durably stores for a slot.
-    fn update_holder<P: Inspect>(
+    fn update_holder<P: Protocol>(
         &mut self,
         world: &World<P>,
         node: NodeId,
@@ -361,7 +346,7 @@ impl Monitor {
     }
 
     /// Adopts a newer configuration and checks that all decided values survive under it.
-    fn reconfigure<P: Inspect>(&mut self, world: &World<P>, membership: Membership) {
+    fn reconfigure<P: Protocol>(&mut self, world: &World<P>, membership: Membership) {
         if !membership.supersedes(self.membership) {
             return;
         }
@@ -371,12 +356,7 @@ impl Monitor {
         }
     }
 
-    fn check_survival<P: Inspect>(&mut self, world: &World<P>, slot: Slot) {
-        // Keep the time of the first violation but describe the highest affected slot, since
-        // earlier slots may have been replicated by now.
-        if self.survival.is_some() && slot <= self.survival_slot {
-            return;
-        }
+    fn check_survival<P: Protocol>(&mut self, world: &World<P>, slot: Slot) {
         let Some(decision) = self.decided.get(slot) else {
             return;
         };
@@ -389,28 +369,12 @@ impl Monitor {
         ) else {
             return;
         };
-        let command = decision.value.command;
-        let message = if holders.is_empty() {
-            msg!(
-                "violation.durability.none",
-                command = command,
-                position = world.protocol.labels().slot_label(slot)
-            )
-        } else {
-            msg!(
-                "violation.durability",
-                command = command,
-                position = world.protocol.labels().slot_label(slot),
-                holders = holders,
-                group = quorum,
-            )
-        };
-        let (step, at) = match &self.survival {
-            Some(first) => (first.step, first.at),
-            None => (world.steps(), world.now()),
-        };
-        self.survival_slot = slot;
-        self.survival = Some(Violation { step, at, message });
+        self.found.push(ViolationKind::NotDurable {
+            slot,
+            command: decision.value.command,
+            holders,
+            quorum,
+        });
     }
 }
 

@@ -2,8 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand};
-use quorate_protocol_api::Protocol;
-use quorate_protocol_api::view_model::input::LastDecision;
+use quorate_protocol_api::{LastDecision, Protocol};
 use quorate_sim::world::{SimNode, World};
 
 /// Returns the nodes that store a write. If a concurrent write has overwritten it everywhere,

@@ -1,7 +1,6 @@
 //! Tests of the online consistency check of client histories, and of its explanations.
 
-use quorate_check::consistency::{Consistency, ConsistencyMonitor};
-use quorate_core::i18n::{Lang, render};
+use quorate_check::consistency::{Anomaly, Consistency, ConsistencyMonitor, Invocation};
 use quorate_core::ids::{ClientId, Micros};
 use quorate_core::op::{Command, Key, RequestId, Response};
 
@@ -41,12 +40,9 @@ fn read(monitor: &mut ConsistencyMonitor, id: RequestId, value: Option<u32>) {
     );
 }
 
-fn explanation(monitor: &ConsistencyMonitor) -> String {
-    let violation = monitor
-        .violation
-        .as_ref()
-        .expect("the history is not linearizable");
-    render(&violation.message, Lang::En)
+fn anomaly(monitor: &ConsistencyMonitor) -> Anomaly {
+    let violation = monitor.violation();
+    violation.expect("the history is not linearizable").anomaly
 }
 
 #[test]
@@ -58,14 +54,26 @@ fn stale_read_is_explained() {
     assert_eq!(monitor.verdict(), Consistency::Consistent);
     read(&mut monitor, request_id(1, 1), Some(4));
     assert_eq!(
-        explanation(&monitor),
-        "Stale read: B read x = 4, although A had already written x = 7."
+        anomaly(&monitor),
+        Anomaly::StaleRead {
+            old: Some(4),
+            new: Some(7),
+            newer: Invocation {
+                id: request_id(0, 2),
+                command: Command::Write { key: X, value: 7 }
+            }
+        }
     );
     let violation = monitor
         .violation
         .clone()
         .expect("the history is not linearizable");
-    assert_eq!(violation.operations, [request_id(1, 1), request_id(0, 2)]);
+    assert_eq!(violation.operation.id, request_id(1, 1));
+    let requests = [request_id(0, 1), request_id(0, 2), request_id(1, 1)];
+    assert_eq!(
+        requests.map(|id| violation.involves(id)),
+        [false, true, true]
+    );
     // Sequential consistency still holds, because it ignores real-time order between clients.
     assert_eq!(monitor.sequential().0, Consistency::Consistent);
     read(&mut monitor, request_id(1, 2), Some(7));
@@ -81,10 +89,7 @@ fn reading_failed_write_is_violation() {
     read(&mut monitor, request_id(1, 1), None);
     assert_eq!(monitor.verdict(), Consistency::Consistent);
     read(&mut monitor, request_id(1, 2), Some(5));
-    assert_eq!(
-        explanation(&monitor),
-        "B read x = 5, which was never written."
-    );
+    assert_eq!(anomaly(&monitor), Anomaly::NeverWritten { value: Some(5) });
 }
 
 #[test]
@@ -175,10 +180,7 @@ fn lost_append_is_detected() {
     }
     read(&mut monitor, request_id(0, 2), Some(2));
     assert_eq!(monitor.verdict(), Consistency::Violated);
-    assert_eq!(
-        explanation(&monitor),
-        "No order of the operations explains the response to A."
-    );
+    assert_eq!(anomaly(&monitor), Anomaly::NoValidOrder);
 }
 
 #[test]

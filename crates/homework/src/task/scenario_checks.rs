@@ -10,6 +10,7 @@ use quorate_protocol_api::{Input, MessageBody, PropertyId, Protocol};
 use quorate_python::protocol::{ScriptedProtocol, Volatile};
 use quorate_python::vm::{DurableState, Timer};
 use quorate_run::expect::check_expectations;
+use quorate_run::view_model::violations::describe_invariant_violation;
 use quorate_run::{first_new_violation, open};
 use quorate_sim::delay::{Delay, MAX_DELAY};
 use quorate_sim::observer::{Observer, SentMessage};
@@ -150,7 +151,7 @@ fn runtime_error(world: &World<ScriptedProtocol>, scenario: &Scenario) -> Option
     let error = durable.error.as_ref()?;
     Some(Failure {
         kind: FailureKind::of_runtime_error(error.category),
-        reason: world.protocol.invariant_violation(durable)?,
+        reason: describe_invariant_violation(&world.protocol.invariant_violation(durable)?),
         line: Some(world.protocol.program.line_column(error.offset.0).0 as u32),
         replay: Some(Replay {
             scenario: scenario.clone(),

@@ -3,12 +3,12 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::msg;
 
-use super::input::{ClusterSnapshot, LastDecision, Payload};
+use super::input::{ClusterSnapshot, Payload};
 use super::phases::PhaseChartState;
 
 use super::{ClusterSummary, Phase, ProtocolInfo, StatusKind, StatusLine};
-use crate::Slot;
 use crate::inspect::Inspect;
+use crate::{LastDecision, Slot};
 
 /// Summarizes a cluster in which no relevant vote is in progress. The summary reports a missing
 /// leader, the last decision, or that the cluster is waiting for its first request.

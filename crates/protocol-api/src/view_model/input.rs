@@ -1,10 +1,10 @@
 //! A borrowed snapshot of the cluster, from which the view models are built.
 
 use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
-use quorate_core::op::{Command, LogCommand, RequestId, Response};
+use quorate_core::op::{Command, RequestId, Response};
 
 use super::NodeStatus;
-use crate::{Protocol, Slot};
+use crate::{LastDecision, Protocol};
 
 /// The node states, connectivity and in-flight messages at one point in time.
 pub struct ClusterSnapshot<'a, P: Protocol> {
@@ -19,16 +19,6 @@ pub struct ClusterSnapshot<'a, P: Protocol> {
     pub last_decision: Option<LastDecision>,
     /// No request has been made since the last decision.
     pub is_decision_fresh: bool,
-}
-
-/// The most recent decision and the nodes that store it durably.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub struct LastDecision {
-    /// `None` if the protocol does not order its decisions.
-    pub slot: Option<Slot>,
-    pub log_command: LogCommand,
-    /// The nodes that store the decision durably.
-    pub holders: NodeSet,
 }
 
 /// The borrowed state of one node.

@@ -14,11 +14,10 @@ mod fields;
 mod inspect;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::{
-    Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, TimerDuration,
+    Input, InvariantViolation, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State,
+    TimerDuration,
 };
 
 use crate::StepContext;
@@ -163,9 +162,8 @@ impl Protocol for FencedLock {
         node == self.store()
     }
 
-    fn invariant_violation(&self, durable: &Durable) -> Option<LocalizedMsg> {
-        let command = durable.stale_write?;
-        Some(msg!("violation.fencing", command = command))
+    fn invariant_violation(&self, durable: &Durable) -> Option<InvariantViolation> {
+        durable.stale_write.map(InvariantViolation::StaleTokenWrite)
     }
 
     /// The store never fails, so its data cannot be lost.

@@ -24,11 +24,10 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
 use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::{
-    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, TimerDuration,
+    Capabilities, Input, InvariantViolation, Outbox, Protocol, ProtocolEvent, Slot, SlotContent,
+    State, TimerDuration,
 };
 
 use crate::StepContext;
@@ -201,9 +200,9 @@ impl Protocol for Nakamoto {
         durable.tip.coin(key).map(|coin| coin.value)
     }
 
-    fn invariant_violation(&self, durable: &Durable) -> Option<LocalizedMsg> {
+    fn invariant_violation(&self, durable: &Durable) -> Option<InvariantViolation> {
         let command = durable.tip.double_spend()?.command();
-        Some(msg!("violation.no_double_spend", command = command))
+        Some(InvariantViolation::DoubleSpend(command))
     }
 
     /// Without finality, or with the inactivity leak, any single node can continue alone and build

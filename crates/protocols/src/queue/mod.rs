@@ -16,11 +16,10 @@ mod inspect;
 use std::collections::{BTreeMap, VecDeque};
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::{
-    Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, TimerDuration,
+    Input, InvariantViolation, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State,
+    TimerDuration,
 };
 
 use crate::StepContext;
@@ -173,9 +172,8 @@ impl Protocol for WorkQueue {
         self.is_external_service(node)
     }
 
-    fn invariant_violation(&self, durable: &Durable) -> Option<LocalizedMsg> {
-        let applied_twice = durable.applied_twice?;
-        Some(msg!("violation.at_most_once", command = applied_twice))
+    fn invariant_violation(&self, durable: &Durable) -> Option<InvariantViolation> {
+        durable.applied_twice.map(InvariantViolation::AppliedTwice)
     }
 
     /// The broker never fails, so an enqueued job cannot be lost.

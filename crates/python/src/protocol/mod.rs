@@ -14,11 +14,11 @@ mod inspect;
 mod source;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::{
-    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, TimerDuration,
+    Capabilities, Input, InvariantViolation, Outbox, Protocol, ProtocolEvent, Slot, SlotContent,
+    State, TimerDuration,
 };
 
 use crate::ast::{SourceOffset, Symbol};
@@ -222,15 +222,13 @@ impl Protocol for ScriptedProtocol {
         }
     }
 
-    fn invariant_violation(&self, durable: &DurableState) -> Option<LocalizedMsg> {
+    fn invariant_violation(&self, durable: &DurableState) -> Option<InvariantViolation> {
         let error = durable.error.as_ref()?;
         let (line, _) = self.program.line_column(error.offset.0);
-        let line = line as u32;
-        let reason = error.message.clone();
-        Some(if error.category == ErrorCategory::Assertion {
-            msg!("editor.assertion_failed", line = line, reason = reason)
-        } else {
-            msg!("editor.runtime_error", line = line, reason = reason)
+        Some(InvariantViolation::ProgramFailure {
+            line: line as u32,
+            is_assertion: error.category == ErrorCategory::Assertion,
+            reason: error.message.clone(),
         })
     }
 

@@ -150,7 +150,7 @@ impl Observer<AnyProtocol> for Recorder<'_> {
     }
 
     fn on_restart(&mut self, node: NodeId) {
-        self.monitor_events.push(MonitorEvent::Started(node));
+        self.monitor_events.push(MonitorEvent::Restarted(node));
     }
 
     fn on_disk_lost(&mut self, node: NodeId) {

@@ -3,13 +3,11 @@
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::view_model::input::{
-    ClusterSnapshot, InFlight, LastDecision, NodeSnapshot, Payload,
-};
+use quorate_protocol_api::view_model::input::{ClusterSnapshot, InFlight, NodeSnapshot, Payload};
 use quorate_protocol_api::view_model::{
     MessageViewModel, NodeViewModel, SemanticColor, node, summary,
 };
-use quorate_protocol_api::{MessageBody, Protocol};
+use quorate_protocol_api::{LastDecision, MessageBody, Protocol};
 use quorate_sim::action::Action;
 use quorate_sim::observer::SimEvent;
 use quorate_sim::world::World;

@@ -96,8 +96,7 @@ impl Run {
         let monitor = self.branch().trace.consistency.as_ref();
         let violation = monitor.and_then(|monitor| monitor.violation());
         let violation = violation.filter(|violation| violation.step <= steps);
-        let in_conflict =
-            |id| violation.is_some_and(|violation| violation.operations.contains(&id));
+        let in_conflict = |id| violation.is_some_and(|violation| violation.involves(id));
         recent
             .map(|operation| ClientOp {
                 client: operation.id.client,

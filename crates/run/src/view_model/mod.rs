@@ -19,6 +19,7 @@ pub mod spacetime;
 pub mod status_line;
 mod timed_out;
 pub(crate) mod timeline;
+pub mod violations;
 mod vote_count;
 
 use quorate_core::i18n::TextKey;

@@ -4,15 +4,14 @@
 //! step numbers count them from the start.
 
 use quorate_check::consistency::Consistency;
-use quorate_check::monitor::Violation;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::Command;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::{NodeStatus, PropertyInfo};
 use quorate_protocol_api::{PropertyId, Protocol};
 
+use super::violations::{describe_anomaly, describe_value, describe_violation};
 use super::{PropertyState, PropertyStatus, RunPosition};
 use crate::cursor::Cursor;
 use crate::probe::{PredictedOutcome, Probe};
@@ -25,23 +24,18 @@ impl Run {
     pub(crate) fn property_state(&self, property: PropertyInfo) -> PropertyState {
         let monitor = &self.cursor.monitor;
         let (status, reason, violated_at) = match property.id {
-            PropertyId::Agreement => {
-                invariant_status(&monitor.agreement, holds_message(monitor.commits))
-            }
-            PropertyId::DecisionDurability => {
-                invariant_status(&monitor.survival, holds_message(monitor.commits))
-            }
-            PropertyId::NoDoubleSpend
+            PropertyId::Agreement
+            | PropertyId::DecisionDurability
+            | PropertyId::NoDoubleSpend
             | PropertyId::NoStaleTokenWrite
             | PropertyId::AtMostOnceEffect
-            | PropertyId::NoProgramFailure => {
-                invariant_status(&monitor.invariant, holds_message(monitor.commits))
-            }
-            PropertyId::PaymentFinality => {
-                invariant_status(&monitor.revoked, holds_message(monitor.commits))
-            }
-            PropertyId::ElectionSafety => invariant_status(
-                &monitor.election_safety,
+            | PropertyId::NoProgramFailure
+            | PropertyId::PaymentFinality => self.invariant_status(
+                property.id,
+                msg!("property.decisions_checked", count = monitor.commits),
+            ),
+            PropertyId::ElectionSafety => self.invariant_status(
+                property.id,
                 msg!(
                     "property.leaders_checked",
                     count = monitor.terms_with_leader
@@ -108,6 +102,18 @@ impl Run {
         }
     }
 
+    fn invariant_status(&self, property: PropertyId, holds_message: LocalizedMsg) -> Evaluation {
+        let Some(violation) = self.cursor.monitor.violation(property) else {
+            return (PropertyStatus::Holds, holds_message, None);
+        };
+        let position = RunPosition {
+            step: violation.step,
+            at: violation.at,
+        };
+        let reason = describe_violation(&*self.protocol, &violation.kind);
+        (PropertyStatus::Violated, reason, Some(position))
+    }
+
     fn linearizability_status(&self) -> Evaluation {
         let Some(monitor) = &self.branch().trace.consistency else {
             return (PropertyStatus::Pending, msg!("property.not_reached"), None);
@@ -120,7 +126,7 @@ impl Run {
                 };
                 (
                     PropertyStatus::Violated,
-                    violation.message.clone(),
+                    describe_anomaly(violation),
                     Some(position),
                 )
             }
@@ -190,13 +196,8 @@ impl Run {
         };
         let describe = |node: NodeId| {
             let sim_node = &world.nodes[node.index()];
-            match self
-                .protocol
-                .local_value(&sim_node.durable, &sim_node.volatile, key)
-            {
-                Some(value) => msg!("anomaly.value", value = Command::Write { key, value }),
-                None => msg!("anomaly.no_value", key = &*key.letter().to_string()),
-            }
+            let (durable, volatile) = (&sim_node.durable, &sim_node.volatile);
+            describe_value(key, self.protocol.local_value(durable, volatile, key))
         };
         let (value_a, value_b) = (describe(node_a), describe(node_b));
         let reason = msg!(
@@ -341,25 +342,4 @@ pub fn first_new_violation<'a>(
             .violated_at
             .map(|position| (position.at, position.step))
     })
-}
-
-fn holds_message(commits: u64) -> LocalizedMsg {
-    msg!("property.decisions_checked", count = commits)
-}
-
-fn invariant_status(violation: &Option<Violation>, ok_message: LocalizedMsg) -> Evaluation {
-    match violation {
-        Some(violation) => {
-            let position = RunPosition {
-                step: violation.step,
-                at: violation.at,
-            };
-            (
-                PropertyStatus::Violated,
-                violation.message.clone(),
-                Some(position),
-            )
-        }
-        None => (PropertyStatus::Holds, ok_message, None),
-    }
 }

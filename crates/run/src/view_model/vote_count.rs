@@ -12,6 +12,7 @@
 use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_core::op::Command;
+use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::ProtocolEvent;
 use quorate_protocol_api::inspect::Inspect as _;
 use quorate_protocol_api::view_model::{ClusterSummary, NodeStatus, StatusKind, Tally};
@@ -72,7 +73,12 @@ impl Run {
             }
         });
         let mut vote_counts: Vec<QuorumVoteCount> = vote_counts.collect();
-        if self.cursor.monitor.agreement.is_some() {
+        if self
+            .cursor
+            .monitor
+            .violation(PropertyId::Agreement)
+            .is_some()
+        {
             let conflicts: Vec<QuorumVoteCount> = vote_counts
                 .iter()
                 .filter_map(|vote_count| self.conflicting_quorum(vote_count))

@@ -13,6 +13,7 @@ mod happens_before;
 mod known_bugs;
 mod manual_actions;
 mod model_checker;
+mod monitor;
 mod paper_names;
 mod parameters;
 mod probe_accuracy;

@@ -14,7 +14,7 @@ use quorate_protocol_api::view_model::{NodeStatus, ProtocolInfo};
 use quorate_protocol_api::{MessageBody, PropertyId, Protocol, ProtocolEvent, Slot};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;
-use quorate_sim::observer::{Observer, SentMessage, SimEvent};
+use quorate_sim::observer::{Observer, SentMessage};
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario, catalog};
 use quorate_sim::world::World;
@@ -59,15 +59,9 @@ pub struct FaultHarness<P: Protocol> {
 /// The subject of a message: its kind, view or term, and slot.
 pub type MessageSubject = (&'static str, u32, Slot);
 
-enum ClientEvent {
-    Request(Command),
-    Response(Response),
-}
-
 /// The observations collected during one event.
 struct Observations<P: Protocol> {
     monitor_events: Vec<MonitorEvent>,
-    client_events: Vec<(RequestId, ClientEvent)>,
     /// Sent messages that are checked for equivocation.
     messages: Vec<(NodeId, MessageSubject, P::Message)>,
     subject_of: fn(&P::Message) -> Option<MessageSubject>,
@@ -75,11 +69,9 @@ struct Observations<P: Protocol> {
 
 impl<P: Protocol> Observations<P> {
     fn new(subject_of: fn(&P::Message) -> Option<MessageSubject>) -> Self {
-        let (monitor_events, client_events, messages) = (Vec::new(), Vec::new(), Vec::new());
         Observations {
-            monitor_events,
-            client_events,
-            messages,
+            monitor_events: Vec::new(),
+            messages: Vec::new(),
             subject_of,
         }
     }
@@ -98,22 +90,17 @@ impl<P: Protocol> Observer<P> for Observations<P> {
             .push(MonitorEvent::Protocol(node, event));
     }
     fn on_restart(&mut self, node: NodeId) {
-        self.monitor_events.push(MonitorEvent::Started(node));
+        self.monitor_events.push(MonitorEvent::Restarted(node));
     }
     fn on_disk_lost(&mut self, node: NodeId) {
         self.monitor_events.push(MonitorEvent::DiskLost(node));
     }
     fn on_request(&mut self, id: RequestId, command: Command) {
-        self.client_events.push((id, ClientEvent::Request(command)));
+        self.monitor_events.push(MonitorEvent::Invoked(id, command));
     }
     fn on_response(&mut self, id: RequestId, response: Response) {
-        self.client_events
-            .push((id, ClientEvent::Response(response)));
-    }
-    fn on_event(&mut self, _: Micros, event: SimEvent<P>) {
-        if let SimEvent::Action(_) = event {
-            self.monitor_events.push(MonitorEvent::ActionApplied);
-        }
+        self.monitor_events
+            .push(MonitorEvent::Completed(id, response));
     }
 }
 
@@ -189,6 +176,8 @@ impl<P: Inspect> FaultHarness<P> {
 
     fn process(&mut self, observed: Observations<P>) {
         self.monitor.observe(&self.world, &observed.monitor_events);
+        self.consistency
+            .observe(&self.world, &observed.monitor_events);
         for event in &observed.monitor_events {
             // An append that overflows the value is legitimately both decided and rejected.
             if let MonitorEvent::Protocol(_, ProtocolEvent::Decided { log_command, .. }) = event
@@ -198,18 +187,9 @@ impl<P: Inspect> FaultHarness<P> {
                 self.decided.insert(id);
                 self.check_outcome(id);
             }
-        }
-        let (step, now) = (self.world.steps(), self.world.now());
-        for (id, event) in observed.client_events {
-            match event {
-                ClientEvent::Request(command) => self.consistency.on_invoke(id, command),
-                ClientEvent::Response(response) => {
-                    if response == Response::Failed {
-                        self.rejected.insert(id);
-                        self.check_outcome(id);
-                    }
-                    self.consistency.on_response(id, response, step, now);
-                }
+            if let MonitorEvent::Completed(id, Response::Failed) = *event {
+                self.rejected.insert(id);
+                self.check_outcome(id);
             }
         }
         let byzantine = self.world.byzantine_nodes();

@@ -52,11 +52,9 @@ fn assert_replays(decision: &Decision, consequence: &Consequence) {
     let mut control = open(&correct_play).expect("the scenario is valid");
     control.advance_to(consequence.until);
     let monitor = &control.cursor().monitor;
-    assert_eq!(
-        (&monitor.agreement, &monitor.election_safety),
-        (&None, &None),
-        "{link}"
-    );
+    for property in [PropertyId::Agreement, PropertyId::ElectionSafety] {
+        assert_eq!(monitor.violation(property), None, "{link}");
+    }
     assert!(
         !violated_properties(&control).contains(&PropertyId::Linearizable),
         "{link}"
@@ -65,7 +63,10 @@ fn assert_replays(decision: &Decision, consequence: &Consequence) {
     let property = match harm {
         Harm::TwoLeaders { .. } => {
             // The majority vote does not list this property, but its monitor checks it.
-            let violation = &replayed.cursor().monitor.election_safety;
+            let violation = replayed
+                .cursor()
+                .monitor
+                .violation(PropertyId::ElectionSafety);
             return assert!(violation.is_some(), "{harm:?} in {link}");
         }
         Harm::StaleRead { .. } => PropertyId::Linearizable,

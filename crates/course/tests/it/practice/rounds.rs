@@ -9,6 +9,7 @@ use quorate_course::practice::{
     PreparedQuestion, Question, QuestionRequest, ROUND_LENGTH, Topic, Verdict, find_consequence,
     generate,
 };
+use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::rules::{Operand, Rule};
 use quorate_run::worker_protocol::{from_bytes, to_bytes};
 use quorate_test_support::tier;
@@ -98,7 +99,12 @@ fn assert_key_matches_real_step(question: &Question) {
 
     run.advance_to(question.arrives_at.saturating_add(CORRECT_PLAY));
     assert_eq!(violated_properties(&run), []);
-    assert!(run.cursor().monitor.election_safety.is_none());
+    assert!(
+        run.cursor()
+            .monitor
+            .violation(PropertyId::ElectionSafety)
+            .is_none()
+    );
 }
 
 /// Checks a round, and records the answer key of everything shown in `keys`. Returns the number

@@ -3,7 +3,10 @@
 use quorate_check::consistency::ConsistencyMonitor;
 use quorate_check::monitor::{Monitor, MonitorEvent};
 use quorate_core::ids::{ClientId, MAX_CLIENTS, Micros, NodeId};
-use quorate_protocol_api::{Protocol, ProtocolEvent};
+use quorate_protocol_api::{PropertyId, Protocol, ProtocolEvent};
+use quorate_run::view_model::violations::{
+    describe_anomaly, describe_invariant_violation, describe_violation,
+};
 
 use super::Violation;
 use super::cluster::{Cluster, Observation};
@@ -81,7 +84,7 @@ impl Judge {
                 _ => {}
             }
             if let Some(violation) = history.violation() {
-                return Err(Violation::new(violation.message.clone(), line()));
+                return Err(Violation::new(describe_anomaly(violation), line()));
             }
         }
         if let Some(consensus) = &mut self.consensus {
@@ -108,35 +111,32 @@ impl Judge {
             &cluster.world.protocol,
             &cluster.world.nodes[node.index()].durable,
         );
-        if let (Some(error), Some(reason)) = (&durable.error, protocol.invariant_violation(durable))
+        if let (Some(error), Some(violation)) =
+            (&durable.error, protocol.invariant_violation(durable))
         {
             let line = protocol.program.line_column(error.offset.0).0 as u32;
             let kind = FailureKind::of_runtime_error(error.category);
             return Err(Violation {
                 kind,
-                ..Violation::new(reason, Some(line))
+                ..Violation::new(describe_invariant_violation(&violation), Some(line))
             });
         }
-        let is_monitored = match event {
-            ProtocolEvent::Decided { .. } => self.checks_agreement,
+        let property = match event {
+            ProtocolEvent::Decided { .. } => self.checks_agreement.then_some(PropertyId::Agreement),
             ProtocolEvent::BecameLeader { .. } => {
                 self.latest_leader = Some(node);
-                self.checks_one_leader
+                self.checks_one_leader.then_some(PropertyId::ElectionSafety)
             }
-            _ => false,
+            _ => None,
         };
-        if is_monitored {
-            self.monitor
-                .observe(&cluster.world, &[MonitorEvent::Protocol(node, event)]);
-        }
-        match self
-            .monitor
-            .agreement
-            .as_ref()
-            .or(self.monitor.election_safety.as_ref())
-        {
+        let Some(property) = property else {
+            return Ok(());
+        };
+        self.monitor
+            .observe(&cluster.world, &[MonitorEvent::Protocol(node, event)]);
+        match self.monitor.violation(property) {
             Some(violation) => Err(Violation::new(
-                violation.message.clone(),
+                describe_violation(&**protocol, &violation.kind),
                 cluster.last_output_line(node),
             )),
             None => Ok(()),

@@ -148,50 +148,24 @@ impl<P: Inspect> FaultRun<P> {
         let converged = harness.converges(&info);
 
         let (monitor, consistency) = (&harness.monitor, &harness.consistency);
-        let violated: BTreeSet<_> = [
-            (
-                PropertyId::ElectionSafety,
-                monitor.election_safety.is_some(),
-            ),
-            (PropertyId::Agreement, monitor.agreement.is_some()),
-            (PropertyId::DecisionDurability, monitor.survival.is_some()),
-            (PropertyId::NoDoubleSpend, monitor.invariant.is_some()),
-            (PropertyId::NoStaleTokenWrite, monitor.invariant.is_some()),
-            (PropertyId::AtMostOnceEffect, monitor.invariant.is_some()),
-            (PropertyId::PaymentFinality, monitor.revoked.is_some()),
-            (
-                PropertyId::Linearizable,
-                consistency.verdict() == Consistency::Violated,
-            ),
-            (
-                PropertyId::SequentiallyConsistent,
-                consistency.sequential().0 == Consistency::Violated,
-            ),
-        ]
-        .into_iter()
-        .filter(|&(id, is_violated)| is_violated && guarantees(id))
-        .map(|(id, _)| id)
-        .collect();
+        let violations = monitor.violations().iter();
+        let mut violated: BTreeSet<_> = violations
+            .map(|violation| violation.kind.property())
+            .collect();
+        if consistency.verdict() == Consistency::Violated {
+            violated.insert(PropertyId::Linearizable);
+        }
+        if consistency.sequential().0 == Consistency::Violated {
+            violated.insert(PropertyId::SequentiallyConsistent);
+        }
+        violated.retain(|id| guarantees(*id));
 
         let mut description = self.description;
-        let violations = [
-            &monitor.election_safety,
-            &monitor.agreement,
-            &monitor.survival,
-            &monitor.invariant,
-            &monitor.revoked,
-        ];
-        let reasons = violations
-            .into_iter()
-            .flatten()
-            .map(|violation| &violation.message);
-        for reason in reasons.chain(
-            consistency
-                .violation
-                .iter()
-                .map(|violation| &violation.message),
-        ) {
-            description += &format!("\n  {reason:?}");
+        for violation in monitor.violations() {
+            description += &format!("\n  {violation:?}");
+        }
+        if let Some(violation) = consistency.violation() {
+            description += &format!("\n  {violation:?}");
         }
         if let Some(messages) = &harness.equivocation {
             description += &format!("\n  conflicting messages: {messages:?}");

@@ -4,6 +4,7 @@
 use quorate_check::consistency::Consistency;
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
+use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::params::ParamKind;
 use quorate_run::{PROTOCOLS, build_protocol, protocol_info};
 use quorate_sim::action::Action;
@@ -44,7 +45,10 @@ fn disk_loss_violates_properties_without_panicking() {
                     harness.act(Action::LoseDisk(NodeId(((seed + round) % 5) as u8)));
                 }
                 violated |= harness.consistency.verdict() == Consistency::Violated
-                    || harness.monitor.survival.is_some();
+                    || harness
+                        .monitor
+                        .violation(PropertyId::DecisionDurability)
+                        .is_some();
             }
         }
         // Lock holders and queue workers are stateless, and their store never fails.

@@ -165,9 +165,9 @@ impl Sequence {
         let mut properties = self.harness.world.protocol.info().properties.into_iter();
         let needs_one_leader = properties
             .any(|property| property.id == PropertyId::ElectionSafety && property.guaranteed);
-        needs_one_leader && monitor.election_safety.is_some()
-            || monitor.agreement.is_some()
-            || monitor.survival.is_some()
+        needs_one_leader && monitor.violation(PropertyId::ElectionSafety).is_some()
+            || monitor.violation(PropertyId::Agreement).is_some()
+            || monitor.violation(PropertyId::DecisionDurability).is_some()
             || self.harness.consistency.violation.is_some()
     }
 }

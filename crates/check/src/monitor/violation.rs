@@ -1,0 +1,68 @@
+//! The violations that the monitor reports.
+
+use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::op::{Command, LogCommand};
+use quorate_protocol_api::{InvariantViolation, PropertyId, Slot};
+
+/// A property violation and the step and time at which it occurred.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Violation {
+    /// The number of events simulated when the violation occurred.
+    pub step: u64,
+    /// The simulated time of the violation.
+    pub at: Micros,
+    pub kind: ViolationKind,
+}
+
+/// What went wrong, and which nodes and commands were involved.
+#[derive(Clone, PartialEq, Debug)]
+pub enum ViolationKind {
+    /// Two different values were decided for one slot.
+    Disagreement {
+        slot: Slot,
+        first: Decision,
+        second: Decision,
+    },
+    /// No node of `quorum` stores a decided command, so that quorum could overwrite it.
+    NotDurable {
+        slot: Slot,
+        command: Command,
+        /// The nodes that still store the command. May be empty.
+        holders: NodeSet,
+        quorum: NodeSet,
+    },
+    /// Two nodes were leader in the same term.
+    TwoLeaders {
+        term: u32,
+        first: NodeId,
+        second: NodeId,
+    },
+    /// A node revoked a decision, and no longer has its command in any slot.
+    Reverted {
+        node: NodeId,
+        slot: Slot,
+        command: Command,
+    },
+    /// A node's durable state violated an invariant of the protocol.
+    Invariant(InvariantViolation),
+}
+
+/// A value and the node that decided it.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Decision {
+    pub node: NodeId,
+    pub value: LogCommand,
+}
+
+impl ViolationKind {
+    /// Returns the violated property, which the protocol does not necessarily guarantee.
+    pub fn property(&self) -> PropertyId {
+        match self {
+            ViolationKind::Disagreement { .. } => PropertyId::Agreement,
+            ViolationKind::NotDurable { .. } => PropertyId::DecisionDurability,
+            ViolationKind::TwoLeaders { .. } => PropertyId::ElectionSafety,
+            ViolationKind::Reverted { .. } => PropertyId::PaymentFinality,
+            ViolationKind::Invariant(violation) => violation.property(),
+        }
+    }
+}
