@@ -3,6 +3,7 @@
 //! The narration turns these highlights into stops: times at which a presentation pauses and shows
 //! captions. A marker is an entry in the index of notable events that the trace keeps.
 
+use quorate_check::history::ClientOperation;
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
@@ -13,7 +14,7 @@ use quorate_protocol_api::inspect::Inspect;
 use quorate_sim::action::Action;
 
 use super::GROUPING_WINDOW;
-use crate::record::{MarkerEvent, Operation, TraceMarker};
+use crate::record::{MarkerEvent, TraceMarker};
 use crate::tree::Run;
 use crate::view_model::{PropertyStatus, timeline};
 
@@ -201,7 +202,8 @@ impl Run {
                         Some(Highlight::Routine(match value {
                             Some(value) => {
                                 let found = as_write(command, value);
-                                match self.missed_write(operation, value) {
+                                let read = ClientOperation::from(operation);
+                                match read.missed_write(&self.client_operations()) {
                                     Some(newer) => {
                                         msg!(
                                             "narration.stale_read",
@@ -231,29 +233,6 @@ impl Run {
             }
             MarkerEvent::Protocol(..) | MarkerEvent::Invoked(..) => None,
         }
-    }
-
-    /// Returns the write that a stale read should have seen. That write began after the write of
-    /// `found` was acknowledged, and was itself acknowledged before the read began.
-    fn missed_write(&self, read: &Operation, found: u32) -> Option<Command> {
-        let found = as_write(read.command, found);
-        let operations = self.branch().trace.operations.iter();
-        let updates = operations.filter(|op| {
-            op.command.key() == read.command.key() && !matches!(op.command, Command::Read { .. })
-        });
-        let acknowledged_by = |op: &Operation, before: Micros| {
-            let answer = op.answered.filter(|(at, _)| *at <= before);
-            matches!(answer, Some((_, Response::Done { .. })))
-        };
-        let newest = updates
-            .clone()
-            .rfind(|op| acknowledged_by(op, read.invoked_at))?;
-        let mut before = updates.clone();
-        let found_is_older =
-            before.any(|op| op.command == found && acknowledged_by(op, newest.invoked_at));
-        let mut since = updates;
-        let is_last = since.all(|op| op.invoked_at <= newest.invoked_at);
-        (found_is_older && is_last && newest.command != found).then_some(newest.command)
     }
 
     /// Returns the client if `node` acknowledged its request as successful.

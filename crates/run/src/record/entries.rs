@@ -4,6 +4,7 @@
 
 use std::cell::Cell;
 
+use quorate_check::history::ClientOperation;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::view_model::SemanticColor;
@@ -104,6 +105,17 @@ impl Operation {
     /// Returns the response if it arrived within the first `steps` events.
     pub(crate) fn answered_by(&self, steps: u64) -> Option<(Micros, Response)> {
         self.answered.filter(|_| self.response_step < steps)
+    }
+}
+
+impl From<&Operation> for ClientOperation {
+    fn from(operation: &Operation) -> ClientOperation {
+        ClientOperation {
+            id: operation.id,
+            command: operation.command,
+            invoked_at: operation.invoked_at,
+            answered: operation.answered,
+        }
     }
 }
 

@@ -9,14 +9,13 @@ mod totals;
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::{Command, Response};
 use quorate_protocol_api::{PropertyId, Protocol as _};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::rng::{KeyedRng, RngPurpose};
 use quorate_sim::scenario::{Scenario, permalink};
 use serde::{Deserialize, Serialize};
 
-use crate::view_model::{ClientOp, PropertyState, PropertyStatus};
+use crate::view_model::{PropertyState, PropertyStatus};
 use crate::{build_protocol, open};
 
 pub use self::totals::{SweepSummary, Totals};
@@ -98,11 +97,10 @@ impl Sweep {
         run.advance_to(self.from);
         let before = run.messages_sent();
         run.advance_to(self.until);
-        let history = run.history(usize::MAX);
-        let latencies = history.iter().filter_map(|op| match op.answered? {
-            (at, Response::Done { .. }) => Some(at.saturating_sub(op.invoked_at)),
-            _ => None,
-        });
+        let history = run.client_operations();
+        let latencies = history
+            .iter()
+            .filter_map(|op| Some(op.acknowledged_at()?.saturating_sub(op.invoked_at)));
         let latencies: Vec<Micros> = latencies.collect();
         let properties = run.properties();
         let violated = properties
@@ -121,14 +119,14 @@ impl Sweep {
         // A block's `term` is the one-based number of its miner.
         let attacker = view.nodes.len() as u32;
         let mined = blocks.iter().filter(|block| block.term == attacker);
-        let reads = history.iter().filter_map(|op| is_stale_read(op, &history));
-        let reads: Vec<bool> = reads.collect();
+        let reads = history.iter().filter(|op| op.is_successful_read());
+        let stale_reads = reads.clone().filter_map(|read| read.missed_write(&history));
         Ok(SeedResult {
             seed,
             unsuccessful_requests: (history.len() - latencies.len()) as u32,
             latencies,
-            reads: reads.len() as u32,
-            stale_reads: reads.iter().filter(|stale| **stale).count() as u32,
+            reads: reads.count() as u32,
+            stale_reads: stale_reads.count() as u32,
             safety_violated: violated,
             commit_reverted: properties.iter().any(is_reverted),
             split_vote: leader_terms.first().is_none_or(|first| first.term > 1),
@@ -138,36 +136,6 @@ impl Sweep {
             blocks: blocks.len() as u32,
         })
     }
-}
-
-/// Returns whether a read missed a newer write that completed before it began, or `None` for
-/// anything but a successful read. Assumes that each value is written once.
-fn is_stale_read(read: &ClientOp, history: &[ClientOp]) -> Option<bool> {
-    let (Command::Read { key }, (_, Response::Done { value })) = (read.command, read.answered?)
-    else {
-        return None;
-    };
-    // The time at which the write of the returned value completed, or `None` if the read returned
-    // no value.
-    let mut returned = None;
-    let writes = || {
-        history.iter().filter_map(|op| match op.command {
-            Command::Write { key: other, value } if other == key => Some((op, value)),
-            _ => None,
-        })
-    };
-    if let Some(value) = value {
-        let (write, _) = writes().find(|(_, written)| *written == value)?;
-        // If that write is still pending, no completed write is newer.
-        returned = Some(write.answered.map_or(Micros(u64::MAX), |(done, _)| done));
-    }
-    let missed = writes().any(|(write, _)| {
-        let done = write.answered.is_some_and(|(done, response)| {
-            done <= read.invoked_at && matches!(response, Response::Done { .. })
-        });
-        done && returned.is_none_or(|returned| returned <= write.invoked_at)
-    });
-    Some(missed)
 }
 
 /// Several sweeps that advance in lockstep, one seed at a time.

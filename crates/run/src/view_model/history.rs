@@ -3,6 +3,7 @@
 //! The cursor is the position in the run that is currently shown. A step is one simulator event;
 //! step numbers count them from the start.
 
+use quorate_check::history::ClientOperation;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::msg;
 use quorate_core::op::RequestId;
@@ -107,6 +108,12 @@ impl Run {
                 in_conflict: in_conflict(operation.id),
             })
             .collect()
+    }
+
+    /// Returns the retained client operations of the whole branch, oldest first.
+    pub(crate) fn client_operations(&self) -> Vec<ClientOperation> {
+        let operations = self.branch().trace.operations.iter();
+        operations.map(ClientOperation::from).collect()
     }
 
     /// Returns the oldest request that is pending at the cursor.
