@@ -1,7 +1,8 @@
 //! Short sequences of faults and requests, written for three roles instead of specific nodes.
 
+use quorate_check::history::ClientOperation;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_core::op::Command;
+use quorate_core::op::{Command, Key};
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::view_model::NodeStatus;
@@ -10,6 +11,8 @@ use quorate_sim::rng::KeyedRng;
 
 use super::simulation::Simulation;
 
+/// The value of the first write, which is unlikely to be mistaken for a term or an index.
+const FIRST_VALUE: u32 = 7;
 /// A script adds a client if all are busy, until there are this many.
 const MAX_CLIENTS: usize = 4;
 /// The delay of a slow link, as a percentage of the normal delay.
@@ -95,7 +98,7 @@ impl Simulation {
     }
 
     fn play_step(&mut self, step: Step, roles: &RoleAssignment, rng: &mut KeyedRng) {
-        let key = self.detector.current_key();
+        let key = self.current_key();
         match step {
             Step::Repair => self.repair(),
             Step::Isolate(role) => {
@@ -124,7 +127,7 @@ impl Simulation {
                 }
             }
             Step::Write(role) => {
-                let value = self.detector.unused_value();
+                let value = self.unused_value();
                 self.request(roles.first_node(role), Command::Write { key, value });
             }
             Step::Read(role) => self.request(roles.first_node(role), Command::Read { key }),
@@ -135,13 +138,31 @@ impl Simulation {
             }
             Step::WaitForCommit => {
                 let until = self.now().saturating_add(MAX_WAIT_FOR_COMMIT);
-                let committed = self.detector.committed_writes;
-                while self.detector.committed_writes == committed && self.step(until) {}
+                let committed = self.committed_writes();
+                while self.committed_writes() == committed && self.step(until) {}
             }
             Step::OneOf(scripts) => {
                 self.play(scripts[random_index(scripts.len(), rng)], roles, rng);
             }
         }
+    }
+
+    /// Returns the key of the most recent operation.
+    fn current_key(&self) -> Key {
+        let last = self.operations.last();
+        last.and_then(|op| op.command.key()).unwrap_or(Key(0))
+    }
+
+    /// Returns a value that differs from those of recent operations.
+    fn unused_value(&self) -> u32 {
+        let values = self.operations.iter().filter_map(ClientOperation::value);
+        values
+            .max()
+            .map_or(FIRST_VALUE, |value| value.wrapping_add(1))
+    }
+
+    fn committed_writes(&self) -> u64 {
+        self.monitor.decided_writes + self.monitor.writes
     }
 
     fn repair(&mut self) {

@@ -2,7 +2,10 @@
 
 use std::rc::Rc;
 
+use quorate_check::history::ClientOperation;
+use quorate_check::monitor::{Monitor, MonitorEvent, MonitorEvents};
 use quorate_core::ids::Micros;
+use quorate_core::op::{Command, RequestId, Response};
 use quorate_run::any::AnyProtocol;
 use quorate_run::{Run, build_protocol};
 use quorate_sim::action::{Action, MessageKey, TimedAction};
@@ -11,7 +14,7 @@ use quorate_sim::scenario::Scenario;
 use quorate_sim::stepper::Stepper;
 use quorate_sim::world::World;
 
-use super::harm::HarmDetector;
+use super::harm::Harm;
 
 /// A question is asked at most this long before its message arrives, so that the stage shows the
 /// message on its way.
@@ -20,11 +23,18 @@ pub(super) const MAX_QUESTION_LEAD: Micros = Micros::from_millis(15);
 /// The number of events after which a trial stops.
 const MAX_TRIAL_EVENTS: u64 = 5_000;
 
-/// A world and its schedule.
+/// The number of recent client operations that a simulation remembers.
+const MAX_OPERATIONS: usize = 64;
+
+/// A monitored world and its schedule.
 #[derive(Clone)]
 pub(super) struct Simulation {
     pub world: World<AnyProtocol>,
-    pub detector: HarmDetector,
+    pub monitor: Monitor,
+    /// The recent client operations, in order of invocation.
+    pub operations: Vec<ClientOperation>,
+    /// The first harm since the start, or since the start of the trial.
+    pub harm: Option<Harm>,
     /// The executed actions, followed by those still to come.
     pub schedule: Vec<TimedAction>,
     next_action_index: usize,
@@ -50,24 +60,30 @@ impl Simulation {
     /// Starts a scenario at time zero. Returns `None` if it is invalid.
     pub fn new(scenario: &Scenario) -> Option<Simulation> {
         let protocol = Rc::new(build_protocol(scenario).ok()?);
-        let mut detector = HarmDetector::new(&protocol);
-        Some(Simulation {
-            world: World::new(protocol, scenario, &mut detector),
-            detector,
+        let mut events = MonitorEvents::default();
+        let mut simulation = Simulation {
+            world: World::new(protocol, scenario, &mut events),
+            monitor: Monitor::default(),
+            operations: Vec::new(),
+            harm: None,
             schedule: scenario.schedule.clone(),
             next_action_index: 0,
             now: Micros::ZERO,
             previous_instant: Micros::ZERO,
             event_limit: None,
-        })
+        };
+        simulation.observe(&events);
+        Some(simulation)
     }
 
-    /// Continues a run from its cursor. The harm detector knows nothing of earlier events.
+    /// Continues a run from its cursor. Earlier client operations are not remembered.
     pub fn at_cursor(run: &Run) -> Simulation {
         let cursor = run.cursor();
         Simulation {
             world: cursor.world.clone(),
-            detector: HarmDetector::new(&cursor.world.protocol),
+            monitor: cursor.monitor.clone(),
+            operations: Vec::new(),
+            harm: None,
             schedule: run.schedule()[cursor.next_action_index..].to_vec(),
             next_action_index: 0,
             now: cursor.at,
@@ -79,11 +95,11 @@ impl Simulation {
     /// Returns a *trial*: a copy that continues with `schedule`, and stops at the first new harm or
     /// after [`MAX_TRIAL_EVENTS`].
     pub fn trial(&self, schedule: &[TimedAction]) -> Simulation {
-        let mut detector = self.detector.clone();
-        detector.harm = None;
         Simulation {
             world: self.world.clone(),
-            detector,
+            monitor: self.monitor.clone(),
+            operations: self.operations.clone(),
+            harm: None,
             schedule: schedule.to_vec(),
             next_action_index: 0,
             event_limit: Some(self.world.steps() + MAX_TRIAL_EVENTS),
@@ -97,7 +113,7 @@ impl Simulation {
 
     fn has_stopped(&self) -> bool {
         self.event_limit
-            .is_some_and(|limit| self.detector.harm.is_some() || self.world.steps() >= limit)
+            .is_some_and(|limit| self.harm.is_some() || self.world.steps() >= limit)
     }
 
     fn stepper(&self) -> Stepper<'_> {
@@ -115,9 +131,49 @@ impl Simulation {
         if stepper.next_action(&self.world).is_some() {
             self.previous_instant = self.now;
         }
-        stepper.step(&mut self.world, &mut self.detector);
+        let mut events = MonitorEvents::default();
+        stepper.step(&mut self.world, &mut events);
         self.next_action_index = stepper.next_action_index();
+        self.observe(&events);
         true
+    }
+
+    /// Monitors the events of one step, and records the harm in them.
+    fn observe(&mut self, events: &[MonitorEvent]) {
+        for violation in self.monitor.observe(&self.world, events) {
+            let harm = self.harm_of_violation(&violation);
+            // One step can commit several slots. A lost write among them is the clearest harm.
+            if self.harm.is_none() || matches!(harm, Some(Harm::LostWrite { .. })) {
+                self.harm = harm;
+            }
+        }
+        for event in events {
+            match *event {
+                MonitorEvent::Invoked(id, command) => self.on_invoked(id, command),
+                MonitorEvent::Completed(id, response) => self.on_completed(id, response),
+                _ => {}
+            }
+        }
+    }
+
+    fn on_invoked(&mut self, id: RequestId, command: Command) {
+        if self.operations.len() == MAX_OPERATIONS {
+            self.operations.remove(0);
+        }
+        self.operations.push(ClientOperation {
+            id,
+            command,
+            invoked_at: self.world.now(),
+            answered: None,
+        });
+    }
+
+    fn on_completed(&mut self, id: RequestId, response: Response) {
+        let Some(index) = self.operations.iter().rposition(|op| op.id == id) else {
+            return;
+        };
+        self.operations[index].answered = Some((self.world.now(), response));
+        self.harm = self.harm.or(self.harm_of_response(&self.operations[index]));
     }
 
     fn set_time(&mut self, time: Micros) {
@@ -149,7 +205,7 @@ impl Simulation {
     /// Harm does not stop it, even in a trial.
     pub fn next_delivery(&mut self, until: Micros) -> Option<Delivery> {
         loop {
-            self.detector.harm = None;
+            self.harm = None;
             let delivery = self.preview_delivery();
             if !self.step(until) {
                 return None;
