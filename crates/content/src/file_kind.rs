@@ -1,6 +1,9 @@
 //! Detects whether a JSON file is a scenario, a lesson, a lecture or a programming task.
 
-use quorate_sim::scenario::parse::{count_matching_fields, top_level_fields};
+use std::collections::BTreeMap;
+
+use quorate_sim::scenario::parse;
+use serde::de::IgnoredAny;
 
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FileKind {
@@ -23,11 +26,22 @@ const DISTINCTIVE_FIELDS: [(FileKind, &[&str]); 4] = [
 ///
 /// A file with a misspelled field is still recognized, so that its parser can report that field.
 pub fn detect_kind(file: &[u8]) -> FileKind {
-    let keys = top_level_fields(file);
+    let fields: BTreeMap<String, IgnoredAny> = parse::deserialize(file).unwrap_or_default();
+    let count_matches = |known: &[&str]| {
+        let names = fields.keys();
+        names.filter(|name| resembles_any(name, known)).count()
+    };
     let best = DISTINCTIVE_FIELDS
         .iter()
-        .max_by_key(|(_, fields)| count_matching_fields(&keys, fields));
+        .max_by_key(|(_, known)| count_matches(known));
     best.map_or(FileKind::Scenario, |(kind, _)| *kind)
+}
+
+/// Returns whether `name` is a prefix or an extension of a known name, such as `Step` for `steps`.
+fn resembles_any(name: &str, known: &[&str]) -> bool {
+    let name = name.to_ascii_lowercase();
+    let mut known = known.iter();
+    known.any(|known| known.starts_with(&name) || name.starts_with(known))
 }
 
 #[cfg(test)]

@@ -3,7 +3,6 @@
 //! Errors carry the JSON Pointer of the offending value. Descriptions of an expected type come from
 //! serde and are in English; everything else is localized.
 
-mod detect_kind;
 mod error;
 mod json;
 mod lints;
@@ -16,7 +15,6 @@ use serde_json::Value;
 
 use super::file::ScenarioFile;
 use super::validate::{validate_timed_action, validate_version};
-pub use detect_kind::{count_matching_fields, struct_fields, top_level_fields};
 pub use error::sanitize;
 pub use lints::lint;
 
