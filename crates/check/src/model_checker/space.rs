@@ -57,9 +57,19 @@ struct Beam {
     level: Vec<(StateIndex, Vec<u8>)>,
     /// The candidates for the next level.
     candidates: Vec<(StateIndex, Vec<u8>)>,
+    /// The memory used by `candidates`.
+    candidate_bytes: usize,
+    /// The greatest value of `candidate_bytes` so far.
+    peak_bytes: usize,
 }
 
 impl Beam {
+    fn add_candidate(&mut self, index: StateIndex, state: &[u8]) {
+        self.candidates.push((index, state.to_vec()));
+        self.candidate_bytes += state.len() + size_of::<(StateIndex, Vec<u8>)>();
+        self.peak_bytes = self.peak_bytes.max(self.candidate_bytes);
+    }
+
     /// Samples the states of the next level. `stratum` groups the candidates by their progress, and
     /// one state is taken from each group in turn.
     fn sample_level(&mut self, stratum: impl Fn(&[u8]) -> u32) {
@@ -68,6 +78,7 @@ impl Beam {
             let key = stratum(&state);
             strata.entry(key).or_default().push((index, state));
         }
+        self.candidate_bytes = 0;
         while self.level.len() < self.width && !strata.is_empty() {
             for states in strata.values_mut() {
                 let position = self.rng.random_range(0..states.len() as u32) as usize;
@@ -92,6 +103,8 @@ impl Frontier {
                 width: width.max(1) as usize,
                 level: Vec::new(),
                 candidates: Vec::new(),
+                candidate_bytes: 0,
+                peak_bytes: 0,
             })),
         }
     }
@@ -139,12 +152,7 @@ impl StateSpace {
     pub(crate) fn peak_bytes(&self) -> usize {
         let frontier_bytes = match &self.frontier {
             Frontier::BreadthFirst { queue, .. } => queue.peak_bytes(),
-            Frontier::Beam(beam) => {
-                let states = beam.level.iter().chain(&beam.candidates);
-                states
-                    .map(|(_, state)| state.len() + size_of::<(StateIndex, Vec<u8>)>())
-                    .sum()
-            }
+            Frontier::Beam(beam) => beam.peak_bytes,
         };
         self.visited.allocated_bytes() + frontier_bytes
     }
@@ -206,7 +214,7 @@ impl<T> SuccessorSink<T> for StateSpace {
         state(&mut self.buffer);
         match &mut self.frontier {
             Frontier::BreadthFirst { queue, .. } => queue.push(&self.buffer),
-            Frontier::Beam(beam) => beam.candidates.push((index, self.buffer.clone())),
+            Frontier::Beam(beam) => beam.add_candidate(index, &self.buffer),
         }
     }
 }
