@@ -1,4 +1,4 @@
-// Starts the WebAssembly module, both in the page and in the search worker, and shows an error if
+// Starts the WebAssembly module, both in the page and in a worker, and shows an error if
 // it fails to load. This is a separate file because the Content Security Policy blocks inline scripts.
 
 const MESSAGES = {

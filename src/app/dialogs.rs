@@ -170,7 +170,10 @@ impl App {
     fn background_search_caption(&self) -> Html {
         let session = &self.session;
         let (lang, state) = (session.lang(), session.search().state());
-        let states = state.progress.map_or(0, |progress| progress.total_states);
+        let states = state
+            .coverage
+            .as_ref()
+            .map_or(0, |coverage| coverage.states());
         let states = labels::format_thousands(states);
         let text = match state.status {
             SearchStatus::Starting | SearchStatus::Searching => {
@@ -185,7 +188,7 @@ impl App {
             _ => return html! { <p hidden={true} /> },
         };
         html! {
-            <p class="stage-caption search-caption" data-testid="search-running" hidden={*session.modal() == Modal::Search || session.search().verification().is_running()}>
+            <p class="stage-caption search-caption" data-testid="search-running" hidden={*session.modal() == Modal::Search || session.search().is_verifying_program()}>
                 <span>{ render(&text, lang) }</span>
                 <Button id="search-show" class="small" intent={Intent::Search(SearchIntent::Open)}>{ t(lang, key!("search.show")) }</Button>
             </p>

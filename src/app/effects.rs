@@ -1,10 +1,8 @@
 //! Performs the session's effects with browser APIs.
 
 use gloo::utils::{document, document_element};
-use quorate_run::worker_protocol::FromWorker;
 use quorate_session::files::FilesIntent;
 use quorate_session::navigation::HistoryEffect;
-use quorate_session::search::SearchIntent;
 use quorate_session::share::ShareIntent;
 use quorate_session::{BrowserEffect, Intent};
 use yew::prelude::*;
@@ -12,15 +10,12 @@ use yew::prelude::*;
 use super::{App, Msg, focus, listen};
 use crate::browser::{clipboard, crash, download, file_io, prefs, url};
 use crate::speaker;
-use crate::worker::handle::WorkerHandle;
 
 impl App {
     pub(super) fn perform(&mut self, effects: Vec<BrowserEffect>) {
         for effect in effects {
             self.perform_one(effect);
         }
-        // Schedule last, so that no worker is started for a job that the same update cancels.
-        self.jobs.schedule();
     }
 
     fn perform_one(&mut self, effect: BrowserEffect) {
@@ -75,27 +70,17 @@ impl App {
             BrowserEffect::ViewChanged => self.on_view_changed(),
             BrowserEffect::OpenSpeakerWindow => speaker::open(),
             BrowserEffect::InstallUpdate => listen::notify_boot_script("quorate-take-update"),
-            BrowserEffect::StartWorker(worker_id) => {
-                let callback = self.intent_callback(Intent::Search);
-                let callback =
-                    callback.reform(move |message| SearchIntent::WorkerMessage(worker_id, message));
-                match WorkerHandle::spawn(callback.clone()) {
-                    Ok(worker) => self.workers.push((worker_id, worker)),
-                    Err(error) => callback.emit(FromWorker::Failed(format!("{error:?}"))),
+            BrowserEffect::StartJob(id, job) => {
+                let on_result = move |result| Msg::JobEnded(id, Box::new(result));
+                let handle = self.workers.start(job, self.scope.callback(on_result));
+                self.jobs.insert(id, handle);
+            }
+            BrowserEffect::ResumeJob(id) => {
+                if let Some(job) = self.jobs.get(&id) {
+                    job.resume();
                 }
             }
-            BrowserEffect::PostToWorker(worker_id, message) => {
-                let mut workers = self.workers.iter();
-                if let Some((_, worker)) = workers.find(|(id, _)| *id == worker_id) {
-                    worker.send(&message);
-                }
-            }
-            BrowserEffect::TerminateWorker(worker_id) => {
-                self.workers.retain(|(id, _)| *id != worker_id);
-            }
-            BrowserEffect::TerminateAllWorkers => self.workers.clear(),
-            BrowserEffect::StartJob(id, job) => self.jobs.enqueue(id, job),
-            BrowserEffect::CancelJob(id) => self.jobs.cancel(id),
+            BrowserEffect::CancelJob(id) => _ = self.jobs.remove(&id),
             BrowserEffect::ForwardKey(key) => self.forward_key(&key),
         }
     }

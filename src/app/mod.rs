@@ -18,6 +18,8 @@ mod side_panel;
 mod status_bar;
 mod view;
 
+use std::collections::BTreeMap;
+
 use gloo::events::EventListener;
 use gloo::render::AnimationFrame;
 use gloo::utils::document;
@@ -25,6 +27,7 @@ use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_render::export::options::ExportOptions;
 use quorate_session::download::DownloadIntent;
+use quorate_session::jobs::{JobId, JobOutput, JobResult};
 use quorate_session::navigation::{HistoryEntry, parse_query};
 use quorate_session::share::url::UrlFragment;
 use quorate_session::{BrowserEffect, Intent, LearnIntent, Session, StartupParams};
@@ -40,8 +43,7 @@ use crate::sequence::SequenceHandle;
 use crate::shell;
 use crate::speaker::SpeakerMessage;
 use crate::stage::StageHandle;
-use crate::worker::handle::WorkerHandle;
-use crate::worker::pool::{JobPool, PoolEvent};
+use crate::worker::pool::{JobHandle, WorkerPool};
 use embedded::ParentWindow;
 use focus::FocusTracker;
 pub(crate) use frame::performance_now;
@@ -56,7 +58,7 @@ pub enum Msg {
     /// An animation frame, with its timestamp in milliseconds.
     Frame(f64),
     DownloadEnded(Result<(), JsValue>),
-    JobPool(PoolEvent),
+    JobEnded(JobId, Box<JobResult>),
     /// The browser has moved to another history entry.
     HistoryChanged(HistoryEntry),
     /// The system's color scheme, the reduced-motion preference or the screen size changed.
@@ -118,9 +120,9 @@ pub struct App {
     is_url_change_waiting: bool,
     presentation: PresentationMode,
     parent: Option<ParentWindow>,
-    /// Search workers and their ids.
-    workers: Vec<(usize, WorkerHandle)>,
-    jobs: JobPool,
+    workers: WorkerPool,
+    /// The session's unfinished jobs.
+    jobs: BTreeMap<JobId, JobHandle>,
     /// Keeps the listener of the open file picker alive.
     file_picker: Option<FilePicker>,
     exporter: Exporter,
@@ -156,7 +158,6 @@ impl Component for App {
             lang: prefs::language(),
             theme: prefs::theme(),
             reduced_motion: prefs::media_matches(prefs::REDUCED_MOTION_QUERY),
-            cores: gloo::utils::window().navigator().hardware_concurrency() as usize,
             storage: prefs::storage(),
             decode_gbk: file_io::decode_gbk,
             clock: performance_now,
@@ -185,11 +186,8 @@ impl Component for App {
             link_saved_ms: f64::NEG_INFINITY,
             parent,
             is_url_change_waiting: false,
-            workers: Vec::new(),
-            jobs: JobPool::new(
-                scope.callback(Msg::JobPool),
-                scope.callback(|(id, result)| Msg::Intent(Intent::JobEnded(id, Box::new(result)))),
-            ),
+            workers: WorkerPool::new(),
+            jobs: BTreeMap::new(),
             file_picker: None,
             exporter: Exporter::default(),
             on_export_options: scope.callback(Msg::ExportOptionsChanged),
@@ -284,9 +282,11 @@ impl App {
                 clipboard::copy(&text, move |copied| on_done.emit(copied));
                 false
             }
-            Msg::JobPool(event) => {
-                self.jobs.on_event(event);
-                false
+            Msg::JobEnded(id, result) => {
+                if !(*result).as_ref().is_ok_and(JobOutput::is_partial) {
+                    self.jobs.remove(&id);
+                }
+                self.dispatch(Intent::JobEnded(id, result))
             }
             Msg::StorageChanged => {
                 self.session.on_storage_change();

@@ -48,7 +48,9 @@ impl App {
             Panel::Settings => self.settings(),
             Panel::Properties => self.properties_panel(),
             Panel::About => self.about(),
-            Panel::Experiments(index) => experiments_panel(index, self.is_dark(), self.context()),
+            Panel::Experiments(index) => {
+                experiments_panel(index, self.is_dark(), self.context(), self.workers.clone())
+            }
         };
         // The tabs are hidden for experiments, which take the whole panel, and outside the Explore
         // view.

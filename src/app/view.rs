@@ -287,8 +287,8 @@ impl App {
             || check.is_some_and(|check| check.watched_failure().is_some());
         Some(html! {
             <ProgramPanel {text} other_versions={session.other_program_versions().len()} unsaved={session.programs().is_unsaved()}
-                attempt={active.mode.task_attempt().cloned()} solved={session.solved_tasks().clone()} description={description.map(AttrValue::from)} verification_status={session.search().verification().status(session.active_run())} verifying={session.search().verification().is_running()}
-                {replaying} faulty_line={session.search().verification().faulty_line(session.active_run())} error={draft.and_then(|draft| draft.error.clone())} active_lines={active_lines.collect::<Vec<_>>()}
+                attempt={active.mode.task_attempt().cloned()} solved={session.solved_tasks().clone()} description={description.map(AttrValue::from)} verification_status={session.search().program_status(session.active_run())} verifying={session.search().is_verifying_program()}
+                {replaying} faulty_line={quorate_session::search::faulty_line(session.active_run())} error={draft.and_then(|draft| draft.error.clone())} active_lines={active_lines.collect::<Vec<_>>()}
                 examples={group.map(|group| group.scenarios.clone()).unwrap_or_default()} />
         })
     }

@@ -65,7 +65,7 @@ impl ExperimentPanel {
     pub(super) fn sweep_controls(&self, ctx: &Context<ExperimentPanel>) -> Html {
         let lang = ctx.props().context.lang;
         let link = ctx.link();
-        if self.worker.is_none() {
+        if self.job.is_none() {
             let error = self.error.as_ref().map(|error| {
                 let error = msg!("experiment.failed", reason = error.as_str());
                 html! { <p role="alert" class="invalid">{ render(&error, lang) }</p> }

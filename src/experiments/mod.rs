@@ -16,14 +16,14 @@ use quorate_render::picture::Theme;
 use quorate_render::plot::{DESKTOP_WIDTH, ExperimentPlot, PHONE_WIDTH};
 use quorate_run::sweep::experiment::Experiment;
 use quorate_run::sweep::{Sweep, SweepSummary};
-use quorate_run::worker_protocol::{FromWorker, ToWorker};
 use quorate_session::Intent;
+use quorate_session::jobs::{Job, JobError, JobOutput, JobResult};
 use web_sys::Element;
 use yew::prelude::*;
 
 use crate::context::AppContext;
 use crate::widgets::selected_index;
-use crate::worker::handle::WorkerHandle;
+use crate::worker::pool::{JobHandle, WorkerPool};
 
 /// Runs per x value.
 const RUNS_PER_POINT: u32 = 1_000;
@@ -39,8 +39,9 @@ pub(crate) fn experiments_panel(
     initial_experiment: usize,
     dark: bool,
     context: AppContext,
+    workers: WorkerPool,
 ) -> Html {
-    html! { <ExperimentPanel key={initial_experiment} {context} {initial_experiment} {dark} /> }
+    html! { <ExperimentPanel key={initial_experiment} {context} {initial_experiment} {dark} {workers} /> }
 }
 
 #[derive(Clone, PartialEq, Properties)]
@@ -49,6 +50,7 @@ struct ExperimentPanelProps {
     initial_experiment: usize,
     /// Whether the dark theme is active.
     dark: bool,
+    workers: WorkerPool,
 }
 
 enum Msg {
@@ -63,7 +65,7 @@ enum Msg {
     Start,
     TogglePause,
     Stop,
-    Worker(FromWorker),
+    SliceEnded(Box<JobResult>),
 }
 
 struct ExperimentPanel {
@@ -76,8 +78,8 @@ struct ExperimentPanel {
     summaries: Vec<SweepSummary>,
     /// The number of simulation runs completed so far for each x value.
     runs: u32,
-    /// Present while a sweep is running. The job is sent once the worker reports that it is ready.
-    worker: Option<WorkerHandle>,
+    /// Present while a sweep is running or paused.
+    job: Option<JobHandle>,
     paused: bool,
     error: Option<String>,
     /// The element that contains the plot.
@@ -101,7 +103,7 @@ impl Component for ExperimentPanel {
                 self.selected_x = self.selected_x.min(range[range.len() - 1]);
                 (self.summaries, self.runs, self.error) = (Vec::new(), 0, None);
                 // Restart a running sweep with the new parameters.
-                if self.worker.take().is_some() {
+                if self.job.take().is_some() {
                     self.start_sweep(ctx);
                 }
             }
@@ -126,17 +128,10 @@ impl Component for ExperimentPanel {
             Msg::Start => self.start_sweep(ctx),
             Msg::TogglePause => {
                 self.paused = !self.paused;
-                let message = if self.paused {
-                    ToWorker::Pause
-                } else {
-                    ToWorker::Resume
-                };
-                if let Some(worker) = &self.worker {
-                    worker.send(&message);
-                }
+                self.resume_unless_paused();
             }
-            Msg::Stop => self.worker = None,
-            Msg::Worker(message) => self.on_worker_message(message),
+            Msg::Stop => self.job = None,
+            Msg::SliceEnded(result) => self.on_slice_ended(*result),
         }
         true
     }
@@ -201,7 +196,7 @@ impl ExperimentPanel {
             parameters,
             summaries: Vec::new(),
             runs: 0,
-            worker: None,
+            job: None,
             paused: false,
             error: None,
             figure: NodeRef::default(),
@@ -227,34 +222,34 @@ impl ExperimentPanel {
         (self.experiment().simulation.sweep)(&self.parameters, x)
     }
 
-    /// Starts the sweep in a dedicated worker, so that rendering is not blocked.
     fn start_sweep(&mut self, ctx: &Context<ExperimentPanel>) {
         (self.summaries, self.runs, self.paused, self.error) = (Vec::new(), 0, false, None);
-        match WorkerHandle::spawn(ctx.link().callback(Msg::Worker)) {
-            Ok(worker) => self.worker = Some(worker),
-            Err(error) => self.fail(format!("{error:?}")),
-        }
+        let x_values = (self.experiment().x_values)(&self.parameters).into_iter();
+        let sweeps = x_values.map(|x| self.sweep(x).encode()).collect();
+        let job = Box::new(Job::Sweep(sweeps, RUNS_PER_POINT));
+        let on_result = ctx
+            .link()
+            .callback(|result| Msg::SliceEnded(Box::new(result)));
+        self.job = Some(ctx.props().workers.start(job, on_result));
     }
 
-    fn on_worker_message(&mut self, message: FromWorker) {
-        match (message, &self.worker) {
-            (FromWorker::Ready, Some(worker)) => {
-                let sweeps = (self.experiment().x_values)(&self.parameters).into_iter();
-                let sweeps = sweeps.map(|x| self.sweep(x).encode()).collect();
-                worker.send(&ToWorker::Sweep(sweeps, RUNS_PER_POINT));
-            }
-            (FromWorker::SweepProgress(summaries, runs), Some(_)) => {
-                (self.summaries, self.runs) = (summaries, runs);
-                if runs >= RUNS_PER_POINT {
-                    self.worker = None;
+    fn on_slice_ended(&mut self, result: JobResult) {
+        match result {
+            Ok(JobOutput::Sweep(report)) => {
+                (self.summaries, self.runs) = (report.summaries, report.runs);
+                if report.is_done {
+                    self.job = None;
                 }
+                self.resume_unless_paused();
             }
-            (FromWorker::Failed(error), _) => self.fail(error),
-            _ => {}
+            Ok(_) => unreachable!("the panel starts only sweeps"),
+            Err(JobError(cause)) => (self.job, self.error) = (None, Some(cause)),
         }
     }
 
-    fn fail(&mut self, error: String) {
-        (self.worker, self.error) = (None, Some(error));
+    fn resume_unless_paused(&self) {
+        if let Some(job) = self.job.as_ref().filter(|_| !self.paused) {
+            job.resume();
+        }
     }
 }

@@ -5,7 +5,7 @@
 use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::i18n::{Lang, format_duration, render, t};
 use quorate_core::{key, msg};
-use quorate_run::search::MEGABYTE;
+use quorate_run::search::{MEGABYTE, Workload};
 use quorate_session::Intent;
 use quorate_session::search::state::{SearchState, SearchTarget};
 use quorate_session::search::{SearchIntent, labels};
@@ -39,9 +39,11 @@ pub(crate) fn bounds_form(context: &AppContext, state: &SearchState) -> Html {
             <p>{ inline_markup(&render(&msg!("search.intro", time = &*start_time), lang)) }</p>
             <h3 class="eyebrow">{ t(lang, key!("search.budgets")) }</h3>
             { for applicable_of(&labels::PRIMARY_BUDGETS).map(budget) }
-            <NumberField id="search-requests" label={t(lang, key!("search.requests"))} min={0} max={MAX_REQUESTS}
-                value={u32::from(job.extra_requests)}
-                on_change={change(context, |count| SearchIntent::SetRequests(count as u8))} />
+            if let Workload::Planned { extra_requests } = job.workload {
+                <NumberField id="search-requests" label={t(lang, key!("search.requests"))} min={0} max={MAX_REQUESTS}
+                    value={u32::from(extra_requests)}
+                    on_change={change(context, |count| SearchIntent::SetRequests(count as u8))} />
+            }
             <details class="search-advanced">
                 <summary>{ t(lang, key!("search.advanced")) }</summary>
                 <p class="muted small-text">{ t(lang, key!("search.advanced.hint")) }</p>

@@ -77,6 +77,14 @@ pub(crate) fn coverage(state: &SearchState, lang: Lang) -> Html {
         coverage if coverage.was_cancelled() => key!("search.not_found.stopped"),
         _ => key!("search.not_found.partial"),
     };
+    // Passes that never started are summarized by their group alone, so list each group once.
+    let mut summaries = Vec::new();
+    for pass in &coverage.passes {
+        let summary = labels::coverage_summary(pass, lang);
+        if !summaries.contains(&summary) {
+            summaries.push(summary);
+        }
+    }
     html! {
         <section class="search-card" data-testid="search-coverage">
             if state.counterexamples.is_empty() {
@@ -87,8 +95,8 @@ pub(crate) fn coverage(state: &SearchState, lang: Lang) -> Html {
             }
             <h4 class="eyebrow">{ t(lang, key!("search.covered")) }</h4>
             <ul>
-                for (index, pass) in coverage.passes.iter().enumerate() {
-                    <li key={index}>{ labels::coverage_summary(pass, lang) }</li>
+                for (index, summary) in summaries.into_iter().enumerate() {
+                    <li key={index}>{ summary }</li>
                 }
             </ul>
             <h4 class="eyebrow">{ t(lang, key!("search.not_covered")) }</h4>

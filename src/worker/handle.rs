@@ -3,7 +3,7 @@
 use gloo::events::EventListener;
 use gloo::utils::document;
 use js_sys::{Reflect, Uint8Array};
-use quorate_run::worker_protocol::{FromWorker, ToWorker, from_bytes, to_bytes};
+use quorate_run::worker_protocol::{from_bytes, to_bytes};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{MessageEvent, Url, Worker, WorkerOptions, WorkerType};
 use yew::Callback;
@@ -11,22 +11,14 @@ use yew::Callback;
 use super::{Reply, Request};
 
 /// A running worker. Dropping the handle terminates it.
-pub(crate) struct WorkerHandle {
+pub(super) struct WorkerHandle {
     worker: Worker,
     _listeners: [EventListener; 3],
 }
 
 impl WorkerHandle {
-    /// Starts a worker for a search or a sweep. Errors are delivered as [`FromWorker::Failed`].
-    pub(crate) fn spawn(on_report: Callback<FromWorker>) -> Result<WorkerHandle, JsValue> {
-        WorkerHandle::connect(Callback::from(move |reply| {
-            if let Reply::Report(report) = reply {
-                on_report.emit(*report);
-            }
-        }))
-    }
-
-    pub(super) fn connect(on_message: Callback<Reply>) -> Result<WorkerHandle, JsValue> {
+    /// Starts a worker. Later errors are delivered as failed results.
+    pub(super) fn spawn(on_message: Callback<Reply>) -> Result<WorkerHandle, JsValue> {
         let options = WorkerOptions::new();
         options.set_type(WorkerType::Module);
         // The worker's name carries the URLs of the page's own JavaScript and WebAssembly modules.
@@ -46,7 +38,7 @@ impl WorkerHandle {
             EventListener::new(&worker, name, move |event| {
                 let error = Reflect::get(event, &"message".into());
                 let error = error.ok().and_then(|error| error.as_string());
-                on_message.emit(FromWorker::Failed(error.unwrap_or_default()).into());
+                on_message.emit(Reply::failure(error.unwrap_or_default()));
             })
         };
         Ok(WorkerHandle {
@@ -57,10 +49,6 @@ impl WorkerHandle {
             ],
             worker,
         })
-    }
-
-    pub(crate) fn send(&self, message: &ToWorker) {
-        self.request(&Request::Command(message.clone()));
     }
 
     pub(super) fn request(&self, request: &Request) {
@@ -89,5 +77,5 @@ fn resolve_url(selector: &str, attribute: &str) -> String {
 fn decode_message(data: &JsValue) -> Reply {
     let bytes = data.dyn_ref::<Uint8Array>().map(Uint8Array::to_vec);
     let message = bytes.and_then(|bytes| from_bytes(&bytes));
-    message.unwrap_or_else(|| FromWorker::Failed(data.as_string().unwrap_or_default()).into())
+    message.unwrap_or_else(|| Reply::failure(data.as_string().unwrap_or_default()))
 }

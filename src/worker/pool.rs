@@ -1,12 +1,17 @@
-//! Runs the session's background jobs in a pool of web workers, in the order in which they were started.
+//! Runs background jobs in a pool of web workers, in the order in which they were started.
+//!
+//! A resumable job does not wait in line, and gets a new worker that ends with it. The job may stay
+//! paused for any time, and a search both measures and fills its worker's memory.
 
+use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
+use std::rc::{Rc, Weak};
 
 use gloo::timers::callback::Timeout;
 use gloo::utils::window;
 use quorate_content::bundle;
-use quorate_run::worker_protocol::FromWorker;
-use quorate_session::jobs::{Job, JobError, JobId, JobResult, MAX_PARALLEL_JOBS};
+use quorate_session::jobs::{Job, JobError, JobResult, MAX_PARALLEL_JOBS};
+use wasm_bindgen_futures::spawn_local;
 use yew::Callback;
 
 use super::handle::WorkerHandle;
@@ -15,137 +20,209 @@ use super::{Reply, Request};
 /// How long idle workers wait for more jobs. WebAssembly memory is freed only by terminating them.
 const IDLE_TIMEOUT_MS: u32 = 60_000;
 
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Default)]
-pub struct WorkerId(u32);
+/// A shared handle to the page's workers.
+#[derive(Clone)]
+pub(crate) struct WorkerPool(Rc<RefCell<Pool>>);
 
-/// An event that the pool's owner must pass to `JobPool::on_event`.
-pub enum PoolEvent {
-    Reply(WorkerId, Reply),
-    IdleTimeout,
+/// A job in the pool. Dropping the handle cancels the job.
+pub(crate) struct JobHandle {
+    pool: WorkerPool,
+    id: Id,
 }
 
-pub(crate) struct JobPool {
-    workers: BTreeMap<WorkerId, PoolWorker>,
-    last_worker_id: WorkerId,
-    max_workers: usize,
-    queue: VecDeque<(JobId, Box<Job>)>,
+/// Identifies a job. A worker is identified by its first job.
+type Id = u32;
+
+struct Pool {
+    this: Weak<RefCell<Pool>>,
+    workers: BTreeMap<Id, PoolWorker>,
+    max_shared_workers: usize,
+    queue: VecDeque<(Assignment, Box<Job>)>,
+    last_id: Id,
     idle_timer: Option<Timeout>,
-    on_event: Callback<PoolEvent>,
-    on_job_ended: Callback<(JobId, JobResult)>,
+}
+
+/// A job's identity and the recipient of its results.
+struct Assignment {
+    id: Id,
+    on_result: Callback<JobResult>,
 }
 
 struct PoolWorker {
     handle: WorkerHandle,
-    /// The job that the worker is running, or will run once it has loaded. `None` while it is idle.
-    job_id: Option<JobId>,
+    /// `None` while the worker is idle.
+    assignment: Option<Assignment>,
     /// The job to send once the worker has loaded.
     first_job: Option<Box<Job>>,
+    /// The worker was started for a resumable job.
+    is_dedicated: bool,
+    /// The job waits to be resumed.
+    is_suspended: bool,
     has_bundle: bool,
 }
 
-impl JobPool {
-    pub(crate) fn new(
-        on_event: Callback<PoolEvent>,
-        on_job_ended: Callback<(JobId, JobResult)>,
-    ) -> JobPool {
+impl WorkerPool {
+    pub(crate) fn new() -> WorkerPool {
         let cores = window().navigator().hardware_concurrency() as usize;
-        JobPool {
-            workers: BTreeMap::new(),
-            last_worker_id: WorkerId::default(),
-            max_workers: cores.clamp(1, MAX_PARALLEL_JOBS),
-            queue: VecDeque::new(),
-            idle_timer: None,
-            on_event,
-            on_job_ended,
+        WorkerPool(Rc::new_cyclic(|this| {
+            RefCell::new(Pool {
+                this: this.clone(),
+                workers: BTreeMap::new(),
+                max_shared_workers: cores.clamp(1, MAX_PARALLEL_JOBS),
+                queue: VecDeque::new(),
+                last_id: 0,
+                idle_timer: None,
+            })
+        }))
+    }
+
+    /// Starts a job. `on_result` must not use the pool, but may send a message to a component that does.
+    pub(crate) fn start(&self, job: Box<Job>, on_result: Callback<JobResult>) -> JobHandle {
+        let mut pool = self.0.borrow_mut();
+        pool.last_id += 1;
+        let id = pool.last_id;
+        let assignment = Assignment { id, on_result };
+        if job.is_resumable() {
+            pool.spawn(assignment, job);
+        } else {
+            pool.queue.push_back((assignment, job));
+            pool.schedule_soon();
+        }
+        JobHandle {
+            pool: self.clone(),
+            id,
         }
     }
+}
 
-    /// Queues a job. It starts with the next call of `schedule`.
-    pub(crate) fn enqueue(&mut self, id: JobId, job: Box<Job>) {
-        self.queue.push_back((id, job));
+impl PartialEq for WorkerPool {
+    fn eq(&self, other: &WorkerPool) -> bool {
+        Rc::ptr_eq(&self.0, &other.0)
+    }
+}
+
+impl JobHandle {
+    /// Runs the next slice of a resumable job, unless a slice is running already.
+    pub(crate) fn resume(&self) {
+        let mut pool = self.pool.0.borrow_mut();
+        if let Some(worker) = pool.workers.get_mut(&self.id)
+            && std::mem::take(&mut worker.is_suspended)
+        {
+            worker.handle.request(&Request::Resume);
+        }
+    }
+}
+
+impl Drop for JobHandle {
+    fn drop(&mut self) {
+        let is_other = |assignment: &Assignment| assignment.id != self.id;
+        let mut pool = self.pool.0.borrow_mut();
+        pool.queue.retain(|(assignment, _)| is_other(assignment));
+        pool.workers
+            .retain(|_, worker| worker.assignment.as_ref().is_none_or(is_other));
+        pool.schedule_soon();
+    }
+}
+
+impl Pool {
+    /// Returns a callback that runs `action` on the pool, if it still exists.
+    fn callback<T>(&self, action: impl Fn(&mut Pool, T) + 'static) -> Callback<T> {
+        let this = self.this.clone();
+        Callback::from(move |value| {
+            if let Some(pool) = this.upgrade() {
+                action(&mut pool.borrow_mut(), value);
+            }
+        })
     }
 
-    pub(crate) fn cancel(&mut self, id: JobId) {
-        self.queue.retain(|(queued, _)| *queued != id);
-        self.workers.retain(|_, worker| worker.job_id != Some(id));
+    /// Schedules after the current update, so that no worker starts a job that the update cancels.
+    fn schedule_soon(&self) {
+        let schedule = self.callback(|pool, ()| pool.schedule());
+        spawn_local(async move { schedule.emit(()) });
     }
 
     /// Assigns queued jobs to idle workers, and starts more workers up to the limit.
-    pub(crate) fn schedule(&mut self) {
-        while let Some((id, job)) = self.queue.pop_front() {
+    fn schedule(&mut self) {
+        while let Some((assignment, job)) = self.queue.pop_front() {
             // Workers load one at a time, so that all but the first find the module in the cache.
-            let mut workers = self.workers.values();
-            let is_loading = workers.any(|worker| worker.first_job.is_some());
+            let is_loading = self
+                .workers
+                .values()
+                .any(|worker| worker.first_job.is_some());
+            let shared = self.workers.values().filter(|worker| !worker.is_dedicated);
+            let has_room = shared.count() < self.max_shared_workers;
             let mut workers = self.workers.values_mut();
-            if let Some(idle) = workers.find(|worker| worker.job_id.is_none()) {
-                idle.job_id = Some(id);
+            if let Some(idle) = workers.find(|worker| worker.assignment.is_none()) {
+                idle.assignment = Some(assignment);
                 idle.send(job);
-            } else if !is_loading && self.workers.len() < self.max_workers {
-                self.spawn(id, job);
+            } else if has_room && !is_loading {
+                self.spawn(assignment, job);
             } else {
-                return self.queue.push_front((id, job));
+                return self.queue.push_front((assignment, job));
             }
         }
     }
 
-    pub(crate) fn on_event(&mut self, event: PoolEvent) {
-        match event {
-            PoolEvent::Reply(worker_id, reply) => self.on_reply(worker_id, reply),
-            PoolEvent::IdleTimeout => self.workers.retain(|_, worker| worker.job_id.is_some()),
-        }
-        self.schedule();
-    }
-
-    fn on_reply(&mut self, worker_id: WorkerId, reply: Reply) {
-        // The reply may have been queued when its worker was terminated.
-        let Some(worker) = self.workers.get_mut(&worker_id) else {
-            return;
-        };
-        let (job_id, result) = match reply {
-            Reply::JobDone(output) => (worker.job_id.take(), Ok(*output)),
-            Reply::Report(report) => match *report {
-                FromWorker::Failed(cause) => {
-                    web_sys::console::error_1(&cause.as_str().into());
-                    let job_id = worker.job_id;
-                    self.workers.remove(&worker_id);
-                    (job_id, Err(JobError(cause)))
-                }
-                // A worker that runs no search or sweep reports only that it is ready.
-                _ => {
-                    if let Some(job) = worker.first_job.take() {
-                        worker.send(job);
-                    }
-                    return;
-                }
-            },
-        };
-        let on_event = self.on_event.clone();
-        let on_timeout = move || on_event.emit(PoolEvent::IdleTimeout);
-        self.idle_timer = Some(Timeout::new(IDLE_TIMEOUT_MS, on_timeout));
-        if let Some(job_id) = job_id {
-            self.on_job_ended.emit((job_id, result));
-        }
-    }
-
-    fn spawn(&mut self, job_id: JobId, job: Box<Job>) {
-        self.last_worker_id.0 += 1;
-        let worker_id = self.last_worker_id;
-        let on_reply = move |reply| PoolEvent::Reply(worker_id, reply);
-        match WorkerHandle::connect(self.on_event.reform(on_reply)) {
+    fn spawn(&mut self, assignment: Assignment, job: Box<Job>) {
+        let id = assignment.id;
+        let on_reply = self.callback(move |pool, reply| {
+            pool.on_reply(id, reply);
+            pool.schedule();
+        });
+        match WorkerHandle::spawn(on_reply) {
             Ok(handle) => {
                 let worker = PoolWorker {
                     handle,
-                    job_id: Some(job_id),
+                    assignment: Some(assignment),
+                    is_dedicated: job.is_resumable(),
                     first_job: Some(job),
+                    is_suspended: false,
                     has_bundle: false,
                 };
-                self.workers.insert(worker_id, worker);
+                self.workers.insert(id, worker);
             }
-            Err(error) => {
-                let error = JobError(format!("{error:?}"));
-                self.on_job_ended.emit((job_id, Err(error)));
+            Err(error) => assignment
+                .on_result
+                .emit(Err(JobError(format!("{error:?}")))),
+        }
+    }
+
+    fn on_reply(&mut self, worker_id: Id, reply: Reply) {
+        let Some(worker) = self.workers.get_mut(&worker_id) else {
+            return;
+        };
+        let Reply::Result(result) = reply else {
+            if let Some(job) = worker.first_job.take() {
+                worker.send(job);
+            }
+            return;
+        };
+        let assignment = worker.assignment.as_ref();
+        let on_result = assignment.map(|assignment| assignment.on_result.clone());
+        match &*result {
+            Ok(output) if output.is_partial() => worker.is_suspended = true,
+            Ok(_) if worker.is_dedicated => _ = self.workers.remove(&worker_id),
+            Ok(_) => {
+                worker.assignment = None;
+                self.restart_idle_timer();
+            }
+            Err(JobError(cause)) => {
+                web_sys::console::error_1(&cause.as_str().into());
+                self.workers.remove(&worker_id);
             }
         }
+        if let Some(on_result) = on_result {
+            on_result.emit(*result);
+        }
+    }
+
+    fn restart_idle_timer(&mut self) {
+        let terminate_idle = self.callback(|pool, ()| {
+            pool.workers.retain(|_, worker| worker.assignment.is_some());
+        });
+        self.idle_timer = Some(Timeout::new(IDLE_TIMEOUT_MS, move || {
+            terminate_idle.emit(())
+        }));
     }
 }
 
@@ -156,6 +233,6 @@ impl PoolWorker {
             self.handle
                 .request(&Request::InstallBundle(bundle.to_owned()));
         }
-        self.handle.request(&Request::RunJob(job));
+        self.handle.request(&Request::Start(job));
     }
 }

@@ -1,7 +1,6 @@
 //! Side effects that the session asks the browser to perform.
 
 use quorate_core::i18n::TextKey;
-use quorate_run::worker_protocol::ToWorker;
 
 use crate::jobs::{Job, JobId};
 use crate::navigation::HistoryEffect;
@@ -49,18 +48,13 @@ pub enum BrowserEffect {
     OpenSpeakerWindow,
     /// Reloads the page to activate a new version of the app.
     InstallUpdate,
-    /// Starts the search worker with this number. Several workers can run in parallel.
-    StartWorker(usize),
-    PostToWorker(usize, ToWorker),
-    /// Terminates a worker, which frees its memory.
-    TerminateWorker(usize),
-    /// Terminates all search workers. Background jobs continue.
-    TerminateAllWorkers,
     /// Runs a job in the background. The result is reported with [`Intent::JobEnded`].
     ///
     /// [`Intent::JobEnded`]: crate::Intent::JobEnded
     StartJob(JobId, Box<Job>),
-    /// Abandons a job that is queued or running.
+    /// Runs the next slice of a resumable job, unless a slice is running already.
+    ResumeJob(JobId),
+    /// Abandons a job that is queued, running or waiting to be resumed.
     CancelJob(JobId),
     /// Forwards an unbound key to the embedding page.
     ForwardKey(String),

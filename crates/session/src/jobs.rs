@@ -1,19 +1,26 @@
 //! Background jobs: computations that would stall the page, and therefore run in web workers.
 //!
-//! A job is a pure function from a [`Job`] to a [`JobOutput`]. It reports no progress, so long work is
-//! split into several jobs. The feature that starts a job keeps its [`JobId`], and ignores results
-//! that it no longer waits for.
+//! Most jobs are pure functions from a [`Job`] to a [`JobOutput`]. A *resumable* job instead works in
+//! slices: it reports what it has so far, and waits until it is resumed or canceled. The feature that
+//! starts a job keeps its [`JobId`], and ignores results that it no longer waits for.
 
 use quorate_content::Content;
+use quorate_core::i18n::{Lang, render};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_homework::task::{self, CheckResult, Report, Task};
+use quorate_run::Deadline;
+use quorate_run::search::{
+    Counterexample, CounterexampleSearch, Coverage, STATES_PER_BATCH, SearchJob, SearchProgress,
+};
+use quorate_run::sweep::{EncodedSweep, SweepBatch, SweepSummary};
 use serde::{Deserialize, Serialize};
 
 use crate::BrowserEffect;
 use crate::practice::jobs::{PracticeJob, PracticeOutput};
 
-/// The most jobs that run at once. Each needs a worker with its own copy of the app in memory.
+/// The most jobs that run at once, besides resumable ones. Each needs a worker with its own copy of
+/// the app in memory.
 pub const MAX_PARALLEL_JOBS: usize = 4;
 
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -23,6 +30,10 @@ pub enum Job {
     /// Runs all of the task's checks.
     Grade(TaskProgram),
     Practice(PracticeJob),
+    /// Searches for counterexamples. Resumable.
+    Search(SearchJob),
+    /// Runs each sweep with this many seeds. Resumable.
+    Sweep(Vec<EncodedSweep>, u32),
 }
 
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -31,12 +42,72 @@ pub enum JobOutput {
     Grade(Report),
     /// `None` if the job found nothing.
     Practice(Option<PracticeOutput>),
+    Search(Box<SearchReport>),
+    Sweep(SweepReport),
+}
+
+/// The state of a search after a slice.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct SearchReport {
+    /// `None` between passes.
+    pub progress: Option<SearchProgress>,
+    /// The memory use of the worker.
+    pub memory_bytes: u64,
+    /// The counterexamples found in this slice.
+    pub counterexamples: Vec<Counterexample>,
+    pub coverage: Coverage,
+    pub is_done: bool,
+}
+
+/// The state of the sweeps after a slice.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct SweepReport {
+    pub summaries: Vec<SweepSummary>,
+    /// The number of seeds that each sweep has run.
+    pub runs: u32,
+    pub is_done: bool,
 }
 
 impl Job {
-    /// Computes the job's output. This may block for several seconds.
-    pub fn run(self) -> JobOutput {
+    pub fn is_resumable(&self) -> bool {
+        matches!(self, Job::Search(_) | Job::Sweep(..))
+    }
+}
+
+impl JobOutput {
+    /// Returns `true` if the job has more to do, and waits to be resumed.
+    pub fn is_partial(&self) -> bool {
         match self {
+            JobOutput::Search(report) => !report.is_done,
+            JobOutput::Sweep(report) => !report.is_done,
+            JobOutput::Check(_) | JobOutput::Grade(_) | JobOutput::Practice(_) => false,
+        }
+    }
+}
+
+/// Executes the jobs of one worker.
+pub struct JobRunner {
+    suspended: Option<SuspendedJob>,
+    /// Measures the memory use of the worker.
+    memory_bytes: fn() -> u64,
+}
+
+enum SuspendedJob {
+    Search(Box<CounterexampleSearch>),
+    Sweep(SweepBatch),
+}
+
+impl JobRunner {
+    pub const fn new(memory_bytes: fn() -> u64) -> JobRunner {
+        JobRunner {
+            suspended: None,
+            memory_bytes,
+        }
+    }
+
+    /// Runs a job, which may block for several seconds. A resumable job is only set up.
+    pub fn start(&mut self, job: Job) -> JobResult {
+        Ok(match job {
             Job::Check(program, index) => {
                 let result = program
                     .task()
@@ -47,7 +118,61 @@ impl Job {
                 JobOutput::Grade(program.task().grade(&program.source, program.seed))
             }
             Job::Practice(job) => JobOutput::Practice(job.run()),
+            Job::Search(job) => {
+                self.suspend_search(Box::new(CounterexampleSearch::new(job)?), Vec::new())
+            }
+            Job::Sweep(sweeps, seeds) => {
+                let sweeps = sweeps.iter().map(EncodedSweep::decode);
+                self.suspend_sweep(SweepBatch::new(sweeps.collect::<Result<_, _>>()?, seeds))
+            }
+        })
+    }
+
+    /// Continues a resumable job until the deadline. A search also stops at a counterexample.
+    pub fn resume(&mut self, deadline: Deadline) -> JobResult {
+        match self.suspended.take().expect("a job waits to be resumed") {
+            SuspendedJob::Search(mut search) => {
+                let mut found = Vec::new();
+                while found.is_empty() && !search.is_done() && !deadline.has_passed() {
+                    found = search.run_for(STATES_PER_BATCH);
+                }
+                Ok(self.suspend_search(search, found))
+            }
+            SuspendedJob::Sweep(mut batch) => {
+                while !batch.is_done() && !deadline.has_passed() {
+                    batch.step()?;
+                }
+                Ok(self.suspend_sweep(batch))
+            }
         }
+    }
+
+    fn suspend_search(
+        &mut self,
+        mut search: Box<CounterexampleSearch>,
+        counterexamples: Vec<Counterexample>,
+    ) -> JobOutput {
+        let memory_bytes = (self.memory_bytes)();
+        search.enforce_memory_limit(memory_bytes);
+        let report = SearchReport {
+            progress: search.progress(),
+            memory_bytes,
+            counterexamples,
+            coverage: search.coverage(),
+            is_done: search.is_done(),
+        };
+        self.suspended = Some(SuspendedJob::Search(search));
+        JobOutput::Search(Box::new(report))
+    }
+
+    fn suspend_sweep(&mut self, batch: SweepBatch) -> JobOutput {
+        let report = SweepReport {
+            summaries: batch.summaries(),
+            runs: batch.runs(),
+            is_done: batch.is_done(),
+        };
+        self.suspended = Some(SuspendedJob::Sweep(batch));
+        JobOutput::Sweep(report)
     }
 }
 
@@ -79,8 +204,15 @@ impl TaskProgram {
 }
 
 /// The worker crashed or could not be loaded. Holds the untranslated cause.
-#[derive(Clone, PartialEq, Eq, Debug)]
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct JobError(pub String);
+
+/// Jobs are built from valid input, so an error in one is internal and is not translated.
+impl From<LocalizedMsg> for JobError {
+    fn from(error: LocalizedMsg) -> JobError {
+        JobError(render(&error, Lang::En))
+    }
+}
 
 pub type JobResult = Result<JobOutput, JobError>;
 

@@ -17,7 +17,7 @@ use serde::{Deserialize, Serialize};
 
 use super::trace::TraceStep;
 use crate::any::AnyProtocol;
-use crate::view_model::PropertyStatus;
+use crate::view_model::{PropertyState, PropertyStatus};
 use crate::{Run, open};
 
 /// A response still missing this long after the last step counts as a liveness violation.
@@ -35,6 +35,9 @@ pub struct Counterexample {
     /// `None` if the steps cannot be scheduled. The model checker ignores time, so real timers and
     /// clients may rule the trace out.
     pub schedule: Option<Schedule>,
+    /// The scenario to play the schedule in, as a permalink, if the workload changed a parameter of
+    /// the job's scenario.
+    pub link: Option<String>,
 }
 
 /// A timed version of a counterexample, to be played from the search's starting point.
@@ -47,10 +50,11 @@ pub struct Schedule {
     pub until: Micros,
     /// The run's hash at `until`.
     pub hash: u64,
+    pub symptom: Option<Symptom>,
 }
 
 /// The violation observed when a counterexample is replayed.
-#[derive(Clone, PartialEq, Debug)]
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Symptom {
     pub at: Micros,
     pub reason: LocalizedMsg,
@@ -58,23 +62,13 @@ pub struct Symptom {
     pub line: Option<u32>,
 }
 
-impl Counterexample {
-    /// Replays the counterexample with the settings of `scenario`. Returns `None` if it has no
-    /// schedule or does not reproduce.
-    pub fn replay(&self, scenario: Scenario) -> Option<Symptom> {
-        let schedule = self.schedule.as_ref()?;
-        let scenario = Scenario {
-            schedule: schedule.actions.clone(),
-            ..scenario
-        };
-        let mut run = open(&scenario).ok()?;
-        run.advance_to(schedule.until);
-        let mut properties = run.properties().into_iter();
-        let violated = properties.find(|state| state.property.id == self.property)?;
+impl Symptom {
+    /// Describes how `run` violates a property. This moves the run's cursor.
+    fn observe(run: &mut Run, violated: PropertyState) -> Option<Symptom> {
         let position = violated.violated_at?;
         Some(Symptom {
             at: position.at,
-            reason: match describe_divergence(&run) {
+            reason: match describe_divergence(run) {
                 Some((first_side, second_side)) => msg!(
                     "violation.with_stored_values",
                     reason = violated.reason,
@@ -150,6 +144,7 @@ pub(super) fn build_counterexample(
         is_liveness: context.is_liveness,
         steps: setup.chain(steps.iter().map(TraceStep::from)).collect(),
         schedule,
+        link: None,
     })
 }
 
@@ -170,10 +165,14 @@ struct ConfirmedSchedule {
     /// The time of each step of the counterexample.
     times: Vec<Micros>,
     schedule: Vec<TimedAction>,
-    /// A time by which the property is violated.
+    outcome: Outcome,
+}
+
+/// The end of a replay that violates the property. See [`Schedule`] for the fields.
+struct Outcome {
     until: Micros,
-    /// The run's hash at `until`.
     hash: u64,
+    symptom: Option<Symptom>,
 }
 
 impl ReplayContext<'_> {
@@ -198,8 +197,9 @@ impl ReplayContext<'_> {
         let schedule = Schedule {
             times,
             actions: chosen.schedule,
-            until: chosen.until,
-            hash: chosen.hash,
+            until: chosen.outcome.until,
+            hash: chosen.outcome.hash,
+            symptom: chosen.outcome.symptom,
         };
         (!schedule.actions.is_empty()).then_some((setup_steps, schedule))
     }
@@ -266,7 +266,7 @@ impl ReplayContext<'_> {
         );
         let retimed =
             retimed.and_then(|retimed| Some((self.find_violation(&retimed, last)?, retimed)));
-        let ((until, hash), chosen) = match retimed {
+        let (outcome, chosen) = match retimed {
             Some(retimed) => retimed,
             // Forced deliveries are harder to follow but give the same outcome.
             None => (forced_outcome?, scheduled.scenario),
@@ -275,14 +275,12 @@ impl ReplayContext<'_> {
             setup: scheduled.setup_actions,
             times: scheduled.step_times,
             schedule: chosen.schedule[executed_count..].to_vec(),
-            until,
-            hash,
+            outcome,
         })
     }
 
-    /// Replays a scenario whose last step is at `last`. Returns a time by which the property is
-    /// violated and the run's hash at that time.
-    fn find_violation(&self, scenario: &Scenario, last: Micros) -> Option<(Micros, u64)> {
+    /// Replays a scenario whose last step is at `last`. Returns `None` if the property holds.
+    fn find_violation(&self, scenario: &Scenario, last: Micros) -> Option<Outcome> {
         let mut run = open(scenario).ok()?;
         let mut until = last.saturating_add(Micros(1));
         let timeout = if self.is_liveness {
@@ -292,12 +290,15 @@ impl ReplayContext<'_> {
         };
         loop {
             run.advance_to(until);
-            let states = run.properties();
-            let mut violated = states
-                .iter()
-                .filter(|state| state.status == PropertyStatus::Violated);
-            if violated.any(|state| state.property.id == self.property) {
-                return Some((until, run.hash()));
+            let violated = run.properties().into_iter().find(|state| {
+                state.property.id == self.property && state.status == PropertyStatus::Violated
+            });
+            if let Some(violated) = violated {
+                return Some(Outcome {
+                    until,
+                    hash: run.hash(),
+                    symptom: Symptom::observe(&mut run, violated),
+                });
             }
             if until >= last.saturating_add(timeout) {
                 return None;

@@ -2,24 +2,27 @@
 
 use std::collections::VecDeque;
 
-use quorate_check::cluster::budgets::BudgetKind;
 use quorate_check::cluster::scripted_clients::ScriptedClients;
 use quorate_check::cluster::{Cluster, scenario};
-use quorate_check::model_checker::search::{Limits, ModelChecker, SearchCoverage};
+use quorate_check::model_checker::search::{
+    Limits, ModelChecker, PropertyViolation, SearchCoverage,
+};
 use quorate_core::localized::LocalizedMsg;
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_sim::action::Action;
-use quorate_sim::scenario::Scenario;
+use quorate_sim::scenario::{Scenario, permalink};
 use serde::{Deserialize, Serialize};
 
 use super::counterexample::{Counterexample, build_counterexample};
 use super::coverage::{Coverage, PassReport, StopReason};
 use super::job::{SearchJob, actions_after};
 use super::passes::{
-    Pass, PassStrategy, PropertyGroup, is_falsifiable, passes, single_pass, unchecked_properties,
+    Pass, PassStrategy, PropertyGroup, is_falsifiable, passes, unchecked_properties,
 };
+use super::workload::{Case, cases};
 use crate::any::AnyProtocol;
+use crate::build_protocol;
 
 /// The progress of a running search.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -36,10 +39,6 @@ pub struct SearchProgress {
     pub frontier: u32,
     /// The number of steps from the initial state to the states being expanded.
     pub depth: u32,
-    /// The sum of distinct states over all passes so far.
-    pub total_states: u64,
-    /// Memory used by this pass.
-    pub bytes: u64,
 }
 
 /// States expanded between checks for violations. Kept small because expansion time varies widely
@@ -56,43 +55,49 @@ struct ActivePass {
 /// A counterexample search in progress.
 pub struct CounterexampleSearch {
     job: SearchJob,
+    /// The scenario of the job.
     scenario: Scenario,
-    protocol: AnyProtocol,
+    cases: Vec<Case>,
     /// The total number of passes, excluding skipped ones.
     pass_count: usize,
     pending_passes: VecDeque<Pass>,
     active: Option<ActivePass>,
-    reports: Vec<PassReport>,
-    exhausted_budgets: Vec<BudgetKind>,
+    /// The coverage of the finished passes.
+    coverage: Coverage,
     /// The properties for which a counterexample has been found.
     violated: Vec<PropertyId>,
-    /// Whether a value was decided in any visited state, or `None` if no pass has checked that.
-    decided: Option<bool>,
-    /// The properties that the protocol claims to satisfy but that no pass checks.
-    unchecked: Vec<PropertyId>,
 }
 
 impl CounterexampleSearch {
     /// Prepares a search. Fails if the job's scenario is invalid.
     pub fn new(job: SearchJob) -> Result<CounterexampleSearch, LocalizedMsg> {
-        let (scenario, protocol) = job.prepare()?;
+        let scenario = job.scenario()?;
+        let protocol = build_protocol(&scenario)?;
         let info = protocol.info();
-        let pending = match &job.single_pass {
-            Some(only) => vec![single_pass(&info, only, job.max_states)],
-            None => passes(&info, job.check_liveness, job.max_states),
-        };
+        let cases = cases(&job, &scenario, &protocol);
+        let pending = passes(&job, &info, &cases);
+        let ignored = actions_after(&scenario, job.start_time).filter(|entry| {
+            !matches!(
+                entry.action,
+                Action::Request { .. } | Action::RequestOnce { .. } | Action::Admin { .. }
+            )
+        });
         Ok(CounterexampleSearch {
-            unchecked: unchecked_properties(&info, &pending),
+            coverage: Coverage {
+                passes: Vec::new(),
+                budgets: job.budgets,
+                exhausted_budgets: Vec::new(),
+                unchecked: unchecked_properties(&info, &pending),
+                ignored_actions: ignored.count() as u32,
+                decided: None,
+            },
             pass_count: pending.len(),
             pending_passes: pending.into(),
             active: None,
-            reports: Vec::new(),
-            exhausted_budgets: Vec::new(),
             violated: Vec::new(),
-            decided: None,
             job,
             scenario,
-            protocol,
+            cases,
         })
     }
 
@@ -115,13 +120,7 @@ impl CounterexampleSearch {
                 continue;
             }
             self.violated.push(violation.property);
-            let (scenario, start_time) = (&self.scenario, self.job.start_time);
-            counterexamples.extend(build_counterexample(
-                &mut active.checker,
-                violation,
-                scenario,
-                start_time,
-            ));
+            counterexamples.extend(self.counterexample(&mut active, violation));
         }
         match self.stop_reason(&active) {
             Some(reason) => self.finish_pass(&active, reason),
@@ -130,75 +129,78 @@ impl CounterexampleSearch {
         counterexamples
     }
 
+    fn counterexample(
+        &self,
+        active: &mut ActivePass,
+        violation: PropertyViolation,
+    ) -> Option<Counterexample> {
+        let scenario = &self.cases[active.pass.case].scenario;
+        let start_time = self.job.start_time;
+        let mut found = build_counterexample(&mut active.checker, violation, scenario, start_time)?;
+        let has_other_params = scenario.params != self.scenario.params;
+        found.link = has_other_params.then(|| permalink::encode(scenario));
+        Some(found)
+    }
+
     /// Returns the progress of the current pass, or `None` if no pass is active.
     pub fn progress(&self) -> Option<SearchProgress> {
         let active = self.active.as_ref()?;
         let stats = active.checker.stats();
-        let before = self.reports.iter().map(|report| u64::from(report.states));
         Some(SearchProgress {
             group: active.pass.group,
             strategy: active.pass.strategy,
-            pass: self.reports.len() as u8 + 1,
+            pass: self.coverage.passes.len() as u8 + 1,
             pass_count: self.pass_count as u8,
             states: stats.unique,
             max_states: active.pass.max_states,
             frontier: active.checker.frontier_len() as u32,
             depth: stats.depth,
-            total_states: before.sum::<u64>() + u64::from(stats.unique),
-            bytes: active.checker.peak_bytes() as u64,
         })
-    }
-
-    /// Returns the job's memory limit in bytes.
-    pub fn max_bytes(&self) -> u64 {
-        self.job.max_bytes
     }
 
     pub fn is_done(&self) -> bool {
         self.active.is_none() && self.pending_passes.is_empty()
     }
 
-    /// Ends the current and all remaining passes with the given reason.
-    pub fn stop(&mut self, reason: StopReason) {
-        if let Some(active) = self.active.take() {
-            self.finish_pass(&active, reason);
-        }
-        for pass in std::mem::take(&mut self.pending_passes) {
-            self.reports.push(PassReport {
-                group: pass.group,
-                strategy: pass.strategy,
-                states: 0,
-                depth: 0,
-                stop_reason: reason,
-            });
+    /// Ends the search if `bytes`, the memory use of the whole process, exceeds the job's limit.
+    pub fn enforce_memory_limit(&mut self, bytes: u64) {
+        if bytes > self.job.max_bytes {
+            self.coverage = self.coverage_if_stopped(StopReason::MemoryLimit);
+            self.active = None;
+            self.pending_passes.clear();
         }
     }
 
+    /// Returns the coverage so far, in which the unfinished passes count as cancelled.
     pub fn coverage(&self) -> Coverage {
-        let ignored = actions_after(&self.scenario, self.job.start_time).filter(|entry| {
-            !matches!(
-                entry.action,
-                Action::Request { .. } | Action::RequestOnce { .. } | Action::Admin { .. }
-            )
-        });
-        Coverage {
-            passes: self.reports.clone(),
-            budgets: self.job.budgets,
-            exhausted_budgets: self.exhausted_budgets.clone(),
-            unchecked: self.unchecked.clone(),
-            ignored_actions: ignored.count() as u32,
-            decided: self.decided,
+        self.coverage_if_stopped(StopReason::Cancelled)
+    }
+
+    fn coverage_if_stopped(&self, stop_reason: StopReason) -> Coverage {
+        let mut coverage = self.coverage.clone();
+        if let Some(active) = &self.active {
+            active.add_to(&mut coverage, stop_reason);
         }
+        let unstarted = self.pending_passes.iter().map(|pass| PassReport {
+            group: pass.group,
+            strategy: pass.strategy,
+            states: 0,
+            depth: 0,
+            stop_reason,
+        });
+        coverage.passes.extend(unstarted);
+        coverage
     }
 
     /// Starts the next pass, if any.
     fn start_next_pass(&mut self) -> Option<ActivePass> {
         let pass = self.pending_passes.pop_front()?;
+        let case = &self.cases[pass.case];
         let model = scenario::model_from(
-            self.protocol.clone(),
-            &self.scenario,
+            build_protocol(&case.scenario).expect("the cases of a valid scenario are valid"),
+            &case.scenario,
             self.job.start_time,
-            self.job.budgets,
+            case.budgets,
             Some(&pass.properties),
         );
         let model = match pass.group {
@@ -210,7 +212,7 @@ impl CounterexampleSearch {
             ..Limits::NONE
         };
         Some(ActivePass {
-            checker: ModelChecker::new(model, pass.order, limits),
+            checker: ModelChecker::new(model, pass.order(), limits),
             pass,
             reported: 0,
         })
@@ -239,38 +241,45 @@ impl CounterexampleSearch {
     }
 
     fn finish_pass(&mut self, active: &ActivePass, reason: StopReason) {
-        let stats = active.checker.stats();
-        self.reports.push(PassReport {
-            group: active.pass.group,
-            strategy: active.pass.strategy,
-            states: stats.unique,
-            depth: stats.depth,
-            stop_reason: reason,
-        });
-        for budget in active.checker.model().exhausted_budgets() {
-            if !self.exhausted_budgets.contains(&budget) {
-                self.exhausted_budgets.push(budget);
-            }
-        }
-        if active
-            .pass
-            .properties
-            .contains(&PropertyId::SomeValueCommitted)
-        {
-            let unreached = active.checker.unreached_properties();
-            let decided = !unreached.contains(&PropertyId::SomeValueCommitted);
-            self.decided = Some(decided || self.decided == Some(true));
-        }
+        active.add_to(&mut self.coverage, reason);
         // If this pass visited every state or found every counterexample, the remaining passes for
-        // the same properties are redundant.
+        // the same case and properties are redundant.
         if matches!(
             reason,
             StopReason::AllStatesVisited | StopReason::AllPropertiesViolated
         ) {
             let before = self.pending_passes.len();
             self.pending_passes
-                .retain(|pass| pass.group != active.pass.group);
+                .retain(|pass| (pass.case, pass.group) != (active.pass.case, active.pass.group));
             self.pass_count -= before - self.pending_passes.len();
+        }
+    }
+}
+
+impl ActivePass {
+    /// Adds what this pass has explored to `coverage`.
+    fn add_to(&self, coverage: &mut Coverage, stop_reason: StopReason) {
+        let stats = self.checker.stats();
+        coverage.passes.push(PassReport {
+            group: self.pass.group,
+            strategy: self.pass.strategy,
+            states: stats.unique,
+            depth: stats.depth,
+            stop_reason,
+        });
+        for budget in self.checker.model().exhausted_budgets() {
+            if !coverage.exhausted_budgets.contains(&budget) {
+                coverage.exhausted_budgets.push(budget);
+            }
+        }
+        if self
+            .pass
+            .properties
+            .contains(&PropertyId::SomeValueCommitted)
+        {
+            let unreached = self.checker.unreached_properties();
+            let decided = !unreached.contains(&PropertyId::SomeValueCommitted);
+            coverage.decided = Some(decided || coverage.decided == Some(true));
         }
     }
 }

@@ -2,18 +2,16 @@
 
 use quorate_check::cluster::budgets::{BudgetKind, Budgets};
 use quorate_check::cluster::scenario::default_budgets;
-use quorate_core::ids::{ClientId, Micros};
+use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_core::op::{Command, Key};
-use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::{PropertyId, Protocol};
+use quorate_protocol_api::Protocol;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::permalink::{self, MAX_LINK_BYTES};
 use serde::{Deserialize, Serialize};
 
-use super::passes::PassStrategy;
+use super::workload::{Workload, default_workload_budgets};
 use crate::any::AnyProtocol;
 use crate::build_protocol;
 
@@ -25,9 +23,8 @@ const DEFAULT_MAX_STATES: u32 = 1_000_000;
 /// Default memory limit.
 const DEFAULT_MAX_BYTES: u64 = 600 * MEGABYTE;
 
-/// The default search has at least this many requests, because most bugs need two requests that
-/// interact.
-const MIN_REQUESTS: usize = 2;
+/// State limit per pass of the default workload, which has many passes.
+const DEFAULT_WORKLOAD_MAX_STATES: u32 = 200_000;
 
 /// A request for a counterexample search.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -37,24 +34,13 @@ pub struct SearchJob {
     /// The search starts from the state after all events up to this time.
     pub start_time: Micros,
     pub budgets: Budgets,
-    /// Requests per client in addition to those in the schedule.
-    pub extra_requests: u8,
+    pub workload: Workload,
     /// Whether to also check liveness once faults stop.
     pub check_liveness: bool,
     /// Limit on distinct states per pass.
     pub max_states: u32,
     /// Memory limit in bytes.
     pub max_bytes: u64,
-    /// If set, runs this one pass instead of the protocol's default passes.
-    pub single_pass: Option<SinglePass>,
-}
-
-/// A single pass with chosen properties and strategy.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct SinglePass {
-    /// The properties to check.
-    pub properties: Vec<PropertyId>,
-    pub strategy: PassStrategy,
 }
 
 impl SearchJob {
@@ -73,11 +59,10 @@ impl SearchJob {
             link,
             start_time,
             budgets: Budgets::NONE,
-            extra_requests: 0,
+            workload: Workload::padded(scenario, start_time),
             check_liveness: true,
             max_states: DEFAULT_MAX_STATES,
             max_bytes: DEFAULT_MAX_BYTES,
-            single_pass: None,
         };
         let defaults = default_budgets();
         for kind in BudgetKind::ALL {
@@ -94,11 +79,22 @@ impl SearchJob {
                 job.budgets = job.budgets.with(*kind, limit);
             }
         }
-        let scheduled_requests =
-            actions_after(scenario, start_time).filter(|entry| entry.action.as_request().is_some());
-        let missing = MIN_REQUESTS.saturating_sub(scheduled_requests.count());
-        job.extra_requests = missing.div_ceil(usize::from(scenario.clients.count)) as u8;
         Ok(job)
+    }
+
+    /// Creates a job that checks the scenario's cluster from its initial state, with the default
+    /// workload instead of the schedule.
+    pub fn with_default_workload(scenario: &Scenario) -> Result<SearchJob, LocalizedMsg> {
+        let unscheduled = Scenario {
+            schedule: Vec::new(),
+            ..scenario.clone()
+        };
+        Ok(SearchJob {
+            workload: Workload::Default,
+            budgets: default_workload_budgets(),
+            max_states: DEFAULT_WORKLOAD_MAX_STATES,
+            ..SearchJob::for_scenario(&unscheduled, Micros::ZERO)?
+        })
     }
 
     /// Returns `true` if this kind of budget is applicable to the scenario.
@@ -132,51 +128,6 @@ impl SearchJob {
     pub fn scenario(&self) -> Result<Scenario, LocalizedMsg> {
         permalink::decode(&self.link)
     }
-
-    /// Returns the scenario with the extra requests appended, and its protocol.
-    pub(super) fn prepare(&self) -> Result<(Scenario, AnyProtocol), LocalizedMsg> {
-        let mut scenario = self.scenario()?;
-        let protocol = build_protocol(&scenario)?;
-        let reads = protocol.info().supports_read;
-        let mut value = scenario
-            .schedule
-            .iter()
-            .filter_map(written_value)
-            .max()
-            .unwrap_or(0);
-        let split_index = scenario
-            .schedule
-            .partition_point(|entry| entry.at <= self.start_time);
-        // Append the first extra request of every client, then the second, and so on. The model
-        // checker uses only the order of the requests, not their times.
-        let at = scenario
-            .schedule
-            .last()
-            .map_or(self.start_time, |last| last.at);
-        let mut future_actions = scenario.schedule.split_off(split_index);
-        for round in 0..self.extra_requests {
-            for client in (0..scenario.clients.count).map(ClientId) {
-                let key = Key(0);
-                // One client writes and the rest read, since two readers can contradict each other.
-                let writer = round % scenario.clients.count.max(2);
-                let command = if reads && client.0 != writer {
-                    Command::Read { key }
-                } else {
-                    value = value.saturating_add(1);
-                    Command::Write { key, value }
-                };
-                let action = Action::Request {
-                    client,
-                    node: None,
-                    command,
-                };
-                let at = at.max(self.start_time.saturating_add(Micros(1)));
-                future_actions.push(TimedAction { at, action });
-            }
-        }
-        scenario.schedule.extend(future_actions);
-        Ok((scenario, protocol))
-    }
 }
 
 /// Returns the actions that are scheduled after `start_time`.
@@ -188,13 +139,6 @@ pub(super) fn actions_after(
         .schedule
         .iter()
         .filter(move |entry| entry.at > start_time)
-}
-
-fn written_value(entry: &TimedAction) -> Option<u32> {
-    match entry.action.as_request()? {
-        (.., Command::Write { value, .. }) => Some(value),
-        _ => None,
-    }
 }
 
 /// Returns the minimum budgets needed to expose a disabled rule.
@@ -232,6 +176,7 @@ fn required_budgets(rule: &str) -> &'static [(BudgetKind, u8)] {
 #[cfg(test)]
 mod tests {
     use quorate_core::key;
+    use quorate_core::op::{Command, Key};
     use quorate_sim::scenario::catalog;
     use quorate_sim::scenario::validate::MAX_ACTIONS;
 
@@ -274,21 +219,5 @@ mod tests {
         let error = SearchJob::for_scenario(&scenario, Micros::ZERO)
             .expect_err("the scenario is too long for a permalink");
         assert_eq!(error.key, key!("search.too_long"));
-    }
-
-    #[test]
-    fn workload_is_padded_to_two_requests() {
-        let job = SearchJob::for_scenario(&catalog::default_scenario(), Micros::ZERO)
-            .expect("the default scenario is valid");
-        assert_eq!(job.extra_requests, 1, "the schedule has one request");
-        let late = Micros::from_millis(1_000);
-        let job = SearchJob::for_scenario(&catalog::default_scenario(), late)
-            .expect("the default scenario is valid");
-        assert_eq!(job.extra_requests, 2, "no planned request remains");
-        let (scenario, _) = job.prepare().expect("the job is valid");
-        let values: Vec<u32> = actions_after(&scenario, late)
-            .filter_map(written_value)
-            .collect();
-        assert_eq!(values, [8, 9]);
     }
 }

@@ -1,12 +1,10 @@
 //! Resumable counterexample search, built on the model checker.
 //!
-//! A [`SearchJob`] specifies the starting point in a run, the fault budgets and the resource
-//! limits. A [`CounterexampleSearch`] executes it in time slices as a sequence of `passes`:
+//! A [`SearchJob`] specifies the starting point in a run, the [`Workload`], the fault budgets and
+//! the resource limits. A [`CounterexampleSearch`] executes it in slices as a sequence of `passes`:
 //! breadth-first for short traces, then randomized, and finally fair executions for liveness. Each
 //! [`Counterexample`] is minimized, scheduled and replayed before it is reported. [`Coverage`]
 //! describes what was and was not explored, whatever the outcome.
-//!
-//! In the browser the search runs in a web worker; see `worker_protocol`.
 
 pub mod broadcast_model;
 pub(crate) mod counterexample;
@@ -15,12 +13,12 @@ pub(crate) mod driver;
 pub(crate) mod job;
 pub mod passes;
 mod trace;
-mod workloads;
+mod workload;
 
 pub use counterexample::{Counterexample, Schedule, Symptom};
 pub use coverage::{Coverage, PassReport, StopReason};
 pub use driver::{CounterexampleSearch, STATES_PER_BATCH, SearchProgress};
-pub use job::{MEGABYTE, SearchJob, SinglePass};
+pub use job::{MEGABYTE, SearchJob};
 pub use passes::{PassStrategy, PropertyGroup};
 pub use trace::TraceStep;
-pub use workloads::verification_jobs;
+pub use workload::Workload;

@@ -9,7 +9,8 @@ use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_protocol_api::{PropertyId, PropertyKind};
 use serde::{Deserialize, Serialize};
 
-use super::job::SinglePass;
+use super::job::SearchJob;
+use super::workload::{Case, Goal};
 
 /// Properties that are checked in the same pass.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -38,50 +39,15 @@ const BEAM_DEPTH: u32 = 200;
 /// One fair execution for a liveness check costs about as much as expanding this many states.
 const LIVENESS_COST_FACTOR: u32 = 60;
 
-/// One run of the model checker.
-#[derive(Clone, PartialEq, Eq, Debug)]
-pub(super) struct Pass {
-    pub group: PropertyGroup,
-    pub strategy: PassStrategy,
-    pub properties: Vec<PropertyId>,
-    pub order: SearchStrategy,
-    pub max_states: u32,
-}
+/// With several cases, a first round of passes divides the state limit by this. A bug that is easy
+/// to find in the last case then does not wait for the others to reach the full limit.
+const FIRST_ROUND_DIVISOR: u32 = 5;
 
-impl Pass {
-    fn new(
-        group: PropertyGroup,
-        strategy: PassStrategy,
-        properties: Vec<PropertyId>,
-        max_states: u32,
-    ) -> Pass {
-        Pass {
-            group,
-            strategy,
-            properties,
-            order: match strategy {
-                PassStrategy::BreadthFirst => SearchStrategy::BreadthFirst,
-                PassStrategy::Beam => SearchStrategy::Beam {
-                    seed: 1,
-                    width: max_states / BEAM_DEPTH,
-                },
-            },
-            max_states: match group {
-                PropertyGroup::Liveness => (max_states / LIVENESS_COST_FACTOR).max(1),
-                PropertyGroup::Safety | PropertyGroup::Linearizability => max_states,
-            },
-        }
-    }
-}
-
-/// Returns the default passes for the properties that a protocol guarantees. Beam passes come last
-/// and are skipped if a breadth-first pass is conclusive.
-pub(super) fn passes(info: &ProtocolInfo, check_liveness: bool, max_states: u32) -> Vec<Pass> {
-    let mut passes = Vec::new();
-    let groups = [
-        (
-            PropertyGroup::Safety,
-            &[
+impl PropertyGroup {
+    /// Returns the properties of this group that the protocol guarantees.
+    fn properties(self, info: &ProtocolInfo) -> Vec<PropertyId> {
+        let members: &[PropertyId] = match self {
+            PropertyGroup::Safety => &[
                 PropertyId::Agreement,
                 PropertyId::DecisionDurability,
                 PropertyId::ElectionSafety,
@@ -89,61 +55,102 @@ pub(super) fn passes(info: &ProtocolInfo, check_liveness: bool, max_states: u32)
                 PropertyId::NoStaleTokenWrite,
                 PropertyId::AtMostOnceEffect,
                 PropertyId::NoProgramFailure,
-            ][..],
-        ),
-        (
-            PropertyGroup::Linearizability,
-            &[PropertyId::Linearizable][..],
-        ),
-        (
-            PropertyGroup::Liveness,
-            &[PropertyId::RequestsAnswered, PropertyId::ReplicasConverge][..],
-        ),
-    ];
-    let guaranteed = |ids: &[PropertyId]| -> Vec<PropertyId> {
-        let declared = info
+                // If no value can be committed, the others hold trivially.
+                PropertyId::SomeValueCommitted,
+            ],
+            PropertyGroup::Linearizability => &[PropertyId::Linearizable],
+            PropertyGroup::Liveness => {
+                &[PropertyId::RequestsAnswered, PropertyId::ReplicasConverge]
+            }
+        };
+        let guaranteed = info
             .properties
             .iter()
             .filter(|property| property.guaranteed);
-        declared
+        guaranteed
             .map(|property| property.id)
-            .filter(|id| ids.contains(id))
+            .filter(|id| members.contains(id))
             .collect()
-    };
-    for strategy in [PassStrategy::BreadthFirst, PassStrategy::Beam] {
-        for (group, ids) in groups {
-            let mut properties = guaranteed(ids);
-            let is_liveness = group == PropertyGroup::Liveness;
-            if properties.is_empty()
-                || is_liveness && (!check_liveness || strategy == PassStrategy::Beam)
-            {
-                continue;
-            }
-            if group == PropertyGroup::Safety {
-                // Also check that some value can be committed. If none can, the safety properties
-                // hold trivially.
-                properties.extend(guaranteed(&[PropertyId::SomeValueCommitted]));
-            }
-            passes.push(Pass::new(group, strategy, properties, max_states));
+    }
+}
+
+/// One run of the model checker.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub(super) struct Pass {
+    /// The index of the workload's case.
+    pub case: usize,
+    pub group: PropertyGroup,
+    pub strategy: PassStrategy,
+    pub properties: Vec<PropertyId>,
+    pub max_states: u32,
+}
+
+impl Pass {
+    pub(super) fn order(&self) -> SearchStrategy {
+        match self.strategy {
+            PassStrategy::BreadthFirst => SearchStrategy::BreadthFirst,
+            PassStrategy::Beam => SearchStrategy::Beam {
+                seed: 1,
+                width: self.max_states / BEAM_DEPTH,
+            },
         }
     }
+}
+
+/// Returns the passes of a job in order. A pass is skipped if an earlier one for the same case and
+/// group is conclusive.
+pub(super) fn passes(job: &SearchJob, info: &ProtocolInfo, cases: &[Case]) -> Vec<Pass> {
+    let first_round = (cases.len() > 1).then_some(job.max_states / FIRST_ROUND_DIVISOR);
+    let mut passes = Vec::new();
+    for max_states in first_round.into_iter().chain([job.max_states]) {
+        for (index, case) in cases.iter().enumerate() {
+            passes.extend(case_passes(info, index, case.goal, max_states));
+        }
+    }
+    passes.retain(|pass| job.check_liveness || pass.group != PropertyGroup::Liveness);
     passes
 }
 
-/// Builds the requested pass, restricted to the properties that the protocol has.
-pub(super) fn single_pass(info: &ProtocolInfo, requested: &SinglePass, max_states: u32) -> Pass {
-    let declared = info.properties.iter().map(|property| property.id);
-    let properties: Vec<_> = declared
-        .filter(|id| requested.properties.contains(id))
-        .collect();
-    let group = if properties.contains(&PropertyId::RequestsAnswered) {
-        PropertyGroup::Liveness
-    } else if properties.contains(&PropertyId::Linearizable) {
-        PropertyGroup::Linearizability
-    } else {
-        PropertyGroup::Safety
+/// Returns the passes of one case, with the beam passes last.
+fn case_passes(info: &ProtocolInfo, case: usize, goal: Goal, max_states: u32) -> Vec<Pass> {
+    use PassStrategy::{Beam, BreadthFirst};
+    use PropertyGroup::{Linearizability, Liveness, Safety};
+
+    let pass = |group: PropertyGroup, strategy| {
+        let cost = if group == Liveness {
+            LIVENESS_COST_FACTOR
+        } else {
+            1
+        };
+        Pass {
+            case,
+            group,
+            strategy,
+            properties: group.properties(info),
+            max_states: (max_states / cost).max(1),
+        }
     };
-    Pass::new(group, requested.strategy, properties, max_states)
+    let mut passes = match goal {
+        Goal::Any | Goal::Safety => {
+            let mut passes = vec![
+                pass(Safety, BreadthFirst),
+                pass(Linearizability, BreadthFirst),
+            ];
+            passes.extend((goal == Goal::Any).then(|| pass(Liveness, BreadthFirst)));
+            passes.extend([pass(Safety, Beam), pass(Linearizability, Beam)]);
+            passes
+        }
+        // A beam has the same size whatever history it tracks, so one pass checks both groups.
+        Goal::DeepSafety if !Linearizability.properties(info).is_empty() => {
+            let mut both = pass(Linearizability, Beam);
+            both.properties.extend(Safety.properties(info));
+            vec![both]
+        }
+        Goal::DeepSafety => vec![pass(Safety, Beam)],
+        Goal::Liveness => vec![pass(Liveness, BreadthFirst)],
+    };
+    passes.retain(|pass| pass.properties.iter().any(|id| is_falsifiable(id.kind())));
+    passes
 }
 
 /// Returns the guaranteed safety and liveness properties that no pass checks.

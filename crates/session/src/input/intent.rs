@@ -301,7 +301,7 @@ pub enum Intent {
     /// Reloads into the new version.
     InstallUpdate,
     Download(DownloadIntent),
-    /// Reports the result of a background job.
+    /// Reports the result of a background job, or of one slice of a resumable job.
     JobEnded(JobId, Box<JobResult>),
     /// Closes the toast with this id.
     CloseToast(u32),

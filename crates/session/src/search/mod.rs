@@ -1,31 +1,26 @@
-//! Counterexample search. The model checker runs in workers; this module tracks their progress.
+//! Counterexample search. The model checker runs as a resumable job; this module tracks its progress.
 //!
 //! A search is limited by its *bounds*: a budget for each kind of fault, and limits on states and memory.
-//! A counterexample's *symptom* is the violation that appears when it is replayed.
 
 pub mod labels;
 mod replay;
 pub mod state;
-mod verify_program;
 
 use std::rc::Rc;
 
 use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_run::Run;
-use quorate_run::search::{MEGABYTE, SearchJob, Symptom};
-use quorate_run::worker_protocol::{FromWorker, ToWorker};
+use quorate_run::search::{Coverage, MEGABYTE, SearchJob, Workload};
+use quorate_sim::scenario::Scenario;
 
-use crate::{BrowserEffect, ToastKind};
+use crate::jobs::{Job, JobId, JobIds, JobOutput, JobResult};
+use crate::{ActiveRun, BrowserEffect, ToastKind};
 pub use replay::CounterexampleReplay;
 use state::{SearchState, SearchStatus};
-pub use verify_program::Verification;
-use verify_program::WorkerResult;
 
-/// The number of the worker that runs a single search. Only program verification uses several.
-const SEARCH_WORKER: usize = 0;
-
-/// A command from the user, or a message from a worker.
+/// A command from the user.
 #[derive(Clone, PartialEq, Debug)]
 pub enum SearchIntent {
     Open,
@@ -39,7 +34,7 @@ pub enum SearchIntent {
     SetMaxMegabytes(u32),
     /// Starts searching within the current bounds.
     Start,
-    /// Runs several searches on the Python protocol in the editor, and replays the first
+    /// Searches the Python protocol in the editor with the default workload, and replays the first
     /// counterexample.
     VerifyProgram,
     Pause,
@@ -55,45 +50,58 @@ pub enum SearchIntent {
     Replay(usize),
     /// Goes to the run that was searched.
     GoToSearchedRun,
-    /// A message from the worker with this number.
-    WorkerMessage(usize, FromWorker),
 }
 
 /// A result of the search that affects other features.
 pub(crate) enum SearchEvent {
     /// A notification, to be shown as a toast unless the search dialog is open.
     Notice(ToastKind, LocalizedMsg),
-    /// The Python protocol in the editor has a counterexample, which is now first in the list of
-    /// results. Holds its symptom if it can be replayed. The caller replays the counterexample and
-    /// then calls [`SearchController::finish_verification`].
-    Refuted(Option<Symptom>),
+    /// A search that was started from the editor has ended with a counterexample, which should now
+    /// be replayed.
+    ProgramRefuted,
 }
 
+#[derive(Default)]
 pub struct SearchController {
     state: Rc<SearchState>,
-    verification: Verification,
-    /// The message to send as soon as the worker is ready.
-    pending: Option<ToWorker>,
-    /// The number of searches that may run in parallel.
-    max_workers: usize,
+    /// The job of the search, until it ends.
+    job: Option<JobId>,
+    /// The search was started from the editor, and the program has not changed since.
+    is_for_editor: bool,
 }
 
 impl SearchController {
-    pub(crate) fn new(cores: usize) -> SearchController {
-        SearchController {
-            state: Rc::default(),
-            verification: Verification::default(),
-            pending: None,
-            max_workers: cores.max(1),
-        }
-    }
-
     pub fn state(&self) -> &Rc<SearchState> {
         &self.state
     }
 
-    pub fn verification(&self) -> &Verification {
-        &self.verification
+    /// Returns `true` while a search that was started from the editor is in progress.
+    pub fn is_verifying_program(&self) -> bool {
+        self.is_for_editor && self.job.is_some()
+    }
+
+    /// Returns the progress or the result of the search, as the editor shows it.
+    pub fn program_status(&self, active: &ActiveRun) -> Option<LocalizedMsg> {
+        let coverage = self.state.coverage.as_ref();
+        let states = labels::format_thousands(coverage.map_or(0, Coverage::states));
+        let states = states.as_str();
+        if self.is_verifying_program() {
+            return Some(msg!("editor.searching", states = states));
+        }
+        if let Some(replay) = program_replay(active) {
+            let symptom = replay.symptom(active.panels.position.at);
+            return Some(
+                symptom.map_or_else(|| msg!("editor.found"), |symptom| symptom.reason.clone()),
+            );
+        }
+        if !self.is_for_editor || !self.state.counterexamples.is_empty() {
+            return None;
+        }
+        Some(if coverage.is_none_or(Coverage::was_cancelled) {
+            msg!("editor.incomplete", states = states)
+        } else {
+            msg!("editor.not_found", states = states)
+        })
     }
 
     /// Returns `true` if the current branch of `run` is the one being searched.
@@ -138,142 +146,132 @@ impl SearchController {
         run: &Run,
         effects: &mut Vec<BrowserEffect>,
     ) -> Result<(), LocalizedMsg> {
-        self.end_workers(effects);
-        let state = self.state_mut();
-        state.configure(run.scenario(), run.position().at, run.current_branch_id())
+        self.cancel_job(effects);
+        self.is_for_editor = false;
+        self.state_mut()
+            .configure(run.scenario(), run.position().at, run.current_branch_id())
     }
 
-    /// Handles the intents that only change the bounds or control the worker.
-    pub(crate) fn control(&mut self, intent: SearchIntent, effects: &mut Vec<BrowserEffect>) {
-        let is_verifying = self.verification.is_running();
-        let state = self.state_mut();
-        match intent {
-            SearchIntent::SetBudget(kind, max) => {
+    /// Handles the intents that only change the bounds or control the job.
+    pub(crate) fn control(
+        &mut self,
+        intent: SearchIntent,
+        job_ids: &mut JobIds,
+        effects: &mut Vec<BrowserEffect>,
+    ) {
+        let state = Rc::make_mut(&mut self.state);
+        match (intent, self.job) {
+            (SearchIntent::SetBudget(kind, max), _) => {
                 state.edit_bounds(|job| job.budgets = job.budgets.with(kind, max));
             }
-            SearchIntent::SetRequests(requests) => {
-                state.edit_bounds(|job| job.extra_requests = requests);
+            (SearchIntent::SetRequests(extra_requests), _) => {
+                state.edit_bounds(|job| job.workload = Workload::Planned { extra_requests });
             }
-            SearchIntent::CheckLiveness(check_liveness) => {
+            (SearchIntent::CheckLiveness(check_liveness), _) => {
                 state.edit_bounds(|job| job.check_liveness = check_liveness);
             }
-            SearchIntent::SetMaxStates(states) => state.edit_bounds(|job| job.max_states = states),
-            SearchIntent::SetMaxMegabytes(max) => {
+            (SearchIntent::SetMaxStates(states), _) => {
+                state.edit_bounds(|job| job.max_states = states)
+            }
+            (SearchIntent::SetMaxMegabytes(max), _) => {
                 state.edit_bounds(|job| job.max_bytes = u64::from(max) * MEGABYTE);
             }
-            SearchIntent::Start => self.start(false, effects),
-            SearchIntent::Retry { lower_limits } => self.start(lower_limits, effects),
-            SearchIntent::Pause => {
-                state.status = SearchStatus::Paused;
-                effects.push(BrowserEffect::PostToWorker(SEARCH_WORKER, ToWorker::Pause));
-            }
-            SearchIntent::Resume => {
+            (SearchIntent::Start, _) => self.start(false, job_ids, effects),
+            (SearchIntent::Retry { lower_limits }, _) => self.start(lower_limits, job_ids, effects),
+            (SearchIntent::Pause, Some(_)) => state.status = SearchStatus::Paused,
+            (SearchIntent::Resume, Some(id)) => {
                 state.resume();
-                effects.push(BrowserEffect::PostToWorker(SEARCH_WORKER, ToWorker::Resume));
+                effects.push(BrowserEffect::ResumeJob(id));
             }
-            SearchIntent::Stop if is_verifying => {
-                self.end_workers(effects);
-                self.verification = Verification::stopped();
-            }
-            // The worker has not started, so there is no coverage to report.
-            SearchIntent::Stop if state.status == SearchStatus::Starting => {
-                state.status = SearchStatus::Configuring;
-                self.end_workers(effects);
-            }
-            SearchIntent::Stop => {
-                effects.push(BrowserEffect::PostToWorker(SEARCH_WORKER, ToWorker::Stop));
-            }
-            SearchIntent::Open
-            | SearchIntent::Close
-            | SearchIntent::VerifyProgram
-            | SearchIntent::Configure
-            | SearchIntent::Replay(_)
-            | SearchIntent::GoToSearchedRun
-            | SearchIntent::WorkerMessage(..) => {}
+            (SearchIntent::Stop, Some(_)) => self.stop(effects),
+            _ => {}
         }
     }
 
-    fn start(&mut self, lower_limits: bool, effects: &mut Vec<BrowserEffect>) {
-        self.end_workers(effects);
-        self.pending = self.state_mut().start(lower_limits);
-        effects.push(BrowserEffect::StartWorker(SEARCH_WORKER));
-    }
-
-    /// Terminates all workers, which frees their memory.
-    fn end_workers(&mut self, effects: &mut Vec<BrowserEffect>) {
-        self.pending = None;
-        if self.verification.is_running() {
-            self.verification = Verification::default();
-        }
-        effects.push(BrowserEffect::TerminateAllWorkers);
-    }
-
-    pub(crate) fn on_worker_message(
+    /// Starts searching the program in `scenario`, discarding any other search.
+    pub(crate) fn verify_program(
         &mut self,
-        worker: usize,
-        message: FromWorker,
+        scenario: &Scenario,
+        job_ids: &mut JobIds,
+        effects: &mut Vec<BrowserEffect>,
+    ) -> Result<(), LocalizedMsg> {
+        let job = SearchJob::with_default_workload(scenario)?;
+        self.state = Rc::new(SearchState::for_job(job)?);
+        self.is_for_editor = true;
+        self.start(false, job_ids, effects);
+        Ok(())
+    }
+
+    /// Ends a search that was started from the editor, because the program or the run has changed.
+    pub(crate) fn end_verification(&mut self, effects: &mut Vec<BrowserEffect>) {
+        if self.is_verifying_program() {
+            self.stop(effects);
+        }
+        self.is_for_editor = false;
+    }
+
+    fn start(
+        &mut self,
+        lower_limits: bool,
+        job_ids: &mut JobIds,
+        effects: &mut Vec<BrowserEffect>,
+    ) {
+        self.cancel_job(effects);
+        let job = self.state_mut().start(lower_limits);
+        self.job = job.map(|job| job_ids.start(Job::Search(job), effects));
+    }
+
+    fn stop(&mut self, effects: &mut Vec<BrowserEffect>) {
+        self.cancel_job(effects);
+        self.state_mut().stop();
+    }
+
+    fn cancel_job(&mut self, effects: &mut Vec<BrowserEffect>) {
+        effects.extend(self.job.take().map(BrowserEffect::CancelJob));
+    }
+
+    pub(crate) fn is_waiting_for(&self, id: JobId) -> bool {
+        self.job == Some(id)
+    }
+
+    /// Handles the result of a slice, and starts the next one unless the search pauses or ends.
+    pub(crate) fn on_slice_ended(
+        &mut self,
+        result: JobResult,
         now_ms: f64,
         effects: &mut Vec<BrowserEffect>,
     ) -> Option<SearchEvent> {
-        if self.verification.is_running() {
-            return self.on_verification_message(worker, message, effects);
+        let state = Rc::make_mut(&mut self.state);
+        let notice = match result {
+            Ok(JobOutput::Search(report)) => state.on_report(*report, now_ms),
+            Ok(_) => return None,
+            Err(error) => Some(state.fail(error.0)),
+        };
+        let is_refuted = self.is_for_editor && !state.counterexamples.is_empty();
+        match state.status {
+            SearchStatus::Finished | SearchStatus::WorkerFailed(_) => self.job = None,
+            _ if is_refuted => self.stop(effects),
+            SearchStatus::Searching => effects.extend(self.job.map(BrowserEffect::ResumeJob)),
+            _ => {}
         }
-        if message == FromWorker::Ready
-            && let Some(pending) = self.pending.take()
-        {
-            effects.push(BrowserEffect::PostToWorker(SEARCH_WORKER, pending));
-        }
-        let notice = self.state.toast_for(&message);
-        if self.state_mut().on_worker_message(message, now_ms) {
-            self.end_workers(effects);
+        if self.is_for_editor {
+            // The editor shows any other outcome itself.
+            return is_refuted.then_some(SearchEvent::ProgramRefuted);
         }
         notice.map(|(kind, text)| SearchEvent::Notice(kind, text))
     }
+}
 
-    fn on_verification_message(
-        &mut self,
-        worker: usize,
-        message: FromWorker,
-        effects: &mut Vec<BrowserEffect>,
-    ) -> Option<SearchEvent> {
-        match self.verification.on_message(worker, message, effects)? {
-            WorkerResult::Ended => {
-                self.verification.schedule(self.max_workers, effects);
-                None
-            }
-            WorkerResult::Found(job, counterexample) => {
-                let scenario = job.scenario().ok();
-                let symptom = scenario.and_then(|scenario| counterexample.replay(scenario));
-                let state = self.state_mut();
-                state.restore(*job, *counterexample);
-                Some(SearchEvent::Refuted(symptom))
-            }
-        }
-    }
+/// Returns the line of the program that caused the violation being replayed.
+pub fn faulty_line(active: &ActiveRun) -> Option<u32> {
+    program_replay(active)?
+        .symptom(active.panels.position.at)?
+        .line
+}
 
-    /// Starts checking the Python protocol in the editor with `jobs`, discarding any other search.
-    pub(crate) fn verify(&mut self, jobs: Vec<SearchJob>, effects: &mut Vec<BrowserEffect>) {
-        self.end_workers(effects);
-        self.state = Rc::default();
-        self.verification = Verification::start(jobs);
-        self.verification.schedule(self.max_workers, effects);
-    }
-
-    /// Ends verification after its first counterexample.
-    pub(crate) fn finish_verification(
-        &mut self,
-        symptom: Option<Symptom>,
-        effects: &mut Vec<BrowserEffect>,
-    ) {
-        self.end_workers(effects);
-        self.verification = Verification::refuted(symptom);
-    }
-
-    /// Discards verification results, because the program or the run has changed.
-    pub(crate) fn reset_verification(&mut self, effects: &mut Vec<BrowserEffect>) {
-        if self.verification.is_running() {
-            self.end_workers(effects);
-        }
-        self.verification = Verification::default();
-    }
+/// Returns the counterexample being replayed, unless the program has been edited since.
+fn program_replay(active: &ActiveRun) -> Option<&CounterexampleReplay> {
+    active
+        .counterexample()
+        .filter(|_| active.editor.draft().is_none())
 }

@@ -7,7 +7,7 @@ use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_run::Run;
-use quorate_run::search::{Counterexample, Schedule, TraceStep};
+use quorate_run::search::{Counterexample, Schedule, Symptom, TraceStep};
 use quorate_run::view_model::{BranchSummary, EventKind, EventSummary, RunPosition};
 use quorate_sim::action::Action;
 
@@ -31,6 +31,7 @@ pub struct CounterexampleReplay {
     captions: Rc<Vec<(Micros, LocalizedMsg)>>,
     /// The playback speed relative to normal. See [`TARGET_STEP_DURATION`].
     speed_factor: f64,
+    symptom: Option<Symptom>,
 }
 
 impl CounterexampleReplay {
@@ -111,6 +112,7 @@ impl CounterexampleReplay {
             captions: Rc::new(captions.collect()),
             speed_factor: (shortest.0 as f64 / TARGET_STEP_DURATION.0 as f64)
                 .clamp(MIN_SPEED_FACTOR, MAX_SPEED_FACTOR),
+            symptom: schedule.symptom.clone(),
         }
     }
 
@@ -134,6 +136,11 @@ impl CounterexampleReplay {
                 Some(description.clone()),
             ),
         }
+    }
+
+    /// Returns the violation, once playback has reached it at time `at`.
+    pub(super) fn symptom(&self, at: Micros) -> Option<&Symptom> {
+        self.symptom.as_ref().filter(|symptom| symptom.at <= at)
     }
 
     /// Returns the factor for the playback speed, which is 1 after the last step.

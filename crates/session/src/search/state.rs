@@ -9,11 +9,11 @@ use quorate_core::msg;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::search::{Counterexample, Coverage, MEGABYTE, SearchJob, SearchProgress};
 use quorate_run::view_model::BranchId;
-use quorate_run::worker_protocol::{FromWorker, ToWorker};
 use quorate_run::{Run, protocol_info};
-use quorate_sim::scenario::Scenario;
+use quorate_sim::scenario::{Scenario, permalink};
 
 use super::labels;
+use crate::jobs::SearchReport;
 use crate::toast::ToastKind;
 
 /// Retrying with lower limits divides the state and memory limits by this.
@@ -57,6 +57,18 @@ pub struct SearchTarget {
 }
 
 impl SearchTarget {
+    /// Returns the target in whose scenario `counterexample` is played.
+    pub(crate) fn for_replay(
+        &self,
+        counterexample: &Counterexample,
+    ) -> Result<SearchTarget, LocalizedMsg> {
+        let mut target = self.clone();
+        if let Some(link) = &counterexample.link {
+            target.scenario = Rc::new(permalink::decode(link)?);
+        }
+        Ok(target)
+    }
+
     /// Finds a branch of `run` that matches the searched scenario up to the start of the search.
     pub(crate) fn find_branch(&self, run: &Run) -> Option<BranchId> {
         let tree = run.to_tree();
@@ -72,7 +84,7 @@ impl SearchTarget {
     }
 }
 
-/// The state of the current search, updated from worker messages.
+/// The state of the current search, updated from the reports of its job.
 #[derive(Clone, PartialEq)]
 pub struct SearchState {
     pub status: SearchStatus,
@@ -85,6 +97,7 @@ pub struct SearchState {
     /// The time in milliseconds and the state count of the last progress report.
     last_sample: Option<(f64, u64)>,
     pub counterexamples: Rc<Vec<Counterexample>>,
+    /// What the search has covered so far.
     pub coverage: Option<Coverage>,
     /// The user has edited the bounds, so they carry over to the next search.
     has_custom_bounds: bool,
@@ -138,22 +151,19 @@ impl SearchState {
         Ok(())
     }
 
-    /// Shows a counterexample that the verification of a program found.
-    pub(crate) fn restore(&mut self, job: SearchJob, counterexample: Counterexample) {
-        let Ok(scenario) = job.scenario() else {
-            return;
-        };
-        let Ok(protocol) = protocol_info(&scenario) else {
-            return;
-        };
-        self.status = SearchStatus::Finished;
-        self.target = Some(SearchTarget {
-            job,
-            scenario: Rc::new(scenario),
-            protocol: Rc::new(protocol),
-            branch: BranchId::default(),
-        });
-        self.counterexamples = Rc::new(vec![counterexample]);
+    /// Prepares the search that `job` describes.
+    pub(crate) fn for_job(job: SearchJob) -> Result<SearchState, LocalizedMsg> {
+        let scenario = job.scenario()?;
+        let protocol = protocol_info(&scenario).map_err(|error| error.into_message())?;
+        Ok(SearchState {
+            target: Some(SearchTarget {
+                job,
+                scenario: Rc::new(scenario),
+                protocol: Rc::new(protocol),
+                branch: BranchId::default(),
+            }),
+            ..SearchState::default()
+        })
     }
 
     /// Edits the bounds. Has no effect once the search has started.
@@ -168,8 +178,8 @@ impl SearchState {
         }
     }
 
-    /// Starts the search. Returns the message to send once the worker is ready.
-    pub(crate) fn start(&mut self, lower_limits: bool) -> Option<ToWorker> {
+    /// Starts the search. Returns the job to run.
+    pub(crate) fn start(&mut self, lower_limits: bool) -> Option<SearchJob> {
         let job = &mut self.target.as_mut()?.job;
         if lower_limits {
             job.max_states = (job.max_states / LIMIT_DIVISOR).max(MIN_STATE_LIMIT);
@@ -180,61 +190,55 @@ impl SearchState {
         (self.progress, self.states_per_second, self.last_sample) = (None, None, None);
         self.counterexamples = Rc::default();
         self.coverage = None;
-        Some(ToWorker::StartSearch(job))
+        Some(job)
     }
 
-    /// Handles a message from the worker. Returns `true` if the worker has finished or failed.
-    pub(crate) fn on_worker_message(&mut self, message: FromWorker, now_ms: f64) -> bool {
-        match message {
-            FromWorker::Ready => self.status = SearchStatus::Searching,
-            // Only the experiments panel requests seed sweeps, so a search never receives this
-            // message.
-            FromWorker::SweepProgress(..) => {}
-            FromWorker::Progress(progress, memory_bytes) => {
-                self.update_speed(progress.total_states, now_ms);
-                self.progress = Some(progress);
-                self.memory_bytes = memory_bytes;
-            }
-            FromWorker::Found(counterexample) => {
-                Rc::make_mut(&mut self.counterexamples).push(counterexample);
-                self.status = SearchStatus::Found;
-            }
-            FromWorker::Done(coverage) => {
-                self.coverage = Some(coverage);
-                self.status = SearchStatus::Finished;
-                return true;
-            }
-            FromWorker::Failed(message) => {
-                self.fail(message);
-                return true;
-            }
+    /// Ends the search early. Before the first report, there is no coverage to show.
+    pub(crate) fn stop(&mut self) {
+        self.status = match self.coverage {
+            Some(_) => SearchStatus::Finished,
+            None => SearchStatus::Configuring,
+        };
+    }
+
+    /// Applies the report of a slice. Returns the toast to show while the dialog is closed, if any.
+    pub(crate) fn on_report(
+        &mut self,
+        report: SearchReport,
+        now_ms: f64,
+    ) -> Option<(ToastKind, LocalizedMsg)> {
+        self.update_speed(report.coverage.states(), now_ms);
+        self.progress = report.progress.or(self.progress);
+        self.memory_bytes = report.memory_bytes;
+        self.coverage = Some(report.coverage);
+        let violated = report.counterexamples.last().map(|found| found.property);
+        if report.is_done {
+            self.status = SearchStatus::Finished;
+        } else if violated.is_some() {
+            self.status = SearchStatus::Found;
+        } else if self.status == SearchStatus::Starting {
+            self.status = SearchStatus::Searching;
         }
-        false
+        let Some(violated) = violated else {
+            return report
+                .is_done
+                .then(|| (ToastKind::Info, msg!("search.done.announce")));
+        };
+        Rc::make_mut(&mut self.counterexamples).extend(report.counterexamples);
+        let property = labels::property_name(&self.target.as_ref()?.protocol, violated);
+        Some((
+            ToastKind::Violation,
+            msg!("search.found.announce", property = property),
+        ))
     }
 
-    /// Returns the toast to show for `message` while the dialog is closed, if any.
-    pub(crate) fn toast_for(&self, message: &FromWorker) -> Option<(ToastKind, LocalizedMsg)> {
-        match message {
-            FromWorker::Found(counterexample) => {
-                let property =
-                    labels::property_name(&self.target.as_ref()?.protocol, counterexample.property);
-                Some((
-                    ToastKind::Violation,
-                    msg!("search.found.announce", property = property),
-                ))
-            }
-            FromWorker::Done(_) => Some((ToastKind::Info, msg!("search.done.announce"))),
-            FromWorker::Failed(_) => Some((ToastKind::Error, msg!("search.failed"))),
-            FromWorker::Ready | FromWorker::Progress(..) | FromWorker::SweepProgress(..) => None,
-        }
-    }
-
-    pub(crate) fn fail(&mut self, message: String) {
-        let had_started = self.status != SearchStatus::Starting;
+    /// Records that the worker has failed. Returns the toast to show while the dialog is closed.
+    pub(crate) fn fail(&mut self, message: String) -> (ToastKind, LocalizedMsg) {
         self.status = SearchStatus::WorkerFailed(WorkerFailure {
-            had_started,
+            had_started: self.coverage.is_some(),
             message,
         });
+        (ToastKind::Error, msg!("search.failed"))
     }
 
     fn update_speed(&mut self, states: u64, now_ms: f64) {
@@ -272,8 +276,9 @@ impl SearchState {
 
 #[cfg(test)]
 mod tests {
+    use quorate_check::cluster::budgets::Budgets;
     use quorate_core::key;
-    use quorate_run::search::{PassStrategy, PropertyGroup};
+    use quorate_run::search::{PassReport, PassStrategy, PropertyGroup, StopReason, Workload};
     use quorate_sim::scenario::catalog;
 
     use super::*;
@@ -287,20 +292,28 @@ mod tests {
         state
     }
 
-    fn progress(total_states: u64) -> FromWorker {
-        let progress = SearchProgress {
+    fn report(states: u32) -> SearchReport {
+        let pass = PassReport {
             group: PropertyGroup::Safety,
             strategy: PassStrategy::BreadthFirst,
-            pass: 1,
-            pass_count: 3,
-            states: total_states as u32,
-            max_states: 1_000_000,
-            frontier: 5,
+            states,
             depth: 3,
-            total_states,
-            bytes: 0,
+            stop_reason: StopReason::Cancelled,
         };
-        FromWorker::Progress(progress, 64 * MEGABYTE)
+        SearchReport {
+            progress: None,
+            memory_bytes: 64 * MEGABYTE,
+            counterexamples: Vec::new(),
+            coverage: Coverage {
+                passes: vec![pass],
+                budgets: Budgets::NONE,
+                exhausted_budgets: Vec::new(),
+                unchecked: Vec::new(),
+                ignored_actions: 0,
+                decided: None,
+            },
+            is_done: false,
+        }
     }
 
     #[test]
@@ -335,15 +348,14 @@ mod tests {
     #[test]
     fn running_search_measures_speed_and_locks_bounds() {
         let mut state = configured_search();
-        assert!(matches!(state.start(false), Some(ToWorker::StartSearch(_))));
+        assert!(state.start(false).is_some());
         assert_eq!(state.status, SearchStatus::Starting);
-        assert!(!state.on_worker_message(FromWorker::Ready, 0.0));
-        state.on_worker_message(progress(0), 100.0);
-        state.on_worker_message(progress(50_000), 350.0);
+        state.on_report(report(0), 100.0);
+        state.on_report(report(50_000), 350.0);
         assert_eq!(state.states_per_second, Some(200_000));
         // Time spent paused does not lower the measured speed.
         state.resume();
-        state.on_worker_message(progress(50_010), 60_000.0);
+        state.on_report(report(50_010), 60_000.0);
         assert_eq!(state.states_per_second, Some(200_000));
         assert_eq!(state.status, SearchStatus::Searching);
         // The bounds cannot change during a search.
@@ -353,7 +365,7 @@ mod tests {
             .expect("the search is configured")
             .job
             .clone();
-        state.edit_bounds(|job| job.extra_requests = 4);
+        state.edit_bounds(|job| job.workload = Workload::Default);
         assert_eq!(
             state.target.as_ref().expect("the search is configured").job,
             before
@@ -377,19 +389,14 @@ mod tests {
             .job
             .max_states;
         state.start(true);
-        state.on_worker_message(FromWorker::Ready, 0.0);
-        assert!(state.on_worker_message(FromWorker::Failed("no memory".to_owned()), 1.0));
+        assert_eq!(state.on_report(report(0), 0.0), None);
+        let (kind, text) = state.fail("no memory".to_owned());
         let crash = WorkerFailure {
             had_started: true,
             message: "no memory".to_owned(),
         };
         assert_eq!(state.status, SearchStatus::WorkerFailed(crash));
-        let failed = FromWorker::Failed("no memory".to_owned());
-        let (kind, text) = state
-            .toast_for(&failed)
-            .expect("a worker failure produces a toast");
         assert_eq!((kind, text.key), (ToastKind::Error, key!("search.failed")));
-        assert_eq!(state.toast_for(&progress(5)), None);
         let lowered_limit = state
             .target
             .as_ref()

@@ -10,6 +10,8 @@ impl Session {
             .is_some_and(|check| check.is_waiting_for(id))
         {
             self.on_check_ended(id, result);
+        } else if self.search.is_waiting_for(id) {
+            self.on_search_slice_ended(result);
         } else if self.grading.is_waiting_for(id) {
             self.on_submission_graded(id, result);
         } else if let Some(job) = self.practice_jobs.finish(id) {

@@ -55,7 +55,7 @@ impl Session {
             playback: Playback::default(),
             presentation: Presentation::default(),
             preferences: Preferences::new(params.lang, params.theme, params.reduced_motion),
-            search: SearchController::new(params.cores),
+            search: SearchController::default(),
             job_ids: JobIds::default(),
             practice_jobs: RunningJobs::default(),
             files: FileState::default(),

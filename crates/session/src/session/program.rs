@@ -169,7 +169,7 @@ impl Session {
         } else {
             active.editor.edit(text);
         }
-        self.search.reset_verification(&mut self.effects);
+        self.search.end_verification(&mut self.effects);
     }
 
     /// Restarts the run with the program in the editor.

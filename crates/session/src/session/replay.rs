@@ -8,7 +8,6 @@ use quorate_core::msg;
 use quorate_run::{Replay, ReplayOutcome};
 
 use super::Session;
-use crate::search::SearchIntent;
 use crate::{Intent, ToastKind};
 
 impl Session {
@@ -64,6 +63,5 @@ pub(super) fn interrupts_replay(intent: &Intent) -> bool {
             | Intent::ExpandTimeline(_)
             | Intent::CloseToast(_)
             | Intent::UpdateAvailable
-            | Intent::Search(SearchIntent::WorkerMessage(..))
     )
 }

@@ -10,13 +10,13 @@ use std::rc::Rc;
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_run::search::verification_jobs;
 use quorate_sim::scenario::file::ScenarioFile;
 use quorate_sim::scenario::{Scenario, catalog};
 
 use super::Session;
 use crate::active_run::compare::{with_extra_node_if_valid, with_setup};
 use crate::files::OpenedScenario;
+use crate::jobs::JobResult;
 use crate::search::state::SearchTarget;
 use crate::search::{CounterexampleReplay, SearchEvent, SearchIntent};
 use crate::{ActiveRun, Announcement, BrowserEffect, Intent, Modal, Panel, Selection, Side, View};
@@ -36,7 +36,7 @@ impl Session {
         }
         self.history
             .park(std::mem::replace(&mut self.active_run, next));
-        self.search.reset_verification(&mut self.effects);
+        self.search.end_verification(&mut self.effects);
         self.select_program_version();
         self.toasts.clear();
         self.effects.push(BrowserEffect::RunReplaced);
@@ -225,45 +225,43 @@ impl Session {
                     self.go_to_searched_run(&target)?;
                 }
             }
-            SearchIntent::WorkerMessage(worker, message) => {
-                let now_ms = (self.clock)();
-                let search = &mut self.search;
-                let event = search.on_worker_message(worker, message, now_ms, effects);
-                self.on_search_event(event)?;
-            }
-            _ => self.search.control(intent, effects),
+            _ => self.search.control(intent, &mut self.job_ids, effects),
         }
         Ok(())
     }
 
-    fn on_search_event(&mut self, event: Option<SearchEvent>) -> Result<(), LocalizedMsg> {
-        match event {
+    pub(super) fn on_search_slice_ended(&mut self, result: JobResult) {
+        let now_ms = (self.clock)();
+        match self
+            .search
+            .on_slice_ended(result, now_ms, &mut self.effects)
+        {
             Some(SearchEvent::Notice(kind, text)) if self.modal != Modal::Search => {
                 let open = Some((key!("search.show"), Intent::Search(SearchIntent::Open)));
                 self.toasts.add(kind, text, open);
             }
-            Some(SearchEvent::Refuted(symptom)) => {
+            Some(SearchEvent::ProgramRefuted) => {
                 self.cancel_replay();
-                // A counterexample that cannot be replayed is listed in the dialog instead.
-                self.modal.set_open(Modal::Search, symptom.is_none());
-                let replayed = self.replay_counterexample(0);
-                self.search.finish_verification(symptom, &mut self.effects);
-                replayed?;
+                // Playing the counterexample closes the dialog. If it cannot be played, the dialog
+                // lists its steps instead.
+                self.modal.set_open(Modal::Search, true);
+                if let Err(error) = self.replay_counterexample(0) {
+                    self.toasts.error(error);
+                }
             }
             Some(SearchEvent::Notice(..)) | None => {}
         }
-        Ok(())
     }
 
     fn verify_program(&mut self) -> Result<(), LocalizedMsg> {
         if self.active_run.editor.is_pending() {
             self.run_draft();
         }
-        let jobs = verification_jobs(&self.active_run.initial_scenario)?;
         self.active_run.playing = false;
         self.modal.close(Modal::Search);
-        self.search.verify(jobs, &mut self.effects);
-        Ok(())
+        let scenario = &self.active_run.initial_scenario;
+        self.search
+            .verify_program(scenario, &mut self.job_ids, &mut self.effects)
     }
 
     /// Plays a counterexample as a new branch of the run it was found in.
@@ -277,6 +275,7 @@ impl Session {
         let Some(schedule) = &counterexample.schedule else {
             return Ok(());
         };
+        let target = &target.for_replay(counterexample)?;
         self.go_to_searched_run(target)?;
         let (lang, active) = (self.preferences.lang(), &mut self.active_run);
         let replay = CounterexampleReplay::add_as_branch(

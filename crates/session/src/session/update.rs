@@ -90,11 +90,7 @@ impl Session {
             self.refresh();
             return;
         }
-        let is_background = matches!(
-            intent,
-            Intent::UpdateAvailable | Intent::Search(SearchIntent::WorkerMessage(..))
-        );
-        if !is_background && !matches!(intent, Intent::CloseToast(_)) {
+        if !matches!(intent, Intent::UpdateAvailable | Intent::CloseToast(_)) {
             self.menu = None;
         }
         if self.download.must_wait(&intent) {

@@ -45,8 +45,6 @@ pub struct StartupParams {
     pub lang: Lang,
     pub theme: Theme,
     pub reduced_motion: bool,
-    /// The number of searches that may run in parallel.
-    pub cores: usize,
     pub storage: Rc<dyn Storage>,
     pub decode_gbk: DecodeGbk,
     pub clock: Clock,

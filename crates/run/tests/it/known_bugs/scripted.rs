@@ -3,7 +3,7 @@
 
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::params::ParamValue;
-use quorate_run::search::{CounterexampleSearch, SearchJob, verification_jobs};
+use quorate_run::search::{CounterexampleSearch, SearchJob};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::catalog::{BUILT_IN_SCENARIOS, by_id, default_for_protocol};
 use quorate_test_support::{list_repo_dir, par_map, read_repo_file, tier};
@@ -15,23 +15,18 @@ fn first_violation(id: &str) -> Option<PropertyId> {
 }
 
 fn first_violation_in(scenario: &Scenario, id: &str) -> Option<PropertyId> {
-    for job in verification_jobs(scenario).expect("the program is valid") {
-        // Liveness checks simulate a fair execution from each state, so they get a smaller limit.
-        let max_states = match job.single_pass {
-            _ if job.check_liveness => 6_000,
-            Some(_) => job.max_states,
-            None => 40_000,
-        };
-        let mut search =
-            CounterexampleSearch::new(SearchJob { max_states, ..job }).expect("the job is valid");
-        while !search.is_done() {
-            if let Some(counterexample) = search.run_for(1_000).into_iter().next() {
-                assert!(
-                    counterexample.schedule.is_some(),
-                    "{id}: the counterexample does not replay"
-                );
-                return Some(counterexample.property);
-            }
+    let job = SearchJob::with_default_workload(scenario).expect("the program is valid");
+    let mut search = CounterexampleSearch::new(job).expect("the job is valid");
+    while !search.is_done() {
+        if let Some(counterexample) = search.run_for(1_000).into_iter().next() {
+            let symptom = counterexample
+                .schedule
+                .and_then(|schedule| schedule.symptom);
+            assert!(
+                symptom.is_some(),
+                "{id}: the counterexample does not replay"
+            );
+            return Some(counterexample.property);
         }
     }
     None
@@ -96,7 +91,7 @@ fn buggy_examples_violate_the_expected_property() {
         .iter()
         .filter(|entry| entry.id.starts_with("python-"));
     assert_eq!(examples.count(), expected.len() + CORRECT_EXAMPLES.len());
-    // Liveness is searched last, after all safety searches have been exhausted.
+    // Liveness is searched only after several safety passes.
     let selected = expected
         .into_iter()
         .filter(|&(_, property)| tier::is_soak() || property != PropertyId::RequestsAnswered);

@@ -8,10 +8,9 @@ use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::search::{
     Counterexample, CounterexampleSearch, Coverage, PassStrategy, PropertyGroup, SearchJob,
-    StopReason, TraceStep,
+    StopReason, TraceStep, Workload,
 };
 use quorate_run::view_model::{BranchId, PropertyStatus};
-use quorate_run::worker_protocol::{self, FromWorker, ToWorker};
 use quorate_run::{Run, open};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::{Scenario, catalog, permalink};
@@ -247,7 +246,7 @@ fn coverage_reports_whether_search_was_exhaustive() {
     });
     let small = SearchJob {
         budgets: Budgets::NONE.with(BudgetKind::Kill, 1),
-        extra_requests: 0,
+        workload: Workload::Planned { extra_requests: 0 },
         ..job(&scenario, millis(400))
     };
     let (counterexamples, coverage) = run_search(&small);
@@ -292,7 +291,7 @@ fn twins_of_crashed_or_paused_node_take_no_steps() {
         scenario.schedule.splice(0..0, faults);
         let (_, coverage) = run_search(&SearchJob {
             budgets,
-            extra_requests: 0,
+            workload: Workload::Planned { extra_requests: 0 },
             ..job(&scenario, millis(400))
         });
         coverage.passes[0].states
@@ -322,7 +321,7 @@ fn coverage_lists_unchecked_properties() {
 }
 
 #[test]
-fn search_stops_on_request_or_at_memory_limit() {
+fn coverage_reports_unfinished_passes_and_the_memory_limit() {
     let scenario = two_writers("vote", 5, &[], &[]);
     let mut search =
         CounterexampleSearch::new(job(&scenario, Micros::ZERO)).expect("the job is valid");
@@ -331,11 +330,10 @@ fn search_stops_on_request_or_at_memory_limit() {
     let progress = search.progress().expect("the search is running");
     assert!(progress.states > 500 && progress.frontier > 0);
     assert_eq!((progress.pass, progress.pass_count), (1, 3));
-    search.stop(StopReason::Cancelled);
-    assert!(search.is_done() && search.run_for(1).is_empty());
     let coverage = search.coverage();
     assert!(coverage.was_cancelled() && !coverage.is_complete());
     assert_eq!(coverage.passes.len(), 3);
+    assert_eq!(coverage.states(), u64::from(progress.states));
 
     let (_, coverage) = run_search(&SearchJob {
         max_bytes: 1 << 20,
@@ -356,33 +354,26 @@ fn job_with_invalid_link_is_rejected() {
     }
 }
 
+/// With R + W = N, a read can miss a completed write. No planned request shows that.
 #[test]
-fn worker_messages_round_trip() {
-    let scenario = two_writers(
-        "vote",
-        4,
-        &[("mode", "leaderless")],
-        &["count_replies_only"],
-    );
-    let job = job(&scenario, Micros::ZERO);
-    let (counterexamples, coverage) = run_search(&job);
-    let sent = ToWorker::StartSearch(job);
-    assert_eq!(
-        worker_protocol::from_bytes(&worker_protocol::to_bytes(&sent)),
-        Some(sent)
-    );
-    for sent in [
-        FromWorker::Ready,
-        FromWorker::Found(counterexamples[0].clone()),
-        FromWorker::Done(coverage),
-    ] {
-        assert_eq!(
-            worker_protocol::from_bytes(&worker_protocol::to_bytes(&sent)),
-            Some(sent)
-        );
+fn default_workload_finds_stale_read_in_built_in_protocol() {
+    let mut scenario = catalog::default_for_protocol("register");
+    for (name, value) in [("nodes", 3), ("replicas", 3), ("read", 1), ("write", 2)] {
+        scenario.set_param(name, ParamValue::Number(value));
     }
-    assert_eq!(worker_protocol::from_bytes::<FromWorker>(&[250]), None);
-    assert_eq!(worker_protocol::from_bytes::<FromWorker>(&[0, 0]), None);
+    scenario.schedule.clear();
+    let job = SearchJob::with_default_workload(&scenario).expect("the scenario is valid");
+    let mut search = CounterexampleSearch::new(job).expect("the job is valid");
+    let mut found = Vec::new();
+    while found.is_empty() && !search.is_done() {
+        found = search.run_for(1_000);
+    }
+    let found = found.first().expect("a counterexample is found");
+    assert_eq!(
+        (found.property, &found.link),
+        (PropertyId::Linearizable, &None)
+    );
+    assert_replays(&scenario, Micros::ZERO, found);
 }
 
 #[test]

@@ -23,6 +23,7 @@ mod replay;
 mod rules_tab;
 mod runs;
 mod sandbox;
+mod search;
 mod slides;
 mod task_checks;
 mod two_tabs;

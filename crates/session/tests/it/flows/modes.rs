@@ -8,9 +8,8 @@ use std::rc::Rc;
 use quorate_core::ids::NodeId;
 use quorate_course::lecture;
 use quorate_protocol_api::view_model::NodeStatus;
-use quorate_run::worker_protocol::FromWorker;
 use quorate_session::files::FilesIntent;
-use quorate_session::search::SearchIntent;
+use quorate_session::jobs::{JobError, JobId};
 use quorate_session::{Intent, Menu, Modal, PendingTool, PointerMode, Selection, Tool};
 
 use super::user::open_with_query;
@@ -62,10 +61,8 @@ fn intro_resumes_after_intersection_overlay() {
 fn background_events_leave_a_menu_open() {
     let mut user = super::user::open_with_query(&[("view", "explore")]);
     user.dispatch(Intent::Menu(Some(Menu::Main)));
-    user.dispatch(Intent::Search(SearchIntent::WorkerMessage(
-        0,
-        FromWorker::Ready,
-    )));
+    let failure = Box::new(Err(JobError(String::new())));
+    user.dispatch(Intent::JobEnded(JobId::default(), failure));
     user.dispatch(Intent::UpdateAvailable);
     assert_eq!(user.session.menu(), Some(Menu::Main));
 }

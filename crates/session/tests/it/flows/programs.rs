@@ -5,64 +5,19 @@ use std::rc::Rc;
 use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
 use quorate_protocol_api::PropertyId;
-use quorate_protocol_api::params::ParamValue;
-use quorate_run::search::CounterexampleSearch;
 use quorate_run::view_model::PropertyStatus;
-use quorate_run::worker_protocol::{FromWorker, ToWorker};
+use quorate_session::Intent;
 use quorate_session::files::FilesIntent;
 use quorate_session::program::missing_handler_warning;
 use quorate_session::search::SearchIntent;
-use quorate_session::{BrowserEffect, Intent};
 use quorate_sim::scenario::catalog;
 
+use crate::flows::search::SearchWorker;
 use crate::flows::user::{Launch, MemoryStorage, TestUser, open_with_query};
-
-/// Executes the session's worker effects with the real model checker until no work remains.
-fn run_workers(user: &mut TestUser) {
-    let mut workers = Vec::new();
-    loop {
-        let effects = std::mem::take(&mut user.effects);
-        let mut replies = Vec::new();
-        for effect in effects {
-            match effect {
-                BrowserEffect::StartWorker(id) => {
-                    workers.push(id);
-                    assert!(workers.len() <= 2, "more workers than cores");
-                    replies.push((id, FromWorker::Ready));
-                }
-                BrowserEffect::TerminateWorker(id) => workers.retain(|worker| *worker != id),
-                BrowserEffect::TerminateAllWorkers => workers.clear(),
-                BrowserEffect::PostToWorker(id, ToWorker::StartSearch(job)) => {
-                    let mut search = CounterexampleSearch::new(job).expect("the job is valid");
-                    let mut found = None;
-                    while found.is_none() && !search.is_done() {
-                        found = search.run_for(1_000).into_iter().next();
-                    }
-                    let reply = match found {
-                        Some(counterexample) => FromWorker::Found(counterexample),
-                        None => FromWorker::Done(search.coverage()),
-                    };
-                    replies.push((id, reply));
-                }
-                _ => {}
-            }
-        }
-        if replies.is_empty() {
-            return;
-        }
-        for (id, reply) in replies {
-            // A terminated worker sends no more messages.
-            if workers.contains(&id) && !user.effects.contains(&BrowserEffect::TerminateAllWorkers)
-            {
-                user.dispatch(Intent::Search(SearchIntent::WorkerMessage(id, reply)));
-            }
-        }
-    }
-}
 
 fn verification_status(user: &TestUser) -> LocalizedMsg {
     let session = &user.session;
-    let status = session.search().verification().status(session.active_run());
+    let status = session.search().program_status(session.active_run());
     status.expect("verification has a status")
 }
 
@@ -105,7 +60,7 @@ fn edited_program_runs_and_verification_finds_counterexample() {
 
     // Verification finds a counterexample and replays it.
     user.dispatch(Intent::Search(SearchIntent::VerifyProgram));
-    run_workers(&mut user);
+    SearchWorker::start(&mut user).run(&mut user);
     let status = verification_status(&user);
     assert_eq!(status.key, key!("editor.found"));
     user.wait_for("the linearizability violation", |session| {
@@ -123,11 +78,7 @@ fn edited_program_runs_and_verification_finds_counterexample() {
         key!("violation.with_stored_values"),
         "{status:?}"
     );
-    let line = user
-        .session
-        .search()
-        .verification()
-        .faulty_line(user.session.active_run())
+    let line = quorate_session::search::faulty_line(user.session.active_run())
         .expect("the faulty line is known");
     let line = slow_program.lines().nth(line as usize - 1);
     assert_eq!(line.map(str::trim), Some("return self.disk.get(key)"));
@@ -140,28 +91,10 @@ fn edited_program_runs_and_verification_finds_counterexample() {
     assert!(
         user.session
             .search()
-            .verification()
-            .status(user.session.active_run())
+            .program_status(user.session.active_run())
             .is_none()
             && user.session.active_run().counterexample().is_none()
     );
-}
-
-#[test]
-fn worker_failure_does_not_stop_other_searches() {
-    let mut scenario = catalog::default_for_protocol("python");
-    scenario
-        .params
-        .insert("nodes".to_owned(), ParamValue::Number(1));
-    let mut user = open_with_query(&[]);
-    user.dispatch(Intent::OpenScenario(Rc::new(scenario)));
-    user.dispatch(Intent::Search(SearchIntent::VerifyProgram));
-    let failure = FromWorker::Failed("out of memory".to_owned());
-    user.dispatch(Intent::Search(SearchIntent::WorkerMessage(0, failure)));
-    assert!(user.session.search().verification().is_running());
-    run_workers(&mut user);
-    let status = verification_status(&user);
-    assert_eq!(status.key, key!("editor.incomplete"));
 }
 
 #[test]

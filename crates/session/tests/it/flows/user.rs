@@ -8,7 +8,7 @@ use quorate_core::i18n::{Lang, TextKey};
 use quorate_core::ids::Micros;
 use quorate_protocol_api::view_model::NodeStatus;
 use quorate_run::worker_protocol::{from_bytes, to_bytes};
-use quorate_session::jobs::{Job, JobId, JobOutput};
+use quorate_session::jobs::{Job, JobId, JobOutput, JobResult, JobRunner};
 use quorate_session::navigation::parse_query;
 use quorate_session::share::embed::EmbedConfig;
 use quorate_session::share::url::UrlFragment;
@@ -109,7 +109,6 @@ impl Launch<'_> {
             lang: Lang::En,
             theme: Theme::Auto,
             reduced_motion: false,
-            cores: 2,
             storage: self.storage.clone(),
             decode_gbk,
             clock: || NOW_MS.replace(NOW_MS.get() + MS_PER_CLOCK_READING.get()),
@@ -163,7 +162,13 @@ pub fn open_example_run() -> TestUser {
 /// Runs a job as a worker does, with the request and the reply encoded.
 pub fn run_job(job: &Job) -> JobOutput {
     let job: Job = from_bytes(&to_bytes(job)).expect("a job can be decoded");
-    from_bytes(&to_bytes(&job.run())).expect("a job's output can be decoded")
+    transmit(&JobRunner::new(|| 0).start(job))
+}
+
+/// Returns the output of a successful job as the page receives it.
+pub fn transmit(result: &JobResult) -> JobOutput {
+    let result: JobResult = from_bytes(&to_bytes(result)).expect("a job's result can be decoded");
+    result.expect("the job succeeds")
 }
 
 impl TestUser {

@@ -94,11 +94,11 @@ fn run_queries(session: &Session) {
         active.position.failed_assertions(),
         session.closing_lecture(),
         active.comparison.differences(&active.panels.cluster),
-        session.search().verification().faulty_line(active),
+        quorate_session::search::faulty_line(active),
         active.next_value(),
         active.position.next(),
     ));
-    if let Some(message) = session.search().verification().status(active) {
+    if let Some(message) = session.search().program_status(active) {
         check_message(session, &message);
     }
     if let Some(check) = active

@@ -193,11 +193,7 @@ impl Driver {
         if let Some(before) = before {
             before.check_reloaded(&self.session);
         }
-        // A reload terminates all workers.
-        [BrowserEffect::TerminateAllWorkers]
-            .into_iter()
-            .chain(effects)
-            .collect()
+        effects
     }
 }
 
@@ -233,7 +229,6 @@ fn start_session(
         lang: Lang::En,
         theme: Theme::Auto,
         reduced_motion: start.reduced_motion,
-        cores: 2,
         storage: storage.clone(),
         decode_gbk,
         clock: read_clock,

@@ -6,7 +6,6 @@ use quorate_course::practice::Topic;
 use quorate_homework::task;
 use quorate_session::jobs::{Job, JobId};
 use quorate_session::playback::speed::Speed;
-use quorate_session::search::SearchIntent;
 use quorate_session::share::embed::{EmbedCommand, EmbedConfig};
 use quorate_session::share::url::UrlFragment;
 use quorate_session::{BrowserEffect, Intent, Session, View};
@@ -98,15 +97,18 @@ impl<'a> Generator<'a> {
 
     pub fn observe(&mut self, effects: Vec<BrowserEffect>) {
         for effect in effects {
+            self.workers.apply(&effect);
             match effect {
                 BrowserEffect::Fetch(path) => self.pending_fetch = Some(path),
                 BrowserEffect::CopyToClipboard { link, .. } => self.last_link = Some(link),
-                BrowserEffect::StartJob(id, job) => self.pending_jobs.push((id, *job)),
+                BrowserEffect::StartJob(id, job) if !job.is_resumable() => {
+                    self.pending_jobs.push((id, *job))
+                }
                 // The result of a canceled job may already be on its way.
                 BrowserEffect::CancelJob(id) if !self.one_in(10) => {
                     self.pending_jobs.retain(|(pending, _)| *pending != id);
                 }
-                effect => self.workers.apply(effect),
+                _ => {}
             }
         }
     }
@@ -157,8 +159,8 @@ impl<'a> Generator<'a> {
             return file.expect("only files of the corpus are fetched").open();
         }
         if !self.workers.active().is_empty() && self.bool() {
-            let (id, message) = self.worker_reply();
-            return Step::Intent(Intent::Search(SearchIntent::WorkerMessage(id, message)));
+            let (id, result) = self.search_result();
+            return Step::Intent(Intent::JobEnded(id, result));
         }
         if !self.pending_jobs.is_empty() && self.bool() {
             let (id, result) = self.job_result();

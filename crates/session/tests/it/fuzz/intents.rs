@@ -313,7 +313,6 @@ impl Generator<'_> {
     }
 
     fn search_intent(&mut self, session: &Session) -> SearchIntent {
-        let reply;
         any_variant!(self, SearchIntent {
             2 => Open,
             5 => Close,
@@ -331,7 +330,6 @@ impl Generator<'_> {
             1 => Retry { lower_limits: self.bool() },
             4 => Replay(self.index(session.search().state().counterexamples.len())),
             1 => GoToSearchedRun,
-            1 => WorkerMessage({ reply = self.worker_reply(); reply.0 }, reply.1),
         })
     }
 

@@ -18,7 +18,7 @@ const JOBS_PER_SUCCESS: usize = 2;
 fn is_fast(job: &Job) -> bool {
     match job {
         Job::Check(program, _) | Job::Grade(program) => program.task == task::all()[0].id,
-        Job::Practice(_) => true,
+        Job::Practice(_) | Job::Search(_) | Job::Sweep(..) => true,
     }
 }
 
@@ -40,6 +40,17 @@ impl Generator<'_> {
             contents: Ok(self.program().as_bytes().to_vec()),
         });
         Ok(files.collect())
+    }
+
+    /// Runs a slice of an active search, whose worker occasionally crashes.
+    pub fn search_result(&mut self) -> (JobId, Box<JobResult>) {
+        let active = self.workers.active();
+        let id = *self.pick(&active);
+        let result = self.workers.run_slice(id);
+        if self.one_in(25) {
+            return (id, Box::new(Err(JobError("out of memory".to_owned()))));
+        }
+        (id, Box::new(result))
     }
 
     /// Ends one of the pending jobs, or an unknown job if there is none.

@@ -16,7 +16,6 @@ mod values;
 mod workers;
 
 use quorate_session::Intent;
-use quorate_session::search::SearchIntent;
 use quorate_test_support::{par_map, tier};
 
 use corpus::Corpus;
@@ -56,19 +55,21 @@ fn replay(start: &Start, steps: &[Step]) -> Option<Panic> {
         let mut workers = Workers::default();
         for step in steps {
             for effect in driver.take_effects() {
-                workers.apply(effect);
+                workers.apply(&effect);
             }
-            if let Step::Intent(Intent::Search(SearchIntent::WorkerMessage(id, _))) = step
+            if let Step::Intent(Intent::JobEnded(id, _)) = step
                 && workers.active().contains(id)
             {
-                workers.next_message(*id);
+                workers.run_slice(*id).ok();
             }
             driver.run(step.clone());
         }
         for effect in driver.take_effects() {
-            workers.apply(effect);
+            workers.apply(&effect);
         }
-        workers.run_to_completion();
+        for id in workers.active() {
+            workers.run_slice(id).ok();
+        }
     })
 }
 

@@ -9,7 +9,6 @@ use quorate_course::lecture::{self, Slide, SlideContent};
 use quorate_protocol_api::params::{ParamKind, ParamValue};
 use quorate_protocol_api::rules::Rule;
 use quorate_run::view_model::{BranchId, MessageId};
-use quorate_run::worker_protocol::FromWorker;
 use quorate_session::{Selection, Session};
 use quorate_sim::action::{Action, LinkOverride, MessageKey};
 use quorate_sim::scenario::Scenario;
@@ -233,20 +232,5 @@ impl<'a> Generator<'a> {
             };
         }
         Box::new(slide)
-    }
-
-    /// Returns the next message of a running worker, which occasionally crashes instead.
-    pub fn worker_reply(&mut self) -> (usize, FromWorker) {
-        let active = self.workers.active();
-        if active.is_empty() {
-            // No worker is running, so return the only message that is not a reply to a request of
-            // the session.
-            return (0, FromWorker::SweepProgress(Vec::new(), 0));
-        }
-        let id = *self.pick(&active);
-        if self.one_in(25) {
-            return (id, FromWorker::Failed("out of memory".to_owned()));
-        }
-        (id, self.workers.next_message(id))
     }
 }

@@ -1,108 +1,67 @@
 //! Simulated search workers. They run the real model checker, but only for a few states.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::BTreeMap;
 
-use quorate_run::search::{CounterexampleSearch, StopReason};
-use quorate_run::worker_protocol::{FromWorker, ToWorker};
+use quorate_run::Deadline;
+use quorate_run::search::SearchJob;
 use quorate_session::BrowserEffect;
+use quorate_session::jobs::{Job, JobId, JobOutput, JobResult, JobRunner};
 
-const STATES_PER_SLICE: u64 = 40;
-const MAX_SLICES: u32 = 3;
-
-#[derive(Default)]
-pub struct Workers(BTreeMap<usize, Worker>);
+const MAX_STATES_PER_PASS: u32 = 40;
 
 #[derive(Default)]
+pub struct Workers(BTreeMap<JobId, Worker>);
+
 struct Worker {
-    search: Option<CounterexampleSearch>,
-    /// The number of slices of work done so far.
-    slices: u32,
-    paused: bool,
-    /// Messages that the worker has yet to send.
-    outbox: VecDeque<FromWorker>,
+    runner: JobRunner,
+    /// The search, until it is set up.
+    job: Option<SearchJob>,
+    is_suspended: bool,
 }
 
 impl Workers {
-    pub fn apply(&mut self, effect: BrowserEffect) {
+    pub fn apply(&mut self, effect: &BrowserEffect) {
         match effect {
-            BrowserEffect::StartWorker(id) => {
-                let mut worker = Worker::default();
-                worker.outbox.push_back(FromWorker::Ready);
-                self.0.insert(id, worker);
-            }
-            BrowserEffect::PostToWorker(id, message) => {
-                if let Some(worker) = self.0.get_mut(&id) {
-                    worker.receive(message);
+            BrowserEffect::StartJob(id, job) => {
+                if let Job::Search(job) = &**job {
+                    let worker = Worker {
+                        runner: JobRunner::new(|| 0),
+                        job: Some(SearchJob {
+                            max_states: MAX_STATES_PER_PASS,
+                            ..job.clone()
+                        }),
+                        is_suspended: false,
+                    };
+                    self.0.insert(*id, worker);
                 }
             }
-            BrowserEffect::TerminateWorker(id) => drop(self.0.remove(&id)),
-            BrowserEffect::TerminateAllWorkers => self.0.clear(),
+            BrowserEffect::ResumeJob(id) => {
+                if let Some(worker) = self.0.get_mut(id) {
+                    worker.is_suspended = false;
+                }
+            }
+            BrowserEffect::CancelJob(id) => drop(self.0.remove(id)),
             _ => {}
         }
     }
 
-    /// Returns the ids of the workers that have something to send or to do.
-    pub fn active(&self) -> Vec<usize> {
-        let active = self.0.iter().filter(|(_, worker)| {
-            !worker.outbox.is_empty() || (worker.search.is_some() && !worker.paused)
-        });
+    /// Returns the jobs that have a slice to run.
+    pub fn active(&self) -> Vec<JobId> {
+        let active = self.0.iter().filter(|(_, worker)| !worker.is_suspended);
         active.map(|(id, _)| *id).collect()
     }
 
-    /// Returns the next message of an active worker.
-    pub fn next_message(&mut self, id: usize) -> FromWorker {
-        let worker = self.0.get_mut(&id).expect("the worker is active");
-        while worker.outbox.is_empty() {
-            worker.run_slice();
+    /// Runs the next slice of an active job.
+    pub fn run_slice(&mut self, id: JobId) -> JobResult {
+        let mut worker = self.0.remove(&id).expect("the job is active");
+        let result = match worker.job.take() {
+            Some(job) => worker.runner.start(Job::Search(job)),
+            None => worker.runner.resume(Deadline::NEVER),
+        };
+        if result.as_ref().is_ok_and(JobOutput::is_partial) {
+            worker.is_suspended = true;
+            self.0.insert(id, worker);
         }
-        worker.outbox.pop_front().expect("the outbox is not empty")
-    }
-
-    /// Runs every worker until it has finished or paused, and discards its messages.
-    pub fn run_to_completion(&mut self) {
-        while let Some(&id) = self.active().first() {
-            self.next_message(id);
-        }
-    }
-}
-
-impl Worker {
-    fn receive(&mut self, message: ToWorker) {
-        match message {
-            ToWorker::StartSearch(job) => match CounterexampleSearch::new(job) {
-                Ok(search) => self.search = Some(search),
-                Err(error) => self
-                    .outbox
-                    .push_back(FromWorker::Failed(format!("{error:?}"))),
-            },
-            ToWorker::Pause => self.paused = true,
-            ToWorker::Resume => self.paused = false,
-            ToWorker::Stop => self.finish(),
-            ToWorker::Sweep(..) => panic!("the session does not start sweeps"),
-        }
-    }
-
-    fn run_slice(&mut self) {
-        let search = self.search.as_mut().expect("the worker is searching");
-        let counterexamples = search.run_for(STATES_PER_SLICE);
-        self.slices += 1;
-        self.paused = !counterexamples.is_empty();
-        let progress = search.progress();
-        self.outbox
-            .extend(progress.map(|progress| FromWorker::Progress(progress, 0)));
-        self.outbox
-            .extend(counterexamples.into_iter().map(FromWorker::Found));
-        if search.is_done() || self.slices >= MAX_SLICES {
-            self.finish();
-        }
-    }
-
-    fn finish(&mut self) {
-        if let Some(mut search) = self.search.take() {
-            if !search.is_done() {
-                search.stop(StopReason::Cancelled);
-            }
-            self.outbox.push_back(FromWorker::Done(search.coverage()));
-        }
+        result
     }
 }

@@ -62,7 +62,6 @@ pub fn open_with_query(query: &[(&str, &str)]) -> Session {
         lang: Lang::En,
         theme: Theme::Auto,
         reduced_motion: false,
-        cores: 1,
         storage: Rc::new(NullStorage),
         decode_gbk: |_| None,
         clock: || NOW_MS.get(),

@@ -1,0 +1,311 @@
+//! The client requests with which a protocol is model checked.
+//!
+//! A workload consists of one or more *cases*, each with its own requests and faults, because a bug
+//! is often visible only to a client that contacts a particular node.
+
+use crate::any::AnyProtocol;
+use quorate_check::cluster::budgets::{BudgetKind, Budgets};
+use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::op::{Command, Key};
+use quorate_protocol_api::Protocol as _;
+use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::params::ParamValue;
+use quorate_sim::action::{Action, TimedAction};
+use quorate_sim::scenario::Scenario;
+use serde::{Deserialize, Serialize};
+
+use super::job::{SearchJob, actions_after};
+use crate::protocol_info;
+
+/// A planned workload is padded to this many requests, because most bugs need two requests that
+/// interact.
+const MIN_REQUESTS: usize = 2;
+
+/// Enough timeouts for a protocol that waits a fixed number of times to give up waiting.
+const MANY_TIMEOUTS: u8 = 50;
+
+const KEY: Key = Key(0);
+const READ: Command = Command::Read { key: KEY };
+const CLIENT_A: u8 = 0;
+const CLIENT_B: u8 = 1;
+
+/// The parameter that makes clients retry their writes, if the protocol has it.
+const RETRY_PARAM: &str = "retry_writes";
+
+/// The requests that the clients issue after the start of a search.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub enum Workload {
+    /// The scheduled requests, and this many more from each client.
+    Planned { extra_requests: u8 },
+    /// Short sequences of the commands that the protocol supports, each with a few of the allowed
+    /// faults. They replace the scheduled requests.
+    Default,
+}
+
+/// The requests and faults that some of a search's passes explore.
+pub(super) struct Case {
+    /// The job's scenario with the case's requests.
+    pub scenario: Scenario,
+    pub budgets: Budgets,
+    pub goal: Goal,
+}
+
+/// The kind of bug that a case is meant to expose.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Goal {
+    Any,
+    Safety,
+    /// A safety violation that takes too many steps for breadth-first search.
+    DeepSafety,
+    Liveness,
+}
+
+/// A client, the node that it contacts, and its command.
+type Request = (u8, u8, Command);
+
+impl Workload {
+    /// Returns the planned workload with enough extra requests to reach [`MIN_REQUESTS`].
+    pub(super) fn padded(scenario: &Scenario, start_time: Micros) -> Workload {
+        let requests =
+            actions_after(scenario, start_time).filter(|entry| entry.action.as_request().is_some());
+        let missing = MIN_REQUESTS.saturating_sub(requests.count());
+        Workload::Planned {
+            extra_requests: missing.div_ceil(usize::from(scenario.clients.count)) as u8,
+        }
+    }
+}
+
+/// Returns the cases of the job's workload. `scenario` and `protocol` are those of the job.
+pub(super) fn cases(job: &SearchJob, scenario: &Scenario, protocol: &AnyProtocol) -> Vec<Case> {
+    match job.workload {
+        Workload::Planned { extra_requests } => {
+            vec![planned_case(job, scenario, protocol, extra_requests)]
+        }
+        Workload::Default => {
+            let params = protocol_info(scenario).map_or_else(|_| Vec::new(), |info| info.params);
+            let has_retry_param = params.iter().any(|param| param.id == RETRY_PARAM);
+            let instantiate = |case: DefaultCase| case.instantiate(job, scenario, has_retry_param);
+            default_cases(protocol)
+                .into_iter()
+                .map(instantiate)
+                .collect()
+        }
+    }
+}
+
+/// Returns budgets that allow all faults of the default workload.
+pub(super) fn default_workload_budgets() -> Budgets {
+    one_restart().with(BudgetKind::Timeout, MANY_TIMEOUTS)
+}
+
+fn one_crash() -> Budgets {
+    Budgets::NONE.with(BudgetKind::Kill, 1)
+}
+
+fn one_restart() -> Budgets {
+    one_crash().with(BudgetKind::Restart, 1)
+}
+
+/// Appends the first extra request of every client to the schedule, then the second, and so on.
+fn planned_case(
+    job: &SearchJob,
+    scenario: &Scenario,
+    protocol: &AnyProtocol,
+    extra_requests: u8,
+) -> Case {
+    let mut scenario = scenario.clone();
+    let supports_read = protocol.info().supports_read;
+    let written = scenario.schedule.iter().filter_map(written_value);
+    let mut value = written.max().unwrap_or(0);
+    // The model checker uses only the order of the requests, not their times.
+    let earliest = job.start_time.saturating_add(Micros(1));
+    let last = scenario.schedule.last();
+    let at = last.map_or(earliest, |last| last.at.max(earliest));
+    for round in 0..extra_requests {
+        // One client writes and the rest read, since two readers can contradict each other.
+        let writer = round % scenario.clients.count.max(2);
+        for client in (0..scenario.clients.count).map(ClientId) {
+            let command = if supports_read && client.0 != writer {
+                READ
+            } else {
+                value = value.saturating_add(1);
+                write(value)
+            };
+            let action = Action::Request {
+                client,
+                node: None,
+                command,
+            };
+            scenario.schedule.push(TimedAction { at, action });
+        }
+    }
+    Case {
+        scenario,
+        budgets: job.budgets,
+        goal: Goal::Any,
+    }
+}
+
+fn write(value: u32) -> Command {
+    Command::Write { key: KEY, value }
+}
+
+fn written_value(entry: &TimedAction) -> Option<u32> {
+    match entry.action.as_request()? {
+        (.., Command::Write { value, .. }) => Some(value),
+        _ => None,
+    }
+}
+
+/// A case of the default workload, before it is fitted to a job.
+struct DefaultCase {
+    goal: Goal,
+    budgets: Budgets,
+    requests: Vec<Request>,
+}
+
+/// Returns the cases that apply to the protocol, fastest first.
+fn default_cases(protocol: &AnyProtocol) -> Vec<DefaultCase> {
+    let info = protocol.info();
+    let (first, last) = (0, protocol.size() - 1);
+    // A node other than the first, if there is one.
+    let second = last.min(1);
+    let timeouts = |count| Budgets::NONE.with(BudgetKind::Timeout, count);
+    let restart_and_timeouts = |count| one_restart().with(BudgetKind::Timeout, count);
+    let mut cases = Vec::new();
+    let mut add = |goal, budgets, requests: &[Request]| {
+        let mut requests = requests.to_vec();
+        requests.retain(|(.., command)| info.supports_read || *command != READ);
+        cases.push(DefaultCase {
+            goal,
+            budgets,
+            requests,
+        });
+    };
+
+    let swap = |to| Command::CompareAndSwap {
+        key: KEY,
+        from: None,
+        to,
+    };
+    let append = |digit| Command::Append { key: KEY, digit };
+    let competing = |a, b| {
+        [
+            (CLIENT_A, first, a),
+            (CLIENT_B, last, b),
+            (CLIENT_A, first, READ),
+        ]
+    };
+    if info.supports_swap {
+        add(Goal::Safety, timeouts(1), &competing(swap(4), swap(7)));
+    }
+    if info.supports_append {
+        add(Goal::Safety, timeouts(1), &competing(append(4), append(7)));
+    }
+    if !protocol.capabilities().accepts_writes {
+        // Elections need timeouts, and fail when a restarted node forgets its state.
+        add(Goal::Safety, restart_and_timeouts(4), &[]);
+        add(Goal::DeepSafety, timeouts(MANY_TIMEOUTS), &[]);
+        return cases;
+    }
+
+    let a_writes = |value| (CLIENT_A, first, write(value));
+    let b_writes = |node, value| (CLIENT_B, node, write(value));
+    let a_reads = |node| (CLIENT_A, node, READ);
+    let b_reads = |node| (CLIENT_B, node, READ);
+    if info.supports_read {
+        // A read returns the new value, and a later read the old one.
+        let requests = [a_writes(4), b_reads(second), b_reads(last)];
+        add(Goal::Safety, timeouts(1), &requests);
+        // Two concurrent writers, each of which then reads.
+        let requests = [
+            a_writes(7),
+            b_writes(second, 4),
+            a_reads(first),
+            b_reads(last),
+        ];
+        add(Goal::Safety, Budgets::NONE, &requests);
+        // A node misses a write or forgets it on restart.
+        let requests = [a_writes(4), a_writes(7), b_reads(second)];
+        add(Goal::Safety, one_restart(), &requests);
+    }
+    let requests = [a_writes(4), b_writes(last, 7), b_reads(second)];
+    add(Goal::Safety, restart_and_timeouts(2), &requests[..2]);
+    // Clients are answered while one node is down.
+    add(Goal::Liveness, one_crash(), &[a_writes(4), b_reads(second)]);
+    // A node waits for a fixed number of timeouts, and then assumes that all messages have arrived.
+    add(Goal::DeepSafety, timeouts(MANY_TIMEOUTS), &requests);
+    // Concurrent requests at one node, whose handlers interleave.
+    let requests = [
+        a_writes(4),
+        b_writes(first, 7),
+        a_reads(second),
+        b_reads(last),
+    ];
+    add(Goal::DeepSafety, restart_and_timeouts(2), &requests);
+    if info.supports_read {
+        // A new leader may be unaware of earlier writes.
+        let requests = [a_writes(4), a_reads(second), b_reads(last)];
+        let failover = one_crash().with(BudgetKind::Timeout, 4);
+        add(Goal::DeepSafety, failover, &requests[..2]);
+        add(Goal::DeepSafety, timeouts(MANY_TIMEOUTS), &requests);
+    }
+    cases
+}
+
+impl DefaultCase {
+    fn instantiate(self, job: &SearchJob, scenario: &Scenario, has_retry_param: bool) -> Case {
+        let mut scenario = scenario.clone();
+        scenario.schedule.retain(|entry| entry.at <= job.start_time);
+        for ((client, node, command), millis) in self.requests.into_iter().zip(1..) {
+            scenario.schedule.push(TimedAction {
+                at: job.start_time.saturating_add(Micros::from_millis(millis)),
+                action: Action::Request {
+                    client: ClientId(client % scenario.clients.count),
+                    node: Some(NodeId(node)),
+                    command,
+                },
+            });
+        }
+        // Liveness needs clients that retry. For safety they must not, because a retried write
+        // counts as two writes.
+        scenario.params.remove(RETRY_PARAM);
+        if self.goal == Goal::Liveness && has_retry_param {
+            scenario.set_param(RETRY_PARAM, ParamValue::switch(true));
+        }
+        let allowed = |budgets: Budgets, kind| {
+            budgets.with(kind, self.budgets.get(kind).min(job.budgets.get(kind)))
+        };
+        Case {
+            scenario,
+            budgets: BudgetKind::ALL.into_iter().fold(Budgets::NONE, allowed),
+            goal: self.goal,
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate_sim::scenario::catalog;
+
+    use super::*;
+    use crate::build_protocol;
+
+    #[test]
+    fn planned_workload_is_padded_to_two_requests() {
+        let scenario = catalog::default_scenario();
+        assert_eq!(
+            Workload::padded(&scenario, Micros::ZERO),
+            Workload::Planned { extra_requests: 1 },
+            "the schedule has one request"
+        );
+        let late = Micros::from_millis(1_000);
+        let job = SearchJob::for_scenario(&scenario, late).expect("the scenario is valid");
+        let protocol = build_protocol(&scenario).expect("the scenario is valid");
+        let cases = cases(&job, &scenario, &protocol);
+        let values: Vec<u32> = actions_after(&cases[0].scenario, late)
+            .filter_map(written_value)
+            .collect();
+        assert_eq!(values, [8, 9]);
+    }
+}

@@ -1,0 +1,204 @@
+//! Running, pausing and stopping a counterexample search, from its dialog and from the editor.
+
+use std::rc::Rc;
+
+use quorate_core::i18n::TextKey;
+use quorate_core::key;
+use quorate_run::Deadline;
+use quorate_run::search::StopReason;
+use quorate_session::jobs::{Job, JobError, JobId, JobResult, JobRunner};
+use quorate_session::search::SearchIntent;
+use quorate_session::search::state::{SearchState, SearchStatus};
+use quorate_session::{BrowserEffect, Intent};
+use quorate_sim::scenario::catalog;
+
+use crate::flows::user::{TestUser, open_with_query, transmit};
+
+/// A worker that runs the session's search with the real model checker.
+pub struct SearchWorker {
+    id: JobId,
+    runner: JobRunner,
+}
+
+impl SearchWorker {
+    /// Sets up the search that the session has started.
+    pub fn start(user: &mut TestUser) -> SearchWorker {
+        SearchWorker::start_with(user, JobRunner::new(|| 0), u32::MAX)
+    }
+
+    fn start_with(user: &mut TestUser, mut runner: JobRunner, max_states: u32) -> SearchWorker {
+        let Some((id, Job::Search(mut job))) = user.take_jobs().pop() else {
+            panic!("no search was started");
+        };
+        job.max_states = job.max_states.min(max_states);
+        let result = runner.start(Job::Search(job));
+        let worker = SearchWorker { id, runner };
+        worker.report(user, &result);
+        worker
+    }
+
+    /// Runs slices for as long as the session asks for them.
+    pub fn run(&mut self, user: &mut TestUser) {
+        while self.is_resumed(user) {
+            self.run_slice(user, Deadline::NEVER);
+        }
+    }
+
+    /// Returns whether the session has asked for a slice since the last call.
+    fn is_resumed(&self, user: &mut TestUser) -> bool {
+        std::mem::take(&mut user.effects).contains(&BrowserEffect::ResumeJob(self.id))
+    }
+
+    fn run_slice(&mut self, user: &mut TestUser, deadline: Deadline) {
+        let result = self.runner.resume(deadline);
+        self.report(user, &result);
+    }
+
+    fn report(&self, user: &mut TestUser, result: &JobResult) {
+        user.dispatch(Intent::JobEnded(self.id, Box::new(Ok(transmit(result)))));
+    }
+
+    fn crash(&self, user: &mut TestUser) {
+        let error = JobError("out of memory".to_owned());
+        user.dispatch(Intent::JobEnded(self.id, Box::new(Err(error))));
+    }
+}
+
+fn open_scenario(id: &str) -> TestUser {
+    let mut user = open_with_query(&[]);
+    let scenario = catalog::by_id(id).expect("the scenario is built in");
+    user.dispatch(Intent::OpenScenario(Rc::new(scenario)));
+    user
+}
+
+fn send(user: &mut TestUser, intent: SearchIntent) {
+    user.dispatch(Intent::Search(intent));
+}
+
+/// Starts searching a run that has counterexamples.
+fn start_in_dialog() -> TestUser {
+    let mut user = open_scenario("vote-count-replies-only-leaderless");
+    user.dispatch(Intent::GoToStart);
+    send(&mut user, SearchIntent::Open);
+    send(&mut user, SearchIntent::Start);
+    user
+}
+
+fn start_in_editor(id: &str) -> TestUser {
+    let mut user = open_scenario(id);
+    send(&mut user, SearchIntent::VerifyProgram);
+    user
+}
+
+fn state(user: &TestUser) -> &SearchState {
+    user.session.search().state()
+}
+
+fn program_status(user: &TestUser) -> Option<TextKey> {
+    let session = &user.session;
+    Some(session.search().program_status(session.active_run())?.key)
+}
+
+#[test]
+fn search_waits_while_paused_and_at_a_counterexample() {
+    let mut user = start_in_dialog();
+    let mut worker = SearchWorker::start(&mut user);
+    assert!(worker.is_resumed(&mut user));
+    send(&mut user, SearchIntent::Pause);
+    worker.run_slice(&mut user, Deadline::after(-1.0, || 0.0));
+    assert_eq!(state(&user).status, SearchStatus::Paused);
+    assert!(!worker.is_resumed(&mut user));
+
+    send(&mut user, SearchIntent::Resume);
+    worker.run(&mut user);
+    assert_eq!(state(&user).status, SearchStatus::Found);
+
+    send(&mut user, SearchIntent::Stop);
+    assert!(user.effects.contains(&BrowserEffect::CancelJob(worker.id)));
+    assert_eq!(state(&user).status, SearchStatus::Finished);
+    let coverage = state(&user).coverage.as_ref().expect("the search has run");
+    assert!(coverage.was_cancelled() && coverage.states() > 0);
+}
+
+#[test]
+fn failed_worker_keeps_the_run_and_the_counterexamples() {
+    let mut user = start_in_dialog();
+    let hash = user.hash();
+    let mut worker = SearchWorker::start(&mut user);
+    worker.run(&mut user);
+    send(&mut user, SearchIntent::Resume);
+    send(&mut user, SearchIntent::Close);
+    worker.crash(&mut user);
+    assert_eq!(user.toast_key(), Some(key!("search.failed")));
+    assert_eq!(user.hash(), hash);
+    send(&mut user, SearchIntent::Replay(0));
+    assert!(user.session.active_run().counterexample().is_some());
+}
+
+#[test]
+fn result_of_a_replaced_search_is_ignored() {
+    let mut user = start_in_dialog();
+    let old_worker = SearchWorker::start(&mut user);
+    send(&mut user, SearchIntent::Start);
+    old_worker.crash(&mut user);
+    assert_eq!(state(&user).status, SearchStatus::Starting);
+}
+
+#[test]
+fn search_ends_when_its_worker_exceeds_the_memory_limit() {
+    let mut user = start_in_dialog();
+    SearchWorker::start_with(&mut user, JobRunner::new(|| u64::MAX), u32::MAX);
+    assert_eq!(state(&user).status, SearchStatus::Finished);
+    let coverage = state(&user)
+        .coverage
+        .as_ref()
+        .expect("the search has ended");
+    assert_eq!(coverage.passes[0].stop_reason, StopReason::MemoryLimit);
+}
+
+#[test]
+fn editor_reports_no_counterexample_only_for_a_finished_search() {
+    let mut user = start_in_editor("python-abd");
+    assert_eq!(program_status(&user), Some(key!("editor.searching")));
+    SearchWorker::start(&mut user).crash(&mut user);
+    assert_eq!(program_status(&user), Some(key!("editor.incomplete")));
+
+    send(&mut user, SearchIntent::VerifyProgram);
+    SearchWorker::start(&mut user);
+    send(&mut user, SearchIntent::Stop);
+    assert_eq!(program_status(&user), Some(key!("editor.incomplete")));
+
+    send(&mut user, SearchIntent::VerifyProgram);
+    SearchWorker::start_with(&mut user, JobRunner::new(|| 0), 100).run(&mut user);
+    assert_eq!(program_status(&user), Some(key!("editor.not_found")));
+}
+
+#[test]
+fn editing_the_program_cancels_its_search() {
+    let mut user = start_in_editor("python-abd");
+    let worker = SearchWorker::start(&mut user);
+    user.dispatch(Intent::EditProgram("class Node:".into()));
+    assert!(user.effects.contains(&BrowserEffect::CancelJob(worker.id)));
+    assert_eq!(program_status(&user), None);
+}
+
+/// The example's clients retry writes, which the default workload turns off to check safety.
+#[test]
+fn counterexample_is_played_with_the_parameters_that_it_was_found_with() {
+    let mut user = start_in_editor("python-majority-write");
+    SearchWorker::start(&mut user).run(&mut user);
+    let found = &state(&user).counterexamples[0];
+    assert!(found.link.is_some());
+    let schedule = found.schedule.clone().expect("the steps can be scheduled");
+    user.dispatch(Intent::GoToTime(schedule.until));
+    assert!(
+        !user
+            .session
+            .active_run()
+            .run()
+            .scenario()
+            .params
+            .contains_key("retry_writes")
+    );
+    assert_eq!(user.hash(), schedule.hash);
+}
