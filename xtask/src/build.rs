@@ -6,7 +6,9 @@ use anyhow::Result;
 use xshell::{Cmd, Shell, cmd};
 
 use crate::step::step;
-use crate::{external_content, one_file, paths, service_worker, stylesheets, tools};
+use crate::{
+    bindgen_wrapper, external_content, one_file, paths, service_worker, stylesheets, tools,
+};
 
 /// Everything that can affect the contents of `dist/`.
 const INPUTS: [&str; 10] = [
@@ -92,8 +94,10 @@ pub fn trunk<'a>(sh: &'a Shell, subcommand: &str, mode: TrunkMode) -> Result<Cmd
     let mut tool_dirs = Vec::new();
     if mode == TrunkMode::Release {
         tool_dirs.push(tools::wasm_opt(sh)?);
+        tool_dirs.push(bindgen_wrapper::install(sh)?);
     }
-    tool_dirs.push(tools::wasm_bindgen(sh)?);
+    let wasm_bindgen = tools::wasm_bindgen(sh)?;
+    tool_dirs.push(wasm_bindgen.clone());
     tools::fetch_crates(sh)?;
 
     let release = (mode == TrunkMode::Release).then_some("--release");
@@ -102,6 +106,7 @@ pub fn trunk<'a>(sh: &'a Shell, subcommand: &str, mode: TrunkMode) -> Result<Cmd
     Ok(cmd!(sh, "{trunk} {subcommand} {release...} {no_color...}")
         .env_remove("NO_COLOR")
         .env("PATH", paths::search_path_with(&tool_dirs)?)
+        .env(bindgen_wrapper::REAL_DIR_VARIABLE, wasm_bindgen)
         .env("TRUNK_OFFLINE", "true")
         .env("TRUNK_SKIP_VERSION_CHECK", "true"))
 }

@@ -8,6 +8,7 @@
 mod bench;
 mod bench_grading;
 mod bench_targets;
+mod bindgen_wrapper;
 mod build;
 #[cfg(test)]
 mod doc_links;
@@ -61,7 +62,12 @@ enum Task {
 }
 
 fn main() -> ExitCode {
-    run(Task::parse()).unwrap_or_else(|error| {
+    let result = if bindgen_wrapper::is_running() {
+        bindgen_wrapper::run().map(|()| ExitCode::SUCCESS)
+    } else {
+        run(Task::parse())
+    };
+    result.unwrap_or_else(|error| {
         print_error(&error);
         ExitCode::FAILURE
     })
