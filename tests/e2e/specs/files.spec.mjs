@@ -40,7 +40,7 @@ async function dragFile(page, text, eventTypes = ["dragenter", "dragover", "drop
 function readInvalidFiles() {
   // A file is a string or a list of parts, where a part is a string or `[string, repetitions]`.
   const expand = (part) => (Array.isArray(part) ? part[0].repeat(part[1]) : part);
-  const lines = readRepositoryFile("tests/fixtures/malformed_files.jsonl").trim().split("\n");
+  const lines = readRepositoryFile("crates/test-support/fixtures/malformed_files.jsonl").trim().split("\n");
   return lines
     .map((line) => JSON.parse(line))
     .map(({ file, error }) => ({ text: Array.isArray(file) ? file.map(expand).join("") : file, error }));
