@@ -8,7 +8,7 @@ const EXAMPLE: &str = r#"{
   "format": "quorate-progress",
   "version": 2,
   "student": "张三",
-  "lessons": ["replication", "partitions"],
+  "lessons": ["partitions", "replication"],
   "resume_at": "even-cluster-sizes/2",
   "solved_tasks": ["durability"],
   "programs": {"durability": "x = 1\n"},
