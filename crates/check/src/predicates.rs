@@ -50,10 +50,10 @@ pub(crate) fn preserves(content: SlotContent, decided: LogCommand) -> bool {
 }
 
 /// Returns a quorum that could overwrite a decided value because none of its members stores it.
-/// The survival property holds for the value if there is no such quorum.
+/// The durability property holds for the value if there is no such quorum.
 ///
 /// Properties only constrain honest nodes, so Byzantine nodes are never part of the quorum.
-pub(crate) fn survival_violation<P: Protocol>(
+pub(crate) fn durability_violation<P: Protocol>(
     protocol: &P,
     membership: Option<Membership>,
     holders: NodeSet,
@@ -106,7 +106,7 @@ mod tests {
         byzantine: &[u8],
     ) -> Option<NodeSet> {
         let protocol = Paxos { servers: 5 };
-        survival_violation(
+        durability_violation(
             &protocol,
             membership,
             node_set(holders),
@@ -115,7 +115,7 @@ mod tests {
     }
 
     #[test]
-    fn value_on_minority_violates_survival() {
+    fn value_on_minority_violates_durability() {
         assert_eq!(
             overwriting_quorum(None, &[0, 1], &[]),
             Some(node_set(&[2, 3, 4]))

@@ -1,4 +1,4 @@
-//! Runtime monitor for safety properties: agreement, survival of decided values, election safety
+//! Runtime monitor for safety properties: agreement, durability of decided values, election safety
 //! and protocol-specific invariants.
 //!
 //! A decided value *survives* as long as every quorum contains a node that stores it durably.
@@ -23,7 +23,7 @@ pub use self::monitored_run::MonitoredRun;
 use self::unordered_write::locate_write;
 pub use self::violation::{Decision, Violation, ViolationKind};
 use crate::bounded_map::BoundedMap;
-use crate::predicates::{Membership, divergent_replicas, preserves, survival_violation};
+use crate::predicates::{Membership, divergent_replicas, durability_violation, preserves};
 
 #[derive(Clone, PartialEq, Debug)]
 struct DecidedSlot {
@@ -279,7 +279,7 @@ impl Monitor {
                 holders,
             },
         );
-        self.check_survival(world, slot);
+        self.check_durability(world, slot);
     }
 
     /// Records what a node durably stores for a slot.
@@ -300,7 +300,7 @@ impl Monitor {
             decision.holders.remove(node);
         }
         if decision.holders != previous_holders {
-            self.check_survival(world, slot);
+            self.check_durability(world, slot);
         }
     }
 
@@ -352,16 +352,16 @@ impl Monitor {
         }
         self.membership = Some(membership);
         for slot in self.decided.keys_from(0) {
-            self.check_survival(world, slot);
+            self.check_durability(world, slot);
         }
     }
 
-    fn check_survival<P: Protocol>(&mut self, world: &World<P>, slot: Slot) {
+    fn check_durability<P: Protocol>(&mut self, world: &World<P>, slot: Slot) {
         let Some(decision) = self.decided.get(slot) else {
             return;
         };
         let holders = decision.holders;
-        let Some(quorum) = survival_violation(
+        let Some(quorum) = durability_violation(
             &*world.protocol,
             self.membership,
             holders,

@@ -51,7 +51,7 @@ fn read(node: u8) -> (Command, Option<NodeId>) {
     (Command::Read { key: X }, Some(NodeId(node)))
 }
 
-/// Explores until both agreement and survival are violated, or no states are left. Returns the
+/// Explores until both agreement and durability are violated, or no states are left. Returns the
 /// violated properties.
 fn explore(
     config: Config,

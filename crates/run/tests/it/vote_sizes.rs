@@ -137,14 +137,14 @@ fn each_threshold_requires_its_vote_count() {
             }
             // Below a majority, a committed value can be lost with a minority of the nodes.
             let safe = quorum_size >= majority(7);
-            let survival = property_status(
+            let durability = property_status(
                 &run_with_crashes(&scenario, crashed),
                 PropertyId::DecisionDurability,
             );
             assert_eq!(
-                survival == PropertyStatus::Holds,
+                durability == PropertyStatus::Holds,
                 safe,
-                "{name}: {survival:?}"
+                "{name}: {durability:?}"
             );
         }
     }
