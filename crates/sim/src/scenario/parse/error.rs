@@ -50,7 +50,12 @@ fn mismatch(problem: &str, expected: &str) -> LocalizedMsg {
         return msg!("file.unknown_variant", found = found, known = known());
     }
     // Serde describes these by their Rust types, which mean nothing to the file's author.
+    let integer = |max: u64| msg!("file.expected_integer", max = max.to_string());
     match expected {
+        "u8" => integer(u8::MAX.into()),
+        "u16" => integer(u16::MAX.into()),
+        "u32" => integer(u32::MAX.into()),
+        "u64" => integer(u64::MAX),
         "unit" => msg!("file.variant_takes_no_value"),
         "newtype variant" | "struct variant" => msg!("file.variant_needs_value"),
         _ if expected.starts_with("struct ") => msg!("file.expected_object"),
