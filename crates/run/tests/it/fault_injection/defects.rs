@@ -72,7 +72,7 @@ fn defects() -> Vec<Defect> {
         register_rule("partial_write_fails", &[0]),
         register_rule("no_version_check", &[4]),
         weak_register("disjoint quorums", Register { read_quorum: 1, write_quorum: 2, ..atomic }, &[1]),
-        weak_register("no write-back", Register { write_back: false, ..atomic }, &[0]),
+        weak_register("no write-back", Register { write_back: false, ..atomic }, &[11]),
         weak_register("no write-back, W = N", Register { write_back: false, write_quorum: 3, ..atomic }, &[2]),
         weak_register("no query phase", Register { query_before_write: false, ..atomic }, &[2]),
         weak_register("read-ahead", Register { query_before_write: false, read_ahead: true, ..atomic }, &[2]),
@@ -89,7 +89,7 @@ fn defects() -> Vec<Defect> {
         paxos(Decrees::Multi, sizes, "disjoint_quorums", LOST, 150, &[0]),
         paxos(Decrees::Single, grid, "disjoint_quorums", LOST, 450, &[1]),
         paxos(Decrees::Multi, grid, "disjoint_quorums", LOST_AND_REPLACED, 150, &[0, 23]),
-        paxos(Decrees::Single, weighted, "disjoint_quorums", LOST_AND_REPLACED, 450, &[0, 12]),
+        paxos(Decrees::Single, weighted, "disjoint_quorums", LOST_AND_REPLACED, 450, &[0, 5]),
         paxos(Decrees::Multi, weighted, "disjoint_quorums", LOST, 150, &[0]),
 
         // This defect causes a violation that clients can observe only once in several thousand
@@ -97,24 +97,24 @@ fn defects() -> Vec<Defect> {
         raft("commit_old_terms", &[3, 5], unstable_leader, 300, &[4_686]),
         raft("forget_vote", &[3], competing_candidates, 300, &[5, 33, 54, 187]),
         raft("no_log_check", &[5], unstable_leader_or_removed_nodes, 100, &[0]),
-        raft("early_membership_change", &[4], early_membership_change, 300, &[2, 13, 16]),
+        raft("early_membership_change", &[4], early_membership_change, 300, &[2, 17]),
         raft("ignore_clock_drift", &[3], slow_leader_clock, 300, &[53]),
-        raft("always_truncate", &[3], unstable_leader, 100, &[0]),
+        raft("always_truncate", &[3], unstable_leader, 100, &[0, 1, 19]),
         raft("no_prev_log_check", &[3], unstable_leader, 100, &[0, 5]),
         raft("match_index_from_log_length", &[3], unstable_leader, 100, &[0, 22]),
-        raft("count_old_term_votes", &[3], impatient_candidate, 300, &[0, 5, 16, 37]),
+        raft("count_old_term_votes", &[3], impatient_candidate, 300, &[5, 40]),
 
         // The rules of PBFT and Bracha's broadcast, and `rejoin_at_high_watermark`, are not listed
         // because random faults do not expose them. The `known_bugs` tests cover them with the
         // model checker.
         variants("kafka_isr", "unclean_election", &[0]),
-        variants("kafka_isr", "truncate_to_high_watermark", &[16]),
-        variants("primary_backup", "vote_twice", &[11, 50]),
+        variants("kafka_isr", "truncate_to_high_watermark", &[8]),
+        variants("primary_backup", "vote_twice", &[11, 118]),
         variants("primary_backup", "vote_for_anyone", &[0]),
-        variants("zab", "skip_sync", &[3, 26, 34]),
+        variants("zab", "skip_sync", &[34, 40]),
         variants("zab", "ignore_zxid", &[0, 4]),
         variants("blockchain", "skip_validation", &[0]),
-        variants("blockchain", "half_stake_quorum", &[0, 16]),
+        variants("blockchain", "half_stake_quorum", &[0, 18]),
         variants("lock", "no_fencing", &[0]),
         variants("queue", "no_deduplication", &[0]),
     ]
