@@ -1,7 +1,7 @@
 //! [`Session`], which routes intents to features and coordinates them.
 //!
-//! This file has the session's fields, their accessors and the per-frame update. The fields are
-//! private to this module and its children, so neither features nor the UI can change them.
+//! This file has the session's fields and their accessors. The fields are private to this module and
+//! its children, so neither features nor the UI can change them.
 //!
 //! The *stage* is the drawing of the cluster. The *intro* is the interactive page shown on a first
 //! visit.
@@ -9,8 +9,10 @@
 mod actions;
 mod course;
 mod download;
+mod frame;
 mod grading;
 mod jobs;
+mod keys;
 mod navigation;
 mod open;
 mod practice;
@@ -25,7 +27,6 @@ mod update;
 use std::rc::Rc;
 
 use quorate_core::i18n::Lang;
-use quorate_core::{key, msg};
 use quorate_course::lecture::Lecture;
 
 use crate::active_run::history::RunHistory;
@@ -36,28 +37,23 @@ use crate::course::lesson::LessonState;
 use crate::course::progress::CompletedSet;
 use crate::download::ContentDownload;
 use crate::files::FileState;
-use crate::input::keys;
-use crate::intersection::IntersectionOverlay;
 use crate::jobs::JobIds;
 use crate::navigation::history::History;
 use crate::navigation::location::ContentNames;
+use crate::playback::Playback;
 use crate::playback::narration::Narration;
 use crate::playback::presentation::Presentation;
 use crate::playback::speed::SpeedControl;
-use crate::playback::{self, Playback};
-use crate::practice::Practice;
 use crate::practice::jobs::RunningJobs;
 use crate::preferences::Preferences;
 use crate::program::ProgramStore;
 use crate::search::SearchController;
-use crate::share::embed::{self, EmbedConfig};
-use crate::share::links::{self, PageUrls};
-use crate::share::url::UrlFragment;
+use crate::share::embed::EmbedConfig;
+use crate::share::links::PageUrls;
 use crate::side_panel::{PanelView, SidePanel};
-use crate::toast::{ToastKind, Toasts};
+use crate::toast::Toasts;
 use crate::{
-    ActiveRun, BrowserEffect, Clock, DecodeGbk, Intent, Menu, Modal, Panel, RunMode, SavedState,
-    Storage, Theme, View, intro,
+    ActiveRun, BrowserEffect, Clock, DecodeGbk, Menu, Modal, Panel, Storage, Theme, View, intro,
 };
 
 /// The state of the application.
@@ -103,211 +99,6 @@ pub struct Session {
 }
 
 impl Session {
-    /// Advances time by one frame. Returns `true` if more than the messages in flight must be
-    /// redrawn.
-    pub fn tick(&mut self, frame_ms: f64) -> bool {
-        let mut changed = self.toasts.tick(frame_ms);
-        if self.active_run.is_replaying() {
-            return self.resume_replay() || changed;
-        }
-        if let Some(overlay) = &mut self.active_run.intersection {
-            changed |= overlay.tick(frame_ms);
-        }
-        changed |= self.tick_intro(frame_ms);
-        if self.active_run.editor.tick(frame_ms) {
-            self.run_draft();
-            changed = true;
-        }
-        if self.active_run.playing {
-            changed |= self.play(frame_ms);
-        }
-        let has_work = self.is_probing() || self.active_run.comparison.is_behind();
-        if !self.active_run.playing && has_work {
-            changed |= self.refresh();
-        }
-        let active = &mut self.active_run;
-        if let Some(challenge) = active.position.challenge() {
-            let (revision, now_ms) = (active.panels.revision, (self.clock)());
-            changed |= active
-                .grader
-                .grade(challenge, &active.run, revision, now_ms);
-        }
-        changed
-    }
-
-    /// Returns `true` if another frame is needed even without input.
-    pub fn is_busy(&self) -> bool {
-        let active = &self.active_run;
-        active.playing
-            || active.is_replaying()
-            || active.comparison.is_behind()
-            || self.is_probing()
-            || (active.position.challenge().is_some()
-                && active.grader.is_stale(active.panels.revision))
-            || active.editor.is_pending()
-            || self.toasts.has_transient()
-            || active
-                .intersection
-                .as_ref()
-                .is_some_and(IntersectionOverlay::is_moving)
-    }
-
-    /// Returns `true` while a run's availability is being diagnosed by simulating ahead.
-    fn is_probing(&self) -> bool {
-        let second = self.active_run.comparison.second();
-        self.active_run.is_probing() || second.is_some_and(|second| second.active_run.is_probing())
-    }
-
-    /// Advances the intro's demonstration. Returns `true` if its prompt changes.
-    fn tick_intro(&mut self, frame_ms: f64) -> bool {
-        let before = self.intro_prompt();
-        let active = &mut self.active_run;
-        let RunMode::Intro(intro) = &mut active.mode else {
-            return false;
-        };
-        let reduced_motion = self.preferences.reduced_motion();
-        if let Some(action) = intro.tick(
-            frame_ms,
-            &active.panels.cluster,
-            active.playing,
-            reduced_motion,
-        ) {
-            self.apply_actions(&[action]);
-            self.refresh();
-        }
-        self.intro_prompt() != before
-    }
-
-    /// Plays one frame. Returns `true` if more than the messages in flight must be redrawn.
-    fn play(&mut self, frame_ms: f64) -> bool {
-        let limits = match self.practice() {
-            Some(practice) => practice.playback_limits(),
-            None => self.lesson().playback_limits(),
-        };
-        self.playback
-            .advance(&mut self.active_run, frame_ms, limits, self.clock);
-        let paused = self.pause_for_lesson()
-            | self.pause_for_practice()
-            | playback::pause_at_caption(&mut self.active_run);
-        self.active_run
-            .comparison
-            .sync(&self.active_run.run, self.clock);
-        let now_ms = (self.clock)();
-        if !self.playback.is_refresh_due(now_ms) {
-            return paused;
-        }
-        if self.refresh() {
-            self.playback.record_refresh(now_ms);
-            return true;
-        }
-        self.playback
-            .tick_inspector_clock(&mut self.active_run, now_ms)
-            || paused
-    }
-
-    /// Updates the panel data and reacts to what is new in it. Returns `true` if anything changed.
-    fn refresh(&mut self) -> bool {
-        self.leave_practice_for_lesson();
-        if self.active_run.is_replaying() {
-            return false;
-        }
-        let has_paused = self.pause_for_practice();
-        let second_changed = self
-            .active_run
-            .comparison
-            .refresh(&self.active_run.run, self.clock);
-        let Some(before) = self.active_run.refresh(self.clock) else {
-            return second_changed || has_paused;
-        };
-        let has_branched = self.active_run.panels.branches.len() > before.branches.len();
-        if self.active_run.panels.position.step > before.position.step {
-            self.playback.highlight_decision(&self.active_run, &before);
-            // Do not pause at a violation while playing towards a lesson's answer, a
-            // presentation's next caption or the end of a wrong decision's consequence.
-            let has_stop = self.lesson().stop_at().is_some()
-                || self.active_run.segment.is_some()
-                || self.practice().and_then(Practice::playing_until).is_some();
-            if self.active_run.playing && !has_stop {
-                playback::pause_at_violation(&mut self.active_run, &before);
-            }
-        }
-        if has_branched {
-            let undo = Some((key!("playback.undo"), Intent::Undo));
-            self.toasts.add(ToastKind::Info, msg!("toast.branch"), undo);
-        }
-        true
-    }
-
-    /// Returns the intent that a key press stands for in the current state.
-    pub fn intent_for_key(&self, key: &str, shift: bool) -> Option<Intent> {
-        if key == "Escape" && self.active_run.is_replaying() {
-            return Some(Intent::CancelReplay);
-        }
-        let intent = self.key_binding(&key.to_ascii_lowercase(), shift);
-        match self.embedded {
-            Some(config) => embed::filter_key(config, key, intent, self.narration()),
-            None => intent,
-        }
-    }
-
-    fn key_binding(&self, key: &str, shift: bool) -> Option<Intent> {
-        if self.view == View::Present
-            && let Some(intent) = self.presentation.key_binding(key, shift, self.lesson())
-        {
-            return Some(intent);
-        }
-        if key == "escape" && self.menu.is_some() {
-            Some(Intent::Menu(None))
-        } else if let Some(intent) = self.preferences.key_binding(key) {
-            Some(intent)
-        } else if let Some(overlay) = &self.active_run.intersection {
-            overlay.key_binding(key).map(Intent::Intersection)
-        } else if self.active_run.mode.intro().is_some() {
-            intro::key_binding(key, self.panel().is_some())
-        } else if let Some(intent) = self
-            .practice()
-            .and_then(|practice| practice.key_binding(key))
-        {
-            Some(Intent::Practice(intent))
-        } else if key == "u" {
-            let is_open = self.panel() == Some(Panel::Rules);
-            Some(Intent::Panel((!is_open).then_some(Panel::Rules)))
-        } else if key == "escape" {
-            keys::escape_binding(
-                &self.active_run,
-                self.is_diagram_open,
-                self.panel().is_some(),
-            )
-        } else {
-            keys::default_binding(key, shift, self.lesson(), self.speed_control())
-        }
-    }
-
-    /// Returns a link to the current position in the run.
-    pub fn link(&self) -> String {
-        links::current_fragment(self.lesson()).link(&self.page_for_links())
-    }
-
-    /// Returns the state to restore after a reload, or `None` during the intro, which starts over.
-    pub fn save_state(&self, presentation_start_ms: f64) -> Option<SavedState> {
-        if self.active_run.mode.intro().is_some() {
-            return None;
-        }
-        let fragment = UrlFragment {
-            lang: self.preferences.lang_override(),
-            play: self.active_run.playing,
-            ..links::current_fragment(self.lesson())
-        };
-        let link = fragment.link(&self.urls.with_query(&self.location().query()));
-        Some(SavedState::capture(
-            link,
-            self.lesson(),
-            self.speed_control(),
-            presentation_start_ms,
-            self.history_to_save(),
-        ))
-    }
-
     pub fn set_reduced_motion(&mut self, reduced: bool) {
         self.preferences.set_reduced_motion(reduced);
     }

@@ -14,7 +14,7 @@ use crate::share::ShareState;
 use crate::share::links::{self, PageUrls};
 use crate::share::url::UrlFragment;
 use crate::startup::QueryRequest;
-use crate::{ActiveRun, BrowserEffect, Intent, Modal, View};
+use crate::{ActiveRun, BrowserEffect, Intent, Modal, SavedState, View};
 
 const APP_NAME: &str = "Quorate";
 
@@ -61,6 +61,31 @@ impl Session {
         }
         self.refresh();
         self.take_effects()
+    }
+
+    /// Returns a link to the current position in the run.
+    pub fn link(&self) -> String {
+        links::current_fragment(self.lesson()).link(&self.page_for_links())
+    }
+
+    /// Returns the state to restore after a reload, or `None` during the intro, which starts over.
+    pub fn save_state(&self, presentation_start_ms: f64) -> Option<SavedState> {
+        if self.active_run.mode.intro().is_some() {
+            return None;
+        }
+        let fragment = UrlFragment {
+            lang: self.preferences.lang_override(),
+            play: self.active_run.playing,
+            ..links::current_fragment(self.lesson())
+        };
+        let link = fragment.link(&self.urls.with_query(&self.location().query()));
+        Some(SavedState::capture(
+            link,
+            self.lesson(),
+            self.speed_control(),
+            presentation_start_ms,
+            self.history_to_save(),
+        ))
     }
 
     /// Returns the title of the browser tab and of its history entry.

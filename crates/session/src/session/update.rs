@@ -29,24 +29,6 @@ impl Session {
         self.take_effects()
     }
 
-    /// Handles a key press.
-    pub fn on_key(&mut self, key: &str, shift: bool) -> Vec<BrowserEffect> {
-        let intent = self.intent_for_key(key, shift);
-        // During a presentation, re-enter full screen on a key press, because browsers allow that
-        // only after user input. Skip Escape, which always leaves full screen, and the key that
-        // opens the speaker window, because browsers permit only one such request per press.
-        let opens_window = intent == Some(Intent::Learn(LearnIntent::OpenSpeakerWindow));
-        let may_fill_screen = self.view == View::Present && !opens_window && key != "Escape";
-        let mut effects = match intent {
-            Some(intent) => self.update(intent),
-            None => vec![BrowserEffect::ForwardKey(key.to_owned())],
-        };
-        if may_fill_screen && self.view == View::Present {
-            effects.push(BrowserEffect::FullScreen(true));
-        }
-        effects
-    }
-
     /// Executes a command from the embedding page.
     pub fn handle_command(
         &mut self,
