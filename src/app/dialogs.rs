@@ -49,7 +49,7 @@ impl App {
         open.map_or_else(Html::default, |intersection| {
             let run_rules = session.active_run().focused().panels.protocol.intersections.clone();
             html! { <IntersectionView picker={intersection.picker().clone()} {run_rules} reduced_motion={session.reduced_motion()}
-                from_intro={session.active_run().mode.intro().is_some()} /> }
+                from_intro={session.activity().is_intro()} /> }
         })
     }
 
@@ -108,14 +108,14 @@ impl App {
         let session = &self.session;
         html! {
             <>
-                <LessonCard position={session.active_run().position.clone()} is_run_unchanged={session.lesson().is_run_unchanged()} awaiting_answer={session.lesson().is_asking()} />
+                <LessonCard position={session.active_run().position.clone()} is_run_unchanged={session.active_run().is_step_unchanged()} awaiting_answer={session.active_run().is_asking()} />
                 { lint_warnings(key!("lesson.has_errors"), session.active_run().position.failed_assertions(), session.lang()) }
             </>
         }
     }
 
     fn check_caption(&self) -> Option<Html> {
-        let attempt = self.session.active_run().mode.task_attempt()?;
+        let attempt = self.session.activity().task()?;
         counterexample_caption(attempt, &self.context())
     }
 
@@ -134,13 +134,9 @@ impl App {
         html! { <GradingDialog {form} /> }
     }
 
-    fn challenge_caption(&self) -> Html {
-        let session = &self.session;
-        let position = &session.active_run().position;
-        let (Some(challenge), Some(index)) = (position.challenge(), position.challenge) else {
-            return Html::default();
-        };
-        challenge_banner(session, challenge, index, &self.context())
+    fn challenge_caption(&self) -> Option<Html> {
+        let attempt = self.session.activity().challenge()?;
+        Some(challenge_banner(&self.session, attempt, &self.context()))
     }
 
     fn search_dialog(&self) -> Html {

@@ -11,9 +11,9 @@ use js_sys::{Object, Reflect};
 use quorate_core::i18n::{render, render_capitalized, t};
 use quorate_core::{key, msg};
 use quorate_run::view_model::RunPosition;
+use quorate_session::LearnIntent;
 use quorate_session::share::embed::{self, EmbedConfig, LastPostedState, VERSION};
 use quorate_session::share::url::UrlFragment;
-use quorate_session::{LearnIntent, View};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{MessageEvent, Window};
 use yew::html::Scope;
@@ -287,8 +287,8 @@ impl App {
     pub(super) fn render_embedded(&self) -> Html {
         let link = UrlFragment::without_query(&crash::recovery_link());
         let (run, session) = (self.run_attributes(), &self.session);
-        let has_quiz = session.view() != View::Explore && session.lesson().is_run_unchanged();
-        let quiz = has_quiz.then(|| embedded_quiz(&session.active_run().position, &self.context()));
+        let position = session.active_run().shown_position();
+        let quiz = position.map(|position| embedded_quiz(position, &self.context()));
         html! {
             <div class="app embedded" data-testid="run" data-hash={run.hash} data-step={run.step} data-time-us={run.time_us}
                 data-end-step={run.end_step} data-in-flight={run.in_flight} data-playing={session.active_run().playing.to_string()}>

@@ -38,7 +38,7 @@ impl App {
             },
             layout: session.active_run().layout,
             window: self.timeline.window(),
-            pending_quiz_at: session.lesson().question_time(),
+            pending_quiz_at: session.active_run().hidden().question_time(),
         };
         self.exporter.refresh(session, export_context);
     }
@@ -61,7 +61,7 @@ impl App {
     /// (the drawing of the cluster) does not shift when the first caption appears.
     pub(super) fn file_caption(&self) -> Html {
         let session = &self.session;
-        let Some(caption) = session.narration().caption() else {
+        let Some(caption) = session.caption() else {
             return Html::default();
         };
         let (text, lang) = with_fallback(session.lang(), &caption.en, &caption.zh);

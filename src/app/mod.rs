@@ -229,10 +229,11 @@ impl Component for App {
 
     fn rendered(&mut self, _ctx: &Context<Self>, _first: bool) {
         let (session, lang) = (&self.session, self.session.lang());
-        self.live_status.pending = if session.lesson().is_asking() {
+        let active = session.active_run();
+        self.live_status.pending = if active.activity.is_lesson() && active.is_asking() {
             t(lang, key!("status.quiz")).to_owned()
         } else {
-            shell::status_announcement(&session.active_run().panels.cluster.summary, lang)
+            shell::status_announcement(&active.panels.cluster.summary, lang)
         };
         let title = session.document_title();
         if document().title() != title {

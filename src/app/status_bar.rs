@@ -3,8 +3,7 @@
 use quorate_core::i18n::{render, render_capitalized, t};
 use quorate_core::{key, msg};
 use quorate_protocol_api::view_model::StatusKind;
-use quorate_session::practice::Practice;
-use quorate_session::{Intent, PanelData, View};
+use quorate_session::{Hidden, Intent, PanelData, View};
 use yew::prelude::*;
 
 use super::App;
@@ -17,37 +16,43 @@ impl App {
     /// Renders a status line for each run, and the playback controls.
     pub(super) fn status_lines(&self) -> Html {
         let session = &self.session;
-        let is_at_decision = session.practice().is_some_and(Practice::is_at_decision);
-        let audience_prompt =
-            (session.view() == View::Present).then(|| match session.lesson().option_count() {
-                0 if !is_at_decision => key!("presentation.quiz_prompt"),
-                _ => key!("presentation.show_of_hands"),
-            });
+        let active = session.active_run();
+        let (hidden, is_asking) = (active.hidden(), active.is_asking());
+        let audience_prompt = (session.view() == View::Present).then(|| {
+            if active.option_count() > 0 || matches!(hidden, Hidden::UnknownTo(_)) {
+                key!("presentation.show_of_hands")
+            } else {
+                key!("presentation.quiz_prompt")
+            }
+        });
+        let hide_spoilers = matches!(hidden, Hidden::Answer(_) | Hidden::Outcome);
         let line = |panels: &PanelData, toast, controls: Html| {
-            // A blocked or violated status would give away the answer to most questions.
             let kind = panels.cluster.summary.status.kind;
-            let reveals_answer = matches!(kind, StatusKind::Blocked | StatusKind::Violated);
-            let guessed = session.active_run().position.answer.is_some();
-            let awaiting_answer = session.lesson().is_asking()
-                || is_at_decision && audience_prompt.is_some()
-                || session.lesson().is_answer_hidden() && !guessed && reveals_answer;
+            let awaiting_answer = match hidden {
+                // A blocked or violated status would give away the answer to most questions.
+                Hidden::Answer(_) => {
+                    is_asking || matches!(kind, StatusKind::Blocked | StatusKind::Violated)
+                }
+                Hidden::UnknownTo(_) => audience_prompt.is_some(),
+                _ => false,
+            };
             html! {
                 <StatusLineView summary={panels.cluster.summary.clone()} protocol={panels.protocol.clone()} {awaiting_answer}
-                    exploring={session.view() == View::Explore} {audience_prompt} hide_spoilers={session.lesson().is_answer_hidden()} {toast}>
+                    exploring={session.view() == View::Explore} {audience_prompt} {hide_spoilers} {toast}>
                     { controls }
                 </StatusLineView>
             }
         };
         let controls = html! {
-            <PlaybackControls playing={session.active_run().playing} awaiting_answer={session.lesson().is_asking() || is_at_decision} view={session.view()}
+            <PlaybackControls playing={active.playing} awaiting_answer={is_asking} view={session.view()}
                 speed={session.speed_control().speed} auto_speed={session.speed_control().automatic} />
         };
         let toast = session.toasts().latest().cloned();
-        let lines = match session.active_run().comparison.second() {
-            None => line(&session.active_run().panels, toast, controls),
+        let lines = match active.comparison.second() {
+            None => line(&active.panels, toast, controls),
             Some(second) => html! {
                 <>
-                    { line(&session.active_run().panels, toast, Html::default()) }
+                    { line(&active.panels, toast, Html::default()) }
                     { controls }
                     { line(&second.active_run.panels, None, Html::default()) }
                 </>
@@ -55,8 +60,7 @@ impl App {
         };
         let class = classes!(
             "status-bar",
-            session
-                .active_run()
+            active
                 .comparison
                 .second()
                 .is_some()

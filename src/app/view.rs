@@ -7,7 +7,7 @@ use quorate_session::active_run::presets::localized_text;
 use quorate_session::cluster_controls::ClusterSizes;
 use quorate_session::input::commands::heal_all;
 use quorate_session::practice::Practice;
-use quorate_session::{Intent, Menu, Panel, PanelData, Selection, Side, View};
+use quorate_session::{Hidden, Intent, Menu, Panel, PanelData, Selection, Side, View};
 use yew::prelude::*;
 
 use super::App;
@@ -67,7 +67,7 @@ impl App {
         let intro_prompt = session.intro_prompt();
         let practice = session.practice();
         let is_in_round = practice.and_then(Practice::round).is_some();
-        let is_at_decision = practice.is_some_and(Practice::is_at_decision);
+        let hidden = session.active_run().hidden();
         let class = classes!(
             "app",
             session.timeline_expanded().then_some("timeline-expanded"),
@@ -94,7 +94,7 @@ impl App {
             self.editor().is_some().then_some("with-editor"),
             practice.map(|_| "with-practice"),
             is_in_round.then_some("in-round"),
-            is_at_decision.then_some("at-decision"),
+            matches!(hidden, Hidden::UnknownTo(_)).then_some("at-decision"),
             intro_prompt.is_some().then_some("with-intro"),
             intro_prompt
                 .as_ref()
@@ -113,8 +113,7 @@ impl App {
                 } else {
                     <header hidden={true} />
                 }
-                <TopBar {view} theme={session.theme()} properties={session.active_run().panels.properties.clone()} hide_spoilers={session.lesson().is_answer_hidden() || is_at_decision}
-                    is_task_unsolved={session.active_run().mode.task_attempt().is_some_and(|attempt| !attempt.solved)}
+                <TopBar {view} theme={session.theme()} properties={session.active_run().panels.properties.clone()} {hidden}
                     is_menu_open={session.menu() == Some(Menu::Main)} shows_properties={session.panel() == Some(Panel::Properties)} is_intro={intro_prompt.is_some()}>
                     { self.cluster_controls() }
                 </TopBar>
@@ -128,8 +127,7 @@ impl App {
                         { match view {
                             View::Learn => self.received_values_card(),
                             View::Explore => self.stage_footer(),
-                            View::Present if practice.is_none() && session.lesson().is_run_unchanged() => lettered_options(&session.active_run().position, session.lang()),
-                            View::Present => Html::default(),
+                            View::Present => session.active_run().shown_position().map(|position| lettered_options(position, session.lang())).unwrap_or_default(),
                         } }
                         if view == View::Present { { presenter_actions(session, &self.context()) } }
                         <>{ practice.map(|practice| practice_card(practice, &self.context())) }</>
@@ -222,7 +220,7 @@ impl App {
         let diagnosis = panels
             .diagnosis
             .as_ref()
-            .filter(|_| !session.lesson().is_answer_hidden() && open_turn.is_none());
+            .filter(|_| !session.active_run().hidden().includes_outcome());
         let live_nodes =
             diagnosis.map(|diagnosis| diagnosis.serving_nodes(panels.cluster.running_nodes()));
         let has_buttons = session.view() == View::Explore
@@ -233,7 +231,7 @@ impl App {
             supports_read: panels.protocol.supports_read,
         });
         html! {
-            <StageView {live_nodes} {requests} {incoming_message} played_node={practice.and_then(Practice::node)} cluster={panels.cluster.clone()} handle={handle.clone()} layout={session.active_run().layout} is_intro={session.active_run().mode.intro().is_some()}
+            <StageView {live_nodes} {requests} {incoming_message} played_node={practice.and_then(Practice::node)} cluster={panels.cluster.clone()} handle={handle.clone()} layout={session.active_run().layout} is_intro={session.activity().is_intro()}
                 selection={session.active_run().selection} partitioning={session.active_run().pointer.is_partitioning()} reduced_motion={session.reduced_motion()}
                 paused={!session.active_run().playing} />
         }
@@ -280,14 +278,14 @@ impl App {
         let description = description
             .map(|preset| localized_text(session.lang(), &preset.description).to_owned());
         let check = active
-            .mode
-            .task_attempt()
+            .activity
+            .task()
             .and_then(|attempt| attempt.check.as_ref());
         let replaying = active.counterexample().is_some()
             || check.is_some_and(|check| check.watched_failure().is_some());
         Some(html! {
             <ProgramPanel {text} other_versions={session.other_program_versions().len()} unsaved={session.programs().is_unsaved()}
-                attempt={active.mode.task_attempt().cloned()} solved={session.solved_tasks().clone()} description={description.map(AttrValue::from)} verification_status={session.search().program_status(session.active_run())} verifying={session.search().is_verifying_program()}
+                attempt={active.activity.task().cloned()} solved={session.solved_tasks().clone()} description={description.map(AttrValue::from)} verification_status={session.search().program_status(session.active_run())} verifying={session.search().is_verifying_program()}
                 {replaying} faulty_line={quorate_session::search::faulty_line(session.active_run())} error={draft.and_then(|draft| draft.error.clone())} active_lines={active_lines.collect::<Vec<_>>()}
                 examples={group.map(|group| group.scenarios.clone()).unwrap_or_default()} />
         })

@@ -8,26 +8,25 @@ use quorate_core::i18n::render;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_course::exercise::challenge::{ActionCategory, ChallengeStatus};
-use quorate_course::lesson::Challenge;
+use quorate_session::course::challenge::ChallengeAttempt;
 use quorate_session::{Intent, LearnIntent, Session};
 use yew::prelude::*;
 
 use crate::context::{AppContext, Button};
 
-/// Renders the banner. `index` is the position of the challenge within the lesson.
 pub(crate) fn challenge_banner(
     session: &Session,
-    challenge: &Challenge,
-    index: usize,
+    attempt: &ChallengeAttempt,
     context: &AppContext,
 ) -> Html {
+    let (challenge, index) = (attempt.challenge(), attempt.index());
     // An impossible challenge counts as done once the model checker has also failed to reach the
     // goal.
     let search_found_nothing = challenge.is_impossible()
         && session
             .search()
             .found_nothing_in(session.active_run().run());
-    let (feedback, class, finished) = match session.active_run().grader.status() {
+    let (feedback, class, finished) = match attempt.status() {
         ChallengeStatus::Unsolved if search_found_nothing => {
             (Some(msg!("exercise.not_found")), Some("done"), false)
         }

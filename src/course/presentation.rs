@@ -28,8 +28,7 @@ const MAX_TITLE_WIDTH_EM: f64 = 30.0;
 /// Renders the question or the run's name, and the presenter's controls.
 pub(crate) fn presentation_header(session: &Session, context: &AppContext) -> Html {
     let practice = session.practice();
-    let shows_slide = practice.is_none() && session.lesson().is_run_unchanged();
-    let position = shows_slide.then_some(&session.active_run().position);
+    let position = session.active_run().shown_position();
     let step = position.and_then(CoursePosition::step);
     let text = match practice.and_then(Practice::turn) {
         Some(turn) => Some(render(&turn.question().prompt, context.lang)),
@@ -54,9 +53,9 @@ pub(crate) fn presentation_header(session: &Session, context: &AppContext) -> Ht
         <header class="present-head">
             <h1 data-testid="slide-question">{ non_breaking(&text.unwrap_or_else(|| session.run_name())) }</h1>
             { card.map(|text| html! { <p data-testid="slide-subtitle">{ inline_markup(text.in_lang(context.lang)) }</p> }) }
-            { session.active_run().mode.what_if_run().map(|what_if_run| html! {
+            { session.active_run().what_if.as_ref().map(|what_if| html! {
                 <p class="what-if" data-testid="what-if">
-                    { render(&msg!("presentation.what_if", action = what_if_run.description.clone()), context.lang) }
+                    { render(&msg!("presentation.what_if", action = what_if.description.clone()), context.lang) }
                     <Button id="what-if-back" class="primary" intent={Intent::Learn(LearnIntent::DiscardChanges)}>{ context.t(key!("presentation.back")) }</Button>
                 </p>
             }) }

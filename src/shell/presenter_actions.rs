@@ -37,7 +37,7 @@ pub(crate) fn presenter_actions(session: &Session, context: &AppContext) -> Html
     let has_tool = active.pointer != PointerMode::Select;
     let class = classes!(
         "presenter-actions",
-        session.lesson().is_free_run().then_some("docked"),
+        (!active.activity.is_lesson()).then_some("docked"),
         has_tool.then_some("with-tool"),
     );
     html! {

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::i18n::{TextKey, render};
 use quorate_core::{key, msg};
 use quorate_run::view_model::{PropertyState, PropertyStatus};
-use quorate_session::{Intent, Panel, Theme, Tool, View};
+use quorate_session::{Hidden, Intent, Panel, Theme, Tool, View};
 use yew::prelude::*;
 
 use super::logo::logo;
@@ -18,11 +18,7 @@ pub(crate) struct TopBarProps {
     pub view: View,
     pub theme: Theme,
     pub properties: Rc<Vec<PropertyState>>,
-    /// Hide violations, which could give away the answer to a quiz question.
-    pub hide_spoilers: bool,
-    /// The run is that of a task's program which has not passed its checks. That the properties hold in
-    /// this one run is then not shown, because it would look like a verdict.
-    pub is_task_unsolved: bool,
+    pub hidden: Hidden,
     pub is_menu_open: bool,
     /// Whether the properties panel is open.
     pub shows_properties: bool,
@@ -79,8 +75,8 @@ fn property_badge(props: &TopBarProps, context: &AppContext) -> Html {
         .iter()
         .filter(|state| state.status == PropertyStatus::Violated && state.property.is_invariant());
     let (class, icon, label, short) = match violated.next() {
-        Some(_) if props.hide_spoilers => return Html::default(),
-        None if props.is_task_unsolved => return Html::default(),
+        Some(_) if props.hidden.includes_outcome() => return Html::default(),
+        None if props.hidden == Hidden::Success => return Html::default(),
         Some(state) => {
             let name = msg!("bar.violated", property = context.t(state.property.name));
             (

@@ -13,10 +13,11 @@ use quorate_run::view_model::ClusterView;
 use quorate_sim::action::Action;
 use quorate_sim::scenario::catalog;
 
+use crate::activity::Interpretation;
 use crate::course::position::CoursePosition;
 use crate::input::commands;
 use crate::intersection::IntersectionIntent;
-use crate::{ActiveRun, Intent, LearnIntent, RunMode, Selection, Tool, View};
+use crate::{ActiveRun, Activity, Intent, Selection, Tool, View};
 
 const NODE_COUNT: u8 = 5;
 /// The nodes that the keyboard shortcut for a partition separates from the rest.
@@ -103,19 +104,8 @@ pub fn open(position: CoursePosition) -> ActiveRun {
     let mut run = quorate_run::open(&scenario).expect("built-in scenarios are valid");
     run.advance_bounded(START_TIME);
     let mut active = ActiveRun::new(Rc::new(scenario), run, position);
-    active.mode = RunMode::Intro(Intro::default());
+    active.activity = Activity::Intro(Intro::default());
     active
-}
-
-/// How the intro handles an intent.
-pub(crate) enum IntroResponse {
-    /// Handle this intent as usual.
-    Forward(Intent),
-    Ignore,
-    StartCourse,
-    OpenSandbox,
-    /// Resume playback and apply these actions one by one.
-    ApplyActions(Vec<Action>),
 }
 
 impl Intro {
@@ -201,21 +191,16 @@ impl Intro {
         }
     }
 
-    /// Adapts an intent to the intro, which has no tools: a click on a node crashes or restarts it.
-    pub(crate) fn respond(
+    /// Adapts an intent to the intro, which has no tools: a click on a node crashes or restarts it,
+    /// and resumes playback.
+    pub(crate) fn interpret(
         &mut self,
         intent: Intent,
         cluster: &ClusterView,
-        has_overlay: bool,
-    ) -> IntroResponse {
+        playing: &mut bool,
+    ) -> Interpretation {
         let is_partitioned = cluster.is_partitioned();
         let action = match intent {
-            Intent::View(View::Learn) => return IntroResponse::StartCourse,
-            Intent::View(View::Explore) => return IntroResponse::OpenSandbox,
-            Intent::View(View::Present) => {
-                return IntroResponse::Forward(Intent::Learn(LearnIntent::StartLecture(None)));
-            }
-            intent if has_overlay => return IntroResponse::Forward(intent),
             Intent::Select(Selection::Node(node)) if self.demo_crashed_node == Some(node) => None,
             Intent::Select(Selection::Node(node)) => commands::toggle_crash(cluster, node),
             Intent::ApplyAction(Action::Partition(nodes)) => Some(Action::Partition(nodes)),
@@ -224,16 +209,18 @@ impl Intro {
             }
             Intent::PartitionMode(true) => Some(Action::Partition(MINORITY.into_iter().collect())),
             // Ignore a drawn line that separates no nodes, and a click on the background.
-            Intent::ApplyActions(_) | Intent::Select(_) => return IntroResponse::Ignore,
-            intent => return IntroResponse::Forward(intent),
+            Intent::ApplyActions(_) | Intent::Select(_) => return Interpretation::Ignore,
+            intent => return Interpretation::Apply(intent),
         };
         // The first interaction ends the demonstration and restarts the node that the demonstration
         // crashed.
         self.has_interacted = true;
+        *playing = true;
         let restart = self.demo_crashed_node.take().map(Action::Restart);
         let replaces_partition = is_partitioned && matches!(action, Some(Action::Partition(_)));
         let heal = replaces_partition.then_some(Action::HealAll);
-        IntroResponse::ApplyActions([restart, heal, action].into_iter().flatten().collect())
+        let actions = [restart, heal, action].into_iter().flatten();
+        Interpretation::Apply(Intent::ApplyActions(actions.collect()))
     }
 
     /// Advances the demonstration that runs until the user interacts. Returns its next action when

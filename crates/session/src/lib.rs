@@ -5,12 +5,13 @@
 //!
 //! Each feature module owns its state and logic and does not depend on [`Session`], which routes intents
 //! and coordinates the features. State that belongs to one run lives in [`ActiveRun`], the only owner of
-//! the run itself.
+//! the run itself. Its [`Activity`] is what the user is doing with it.
 //!
 //! A *run* is a recorded simulation of a scenario. Its *cursor* is the position on screen, and the *stage*
 //! is the drawing of the cluster at the cursor.
 
 pub mod active_run;
+mod activity;
 pub mod cluster_controls;
 pub mod course;
 pub mod download;
@@ -36,8 +37,9 @@ pub mod storage;
 pub mod toast;
 
 pub use active_run::branches::BranchDialogState;
-pub use active_run::mode::{PointerMode, RunMode};
+pub use active_run::pointer::PointerMode;
 pub use active_run::{ActiveRun, PanelData};
+pub use activity::{Activity, Hidden};
 pub use effect::{Announcement, BrowserEffect};
 pub use input::intent::{
     BranchIntent, Intent, LearnIntent, Menu, Panel, PendingTool, Selection, Side, Theme, Tool, View,

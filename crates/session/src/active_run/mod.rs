@@ -5,8 +5,9 @@
 pub(crate) mod branches;
 pub mod compare;
 pub(crate) mod history;
-pub mod mode;
+
 mod panel_data;
+pub(crate) mod pointer;
 pub mod presets;
 pub(crate) mod replay;
 pub(crate) mod sandbox;
@@ -15,7 +16,7 @@ mod step_rules;
 use std::rc::Rc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
+use quorate_core::ids::{Endpoint, Micros, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use quorate_protocol_api::params::{ParamError, ParamKind, ParamValue};
@@ -26,21 +27,22 @@ use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::{LayoutName, ScenarioFile};
 
-use crate::course::challenge::Grader;
+use crate::activity::Stop;
+use crate::course::challenge::ChallengeAttempt;
 use crate::course::position::CoursePosition;
 use crate::course::task::TaskAttempt;
 use crate::files::OpenedScenario;
 use crate::intersection::IntersectionOverlay;
-use crate::playback::Segment;
+
 use crate::playback::narration::CaptionCache;
 use crate::playback::pacing::Pacing;
 use crate::playback::probe_driver::ProbeDriver;
 use crate::program::{ProgramEditor, ProgramSlot};
 use crate::search::CounterexampleReplay;
-use crate::{Clock, Selection, Side};
+use crate::{Activity, Clock, Selection, Side};
 use compare::Comparison;
-use mode::{PointerMode, RunMode, WhatIfRun};
 pub use panel_data::PanelData;
+use pointer::PointerMode;
 use replay::PendingReplay;
 use step_rules::StepRulesCache;
 
@@ -53,6 +55,13 @@ impl RunId {
         static NEXT: AtomicU64 = AtomicU64::new(0);
         RunId(NEXT.fetch_add(1, Ordering::Relaxed))
     }
+}
+
+/// The action that started a what-if run, and when it was applied.
+#[derive(Clone, PartialEq, Debug)]
+pub struct WhatIf {
+    pub description: LocalizedMsg,
+    pub started_at: Micros,
 }
 
 /// The sole owner of a [`Run`].
@@ -69,11 +78,13 @@ pub struct ActiveRun {
     pub position: CoursePosition,
     /// The file the run was opened from.
     pub source_file: Option<OpenedScenario>,
-    pub mode: RunMode,
+    pub activity: Activity,
+    /// Set in a scratch copy of the presented run, for answering a question from the audience.
+    pub what_if: Option<WhatIf>,
 
     pub playing: bool,
-    /// The part of the run that is being played after a press on the presenter's remote control.
-    pub(crate) segment: Option<Segment>,
+    /// Where the user has asked playback to pause: at the next caption, or at a check's failure.
+    pub(crate) requested_stop: Option<Stop>,
     /// Lower bounds on the playback speed, so that the result of the user's last action appears
     /// soon.
     pub(crate) pacing: Pacing,
@@ -94,7 +105,6 @@ pub struct ActiveRun {
     pub param_error: Option<ParamError>,
 
     pub editor: ProgramEditor,
-    pub grader: Grader,
     pub comparison: Comparison,
     /// The quorum intersection overlay, while it is open.
     pub intersection: Option<IntersectionOverlay>,
@@ -117,9 +127,10 @@ impl ActiveRun {
             initial_scenario,
             position,
             source_file: None,
-            mode: RunMode::Normal,
+            activity: Activity::Sandbox,
+            what_if: None,
             playing: false,
-            segment: None,
+            requested_stop: None,
             pacing: Pacing::default(),
             caption_cache: CaptionCache::default(),
             step_rules_cache: StepRulesCache::default(),
@@ -133,7 +144,6 @@ impl ActiveRun {
             pointer: PointerMode::Select,
             param_error: None,
             editor: ProgramEditor::default(),
-            grader: Grader::default(),
             comparison: Comparison::default(),
             intersection: None,
             counterexample: None,
@@ -145,16 +155,30 @@ impl ActiveRun {
     pub(crate) fn what_if_run_for(&self, action: &Action) -> ActiveRun {
         let cursor = self.run.position();
         let run = self.run.copy_to_cursor();
+        let challenge = self.activity.challenge().map(ChallengeAttempt::ungraded);
         ActiveRun {
             layout: self.layout,
             pointer: self.pointer,
             source_file: self.source_file.clone(),
-            mode: RunMode::WhatIfRun(WhatIfRun {
+            activity: challenge.map_or(Activity::Sandbox, Activity::Challenge),
+            what_if: Some(WhatIf {
                 description: quorate_run::describe_action(action),
                 started_at: cursor.at,
             }),
             ..ActiveRun::new(self.initial_scenario.clone(), run, self.position.clone())
         }
+    }
+
+    /// Replaces the run with another one of the same activity, keeping the layout. Returns the rest
+    /// of the old state. For undo and the browser's history, it remains the same run.
+    pub(crate) fn continue_with(&mut self, scenario: Scenario, run: Run) -> ActiveRun {
+        let next = ActiveRun {
+            id: self.id,
+            layout: self.layout,
+            activity: std::mem::take(&mut self.activity),
+            ..ActiveRun::new(Rc::new(scenario), run, self.position.clone())
+        };
+        std::mem::replace(self, next)
     }
 
     /// Copies the layout, selection and source file from `old`, the same run with earlier settings.
@@ -236,7 +260,7 @@ impl ActiveRun {
 
     /// Returns where the text in the editor is saved.
     pub(crate) fn program_slot(&self) -> ProgramSlot {
-        let attempt = self.mode.task_attempt();
+        let attempt = self.activity.task();
         attempt.map_or(ProgramSlot::Own, TaskAttempt::slot)
     }
 
@@ -287,7 +311,7 @@ impl ActiveRun {
     /// one.
     pub(crate) fn suspend(&mut self) {
         self.playing = false;
-        self.segment = None;
+        self.requested_stop = None;
         self.pointer = PointerMode::Select;
     }
 
@@ -316,7 +340,9 @@ impl ActiveRun {
     pub(crate) fn undo(&mut self) -> Result<(), LocalizedMsg> {
         self.run.undo()?;
         self.pacing = Pacing::default();
-        self.grader = Grader::default();
+        if let Activity::Challenge(attempt) = &mut self.activity {
+            *attempt = attempt.ungraded();
+        }
         // Undo can create a branch. Update the branch list now, so that the next refresh does not
         // announce the branch with a toast.
         self.panels.branches = Rc::new(self.run.branch_summaries());
@@ -335,19 +361,13 @@ impl ActiveRun {
         }
     }
 
-    /// Returns the node whose knowledge is all that may be shown, while the user decides for it.
-    fn viewpoint(&self) -> Option<NodeId> {
-        let practice = self.mode.practice()?;
-        practice.node().filter(|_| practice.is_at_decision())
-    }
-
     /// Updates the panel data if it is stale, and returns the data it replaced.
     pub(crate) fn refresh(&mut self, clock: Clock) -> Option<PanelData> {
         let diagnosis = self.probe_driver.poll(&self.run, clock);
         let (panels, now) = (&self.panels, self.now());
         let is_stale = self.run.revision() != panels.revision
             || diagnosis != panels.diagnosis
-            || self.viewpoint() != panels.viewpoint
+            || self.hidden() != panels.hidden
             || now < panels.position.at
             || (now > panels.position.at && panels.cluster.is_animating());
         is_stale.then(|| self.rebuild_panels(diagnosis))
@@ -356,12 +376,7 @@ impl ActiveRun {
     /// Rebuilds the panel data, and returns the data it replaced.
     pub(crate) fn rebuild_panels(&mut self, diagnosis: Option<Rc<Diagnosis>>) -> PanelData {
         let mut panels = PanelData::capture(&self.run, diagnosis);
-        if self.position.challenge().is_some() && self.grader.is_undecided() {
-            panels.hide_fault_tolerance();
-        }
-        if let Some(node) = self.viewpoint() {
-            panels.restrict_to(node);
-        }
+        panels.hide(self.hidden());
         self.inspector_time = panels.position.at;
         self.run.in_flight_messages(&mut self.in_flight);
         std::mem::replace(&mut self.panels, panels)

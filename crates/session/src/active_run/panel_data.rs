@@ -14,6 +14,8 @@ use quorate_run::view_model::{
     BranchId, BranchSummary, ClientOp, ClusterView, EventSummary, PropertyState, RunPosition,
 };
 
+use crate::Hidden;
+
 /// The maximum number of client operations listed in the properties panel.
 const MAX_HISTORY: usize = 40;
 
@@ -36,8 +38,8 @@ pub struct PanelData {
     pub history: Rc<Vec<ClientOp>>,
     pub branches: Rc<Vec<BranchSummary>>,
     pub branch: BranchId,
-    /// If set, `cluster` has only what this node knows.
-    pub viewpoint: Option<NodeId>,
+    /// What the activity hid at the time of the snapshot.
+    pub hidden: Hidden,
 }
 
 impl PanelData {
@@ -58,14 +60,23 @@ impl PanelData {
             history: Rc::new(run.history(MAX_HISTORY)),
             branches: Rc::new(run.branch_summaries()),
             branch: run.current_branch_id(),
-            viewpoint: None,
+            hidden: Hidden::Nothing,
+        }
+    }
+
+    /// Removes what is hidden from all panels. Other cases affect single components.
+    pub(super) fn hide(&mut self, hidden: Hidden) {
+        self.hidden = hidden;
+        match hidden {
+            Hidden::UnknownTo(node) => self.restrict_to(node),
+            Hidden::FaultTolerance => self.hide_fault_tolerance(),
+            Hidden::Nothing | Hidden::Answer(_) | Hidden::Outcome | Hidden::Success => {}
         }
     }
 
     /// Hides what `viewpoint` cannot know: the state of the other nodes, the clients and the
     /// network. Also hides the vote counts and the status, which would give away its next decision.
-    pub(super) fn restrict_to(&mut self, viewpoint: NodeId) {
-        self.viewpoint = Some(viewpoint);
+    fn restrict_to(&mut self, viewpoint: NodeId) {
         let cluster = Rc::make_mut(&mut self.cluster);
         for node in &mut cluster.nodes {
             node.view.tally = None;
@@ -100,9 +111,8 @@ impl PanelData {
         };
     }
 
-    /// Hides how many failures the cluster tolerates, which would give away the answer to many
-    /// challenges. Advice on how to repair a blocked cluster is still shown.
-    pub(super) fn hide_fault_tolerance(&mut self) {
+    /// Advice on how to repair a blocked cluster is still shown.
+    fn hide_fault_tolerance(&mut self) {
         let status = &mut Rc::make_mut(&mut self.cluster).summary.status;
         if !matches!(status.kind, StatusKind::Blocked | StatusKind::Violated) {
             status.detail = None;

@@ -2,34 +2,23 @@
 
 use std::rc::Rc;
 
+use quorate_content::Content;
 use quorate_course::exercise::challenge::ChallengeStatus;
-use quorate_course::lesson::Challenge;
+use quorate_course::lesson::{Challenge, Lesson};
 use quorate_run::{Replay, Run};
 
 use super::position::CoursePosition;
-use crate::ActiveRun;
+use crate::{ActiveRun, Activity};
 
 /// The minimum real time between two gradings. Grading simulates ahead, which is too slow to do in
 /// every frame.
 const GRADE_INTERVAL_MS: f64 = 300.0;
 
-/// Opens the run of the current lesson's challenge with this index.
-pub(crate) fn open(position: &CoursePosition, index: usize) -> Option<ActiveRun> {
-    let position = CoursePosition {
-        challenge: Some(index),
-        ..position.clone()
-    };
-    let challenge = position.challenge()?;
-    let run = quorate_run::open(&challenge.scenario).expect("lessons are validated when loaded");
-    let replay = Replay::to_time(challenge.start_time);
-    let mut active = ActiveRun::new(Rc::new(challenge.scenario.clone()), run, position);
-    active.start_replay(replay, None);
-    Some(active)
-}
-
-/// Grades the user's attempt at a challenge repeatedly, until the attempt has succeeded or failed.
-#[derive(Default)]
-pub struct Grader {
+/// The user's attempt at a challenge. It is graded repeatedly, until it has succeeded or failed.
+pub struct ChallengeAttempt {
+    lesson: Content<Lesson>,
+    /// The index into the lesson's challenges.
+    index: usize,
     status: ChallengeStatus,
     /// The run's change counter at the last grading.
     revision: u64,
@@ -37,7 +26,43 @@ pub struct Grader {
     graded_at_ms: f64,
 }
 
-impl Grader {
+impl ChallengeAttempt {
+    /// Returns `None` if the lesson has no challenge with this index.
+    pub(crate) fn new(lesson: &Content<Lesson>, index: usize) -> Option<ChallengeAttempt> {
+        (index < lesson.challenges().count()).then(|| ChallengeAttempt {
+            lesson: lesson.clone(),
+            index,
+            status: ChallengeStatus::Unsolved,
+            revision: 0,
+            graded_at_ms: 0.0,
+        })
+    }
+
+    /// Returns a new attempt at the same challenge.
+    pub(crate) fn ungraded(&self) -> ChallengeAttempt {
+        ChallengeAttempt::new(&self.lesson, self.index).expect("the index is valid")
+    }
+
+    /// Opens the challenge's run.
+    pub(crate) fn open(self, position: CoursePosition) -> ActiveRun {
+        let challenge = self.challenge();
+        let run =
+            quorate_run::open(&challenge.scenario).expect("lessons are validated when loaded");
+        let mut active = ActiveRun::new(Rc::new(challenge.scenario.clone()), run, position);
+        active.start_replay(Replay::to_time(challenge.start_time), None);
+        active.activity = Activity::Challenge(self);
+        active
+    }
+
+    pub fn challenge(&self) -> &Challenge {
+        let challenge = self.lesson.challenges().nth(self.index);
+        challenge.expect("the index is valid")
+    }
+
+    pub fn index(&self) -> usize {
+        self.index
+    }
+
     pub fn status(&self) -> ChallengeStatus {
         self.status
     }
@@ -52,21 +77,12 @@ impl Grader {
 
     /// Grades `run` if a grading is due. Returns `true` if the attempt has just succeeded or
     /// failed.
-    pub(crate) fn grade(
-        &mut self,
-        challenge: &Challenge,
-        run: &Run,
-        revision: u64,
-        now_ms: f64,
-    ) -> bool {
+    pub(crate) fn grade(&mut self, run: &Run, revision: u64, now_ms: f64) -> bool {
         if !self.is_stale(revision) || now_ms - self.graded_at_ms < GRADE_INTERVAL_MS {
             return false;
         }
-        *self = Grader {
-            status: challenge.evaluate(run),
-            revision,
-            graded_at_ms: now_ms,
-        };
+        self.status = self.challenge().evaluate(run);
+        (self.revision, self.graded_at_ms) = (revision, now_ms);
         !self.is_undecided()
     }
 }

@@ -2,7 +2,7 @@
 
 use quorate_course::lecture::{self, Lecture, Slide, SlideContent};
 
-use super::lesson::LessonState;
+use crate::ActiveRun;
 use crate::active_run::presets::Presets;
 use crate::playback::narration::Narration;
 
@@ -28,10 +28,9 @@ pub(crate) fn built_in(minutes: Option<u32>) -> Lecture {
 
 /// Creates a slide from what is on screen: the current lesson step if the user has not changed its
 /// run, and otherwise the run itself.
-pub(crate) fn capture_slide(lesson: LessonState, presets: &Presets) -> Slide {
-    let active = lesson.active();
+pub(crate) fn capture_slide(active: &ActiveRun, presets: &Presets) -> Slide {
     let position = &active.position;
-    if let Some(step) = lesson.active_step() {
+    if let Some(step) = active.shown_step() {
         return position.lecture_slide().cloned().unwrap_or_else(|| {
             Slide::new(match position.built_in_step() {
                 Some(step_index) => SlideContent::BuiltIn(step_index),
@@ -46,7 +45,7 @@ pub(crate) fn capture_slide(lesson: LessonState, presets: &Presets) -> Slide {
         (step.scenario == *active.initial_scenario).then_some(&position.lesson.title)
     });
     let title = title.cloned().unwrap_or_default();
-    let captions = Narration::new(lesson, presets).captions();
+    let captions = Narration::new(active, presets).captions();
     Slide {
         layout: Some(active.layout),
         ..Slide::from_run(active.focused().run(), title, &captions)

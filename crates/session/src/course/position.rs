@@ -8,7 +8,7 @@ use std::rc::Rc;
 use quorate_content::Content;
 use quorate_core::localized::LocalizedMsg;
 use quorate_course::lecture::{Lecture, Slide, SlideContent};
-use quorate_course::lesson::{self, Challenge, Lesson, LessonStep, StepIndex};
+use quorate_course::lesson::{self, Lesson, LessonStep, StepIndex};
 use serde::{Deserialize, Serialize};
 
 /// The current lesson and lecture, and the position in them.
@@ -25,8 +25,6 @@ pub struct CoursePosition {
     /// The lecture being presented, if any. Navigation then follows the lecture's slides instead of
     /// the lesson's steps.
     pub lecture_position: Option<LecturePosition>,
-    /// The index of the lesson's challenge that is being attempted.
-    pub challenge: Option<usize>,
     /// A message for each assertion in the lesson file that failed when it was simulated.
     pub(crate) failed_assertions: Rc<[LocalizedMsg]>,
 }
@@ -65,7 +63,6 @@ impl CoursePosition {
             answer: None,
             answer_shown: false,
             lecture_position: None,
-            challenge: None,
             failed_assertions: Rc::default(),
         }
     }
@@ -117,11 +114,6 @@ impl CoursePosition {
         self.lecture()?.slides.get(self.slide_index())
     }
 
-    /// Returns the challenge that is being attempted.
-    pub fn challenge(&self) -> Option<&Challenge> {
-        self.lesson.challenges().nth(self.challenge?)
-    }
-
     /// Returns all steps of the lecture or, outside a lecture, of the lesson.
     pub fn slides(&self) -> Vec<&LessonStep> {
         match self.lecture() {
@@ -165,14 +157,6 @@ impl CoursePosition {
     /// Returns a message for each assertion in the lesson file that failed when it was simulated.
     pub fn failed_assertions(&self) -> &[LocalizedMsg] {
         &self.failed_assertions
-    }
-
-    /// Returns the same position with no challenge in progress.
-    pub(crate) fn without_challenge(&self) -> CoursePosition {
-        CoursePosition {
-            challenge: None,
-            ..self.clone()
-        }
     }
 
     /// Leaves the lecture and returns to the lesson. Returns `true` if the current slide was
@@ -227,7 +211,6 @@ impl CoursePosition {
                 .lecture_position
                 .as_ref()
                 .map(|position| position.slide),
-            challenge: self.challenge,
         }
     }
 }
@@ -245,10 +228,6 @@ pub struct SavedPosition {
     #[serde(default)]
     #[serde(rename = "lecturing")]
     slide_index: Option<usize>,
-    /// The index of the challenge being attempted.
-    #[serde(default)]
-    #[serde(rename = "task")]
-    challenge: Option<usize>,
 }
 
 impl SavedPosition {
@@ -284,7 +263,6 @@ impl SavedPosition {
             answer: self.answer,
             answer_shown: self.answer_shown,
             lecture_position,
-            challenge: self.challenge,
             ..CoursePosition::start(lesson)
         })
     }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use super::position::CoursePosition;
 use super::task_check::TaskCheck;
 use crate::program::{self, ProgramSlot};
-use crate::{ActiveRun, BrowserEffect, RunMode};
+use crate::{ActiveRun, Activity, BrowserEffect};
 
 /// The programming task in progress.
 #[derive(Clone, PartialEq, Debug)]
@@ -63,7 +63,7 @@ impl TaskAttempt {
         // The starter program is validated when a task is loaded.
         let scenario = self.task.scenario(&self.task.starter.program);
         let mut active = program::open(scenario, text, position);
-        active.mode = RunMode::Task(self);
+        active.activity = Activity::Task(self);
         active
     }
 

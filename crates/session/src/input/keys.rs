@@ -7,7 +7,7 @@ use quorate_sim::action::Action;
 
 use super::commands;
 use crate::course::lecture_store::LectureIntent;
-use crate::course::lesson::LessonState;
+
 use crate::intersection::IntersectionIntent;
 use crate::playback::speed::SpeedControl;
 use crate::{ActiveRun, Intent, LearnIntent, PendingTool, PointerMode, Selection, Tool, View};
@@ -60,10 +60,10 @@ pub const SHORTCUTS: &[(&[&str], TextKey)] = &[
 pub(crate) fn default_binding(
     key: &str,
     shift: bool,
-    lesson: LessonState,
+    active: &ActiveRun,
+    view: View,
     speed_control: SpeedControl,
 ) -> Option<Intent> {
-    let active = lesson.active();
     let cluster = &active.panels.cluster;
     let is_partitioning = active.pointer.is_partitioning();
     let node = match active.selection {
@@ -102,12 +102,12 @@ pub(crate) fn default_binding(
         "d" => Intent::OpenTool(Tool::SpacetimeDiagram),
         "e" => Intent::OpenTool(Tool::Files),
         "o" => Intent::Intersection(IntersectionIntent::OpenForRun(0)),
-        "f" if lesson.view() == View::Present => Intent::View(View::Learn),
+        "f" if view == View::Present => Intent::View(View::Learn),
         "f" => Intent::View(View::Present),
         "q" => Intent::OpenTool(Tool::Share),
         "w" if shift => Intent::Lecture(LectureIntent::Open(true)),
         "w" => Intent::Lecture(LectureIntent::AddSlide),
-        _ => return digit_binding(key, lesson),
+        _ => return digit_binding(key, active),
     })
 }
 
@@ -128,10 +128,9 @@ pub(crate) fn escape_binding(
 }
 
 /// Returns the intent for a digit key, which answers the open question or else selects a node.
-fn digit_binding(key: &str, lesson: LessonState) -> Option<Intent> {
-    let active = lesson.active();
+fn digit_binding(key: &str, active: &ActiveRun) -> Option<Intent> {
     let digit: u8 = key.parse().ok().filter(|digit| (1..=9).contains(digit))?;
-    if active.pointer == PointerMode::Select && usize::from(digit) <= lesson.option_count() {
+    if active.pointer == PointerMode::Select && usize::from(digit) <= active.option_count() {
         return Some(Intent::Learn(LearnIntent::Guess(usize::from(digit) - 1)));
     }
     let node = NodeId(digit - 1);

@@ -15,10 +15,10 @@ use quorate_homework::task::Task;
 use serde::{Deserialize, Serialize};
 
 use super::{param_name, parse_query, query_parts};
-use crate::course::lesson::LessonState;
+
 use crate::course::position::CoursePosition;
 use crate::practice::{Practice, Round};
-use crate::{ActiveRun, View, startup};
+use crate::{ActiveRun, Activity, View, startup};
 
 /// The query parameters that select what is shown.
 pub(crate) const LOCATION_PARAMS: [&str; 11] = [
@@ -48,13 +48,12 @@ pub(crate) struct Location {
 }
 
 impl Location {
-    pub(crate) fn of(lesson: LessonState, names: &ContentNames) -> Location {
-        let (active, view) = (lesson.active(), lesson.view());
+    pub(crate) fn of(active: &ActiveRun, view: View, names: &ContentNames) -> Location {
         let position = &active.position;
-        if active.mode.intro().is_some() {
+        if active.activity.is_intro() {
             return Location::default();
         }
-        let round = active.mode.practice().and_then(Practice::round);
+        let round = active.activity.practice().and_then(Practice::round);
         let round_query = round.map(Round::query);
         let (content, step) = match (view, &position.lecture_position) {
             (View::Explore, _) => (
@@ -64,7 +63,7 @@ impl Location {
             (View::Present, Some(presented)) => {
                 (names.lecture(&presented.lecture), Some(presented.slide))
             }
-            (View::Present, None) if lesson.is_free_run() => {
+            (View::Present, None) if !active.activity.is_lesson() => {
                 (round_query.map(|query| query + "&view=present"), None)
             }
             (View::Present, None) => {
@@ -142,7 +141,7 @@ impl ContentNames {
         {
             insert(&mut self.lessons, position.lesson.clone(), name);
         }
-        if let (Some(attempt), Some(name)) = (active.mode.task_attempt(), params(&["task"])) {
+        if let (Some(attempt), Some(name)) = (active.activity.task(), params(&["task"])) {
             insert(&mut self.tasks, attempt.task.clone(), name);
         }
     }
@@ -163,14 +162,17 @@ impl ContentNames {
     }
 
     fn task_or_challenge(&self, active: &ActiveRun) -> Option<String> {
-        match active.mode.task_attempt().map(|attempt| &attempt.task) {
-            Some(task @ Content::BuiltIn(..)) => Some(format!("task={}", task.id)),
-            Some(task) => find(&self.tasks, task),
-            None => {
-                let (position, number) = (&active.position, active.position.challenge? + 1);
-                position.built_in_step()?;
-                Some(format!("lesson={}&challenge={number}", position.lesson.id))
+        match &active.activity {
+            Activity::Task(attempt) => match &attempt.task {
+                task @ Content::BuiltIn(..) => Some(format!("task={}", task.id)),
+                task => find(&self.tasks, task),
+            },
+            Activity::Challenge(attempt) => {
+                let (lesson, number) = (&active.position.lesson, attempt.index() + 1);
+                lesson.built_in_index()?;
+                Some(format!("lesson={}&challenge={number}", lesson.id))
             }
+            _ => None,
         }
     }
 }

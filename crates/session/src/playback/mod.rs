@@ -12,7 +12,7 @@ use quorate_run::view_model::{QuorumState, RunPosition};
 use quorate_run::{Deadline, first_new_violation};
 
 use crate::{ActiveRun, Clock, PanelData};
-use speed::{Activity, Speed, SpeedControl};
+use speed::{NetworkActivity, Speed, SpeedControl};
 
 /// Interval between updates of the inspector's countdowns.
 const INSPECTOR_INTERVAL_MS: f64 = 150.0;
@@ -28,23 +28,6 @@ const MAX_SPEED_STEPS: usize = 8;
 const MAX_WAIT_MS: f64 = 7_000.0;
 /// When playback speeds up to reach a caption or an answer, longer frames count as this long.
 const SLOW_FRAME_MS: f64 = 50.0;
-
-/// The part of a run between two captions.
-#[derive(Clone, Copy, PartialEq)]
-pub(crate) struct Segment {
-    pub from: Micros,
-    pub to: Micros,
-}
-
-/// The constraints that a lesson places on playback.
-#[derive(Clone, Copy)]
-pub(crate) struct PlaybackLimits {
-    /// Playback must not pass this time.
-    pub stop_at: Option<Micros>,
-    /// The simulated time from the question to its outcome. Set while playback is heading for that
-    /// outcome.
-    pub time_to_answer: Option<Micros>,
-}
 
 #[derive(Default)]
 pub(crate) struct Playback {
@@ -67,19 +50,10 @@ impl Playback {
     }
 
     /// Advances simulated time by one frame of `frame_ms` real milliseconds.
-    pub(crate) fn advance(
-        &mut self,
-        active: &mut ActiveRun,
-        frame_ms: f64,
-        limits: PlaybackLimits,
-        clock: Clock,
-    ) {
-        let segment_end = active.segment.map(|segment| segment.to);
-        let stop = limits.stop_at.into_iter().chain(segment_end).min();
-        let segment_length = active
-            .segment
-            .map(|segment| segment.to.saturating_sub(segment.from));
-        let wait_duration = segment_length.or(limits.time_to_answer).unwrap_or_default();
+    pub(crate) fn advance(&mut self, active: &mut ActiveRun, frame_ms: f64, clock: Clock) {
+        let stop = active.next_stop();
+        let wait_duration = stop.map_or(Micros::ZERO, |stop| stop.wait);
+        let stop = stop.map(|stop| stop.at);
         let min_step =
             Micros((wait_duration.0 as f64 * frame_ms.min(SLOW_FRAME_MS) / MAX_WAIT_MS) as u64);
         let factor = active
@@ -95,7 +69,7 @@ impl Playback {
         let paced_time = active.pacing.min_time(active.now(), paced_ms);
         let run = &mut active.run;
         for _ in 0..MAX_SPEED_STEPS {
-            let activity = Activity {
+            let activity = NetworkActivity {
                 now: run.position().at,
                 // Time must reach the stop even if no events are left.
                 next_event: run.next_event_at().or(stop),
@@ -158,18 +132,6 @@ impl Playback {
             self.speed_control.start_slow_motion();
         }
     }
-}
-
-/// Pauses at the end of the current segment. Returns `true` if it was reached.
-pub(crate) fn pause_at_caption(active: &mut ActiveRun) -> bool {
-    let has_arrived = active
-        .segment
-        .is_some_and(|segment| active.now() >= segment.to);
-    if has_arrived {
-        active.segment = None;
-        active.playing = false;
-    }
-    has_arrived
 }
 
 /// Pauses at the first property violation since `before`, rewinding if playback has passed it.

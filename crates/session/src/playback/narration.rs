@@ -11,13 +11,13 @@ use std::rc::Rc;
 use quorate_core::i18n::{Lang, render_capitalized};
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedString;
+use quorate_course::lesson::LessonStep;
 use quorate_run::view_model::BranchId;
 use quorate_run::view_model::blocktree::ANIMATION_DURATION;
 use quorate_sim::scenario::file::Caption;
 
 use crate::active_run::presets::Presets;
-use crate::course::lesson::LessonState;
-use crate::{LearnIntent, View};
+use crate::{ActiveRun, LearnIntent, View};
 
 /// How long narration continues after the last action.
 const NARRATION_TAIL: Micros = Micros::from_millis(2_000);
@@ -51,7 +51,7 @@ impl CaptionCache {
 /// Where a clicker press leads within a run.
 pub(crate) enum ClickerStop {
     Caption(Micros),
-    /// Back to the presented run from a [`WhatIfRun`](crate::active_run::mode::WhatIfRun).
+    /// Back to the presented run from a what-if run.
     LeaveWhatIfRun,
     /// There are no more captions.
     End,
@@ -76,18 +76,18 @@ impl fmt::Display for StepCounter {
 /// Read-only queries about the captions of a run.
 #[derive(Clone, Copy)]
 pub struct Narration<'a> {
-    lesson: LessonState<'a>,
+    active: &'a ActiveRun,
     presets: &'a Presets,
 }
 
 impl<'a> Narration<'a> {
-    pub(crate) fn new(lesson: LessonState<'a>, presets: &'a Presets) -> Narration<'a> {
-        Narration { lesson, presets }
+    pub(crate) fn new(active: &'a ActiveRun, presets: &'a Presets) -> Narration<'a> {
+        Narration { active, presets }
     }
 
     /// Returns all captions in order. Each applies from its time until the next.
     pub(crate) fn captions(self) -> Rc<[Caption]> {
-        let active = self.lesson.active();
+        let active = self.active;
         if let Some(file) = active.file().filter(|_| !active.is_modified())
             && let Some(last) = file.captions.last()
         {
@@ -97,7 +97,7 @@ impl<'a> Narration<'a> {
             let end = end.map(|at| Caption { at, ..last.clone() });
             return file.captions.iter().cloned().chain(end).collect();
         }
-        if self.lesson.is_free_run() || !self.lesson.is_run_unchanged() {
+        if active.shown_position().is_none() {
             return self.generated();
         }
         let slide = active.position.lecture_slide();
@@ -111,7 +111,7 @@ impl<'a> Narration<'a> {
             return captions;
         }
         let generated = self.generated();
-        if self.lesson.question_time().is_none() {
+        if self.active.hidden().question_time().is_none() {
             return generated;
         }
         let blank = |stop: &Caption| Caption {
@@ -124,16 +124,15 @@ impl<'a> Narration<'a> {
 
     /// Returns the current caption. Generated captions appear only in the projector view, and never
     /// before a question has been answered.
-    pub fn caption(self) -> Option<Caption> {
-        let active = self.lesson.active();
+    pub(crate) fn caption(self, view: View) -> Option<Caption> {
+        let active = self.active;
         // In "Be a node", the card describes what happens.
-        if active.mode.practice().is_some() {
+        if active.activity.practice().is_some() {
             return None;
         }
         let mut now = active.now();
         if active.file().is_none_or(|file| file.captions.is_empty()) {
-            let would_spoil = self.lesson.is_answer_hidden() && active.position.answer.is_none();
-            if would_spoil || self.lesson.view() != View::Present {
+            if active.hidden().question_time().is_some() || view != View::Present {
                 return None;
             }
             // A generated caption is timed slightly after its event, so that the event's animation
@@ -148,13 +147,13 @@ impl<'a> Narration<'a> {
     /// run. Returns `None` while a scratch copy of the run is shown, because the copy has different
     /// stops, and in "Be a node", which counts decisions instead.
     pub fn step_counter(self) -> Option<StepCounter> {
-        let active = self.lesson.active();
-        if !self.lesson.is_free_run() {
+        let active = self.active;
+        if active.activity.is_lesson() {
             let total = active.position.slides().len();
             let current = (active.position.slide_index() + 1).min(total);
             return Some(StepCounter { current, total });
         }
-        if active.mode.what_if_run().is_some() || active.mode.practice().is_some() {
+        if active.what_if.is_some() || active.activity.practice().is_some() {
             return None;
         }
         // The start of the run is the first step, whether or not it has a caption.
@@ -169,26 +168,28 @@ impl<'a> Narration<'a> {
 
     /// Returns `true` if a caption or a question lies ahead.
     pub fn can_go_forward(self) -> bool {
-        let now = self.lesson.active().now();
-        self.lesson.has_question_ahead() || self.captions().last().is_some_and(|last| last.at > now)
+        let now = self.active.now();
+        let step = self.active.unresolved_step();
+        step.is_some_and(LessonStep::has_question)
+            || self.captions().last().is_some_and(|last| last.at > now)
     }
 
     /// Returns `true` if a clicker can go back within the run.
     pub fn can_go_back(self) -> bool {
-        let now = self.lesson.active().now();
-        let has_progressed = !self.lesson.is_free_run() && !self.lesson.is_at_start();
+        let now = self.active.now();
+        let has_progressed = self.active.activity.is_lesson() && !self.active.is_at_step_start();
         has_progressed || self.captions().first().is_some_and(|first| first.at < now)
     }
 
     pub(crate) fn has_captions_left(self) -> bool {
-        let now = self.lesson.active().now();
+        let now = self.active.now();
         self.captions().iter().any(|caption| caption.at > now)
     }
 
     /// Returns what the clicker's forward button does in a lesson step.
     pub(crate) fn forward_intent(self) -> LearnIntent {
-        let (lesson, active) = (self.lesson, self.lesson.active());
-        let Some(step) = active.position.step().filter(|_| lesson.is_run_unchanged()) else {
+        let active = self.active;
+        let Some(step) = active.shown_step() else {
             return LearnIntent::Next;
         };
         let is_unanswered = active.position.answer.is_none();
@@ -198,7 +199,7 @@ impl<'a> Narration<'a> {
             || (!step.has_question() && active.now() >= step.until)
         {
             LearnIntent::Next
-        } else if is_unanswered && (lesson.is_asking() || !step.has_question()) {
+        } else if is_unanswered && (active.is_asking() || !step.has_question()) {
             LearnIntent::Reveal
         } else {
             LearnIntent::Skip
@@ -206,9 +207,9 @@ impl<'a> Narration<'a> {
     }
 
     pub(crate) fn next_stop(self) -> ClickerStop {
-        let active = self.lesson.active();
+        let active = self.active;
         // In a scratch copy of the run, skip the stop for the action that created the copy.
-        let after = match active.mode.what_if_run() {
+        let after = match active.what_if {
             Some(_) => active.now().saturating_add(ANIMATION_DURATION),
             None => active.now(),
         };
@@ -221,13 +222,12 @@ impl<'a> Narration<'a> {
     }
 
     pub(crate) fn previous_stop(self) -> ClickerStop {
-        let active = self.lesson.active();
+        let active = self.active;
         let captions = self.captions();
         let mut times = captions.iter().map(|caption| caption.at);
         let target = times.rfind(|at| *at < active.now());
-        if let Some(what_if_run) = active.mode.what_if_run()
-            && target
-                .is_none_or(|at| at <= what_if_run.started_at.saturating_add(ANIMATION_DURATION))
+        if let Some(what_if) = &active.what_if
+            && target.is_none_or(|at| at <= what_if.started_at.saturating_add(ANIMATION_DURATION))
         {
             return ClickerStop::LeaveWhatIfRun;
         }
@@ -235,7 +235,7 @@ impl<'a> Narration<'a> {
     }
 
     fn generated(self) -> Rc<[Caption]> {
-        let active = self.lesson.active();
+        let active = self.active;
         let key = (
             active.run().current_branch_id(),
             active.run().schedule().len(),
@@ -246,7 +246,7 @@ impl<'a> Narration<'a> {
     }
 
     fn generate(self) -> Rc<[Caption]> {
-        let active = self.lesson.active();
+        let active = self.active;
         let scenario = active.run().scenario();
         let expect = active.file().and_then(|file| file.expect.as_ref());
         let until = expect.map(|expect| expect.until);
@@ -277,7 +277,7 @@ impl<'a> Narration<'a> {
     /// Returns the scenario's description, which serves as the last caption unless the user has
     /// changed the run.
     fn summary(self) -> Option<&'a LocalizedString> {
-        let active = self.lesson.active();
+        let active = self.active;
         let description = match active.file() {
             Some(file) => file.description.as_ref(),
             None => {

@@ -1,7 +1,6 @@
 //! State and key bindings of the projector view.
 
-use crate::course::lesson::LessonState;
-use crate::{Intent, LearnIntent, PointerMode, View};
+use crate::{ActiveRun, Intent, LearnIntent, PointerMode, View};
 
 /// Slide numbers have at most two digits. A third digit clears the number.
 const MAX_TYPED_SLIDE: usize = 99;
@@ -51,13 +50,8 @@ impl Presentation {
 
     /// Maps a lower-case key to an intent. Presenters' remote controls also send Escape and F5, so
     /// neither ends the presentation.
-    pub(crate) fn key_binding(
-        &self,
-        key: &str,
-        shift: bool,
-        lesson: LessonState,
-    ) -> Option<Intent> {
-        let active = lesson.active();
+    pub(crate) fn key_binding(&self, key: &str, shift: bool, active: &ActiveRun) -> Option<Intent> {
+        let has_slides = active.activity.is_lesson();
         let has_tool = active.pointer != PointerMode::Select;
         Some(match key {
             "pagedown" | "arrowright" | "pageup" | "arrowleft" if self.blacked_out => {
@@ -65,24 +59,22 @@ impl Presentation {
             }
             "pagedown" | "arrowright" => Intent::Learn(LearnIntent::Forward),
             "pageup" | "arrowleft" => Intent::Learn(LearnIntent::Back),
-            "home" if lesson.is_free_run() => Intent::GoToStart,
+            "home" if !has_slides => Intent::GoToStart,
             "home" => Intent::Learn(LearnIntent::GoToSlide(0)),
             "backspace" => Intent::Learn(LearnIntent::DiscardChanges),
-            "g" if lesson.is_free_run() => return None,
+            "g" if !has_slides => return None,
             "g" => Intent::Learn(LearnIntent::SlideList(true)),
             "n" => Intent::Learn(LearnIntent::OpenSpeakerWindow),
             "enter" => Intent::Learn(LearnIntent::GoToSlide(self.typed_slide?.checked_sub(1)?)),
             "b" | "." => Intent::Blackout(!self.blacked_out),
             "escape" if shift => Intent::View(View::Learn),
             "escape" if has_tool => return None,
-            "escape" if active.mode.what_if_run().is_some() => {
-                Intent::Learn(LearnIntent::DiscardChanges)
-            }
+            "escape" if active.what_if.is_some() => Intent::Learn(LearnIntent::DiscardChanges),
             "escape" => Intent::Learn(LearnIntent::ShowExitHint),
             "f5" => Intent::Blackout(false),
             // A digit selects a node while a tool is active or there are no slides. Otherwise it is
             // part of a slide number.
-            _ if has_tool || lesson.is_free_run() => return None,
+            _ if has_tool || !has_slides => return None,
             _ => Intent::Learn(LearnIntent::Digit(key.parse().ok()?)),
         })
     }

@@ -90,7 +90,7 @@ impl Speed {
 
 /// The activity at the cursor, from which the automatic speed is derived.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub(crate) struct Activity {
+pub(crate) struct NetworkActivity {
     pub now: Micros,
     pub next_event: Option<Micros>,
     /// A message other than background traffic is in flight.
@@ -135,7 +135,7 @@ impl SpeedControl {
     }
 
     /// Returns the simulated time to advance to after a frame of `frame_ms` real milliseconds.
-    pub(crate) fn next_time(&mut self, frame_ms: f64, activity: Activity) -> Micros {
+    pub(crate) fn next_time(&mut self, frame_ms: f64, activity: NetworkActivity) -> Micros {
         let frame_ms = frame_ms.clamp(0.0, MAX_FRAME_MS);
         let is_slow_motion = self.slow_motion_ms > 0.0;
         self.slow_motion_ms = (self.slow_motion_ms - frame_ms).max(0.0);
@@ -180,8 +180,8 @@ impl SpeedControl {
 mod tests {
     use super::*;
 
-    fn idle_network(next_event_ms: Option<u64>) -> Activity {
-        Activity {
+    fn idle_network(next_event_ms: Option<u64>) -> NetworkActivity {
+        NetworkActivity {
             now: Micros::ZERO,
             next_event: next_event_ms.map(Micros::from_millis),
             has_foreground_traffic: false,
@@ -189,8 +189,8 @@ mod tests {
         }
     }
 
-    fn busy_network(next_event_ms: u64) -> Activity {
-        Activity {
+    fn busy_network(next_event_ms: u64) -> NetworkActivity {
+        NetworkActivity {
             has_foreground_traffic: true,
             has_traffic: true,
             ..idle_network(Some(next_event_ms))

@@ -1,7 +1,7 @@
-//! Handles keys, a clicker (a presenter's remote control) and other commands in "Be a node".
+//! Handles keys and a clicker (a presenter's remote control) in "Be a node".
 
 use super::{FeedbackStatus, Phase, Practice, PracticeIntent, Response};
-use crate::{Intent, LearnIntent, Tool};
+use crate::{Intent, LearnIntent};
 
 impl Practice {
     /// Maps a lower-case key to an intent: a digit answers, and Enter moves on.
@@ -21,10 +21,12 @@ impl Practice {
 
     /// Returns what a clicker's button does. Forward reveals the answer, then plays the consequence
     /// of the harmful choice if there is one, and then moves on. Back returns to the decision.
-    pub(crate) fn clicker_binding(&self, intent: LearnIntent) -> Option<PracticeIntent> {
+    pub(crate) fn clicker_binding(&self, intent: &Intent) -> Option<PracticeIntent> {
         match intent {
-            LearnIntent::Forward => Some(self.forward_intent()),
-            LearnIntent::Back | LearnIntent::DiscardChanges => Some(PracticeIntent::DecideAgain),
+            Intent::Learn(LearnIntent::Forward) => Some(self.forward_intent()),
+            Intent::Learn(LearnIntent::Back | LearnIntent::DiscardChanges) => {
+                Some(PracticeIntent::DecideAgain)
+            }
             _ => None,
         }
     }
@@ -43,43 +45,5 @@ impl Practice {
             },
             Phase::Waiting | Phase::Summary => PracticeIntent::Next,
         }
-    }
-
-    /// Returns `true` if `intent` must wait until the question is answered, because it would move
-    /// or change the run, or show what the node cannot know.
-    pub(crate) fn blocks(&self, intent: &Intent) -> bool {
-        self.is_at_decision()
-            && matches!(
-                intent,
-                Intent::Select(_)
-                    | Intent::SelectOn(..)
-                    | Intent::NextLink { .. }
-                    | Intent::NextMessage { .. }
-                    | Intent::ApplyAction(_)
-                    | Intent::ApplyActions(_)
-                    | Intent::ArmTool(_)
-                    | Intent::PartitionMode(_)
-                    | Intent::PartitionSelection
-                    | Intent::Write(_)
-                    | Intent::Read(_)
-                    | Intent::WriteNextValue
-                    | Intent::Undo
-                    | Intent::Redo
-                    | Intent::TogglePlay
-                    | Intent::Play(true)
-                    | Intent::StepForward
-                    | Intent::StepBack
-                    | Intent::GoToStart
-                    | Intent::GoToEnd
-                    | Intent::GoToTime(_)
-                    | Intent::GoToStep(_)
-                    | Intent::ShowResponse(..)
-                    | Intent::SwitchBranch(_)
-                    | Intent::Layout(_)
-                    | Intent::Panel(Some(_))
-                    | Intent::OpenTool(
-                        Tool::Compare | Tool::SpacetimeDiagram | Tool::Branches | Tool::Search
-                    )
-            )
     }
 }

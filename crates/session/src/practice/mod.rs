@@ -19,7 +19,7 @@ use quorate_course::practice::{Consequence, Topic, Verdict};
 use quorate_run::Run;
 use serde::{Deserialize, Serialize};
 
-use crate::playback::PlaybackLimits;
+use crate::activity::Stop;
 use played_node::PlayedNode;
 pub use round::{DecisionResult, Round};
 pub use turn::{Feedback, FeedbackStatus, Response, Turn};
@@ -168,16 +168,17 @@ impl Practice {
         }
     }
 
-    pub(crate) fn playback_limits(&self) -> PlaybackLimits {
-        let until = self.playing_until();
-        let duration = self.turn().zip(until).map(|(turn, until)| {
-            let duration = until.saturating_sub(turn.question().decision.at);
-            Micros(duration.0 / CONSEQUENCE_SLOWDOWN)
-        });
-        PlaybackLimits {
-            stop_at: until.or(self.next_decision_time()),
-            time_to_answer: duration,
-        }
+    /// Returns the end of the answer's effect, or else the played node's next decision.
+    pub(crate) fn stop(&self) -> Option<Stop> {
+        let Some((turn, until)) = self.turn().zip(self.playing_until()) else {
+            return self.next_decision_time().map(|at| Stop {
+                pauses_at_violation: true,
+                ..Stop::at(at)
+            });
+        };
+        let mut stop = Stop::between(turn.question().decision.at, until);
+        stop.wait.0 /= CONSEQUENCE_SLOWDOWN;
+        Some(stop)
     }
 
     /// Reacts to the position of the cursor. Returns `true` if it has reached the played node's next

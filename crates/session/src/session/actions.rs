@@ -12,7 +12,7 @@ use quorate_sim::action::Action;
 use super::Session;
 use crate::input::{clients, commands};
 use crate::playback::pacing::Pacing;
-use crate::{Announcement, BrowserEffect, PendingTool, PointerMode, RunMode, Selection, View};
+use crate::{Announcement, BrowserEffect, PendingTool, PointerMode, Selection, View};
 
 /// The real time allowed for simulating ahead after an action. It is short because it delays the
 /// response to the click.
@@ -79,16 +79,9 @@ impl Session {
     }
 
     /// Returns `true` if the user is experimenting freely, so that the session may add and move
-    /// clients. That is not allowed in the intro, lessons, challenges and tasks, which rely on
-    /// their scenarios' clients.
+    /// clients.
     fn is_experimenting(&self) -> bool {
-        let active = &self.active_run;
-        self.view != View::Learn
-            && active.position.challenge.is_none()
-            && matches!(
-                active.mode,
-                RunMode::Normal | RunMode::WhatIfRun(_) | RunMode::Practice(_)
-            )
+        self.view != View::Learn && !self.activity().has_fixed_scenario()
     }
 
     /// Adapts the actions of an experimenting user: requests are not retried, and each side of a
@@ -130,10 +123,9 @@ impl Session {
             )
         };
         let starts_playback = actions.iter().any(is_request)
-            || (self.is_sandbox() && actions.iter().any(is_on_cluster));
-        let is_asking = self.lesson().is_asking();
+            || (self.is_idle_sandbox() && actions.iter().any(is_on_cluster));
         let active = &mut self.active_run;
-        active.playing |= starts_playback && !is_asking;
+        active.playing |= starts_playback && !active.is_asking();
         // Under continuous load, there is no single result to wait for.
         if active.initial_scenario.clients.request_interval.is_none() {
             let forecast = active
@@ -150,9 +142,9 @@ impl Session {
     /// the user plays a node.
     pub(super) fn apply_actions(&mut self, actions: &[Action]) {
         if self.view == View::Present
-            && self.active_run.mode.what_if_run().is_none()
+            && self.active_run.what_if.is_none()
             && self.practice().is_none()
-            && !self.is_sandbox()
+            && !self.is_idle_sandbox()
             && let Some(first) = actions.first()
         {
             // The inspector would cover the presentation.

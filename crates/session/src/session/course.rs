@@ -11,19 +11,21 @@ use quorate_course::lecture::Lecture;
 use quorate_run::Run;
 
 use super::Session;
+use crate::activity::Stop;
+use crate::course::challenge::ChallengeAttempt;
 use crate::course::lecture_store::{LectureEdit, LectureIntent};
 use crate::course::lesson::open_step;
 use crate::course::position::{Answer, CoursePosition};
-use crate::course::{challenge, lecture, progress};
+use crate::course::{lecture, progress};
 use crate::intersection::IntersectionOverlay;
-use crate::playback::Segment;
+
 use crate::playback::narration::ClickerStop;
 use crate::search::SearchIntent;
-use crate::{BrowserEffect, Intent, LearnIntent, Modal, RunMode, Selection, ToastKind, View};
+use crate::{BrowserEffect, Intent, LearnIntent, Modal, Selection, ToastKind, View};
 
 impl Session {
     pub(super) fn switch_view(&mut self, mut view: View) {
-        if self.view == View::Present && view == View::Learn && self.lesson().is_free_run() {
+        if self.view == View::Present && view == View::Learn && !self.activity().is_lesson() {
             view = View::Explore;
         }
         if view != View::Present {
@@ -33,9 +35,7 @@ impl Session {
             if was_custom_slide {
                 view = View::Explore;
             }
-            if self.active_run.mode.what_if_run().is_some() {
-                self.active_run.mode = RunMode::Normal;
-            }
+            self.active_run.what_if = None;
             self.active_run.intersection = None;
         }
         self.enter_view(view);
@@ -44,7 +44,7 @@ impl Session {
         self.active_run.pointer.stop_partitioning();
         if view == View::Present {
             // Pause an unmodified run, so that it does not advance before the presenter is ready.
-            if self.lesson().is_free_run() && !self.active_run.is_modified() {
+            if !self.activity().is_lesson() && !self.active_run.is_modified() {
                 self.active_run.playing = false;
             }
             self.toasts.clear();
@@ -59,10 +59,13 @@ impl Session {
     /// past its unanswered question.
     pub(super) fn show_lesson(&mut self) {
         self.leave_practice_for_lesson();
-        let (lesson, now) = (self.lesson(), self.active_run.now());
-        if !lesson.is_run_unchanged() || lesson.question_time().is_some_and(|time| now > time) {
-            self.go_to_step(self.active_run.position.restarted());
-        } else if lesson.stop_at().is_some() && !lesson.is_asking() && !self.reduced_motion() {
+        let active = &self.active_run;
+        let is_replaced = active.position.step().is_some() && active.shown_step().is_none();
+        let question_time = active.hidden().question_time();
+        if is_replaced || question_time.is_some_and(|time| active.now() > time) {
+            self.go_to_step(active.position.restarted());
+        } else if active.activity_stop().is_some() && !active.is_asking() && !self.reduced_motion()
+        {
             self.active_run.playing = true;
         }
     }
@@ -80,12 +83,14 @@ impl Session {
             LearnIntent::Guess(option) => self.answer(Answer::Guessed(option)),
             LearnIntent::Reveal => self.answer(Answer::Revealed),
             LearnIntent::Skip => {
-                if let Some(stop) = self.lesson().stop_at() {
-                    self.replay_to(stop);
-                    self.pause_for_lesson();
+                if let Some(stop) = self.active_run.activity_stop() {
+                    self.replay_to(stop.at);
                 }
             }
-            LearnIntent::Next if self.lesson().is_last_slide() => {
+            // A presentation does not continue into the next lesson.
+            LearnIntent::Next
+                if is_presenting && position.slide_index() + 1 >= position.slides().len() =>
+            {
                 self.presentation
                     .set_closing(position.lecture_position.is_some());
                 self.offer_to_end(msg!("presentation.last_slide"));
@@ -99,10 +104,10 @@ impl Session {
                 self.modal.close(Modal::SlideList);
                 self.go_to_step(position.at_slide(index));
             }
-            LearnIntent::DiscardChanges if self.active_run.mode.what_if_run().is_some() => {
+            LearnIntent::DiscardChanges if self.active_run.what_if.is_some() => {
                 self.restore_previous_run();
             }
-            LearnIntent::DiscardChanges if is_presenting && self.lesson().is_free_run() => {
+            LearnIntent::DiscardChanges if is_presenting && !self.activity().is_lesson() => {
                 self.apply(Intent::GoToStart);
             }
             LearnIntent::DiscardChanges => self.go_to_step(position.restarted()),
@@ -133,7 +138,7 @@ impl Session {
             if !self.click_in_intersection(IntersectionOverlay::click_forward) {
                 self.on_learn(LearnIntent::Next);
             }
-        } else if self.lesson().is_free_run()
+        } else if !self.activity().is_lesson()
             || (self.embedded.is_some() && self.active_run.position.answer_shown)
         {
             // An embedded page stays with its one question, so only move between captions.
@@ -155,12 +160,12 @@ impl Session {
             if !self.click_in_intersection(IntersectionOverlay::undo) {
                 self.on_learn(LearnIntent::GoToSlide(slide.saturating_sub(1)));
             }
-        } else if self.lesson().is_free_run() {
+        } else if !self.activity().is_lesson() {
             self.go_to_previous_stop();
         } else if self.embedded.is_some() {
             self.on_learn(LearnIntent::DiscardChanges);
         } else {
-            let target = slide.saturating_sub(usize::from(self.lesson().is_at_start()));
+            let target = slide.saturating_sub(usize::from(self.active_run.is_at_step_start()));
             self.on_learn(LearnIntent::GoToSlide(target));
         }
     }
@@ -185,11 +190,11 @@ impl Session {
 
     /// Plays to the next caption, or jumps there if the run is already playing towards it.
     fn go_to_next_stop(&mut self) {
-        let can_animate = self.active_run.segment.is_none() && !self.reduced_motion();
+        let can_animate = self.active_run.requested_stop.is_none() && !self.reduced_motion();
         match self.narration().next_stop() {
             ClickerStop::Caption(to) if can_animate => {
                 let from = self.active_run.now();
-                self.active_run.segment = Some(Segment { from, to });
+                self.active_run.requested_stop = Some(Stop::between(from, to));
                 self.active_run.playing = true;
             }
             stop => self.jump_to_stop(stop, Run::step_forward),
@@ -203,7 +208,7 @@ impl Session {
     fn jump_to_stop(&mut self, stop: ClickerStop, step_one_event: fn(&mut Run)) {
         match stop {
             ClickerStop::Caption(time) => {
-                self.active_run.segment = None;
+                self.active_run.requested_stop = None;
                 self.seek(|run| run.seek_to_time(time));
                 self.replay_to(time);
             }
@@ -220,17 +225,6 @@ impl Session {
             let end = Some((key!("presentation.end"), Intent::View(View::Learn)));
             self.toasts.add(ToastKind::Info, text, end);
         }
-    }
-
-    /// Pauses if the run has reached the question or its answer. Returns `true` if the lesson card changes.
-    pub(super) fn pause_for_lesson(&mut self) -> bool {
-        let stop = self.lesson().stop_at();
-        let active = &mut self.active_run;
-        if stop.is_none_or(|stop| active.now() < stop) {
-            return false;
-        }
-        active.position.answer_shown = active.position.answer.is_some();
-        std::mem::take(&mut active.playing) || active.position.answer_shown
     }
 
     fn answer(&mut self, answer: Answer) {
@@ -265,6 +259,10 @@ impl Session {
                 .insert(&position.lesson.id, &*self.storage);
         }
         self.active_run.position = position;
+        if self.activity().challenge().is_some() {
+            self.active_run.end_activity(self.view);
+        }
+        self.active_run.follow_view(self.view);
         self.active_run.comparison.close();
         self.active_run.selection = Selection::Nothing;
     }
@@ -275,8 +273,8 @@ impl Session {
     }
 
     pub(super) fn start_challenge_of(&mut self, position: &CoursePosition, index: usize) {
-        if let Some(next) = challenge::open(position, index) {
-            self.load(next);
+        if let Some(attempt) = ChallengeAttempt::new(&position.lesson, index) {
+            self.load(attempt.open(position.clone()));
             self.enter_view(View::Explore);
             self.active_run.playing = !self.reduced_motion();
         }
@@ -284,7 +282,7 @@ impl Session {
 
     /// Restarts the current challenge and lets the model checker attempt it.
     fn search_challenge(&mut self) {
-        let Some(index) = self.active_run.position.challenge else {
+        let Some(index) = self.activity().challenge().map(ChallengeAttempt::index) else {
             return;
         };
         self.start_challenge(index);
@@ -335,7 +333,7 @@ impl Session {
     }
 
     fn add_slide(&mut self) -> Result<(), LocalizedMsg> {
-        let slide = lecture::capture_slide(self.lesson(), &self.presets);
+        let slide = lecture::capture_slide(&self.active_run, &self.presets);
         self.lectures.add_slide(slide)?;
         if self.lectures.is_unsaved() {
             let save = Some((key!("lecture.save"), Intent::Lecture(LectureIntent::Save)));

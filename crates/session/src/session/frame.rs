@@ -5,8 +5,8 @@ use quorate_core::{key, msg};
 use super::Session;
 use crate::intersection::IntersectionOverlay;
 use crate::playback;
-use crate::practice::Practice;
-use crate::{Intent, RunMode, ToastKind};
+
+use crate::{Activity, Intent, ToastKind};
 
 impl Session {
     /// Advances time by one frame. Returns `true` if more than the messages in flight must be
@@ -19,7 +19,6 @@ impl Session {
         if let Some(overlay) = &mut self.active_run.intersection {
             changed |= overlay.tick(frame_ms);
         }
-        changed |= self.tick_intro(frame_ms);
         if self.active_run.editor.tick(frame_ms) {
             self.run_draft();
             changed = true;
@@ -31,14 +30,7 @@ impl Session {
         if !self.active_run.playing && has_work {
             changed |= self.refresh();
         }
-        let active = &mut self.active_run;
-        if let Some(challenge) = active.position.challenge() {
-            let (revision, now_ms) = (active.panels.revision, (self.clock)());
-            changed |= active
-                .grader
-                .grade(challenge, &active.run, revision, now_ms);
-        }
-        changed
+        changed | self.tick_activity(frame_ms)
     }
 
     /// Returns `true` if another frame is needed even without input.
@@ -48,8 +40,10 @@ impl Session {
             || active.is_replaying()
             || active.comparison.is_behind()
             || self.is_probing()
-            || (active.position.challenge().is_some()
-                && active.grader.is_stale(active.panels.revision))
+            || active
+                .activity
+                .challenge()
+                .is_some_and(|attempt| attempt.is_stale(active.panels.revision))
             || active.editor.is_pending()
             || self.toasts.has_transient()
             || active
@@ -64,37 +58,46 @@ impl Session {
         self.active_run.is_probing() || second.is_some_and(|second| second.active_run.is_probing())
     }
 
-    /// Advances the intro's demonstration. Returns `true` if its prompt changes.
-    fn tick_intro(&mut self, frame_ms: f64) -> bool {
-        let before = self.intro_prompt();
+    /// Advances the intro's demonstration, or grades a challenge. Returns `true` if the intro's
+    /// prompt or the challenge's status changes.
+    fn tick_activity(&mut self, frame_ms: f64) -> bool {
         let active = &mut self.active_run;
-        let RunMode::Intro(intro) = &mut active.mode else {
-            return false;
-        };
-        let reduced_motion = self.preferences.reduced_motion();
-        if let Some(action) = intro.tick(
-            frame_ms,
-            &active.panels.cluster,
-            active.playing,
-            reduced_motion,
-        ) {
-            self.apply_actions(&[action]);
-            self.refresh();
+        match &mut active.activity {
+            Activity::Intro(intro) => {
+                let (cluster, reduced_motion) =
+                    (&active.panels.cluster, self.preferences.reduced_motion());
+                let before = intro.prompt(cluster, active.playing);
+                if let Some(action) = intro.tick(frame_ms, cluster, active.playing, reduced_motion)
+                {
+                    self.apply_actions(&[action]);
+                    self.refresh();
+                }
+                self.intro_prompt() != Some(before)
+            }
+            Activity::Challenge(attempt) => {
+                attempt.grade(&active.run, active.panels.revision, (self.clock)())
+            }
+            _ => false,
         }
-        self.intro_prompt() != before
+    }
+
+    /// Pauses if the cursor has reached a stop. Returns `true` if anything has changed.
+    pub(super) fn pause_at_stop(&mut self) -> bool {
+        let has_changed = self.active_run.arrive_at_stop();
+        if has_changed
+            && self.active_run.is_asking()
+            && let Err(error) = self.show_decision()
+        {
+            self.toasts.error(error);
+        }
+        has_changed
     }
 
     /// Plays one frame. Returns `true` if more than the messages in flight must be redrawn.
     fn play(&mut self, frame_ms: f64) -> bool {
-        let limits = match self.practice() {
-            Some(practice) => practice.playback_limits(),
-            None => self.lesson().playback_limits(),
-        };
         self.playback
-            .advance(&mut self.active_run, frame_ms, limits, self.clock);
-        let paused = self.pause_for_lesson()
-            | self.pause_for_practice()
-            | playback::pause_at_caption(&mut self.active_run);
+            .advance(&mut self.active_run, frame_ms, self.clock);
+        let paused = self.pause_at_stop();
         self.active_run
             .comparison
             .sync(&self.active_run.run, self.clock);
@@ -117,7 +120,7 @@ impl Session {
         if self.active_run.is_replaying() {
             return false;
         }
-        let has_paused = self.pause_for_practice();
+        let has_paused = self.pause_at_stop();
         let second_changed = self
             .active_run
             .comparison
@@ -128,12 +131,8 @@ impl Session {
         let has_branched = self.active_run.panels.branches.len() > before.branches.len();
         if self.active_run.panels.position.step > before.position.step {
             self.playback.highlight_decision(&self.active_run, &before);
-            // Do not pause at a violation while playing towards a lesson's answer, a
-            // presentation's next caption or the end of a wrong decision's consequence.
-            let has_stop = self.lesson().stop_at().is_some()
-                || self.active_run.segment.is_some()
-                || self.practice().and_then(Practice::playing_until).is_some();
-            if self.active_run.playing && !has_stop {
+            let stop = self.active_run.next_stop();
+            if self.active_run.playing && stop.is_none_or(|stop| stop.pauses_at_violation) {
                 playback::pause_at_violation(&mut self.active_run, &before);
             }
         }

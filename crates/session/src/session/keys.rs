@@ -38,7 +38,7 @@ impl Session {
 
     fn key_binding(&self, key: &str, shift: bool) -> Option<Intent> {
         if self.view == View::Present
-            && let Some(intent) = self.presentation.key_binding(key, shift, self.lesson())
+            && let Some(intent) = self.presentation.key_binding(key, shift, &self.active_run)
         {
             return Some(intent);
         }
@@ -48,7 +48,7 @@ impl Session {
             Some(intent)
         } else if let Some(overlay) = &self.active_run.intersection {
             overlay.key_binding(key).map(Intent::Intersection)
-        } else if self.active_run.mode.intro().is_some() {
+        } else if self.active_run.activity.is_intro() {
             intro::key_binding(key, self.panel().is_some())
         } else if let Some(intent) = self
             .practice()
@@ -65,7 +65,13 @@ impl Session {
                 self.panel().is_some(),
             )
         } else {
-            keys::default_binding(key, shift, self.lesson(), self.speed_control())
+            keys::default_binding(
+                key,
+                shift,
+                &self.active_run,
+                self.view,
+                self.speed_control(),
+            )
         }
     }
 }

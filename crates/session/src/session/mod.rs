@@ -28,12 +28,13 @@ use std::rc::Rc;
 
 use quorate_core::i18n::Lang;
 use quorate_course::lecture::Lecture;
+use quorate_sim::scenario::file::Caption;
 
 use crate::active_run::history::RunHistory;
 use crate::active_run::presets::Presets;
 use crate::course::grading::ClassGrading;
 use crate::course::lecture_store::LectureStore;
-use crate::course::lesson::LessonState;
+
 use crate::course::progress::CompletedSet;
 use crate::download::ContentDownload;
 use crate::files::FileState;
@@ -53,7 +54,8 @@ use crate::share::links::PageUrls;
 use crate::side_panel::{PanelView, SidePanel};
 use crate::toast::Toasts;
 use crate::{
-    ActiveRun, BrowserEffect, Clock, DecodeGbk, Menu, Modal, Panel, Storage, Theme, View, intro,
+    ActiveRun, Activity, BrowserEffect, Clock, DecodeGbk, Menu, Modal, Panel, Storage, Theme, View,
+    intro,
 };
 
 /// The state of the application.
@@ -107,27 +109,30 @@ impl Session {
         &self.active_run
     }
 
-    pub fn lesson(&self) -> LessonState<'_> {
-        LessonState::new(&self.active_run, self.view)
+    pub fn activity(&self) -> &Activity {
+        &self.active_run.activity
     }
 
     pub fn narration(&self) -> Narration<'_> {
-        Narration::new(self.lesson(), &self.presets)
+        Narration::new(&self.active_run, &self.presets)
+    }
+
+    /// Returns the caption to show at the cursor.
+    pub fn caption(&self) -> Option<Caption> {
+        self.narration().caption(self.view)
     }
 
     pub fn run_name(&self) -> String {
-        self.lesson().run_name(&self.presets, self.lang())
+        self.active_run.name(&self.presets, self.lang())
     }
 
     /// Returns the intro's current prompt, or `None` outside the intro.
     pub fn intro_prompt(&self) -> Option<intro::IntroPrompt> {
         let active = &self.active_run;
-        Some(
-            active
-                .mode
-                .intro()?
-                .prompt(&active.panels.cluster, active.playing),
-        )
+        match &active.activity {
+            Activity::Intro(intro) => Some(intro.prompt(&active.panels.cluster, active.playing)),
+            _ => None,
+        }
     }
 
     /// Returns the lecture whose closing slide is shown.

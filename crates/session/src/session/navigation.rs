@@ -5,7 +5,7 @@ use quorate_core::i18n::t;
 use quorate_core::key;
 
 use super::Session;
-use crate::course::lesson::LessonState;
+
 use crate::intersection::IntersectionIntent;
 use crate::navigation::history::{Arrival, Dialog, History, Visit};
 use crate::navigation::location::Location;
@@ -65,23 +65,24 @@ impl Session {
 
     /// Returns a link to the current position in the run.
     pub fn link(&self) -> String {
-        links::current_fragment(self.lesson()).link(&self.page_for_links())
+        links::current_fragment(&self.active_run).link(&self.page_for_links())
     }
 
     /// Returns the state to restore after a reload, or `None` during the intro, which starts over.
     pub fn save_state(&self, presentation_start_ms: f64) -> Option<SavedState> {
-        if self.active_run.mode.intro().is_some() {
+        if self.active_run.activity.is_intro() {
             return None;
         }
         let fragment = UrlFragment {
             lang: self.preferences.lang_override(),
             play: self.active_run.playing,
-            ..links::current_fragment(self.lesson())
+            ..links::current_fragment(&self.active_run)
         };
         let link = fragment.link(&self.urls.with_query(&self.location().query()));
         Some(SavedState::capture(
             link,
-            self.lesson(),
+            &self.active_run,
+            self.view,
             self.speed_control(),
             presentation_start_ms,
             self.history_to_save(),
@@ -91,9 +92,9 @@ impl Session {
     /// Returns the title of the browser tab and of its history entry.
     pub fn document_title(&self) -> String {
         let (active, lang) = (&self.active_run, self.lang());
-        let (position, attempt) = (&active.position, active.mode.task_attempt());
+        let (position, attempt) = (&active.position, active.activity.task());
         let title = match (self.view, position.lecture(), attempt) {
-            _ if active.mode.intro().is_some() => return APP_NAME.to_owned(),
+            _ if active.activity.is_intro() => return APP_NAME.to_owned(),
             (View::Learn, ..) => position.lesson.title.in_lang(lang).to_owned(),
             (View::Present, Some(lecture), _) => lecture.title.in_lang(lang).to_owned(),
             (View::Present, None, _) => {
@@ -111,7 +112,7 @@ impl Session {
     pub(super) fn take_effects(&mut self) -> Vec<BrowserEffect> {
         let mut effects = self.sync_history();
         self.evict_runs();
-        let practice = self.active_run.mode.practice();
+        let practice = self.active_run.activity.practice();
         self.practice_jobs
             .sync(practice, &mut self.job_ids, &mut self.effects);
         effects.append(&mut self.effects);
@@ -119,7 +120,7 @@ impl Session {
     }
 
     pub(super) fn location(&self) -> Location {
-        Location::of(self.lesson(), &self.content_names)
+        Location::of(&self.active_run, self.view, &self.content_names)
     }
 
     /// Returns the page URL to use in links to the run.
@@ -130,7 +131,7 @@ impl Session {
         let position = &self.active_run.position;
         let location = Location::of_lesson_step(position, &self.content_names);
         let is_hosted = position.built_in_step().is_none() && location.content.is_some();
-        if is_hosted && position.lecture().is_none() && self.lesson().active_step().is_some() {
+        if is_hosted && position.lecture().is_none() && self.active_run.shown_step().is_some() {
             self.urls.with_query(&location.query())
         } else {
             self.urls.own().to_owned()
@@ -184,7 +185,7 @@ impl Session {
     fn current_visit(&self) -> Visit {
         let (active, location) = (&self.active_run, self.location());
         // If a scratch copy of the presented run is shown, record the original run instead.
-        let presented_run = active.mode.what_if_run().and(self.history.previous_id());
+        let presented_run = active.what_if.as_ref().and(self.history.previous_id());
         Visit {
             url: self.urls.with_query(&location.query()),
             run: Some(presented_run.unwrap_or(active.id)),
@@ -304,8 +305,10 @@ fn store_links(history: &mut History, run: &ActiveRun, urls: &PageUrls) {
         .visits_mut()
         .filter(|visit| visit.run == Some(run.id))
     {
-        if let (Some(view), None) = (visit.location.view, &visit.location.content) {
-            let fragment = links::current_fragment(LessonState::new(run, view));
+        if visit.location.view.is_some() && visit.location.content.is_none() {
+            // The run may have been in another activity at the time of the visit.
+            let was_at_step = visit.location.step.is_some() && run.position.step().is_some();
+            let fragment = links::fragment(run, was_at_step && run.is_step_unchanged());
             visit.link = Some(fragment.link(&urls.with_query(&visit.location.query())));
         }
     }

@@ -33,7 +33,7 @@ use crate::share::{ShareIntent, ShareState};
 use crate::side_panel::SidePanel;
 use crate::startup::{self, InitialState, LinkInfo, Query, QueryRequest};
 use crate::toast::{ToastKind, Toasts};
-use crate::{BrowserEffect, Modal, Panel, RunMode, SavedState, StartupParams, View};
+use crate::{Activity, BrowserEffect, Modal, Panel, SavedState, StartupParams, View};
 
 impl Session {
     /// Starts a session with whatever the URL asks for.
@@ -76,6 +76,7 @@ impl Session {
             clock: params.clock,
             effects: Vec::new(),
         };
+        session.active_run.follow_view(view);
         session.resume_replay();
         let info = link.unwrap_or_else(|error| {
             session.reject_link(error);
@@ -122,8 +123,7 @@ impl Session {
     }
 
     fn open_link(&mut self, fragment: &UrlFragment) -> Result<(), LocalizedMsg> {
-        let (active, info) =
-            startup::open_link(fragment, self.active_run.position.without_challenge())?;
+        let (active, info) = startup::open_link(fragment, self.active_run.position.clone())?;
         self.load(active);
         self.history.clear_undo();
         self.open_link_extras(fragment, true);
@@ -159,7 +159,7 @@ impl Session {
             {
                 self.start_task(TaskAttempt::new(task));
             }
-            Some(Ok(task)) => self.active_run.mode = RunMode::Task(TaskAttempt::new(task)),
+            Some(Ok(task)) => self.active_run.activity = Activity::Task(TaskAttempt::new(task)),
             Some(Err(error)) => self.reject_link(error),
             None => {}
         }
@@ -182,7 +182,8 @@ impl Session {
     fn restore(&mut self, saved: &SavedState, question: Option<CoursePosition>, query: &Query) {
         self.enter_view(saved.view());
         self.active_run.position = saved.position(question, &*self.storage);
-        self.active_run.initial_scenario = self.lesson().base_of(&self.active_run.initial_scenario);
+        self.active_run.initial_scenario =
+            self.active_run.base_of(&self.active_run.initial_scenario);
         saved.restore(&mut self.active_run, &mut self.playback);
         self.side_panel.follow_selection(true);
         if let Some(draft) = saved.draft() {
@@ -229,7 +230,7 @@ impl Session {
                 // An animated export needs the run simulated up to its last caption. Skip this
                 // while a question is unanswered.
                 if let Some(last) = self.narration().animation_captions().last()
-                    && self.lesson().question_time().is_none()
+                    && self.active_run.hidden().question_time().is_none()
                 {
                     self.active_run.simulate_ahead(last.at);
                 }
@@ -254,7 +255,7 @@ impl Session {
             }
             FilesIntent::Failed(error) => self.report_file_error(error),
             FilesIntent::Dragging(is_dragging) => self.files.set_dragging(is_dragging),
-            FilesIntent::Save if self.active_run.mode.task_attempt().is_some() => {
+            FilesIntent::Save if self.active_run.activity.task().is_some() => {
                 self.on_program(ProgramIntent::Download);
             }
             FilesIntent::Save => self.effects.push(files::save_scenario(&self.active_run)),
@@ -345,14 +346,15 @@ impl Session {
     /// Opens the share dialog and, unless `for_slides` is set, copies the link immediately.
     pub(super) fn open_share(&mut self, for_slides: bool) {
         self.active_run.playing = false;
-        let share_state = ShareState::new(
-            self.lesson(),
+        let mut share_state = ShareState::new(
+            &self.active_run,
             &self.presets,
             self.page_for_links(),
             self.urls.public(),
             self.lang(),
             for_slides,
         );
+        share_state.qr_enlarged = self.view == View::Present;
         if !for_slides {
             self.effects.push(share_state.copy());
         }

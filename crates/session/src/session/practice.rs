@@ -21,7 +21,9 @@ use crate::jobs::{JobOutput, JobResult};
 use crate::playback::pacing::Pacing;
 use crate::practice::jobs::PracticeJob;
 use crate::practice::{Phase, Practice, PracticeIntent, Response, Round, Turn, results};
-use crate::{ActiveRun, Announcement, BrowserEffect, Modal, PointerMode, RunMode, Selection, View};
+use crate::{
+    ActiveRun, Activity, Announcement, BrowserEffect, Modal, PointerMode, Selection, View,
+};
 
 /// A new round's seed is the time modulo this prime. That keeps its URL short, and scatters the
 /// readings of a coarse clock.
@@ -30,22 +32,20 @@ const SEED_MODULUS: u64 = 999_983;
 impl Session {
     /// Returns the state of "Be a node", if it is in progress.
     pub fn practice(&self) -> Option<&Practice> {
-        self.active_run.mode.practice()
+        self.active_run.activity.practice()
     }
 
     /// Returns `true` if "Play this node" is offered for the nodes of the current run.
     pub fn can_play_node(&self) -> bool {
         let active = &self.active_run;
-        let is_free = match &active.mode {
-            RunMode::Normal => true,
-            RunMode::Practice(practice) => practice.round().is_none(),
+        let is_free = match &active.activity {
+            Activity::Sandbox => active.what_if.is_none(),
+            Activity::Practice(practice) => practice.round().is_none(),
             _ => false,
         };
         is_free
             && self.embedded.is_none()
             && self.view != View::Learn
-            && self.lesson().is_free_run()
-            && active.position.challenge.is_none()
             && practice::is_playable(&active.run)
     }
 
@@ -96,7 +96,7 @@ impl Session {
         let run = quorate_run::open(&idle).expect("sandboxes are valid");
         let position = &self.active_run.position;
         let mut next = ActiveRun::new(Rc::new(idle), run, position.at_step(position.step_index));
-        next.mode = RunMode::Practice(Practice::for_round(Round::new(topic, seed, missed)));
+        next.activity = Activity::Practice(Practice::for_round(Round::new(topic, seed, missed)));
         // Raft's rules are about the contents of the logs.
         if topic == Topic::Raft {
             next.layout = LayoutName::Logs;
@@ -110,7 +110,7 @@ impl Session {
     fn play_node(&mut self, node: NodeId) {
         if self.can_play_node() && self.active_run.contains(Selection::Node(node)) {
             let active = &mut self.active_run;
-            active.mode = RunMode::Practice(Practice::for_node(node));
+            active.activity = Activity::Practice(Practice::for_node(node));
             active.selection = Selection::Nothing;
             active.comparison.close();
             active.playing = true;
@@ -122,7 +122,7 @@ impl Session {
     fn leave_practice(&mut self) {
         match self.practice().and_then(Practice::round) {
             Some(round) => self.open_sandbox(round.topic.id()),
-            None => self.active_run.mode = RunMode::Normal,
+            None => self.active_run.end_activity(self.view),
         }
     }
 
@@ -132,8 +132,7 @@ impl Session {
             return;
         };
         if practice.round().is_none() {
-            self.active_run.mode = RunMode::Normal;
-            return;
+            return self.active_run.end_activity(self.view);
         }
         // Leave the round's own run untouched, so that Back resumes the round.
         let active = &self.active_run;
@@ -143,25 +142,6 @@ impl Session {
             active.run.copy_to_cursor(),
             position,
         ));
-    }
-
-    /// Pauses if the cursor has reached a decision or the end of an answer's effect. Returns `true`
-    /// if it has.
-    pub(super) fn pause_for_practice(&mut self) -> bool {
-        let active = &mut self.active_run;
-        let RunMode::Practice(practice) = &mut active.mode else {
-            return false;
-        };
-        let has_arrived = practice.follow_cursor(&active.run);
-        let is_at_decision = practice.is_at_decision();
-        active.playing &= !has_arrived && !is_at_decision;
-        if has_arrived
-            && is_at_decision
-            && let Err(error) = self.show_decision()
-        {
-            self.toasts.error(error);
-        }
-        has_arrived
     }
 
     /// Moves on from an answered question once the user has acted on the run of their played node,
@@ -191,10 +171,7 @@ impl Session {
     }
 
     fn update_practice<T>(&mut self, update: impl FnOnce(&mut Practice) -> T) -> Option<T> {
-        match &mut self.active_run.mode {
-            RunMode::Practice(practice) => Some(update(practice)),
-            _ => None,
-        }
+        self.active_run.activity.practice_mut().map(update)
     }
 
     fn current_turn(&self) -> Option<Turn> {
@@ -202,8 +179,8 @@ impl Session {
     }
 
     fn respond(&mut self, response: Response) -> Result<(), LocalizedMsg> {
-        let (Some(turn), RunMode::Practice(practice)) =
-            (self.current_turn(), &mut self.active_run.mode)
+        let (Some(turn), Some(practice)) =
+            (self.current_turn(), self.active_run.activity.practice_mut())
         else {
             return Ok(());
         };
@@ -267,7 +244,7 @@ impl Session {
     fn skip_feedback(&mut self) {
         if let Some(until) = self.practice().and_then(Practice::playing_until) {
             self.seek(|run| run.seek_or_simulate(until));
-            self.pause_for_practice();
+            self.pause_at_stop();
         }
     }
 
@@ -287,8 +264,8 @@ impl Session {
         Ok(())
     }
 
-    /// Pauses at the current decision, and closes everything that shows more than the node knows.
-    fn show_decision(&mut self) -> Result<(), LocalizedMsg> {
+    /// Pauses at the current decision, if any, and closes everything that shows more than the node knows.
+    pub(super) fn show_decision(&mut self) -> Result<(), LocalizedMsg> {
         let Some(turn) = self.current_turn() else {
             return Ok(());
         };
@@ -320,11 +297,7 @@ impl Session {
     /// the browser's history.
     fn replace_practice_run(&mut self, scenario: Scenario) -> Result<(), LocalizedMsg> {
         let run = quorate_run::open(&scenario)?;
-        let next = ActiveRun::new(Rc::new(scenario), run, self.active_run.position.clone());
-        let old = std::mem::replace(&mut self.active_run, next);
-        self.active_run.id = old.id;
-        self.active_run.layout = old.layout;
-        self.active_run.mode = old.mode;
+        self.active_run.continue_with(scenario, run);
         self.effects.push(BrowserEffect::RunReplaced);
         Ok(())
     }

@@ -14,7 +14,7 @@ use super::Session;
 use crate::course::progress;
 use crate::course::task::TaskAttempt;
 use crate::program::{self, ProgramIntent, ProgramSlot};
-use crate::{ActiveRun, BrowserEffect, Intent, Modal, ToastKind, View};
+use crate::{BrowserEffect, Intent, Modal, ToastKind, View};
 
 impl Session {
     /// Returns the saved versions of the program that differ from the text in the editor.
@@ -45,8 +45,8 @@ impl Session {
     /// Opens the editor with `text`, as a solution to a task or else as the user's own program.
     pub(super) fn open_program(&mut self, attempt: Option<TaskAttempt>, text: &str) {
         let active = &self.active_run;
-        let position = active.position.without_challenge();
-        let is_own_program = active.program().is_some() && active.mode.task_attempt().is_none();
+        let position = active.position.clone();
+        let is_own_program = active.program().is_some() && active.activity.task().is_none();
         self.load(match attempt {
             Some(attempt) => attempt.open(text, position),
             None if is_own_program => {
@@ -66,7 +66,7 @@ impl Session {
         let file = program_file::decode(bytes, &self.decode_gbk)?;
         let (header, text) = Header::split(&file);
         let active = &self.active_run;
-        let current_task = active.mode.task_attempt().map(|attempt| &attempt.task);
+        let current_task = active.activity.task().map(|attempt| &attempt.task);
         let task = match header.task {
             Some(id) if current_task.is_none_or(|task| task.id != id) => task::built_in_by_id(&id),
             _ => current_task.cloned(),
@@ -145,7 +145,7 @@ impl Session {
 
     /// Replaces the text in the editor, staying in the current task. Undo returns to the old text.
     pub(super) fn reopen_program(&mut self, text: &str) {
-        let attempt = self.active_run.mode.task_attempt();
+        let attempt = self.active_run.activity.task();
         let attempt = attempt.map(|attempt| TaskAttempt {
             hints: attempt.hints,
             ..TaskAttempt::new(attempt.task.clone())
@@ -161,7 +161,7 @@ impl Session {
         };
         self.programs.replace(&active.program_slot(), old, &text);
         active.editor.is_from_file = false;
-        if let Some(attempt) = active.mode.task_attempt_mut() {
+        if let Some(attempt) = active.activity.task_mut() {
             attempt.discard_check(&mut self.effects);
         }
         if active.program() == Some(&text) {
@@ -175,7 +175,7 @@ impl Session {
     /// Restarts the run with the program in the editor.
     pub(super) fn run_draft(&mut self) {
         let active = &mut self.active_run;
-        let attempt = active.mode.task_attempt();
+        let attempt = active.activity.task();
         let scenario = match attempt {
             Some(attempt) => attempt.task.scenario.clone(),
             // Drop the actions of a counterexample to the old program, since the user did not
@@ -191,13 +191,10 @@ impl Session {
     /// Replaces the run with another run of the program in the editor, keeping the layout and
     /// selection. This adds no undo step.
     pub(super) fn replace_program_run(&mut self, scenario: Scenario, run: Run) {
-        let next = ActiveRun::new(Rc::new(scenario), run, self.active_run.position.clone());
-        let old = std::mem::replace(&mut self.active_run, next);
-        self.active_run.id = old.id;
-        self.active_run.layout = old.layout;
+        let old = self.active_run.continue_with(scenario, run);
+        self.active_run.follow_view(self.view);
         self.active_run.editor.is_from_file = old.editor.is_from_file;
         self.active_run.source_file = old.source_file;
-        self.active_run.mode = old.mode.continue_task();
         self.active_run.playing = true;
         self.active_run.inherit_selection(old.selection);
         if let Some(setup) = old.comparison.setup() {

@@ -61,7 +61,7 @@ impl Session {
         self.on_storage_change();
         let conflicts = conflicts?;
 
-        let is_in_task = self.active_run.mode.task_attempt().is_some();
+        let is_in_task = self.active_run.activity.task().is_some();
         let program = self.programs.current(&slot);
         if is_in_task
             && program != program_before

@@ -27,9 +27,8 @@ impl Session {
             self.toasts
                 .add_persistent(msg!("replay.not_reached", time = time));
         }
-        // Play may have been pressed while the replay was on its way to a question.
-        if !self.active_run.is_replaying() && self.lesson().is_asking() {
-            self.active_run.playing = false;
+        if !self.active_run.is_replaying() {
+            self.pause_at_stop();
         }
         self.active_run.replay_percent() != percent_before
     }

@@ -25,17 +25,18 @@ impl Session {
     /// Replaces the run. Undo returns to the old one.
     pub(super) fn load(&mut self, next: ActiveRun) {
         // Undo can bring back the intro, which exists only in the Learn view.
-        if next.mode.intro().is_some() && self.view != View::Learn {
+        if next.activity.is_intro() && self.view != View::Learn {
             self.return_to_view(View::Learn);
         }
-        if next.mode.practice().is_some() && self.view == View::Learn {
+        if next.activity.practice().is_some() && self.view == View::Learn {
             self.enter_view(View::Explore);
         }
-        if let Some(attempt) = self.active_run.mode.task_attempt_mut() {
+        if let Some(attempt) = self.active_run.activity.task_mut() {
             attempt.cancel_check(&mut self.effects);
         }
         self.history
             .park(std::mem::replace(&mut self.active_run, next));
+        self.active_run.follow_view(self.view);
         self.search.end_verification(&mut self.effects);
         self.select_program_version();
         self.toasts.clear();
@@ -93,7 +94,7 @@ impl Session {
         // A change of settings can produce a scenario that equals a preset. The settings panel must
         // stay open in that case, so check that the library was open.
         let is_from_library = self.modal == Modal::Library && preset.is_some();
-        let mut next = ActiveRun::new(scenario, run, self.active_run.position.without_challenge());
+        let mut next = ActiveRun::new(scenario, run, self.active_run.position.clone());
         if is_from_library {
             self.load(next);
             self.show_description();
@@ -308,8 +309,8 @@ impl Session {
         }
         let mut run = quorate_run::open(&target.scenario)?;
         run.advance_bounded(target.job.start_time);
-        let base = self.lesson().base_of(&target.scenario);
-        let position = self.active_run.position.without_challenge();
+        let base = self.active_run.base_of(&target.scenario);
+        let position = self.active_run.position.clone();
         self.load(ActiveRun::new(base, run, position));
         self.toasts.offer_previous_run(msg!("search.at_origin"));
         Ok(())

@@ -10,12 +10,11 @@ use crate::{Modal, View};
 
 impl Session {
     /// Returns `true` if the run started as an idle cluster, without prepared actions or captions.
-    pub(super) fn is_sandbox(&self) -> bool {
+    pub(super) fn is_idle_sandbox(&self) -> bool {
         let active = &self.active_run;
         self.is_sandbox_scenario(&active.initial_scenario)
             && active.source_file.is_none()
-            && active.position.challenge.is_none()
-            && active.mode.task_attempt().is_none()
+            && !active.activity.has_fixed_scenario()
     }
 
     fn is_sandbox_scenario(&self, scenario: &Scenario) -> bool {
@@ -31,12 +30,13 @@ impl Session {
 
     /// Starts over with another scenario. If that is a sandbox, skips its first election.
     pub(super) fn open_scenario(&mut self, scenario: Rc<Scenario>) {
-        let offers_previous_run =
-            self.modal == Modal::Library || self.active_run.is_modified() || !self.is_sandbox();
+        let offers_previous_run = self.modal == Modal::Library
+            || self.active_run.is_modified()
+            || !self.is_idle_sandbox();
         self.reopen(Rc::clone(&scenario));
         let was_accepted = Rc::ptr_eq(&self.active_run.initial_scenario, &scenario)
             && self.active_run.param_error.is_none();
-        if was_accepted && self.is_sandbox() {
+        if was_accepted && self.is_idle_sandbox() {
             sandbox::advance_until_ready(&mut self.active_run.run);
             // If the replaced run was an unmodified sandbox, there is no need to offer a way back
             // to it.
@@ -58,9 +58,9 @@ impl Session {
 
     pub(super) fn reset_run(&mut self) {
         let active = &self.active_run;
-        if let Some(index) = active.position.challenge {
-            self.start_challenge(index);
-        } else if let (Some(_), Some(text)) = (active.mode.task_attempt(), active.editor_text()) {
+        if let Some(attempt) = active.activity.challenge() {
+            self.start_challenge(attempt.index());
+        } else if let (Some(_), Some(text)) = (active.activity.task(), active.editor_text()) {
             // Stay in the task, so that further edits are still saved as its solution.
             let text = text.to_owned();
             self.reopen_program(&text);
@@ -76,6 +76,5 @@ impl Session {
         self.history.clear_undo();
         self.switch_view(View::Explore);
         self.active_run.playing = !self.reduced_motion();
-        self.refresh();
     }
 }

@@ -7,16 +7,16 @@ use quorate_run::Forecast;
 use quorate_sim::scenario::Scenario;
 
 use super::Session;
-use crate::RunMode;
+use crate::activity::Stop;
 use crate::course::task::{TaskAttempt, TaskIntent};
 use crate::course::task_check::{CheckOutcome, TaskCheck};
 use crate::jobs::{JobId, JobResult};
-use crate::playback::Segment;
+
 use crate::playback::pacing::Pacing;
 
 impl Session {
     pub(super) fn on_task(&mut self, intent: TaskIntent) -> Result<(), LocalizedMsg> {
-        match (intent, self.active_run.mode.task_attempt_mut()) {
+        match (intent, self.active_run.activity.task_mut()) {
             (TaskIntent::Start(index), _) => {
                 if let Some(attempt) = TaskAttempt::built_in(index) {
                     self.start_task(attempt);
@@ -30,7 +30,7 @@ impl Session {
             (TaskIntent::CloseCounterexample, Some(_)) => self.close_counterexample()?,
             (TaskIntent::Leave, Some(attempt)) => {
                 attempt.cancel_check(&mut self.effects);
-                self.active_run.mode = RunMode::Normal;
+                self.active_run.end_activity(self.view);
             }
         }
         Ok(())
@@ -44,7 +44,7 @@ impl Session {
     }
 
     pub(super) fn task_check(&self) -> Option<&TaskCheck> {
-        self.active_run.mode.task_attempt()?.check.as_ref()
+        self.active_run.activity.task()?.check.as_ref()
     }
 
     fn check_program(&mut self) -> Result<(), LocalizedMsg> {
@@ -53,7 +53,7 @@ impl Session {
             self.run_draft();
         }
         let source = self.active_run.editor_text().unwrap_or_default().to_owned();
-        if let Some(attempt) = self.active_run.mode.task_attempt_mut() {
+        if let Some(attempt) = self.active_run.activity.task_mut() {
             attempt.discard_check(&mut self.effects);
             let check =
                 TaskCheck::start(&attempt.task, &source, &mut self.job_ids, &mut self.effects);
@@ -65,7 +65,7 @@ impl Session {
     }
 
     pub(super) fn on_check_ended(&mut self, id: JobId, result: JobResult) {
-        if let Some(attempt) = self.active_run.mode.task_attempt_mut()
+        if let Some(attempt) = self.active_run.activity.task_mut()
             && let Some(check) = &mut attempt.check
         {
             check.on_job_ended(id, result);
@@ -92,11 +92,7 @@ impl Session {
                 end: Some(replay.at),
             };
             self.active_run.pacing = Pacing::new(Micros::ZERO, &forecast);
-            // An empty segment stops playback at the failure without affecting its speed.
-            self.active_run.segment = Some(Segment {
-                from: replay.at,
-                to: replay.at,
-            });
+            self.active_run.requested_stop = Some(Stop::at(replay.at));
         }
         Ok(())
     }
@@ -107,7 +103,7 @@ impl Session {
             .task_check()
             .is_some_and(|check| check.watched.is_some());
         if is_watching
-            && let (Some(attempt), Some(program)) = (active.mode.task_attempt(), active.program())
+            && let (Some(attempt), Some(program)) = (active.activity.task(), active.program())
         {
             self.show_task_run(attempt.task.scenario(program), None)?;
             self.active_run.playing = false;
@@ -124,7 +120,7 @@ impl Session {
     ) -> Result<(), LocalizedMsg> {
         let run = quorate_run::open(&scenario)?;
         self.replace_program_run(scenario, run);
-        let attempt = self.active_run.mode.task_attempt_mut();
+        let attempt = self.active_run.activity.task_mut();
         if let Some(check) = attempt.and_then(|attempt| attempt.check.as_mut()) {
             check.watched = watched;
         }

@@ -11,15 +11,16 @@ use quorate_core::{key, msg};
 use quorate_run::Run;
 
 use super::{Session, replay};
+use crate::activity::Interpretation;
 use crate::input::{clients, commands, keyboard_selection};
 use crate::intersection::{self, IntersectionIntent, IntersectionOverlay};
-use crate::intro::{self, IntroResponse};
+
 use crate::playback::presentation::Presentation;
 use crate::search::SearchIntent;
 use crate::share::embed::{self, EmbedCommand};
 use crate::{
     Announcement, BranchDialogState, BranchIntent, BrowserEffect, Intent, LearnIntent, Modal,
-    RunMode, Selection, ToastKind, Tool, View, course,
+    Selection, ToastKind, Tool, View, course, intro,
 };
 
 impl Session {
@@ -81,30 +82,14 @@ impl Session {
         if replay::interrupts_replay(&intent) {
             self.cancel_replay();
         }
-        let Some(intent) = self.filter_for_intro(intent) else {
-            return;
+        let intent = match self.active_run.interpret(intent) {
+            Interpretation::Apply(intent) => intent,
+            Interpretation::Refuse(kind, reason) => return self.toasts.add(kind, reason, None),
+            Interpretation::Ignore => return,
         };
         if !matches!(intent, Intent::Learn(_)) {
-            self.active_run.segment = None;
+            self.active_run.requested_stop = None;
         }
-        // Advancing the run would give away the answer to an open question.
-        let advances_run = matches!(
-            intent,
-            Intent::TogglePlay | Intent::Play(true) | Intent::StepForward | Intent::GoToEnd
-        );
-        if advances_run && self.lesson().is_asking() {
-            return self.apply(Intent::ShowError(msg!("learn.guess_first")));
-        }
-
-        if self
-            .practice()
-            .is_some_and(|practice| practice.blocks(&intent))
-        {
-            return self
-                .toasts
-                .add(ToastKind::Info, msg!("play.decide_first"), None);
-        }
-
         if let Err(error) = self.route(intent) {
             self.toasts.error(error);
         }
@@ -183,6 +168,7 @@ impl Session {
                 self.effects.push(BrowserEffect::ApplyPreferences);
             }
             Intent::Layout(layout) => active.layout = layout,
+            Intent::View(view) if active.activity.is_intro() => self.leave_intro(view),
             Intent::View(view) => self.switch_view(view),
             Intent::Panel(Some(tab)) => self.side_panel.open(tab),
             Intent::Panel(None) => {
@@ -232,13 +218,7 @@ impl Session {
             Intent::Progress(intent) => self.on_progress(intent),
             Intent::Task(intent) => self.on_task(intent)?,
             Intent::Grading(intent) => self.on_grading(intent),
-            Intent::Learn(intent) => {
-                let practice = self.practice();
-                match practice.and_then(|practice| practice.clicker_binding(intent)) {
-                    Some(intent) => self.on_practice(intent)?,
-                    None => self.on_learn(intent),
-                }
-            }
+            Intent::Learn(intent) => self.on_learn(intent),
             Intent::Practice(intent) => self.on_practice(intent)?,
             Intent::Lecture(intent) => self.on_lecture(intent)?,
             Intent::Search(intent) => self.on_search(intent)?,
@@ -246,30 +226,13 @@ impl Session {
         Ok(())
     }
 
-    /// Lets the intro reinterpret an intent. Returns `None` if nothing is left to do.
-    fn filter_for_intro(&mut self, intent: Intent) -> Option<Intent> {
-        let active = &mut self.active_run;
-        let RunMode::Intro(intro) = &mut active.mode else {
-            return Some(intent);
-        };
-        match intro.respond(
-            intent,
-            &active.panels.cluster,
-            active.intersection.is_some(),
-        ) {
-            IntroResponse::Forward(intent) => return Some(intent),
-            IntroResponse::Ignore => {}
-            IntroResponse::OpenSandbox => self.leave_intro_for_sandbox(),
-            IntroResponse::StartCourse => self.go_to_step(course::progress::resume(&*self.storage)),
-            IntroResponse::ApplyActions(actions) => {
-                active.playing = true;
-                for action in actions {
-                    self.apply_actions(&[action]);
-                }
-                self.refresh();
-            }
+    /// Leaves the intro for what `view` starts with.
+    fn leave_intro(&mut self, view: View) {
+        match view {
+            View::Learn => self.go_to_step(course::progress::resume(&*self.storage)),
+            View::Explore => self.leave_intro_for_sandbox(),
+            View::Present => self.on_learn(LearnIntent::StartLecture(None)),
         }
-        None
     }
 
     pub(super) fn show_intro(&mut self) {
@@ -304,9 +267,10 @@ impl Session {
     /// Changes the view and cancels whatever was waiting for input in the old one.
     pub(super) fn enter_view(&mut self, view: View) {
         self.view = view;
-        if self.active_run.mode.intro().is_some() {
-            self.active_run.mode = RunMode::Normal;
+        if self.active_run.activity.is_intro() {
+            self.active_run.end_activity(view);
         }
+        self.active_run.follow_view(view);
         self.active_run.pointer.disarm();
         self.presentation = Presentation::default();
         self.effects.push(BrowserEffect::ViewChanged);
@@ -401,6 +365,6 @@ impl Session {
         // The overlay pauses the run. The intro resumes by itself afterwards.
         let active = &mut self.active_run;
         active.playing =
-            active.intersection.is_none() && (active.playing || active.mode.intro().is_some());
+            active.intersection.is_none() && (active.playing || active.activity.is_intro());
     }
 }

@@ -7,10 +7,10 @@ use quorate_sim::scenario::permalink;
 
 use super::is_reachable_url;
 use super::url::UrlFragment;
-use crate::course::lesson::LessonState;
+
 use crate::navigation::location::LOCATION_PARAMS;
 use crate::navigation::{param_name, query_parts};
-use crate::{Storage, storage};
+use crate::{ActiveRun, Storage, storage};
 
 /// The URLs at which this page can be reached.
 pub(crate) struct PageUrls {
@@ -65,16 +65,20 @@ fn parse_public(input: &str) -> Option<String> {
 }
 
 /// Returns the URL fragment for the current position in the run.
-pub(crate) fn current_fragment(lesson: LessonState) -> UrlFragment {
-    let active = lesson.active();
+pub(crate) fn current_fragment(active: &ActiveRun) -> UrlFragment {
+    fragment(active, active.shown_step().is_some())
+}
+
+/// Returns the URL fragment for the run, with or without the question of its lesson step.
+pub(crate) fn fragment(active: &ActiveRun, with_question: bool) -> UrlFragment {
     let run_link = active.run_link();
     let mut fragment = UrlFragment {
         scenario: run_link.encoded_run,
         position: run_link.position,
         comparison: active.comparison.encode(),
         task: active
-            .mode
-            .task_attempt()
+            .activity
+            .task()
             .and_then(|attempt| task::to_link(&attempt.task)),
         ..UrlFragment::default()
     };
@@ -84,7 +88,7 @@ pub(crate) fn current_fragment(lesson: LessonState) -> UrlFragment {
         slide.is_some_and(|slide| matches!(slide.content, SlideContent::Custom(_)));
     if let Some(source_file) = &active.source_file {
         fragment.narration = source_file.narration.clone();
-    } else if lesson.active_step().is_some() && !is_custom_slide {
+    } else if with_question && !is_custom_slide {
         // Link a built-in question by name. Any other question is included in full.
         fragment.question = position.built_in_step().and_then(StepIndex::name);
         if fragment.question.is_none() {

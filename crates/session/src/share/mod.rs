@@ -9,9 +9,9 @@ use quorate_course::lecture::Slide;
 use quorate_sim::scenario::permalink::{self, MAX_LINK_BYTES};
 
 use crate::active_run::presets::Presets;
-use crate::course::lesson::LessonState;
+
 use crate::playback::narration::Narration;
-use crate::{BrowserEffect, View};
+use crate::{ActiveRun, BrowserEffect};
 use url::UrlFragment;
 
 /// A user command in the share dialog.
@@ -70,26 +70,25 @@ pub enum CopyStatus {
 impl ShareState {
     /// Prepares a link to the current position in the run.
     pub(crate) fn new(
-        lesson: LessonState,
+        active: &ActiveRun,
         presets: &Presets,
         own_page: String,
         public_page: Option<&str>,
         lang: Lang,
         for_slides: bool,
     ) -> ShareState {
-        let active = lesson.active();
         let mut fragment = UrlFragment {
             lang: Some(lang),
             layout: Some(active.layout),
-            ..links::current_fragment(lesson)
+            ..links::current_fragment(active)
         };
-        if fragment.narration.is_none() && lesson.active_step().is_some() {
+        if fragment.narration.is_none() && active.shown_step().is_some() {
             let narration = active.position.lecture_slide().and_then(Slide::narration);
             fragment.narration = narration.as_ref().and_then(permalink::encode_narration);
         }
         // If the run is at its end, start the embedded copy from the beginning, so that the
         // presenter can step through it.
-        if for_slides && !Narration::new(lesson, presets).can_go_forward() {
+        if for_slides && !Narration::new(active, presets).can_go_forward() {
             fragment.position = None;
         }
         ShareState {
@@ -104,7 +103,7 @@ impl ShareState {
             with_narration: true,
             with_lang: true,
             with_layout: true,
-            qr_enlarged: lesson.view() == View::Present,
+            qr_enlarged: false,
             for_slides,
             copy_status: CopyStatus::NotCopied,
         }

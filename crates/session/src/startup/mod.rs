@@ -75,7 +75,7 @@ impl StartupParams {
             None => (default_run(), Ok(LinkInfo::default())),
         };
         // The intro plays even with reduced motion, because it only increments a counter.
-        active.playing = active.mode.intro().is_some() || (active.playing && !self.reduced_motion);
+        active.playing = active.activity.is_intro() || (active.playing && !self.reduced_motion);
         // A page embedded in a slide stays paused until the presenter clicks.
         let is_on_slide = self.embedded.is_some_and(|config| config.captures_keys);
         active.playing &= !is_on_slide || link.is_some_and(|link| link.play);

@@ -6,16 +6,15 @@ use quorate_course::lecture;
 use quorate_sim::scenario::file::LayoutName;
 use serde::{Deserialize, Serialize};
 
-use crate::active_run::mode::RunMode;
-use crate::course::lesson::LessonState;
+use crate::course::challenge::ChallengeAttempt;
 use crate::course::position::{CoursePosition, SavedPosition};
 use crate::course::progress;
-use crate::course::task::{SavedTaskAttempt, TaskAttempt};
+use crate::course::task::SavedTaskAttempt;
 use crate::navigation::HistoryEntry;
 use crate::navigation::history::History;
 use crate::playback::Playback;
 use crate::playback::speed::{Speed, SpeedControl};
-use crate::{ActiveRun, Selection, Storage, View};
+use crate::{ActiveRun, Activity, Selection, Storage, View};
 
 /// The session state to restore after a reload, stored as JSON.
 #[derive(Serialize, Deserialize)]
@@ -33,13 +32,7 @@ pub struct SavedState {
     /// The lecture being presented, as JSON.
     #[serde(default)]
     lecture: Option<String>,
-    #[serde(default)]
-    #[serde(rename = "exercise")]
-    task_attempt: Option<SavedTaskAttempt>,
-    /// The state of "Be a node", as JSON, so that the rest is restored even if this part has changed
-    /// in a new version of the app.
-    #[serde(default)]
-    practice: Option<String>,
+    activity: Option<SavedActivity>,
     /// The program in the editor, if it differed from the running program.
     #[serde(default)]
     draft: Option<String>,
@@ -54,25 +47,23 @@ pub struct SavedState {
 impl SavedState {
     pub(crate) fn capture(
         link: String,
-        lesson: LessonState,
+        active: &ActiveRun,
+        view: View,
         speed_control: SpeedControl,
         presentation_start_ms: f64,
         history: Option<History>,
     ) -> SavedState {
-        let active = lesson.active();
         let lecture = active.position.lecture();
-        let practice = active.mode.practice();
         SavedState {
             link,
-            view: lesson.view(),
+            view,
             speed: speed_control.speed,
             auto_speed: speed_control.automatic,
             layout: active.layout,
             selection: active.selection,
             position: active.position.save(),
             lecture: lecture.and_then(|lecture| serde_json::to_string(lecture).ok()),
-            task_attempt: active.mode.task_attempt().map(TaskAttempt::save),
-            practice: practice.and_then(|practice| serde_json::to_string(practice).ok()),
+            activity: SavedActivity::capture(&active.activity),
             draft: active.editor.draft().map(|draft| draft.text.to_string()),
             presentation_start_ms,
             history,
@@ -119,25 +110,59 @@ impl SavedState {
         position.unwrap_or_else(|| progress::resume(storage))
     }
 
-    /// Restores the speed, layout, task, practice and selection.
+    /// Restores the speed, layout, activity and selection.
     pub(crate) fn restore(&self, active: &mut ActiveRun, playback: &mut Playback) {
         playback.set_speed(self.speed);
         playback.set_automatic(self.auto_speed);
         active.layout = self.layout;
-        let linked_task = active
-            .mode
-            .task_attempt()
-            .map(|task_attempt| task_attempt.task.clone());
-        let task_attempt = self
-            .task_attempt
-            .and_then(|saved| saved.restore(linked_task));
-        active.mode = task_attempt.map_or(RunMode::Normal, RunMode::Task);
-        let practice = self.practice.as_deref();
-        if let Some(practice) = practice.and_then(|json| serde_json::from_str(json).ok()) {
-            active.mode = RunMode::Practice(practice);
-        }
+        let activity = self
+            .activity
+            .as_ref()
+            .and_then(|saved| saved.restore(active));
+        active.activity = activity.unwrap_or_default();
+        active.follow_view(self.view);
         if active.contains(self.selection) {
             active.selection = self.selection;
+        }
+    }
+}
+
+/// The serialized form of an [`Activity`] that the view and the course position do not imply.
+#[derive(Serialize, Deserialize)]
+enum SavedActivity {
+    /// The index into the lesson's challenges.
+    Challenge(usize),
+    /// Stored as JSON, so that the rest is restored even if this part has changed in a new version
+    /// of the app.
+    Practice(String),
+    Task(SavedTaskAttempt),
+}
+
+impl SavedActivity {
+    fn capture(activity: &Activity) -> Option<SavedActivity> {
+        Some(match activity {
+            Activity::Sandbox | Activity::Intro(_) | Activity::Lesson => return None,
+            Activity::Challenge(attempt) => SavedActivity::Challenge(attempt.index()),
+            Activity::Practice(practice) => {
+                SavedActivity::Practice(serde_json::to_string(practice).ok()?)
+            }
+            Activity::Task(attempt) => SavedActivity::Task(attempt.save()),
+        })
+    }
+
+    /// Rebuilds the activity of `active`, which has been opened from the saved link and position.
+    fn restore(&self, active: &ActiveRun) -> Option<Activity> {
+        match self {
+            SavedActivity::Challenge(index) => {
+                ChallengeAttempt::new(&active.position.lesson, *index).map(Activity::Challenge)
+            }
+            SavedActivity::Practice(json) => {
+                serde_json::from_str(json).ok().map(Activity::Practice)
+            }
+            SavedActivity::Task(saved) => {
+                let linked_task = active.activity.task().map(|attempt| attempt.task.clone());
+                saved.restore(linked_task).map(Activity::Task)
+            }
         }
     }
 }

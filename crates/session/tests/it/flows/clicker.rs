@@ -45,7 +45,7 @@ fn majority_survives() -> Rc<Scenario> {
 
 /// Clicks through to the end and returns the caption at each stop.
 fn click_through(user: &mut TestUser) -> Vec<String> {
-    let caption = |session: &Session| session.narration().caption().map(|caption| caption.en);
+    let caption = |session: &Session| session.caption().map(|caption| caption.en);
     let mut captions: Vec<_> = caption(&user.session).into_iter().collect();
     while user.session.narration().can_go_forward() {
         user.press_keys(&["PageDown"]);
@@ -128,7 +128,6 @@ fn action_during_presentation_starts_reversible_what_if_run() {
         assert_eq!(user.node_status(2), NodeStatus::Down);
         let caption = user
             .session
-            .narration()
             .caption()
             .expect("the crash is captioned immediately")
             .en;
@@ -139,7 +138,7 @@ fn action_during_presentation_starts_reversible_what_if_run() {
         user.press_keys(back_keys);
         assert_eq!((user.now(), user.hash()), (start_time, start_hash));
         assert_eq!(user.node_status(2), NodeStatus::Up);
-        assert!(user.session.active_run().mode.what_if_run().is_none());
+        assert!(user.session.active_run().what_if.is_none());
     }
 }
 
@@ -179,7 +178,7 @@ fn slide_keeps_captions_of_its_run() {
         "Three of five\n\nare enough.".into(),
     )));
     user.dispatch(Intent::Lecture(LectureIntent::Present(0)));
-    assert!(user.session.lesson().is_asking());
+    assert!(user.session.active_run().is_asking());
     assert_eq!(click_through(&mut user), captions);
     assert!(user.session.active_run().position.answer_shown);
     user.press_keys(&["PageDown"]);

@@ -41,7 +41,7 @@ fn assert_shows_question(user: &mut TestUser, name: &str, protocol: &str) {
         .step()
         .expect("the file has a question");
     assert_eq!(step.prompt.en, format!("Question {name}?"));
-    assert!(session.lesson().is_asking());
+    assert!(session.active_run().is_asking());
 }
 
 #[test]
@@ -63,16 +63,7 @@ fn undo_after_second_task_file_restores_first_task() {
     open(&mut user, &file.replacen("replication", "first", 1));
     open(&mut user, &file.replacen("replication", "second", 1));
     user.dispatch(Intent::Undo);
-    assert_eq!(
-        user.session
-            .active_run()
-            .mode
-            .task_attempt()
-            .unwrap()
-            .task
-            .id,
-        "first"
-    );
+    assert_eq!(user.session.activity().task().unwrap().task.id, "first");
 }
 
 #[test]

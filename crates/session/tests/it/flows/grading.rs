@@ -116,7 +116,7 @@ fn task_file_opened_in_the_dialog_is_graded_instead_of_started() {
     let file = file.replacen("\"durability\"", "\"week-1\"", 1);
     user.dispatch(Intent::Files(FilesIntent::Read(file.as_bytes().into())));
     user.run_jobs();
-    assert!(user.session.active_run().mode.task_attempt().is_none());
+    assert!(user.session.activity().task().is_none());
     let (_, csv) = user.download(DOWNLOAD);
     assert!(csv.contains("ann.py,week-1,solved"), "{csv}");
 }

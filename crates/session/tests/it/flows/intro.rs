@@ -71,7 +71,7 @@ fn intro_counter_advances_only_with_majority() {
     user.dispatch_learn(LearnIntent::Next);
     let step = user.session.active_run().position.built_in_step();
     let reopened = visit().session;
-    assert!(reopened.active_run().mode.intro().is_none());
+    assert!(!reopened.activity().is_intro());
     assert_eq!(reopened.active_run().position.built_in_step(), step);
 }
 

@@ -6,9 +6,10 @@ use quorate_core::key;
 use quorate_course::exercise::challenge::ChallengeStatus;
 use quorate_course::lesson;
 use quorate_protocol_api::view_model::StatusKind;
+use quorate_session::course::challenge::ChallengeAttempt;
 use quorate_session::course::position::Answer;
 use quorate_session::share::embed::EmbedCommand;
-use quorate_session::{Intent, LearnIntent, Session, View};
+use quorate_session::{Hidden, Intent, LearnIntent, Session, View};
 
 use super::user::{Launch, MemoryStorage, open_with_query};
 
@@ -31,13 +32,14 @@ fn all_lessons_play_to_completion() {
             let label = format!("{}/{}", lesson.id, index + 1);
             assert_eq!(user.step_index(), index, "{label}");
             if step.has_question() {
-                user.wait_for(&label, |session| session.lesson().is_asking());
+                user.wait_for(&label, |session| session.active_run().is_asking());
                 assert_eq!(user.now(), step.ask_at, "{label}");
                 // Playback is blocked until the question is answered, and a toast explains why.
                 user.press_keys(&[" "]);
                 assert_eq!(user.toast_key(), Some(key!("learn.guess_first")), "{label}");
                 assert!(
-                    user.session.lesson().is_answer_hidden() && !user.session.active_run().playing
+                    user.session.active_run().hidden() == Hidden::Answer(step.ask_at)
+                        && !user.session.active_run().playing
                 );
                 user.dispatch_learn(LearnIntent::Guess(index % step.options.len()));
                 assert!(user.session.active_run().playing, "{label}");
@@ -65,7 +67,7 @@ fn all_lessons_play_to_completion() {
 #[test]
 fn answering_plays_to_the_result_and_pauses() {
     let mut user = open_with_query(&[("lesson", "partitions")]);
-    user.wait_for("the question", |session| session.lesson().is_asking());
+    user.wait_for("the question", |session| session.active_run().is_asking());
     user.press_keys(&["1"]);
     assert_eq!(
         user.session.active_run().position.answer,
@@ -77,6 +79,11 @@ fn answering_plays_to_the_result_and_pauses() {
     assert!(!user.session.active_run().playing);
     let kind = user.session.active_run().panels.cluster.summary.status.kind;
     assert_ne!(kind, StatusKind::Idle);
+}
+
+fn challenge_status(session: &Session) -> ChallengeStatus {
+    let attempt = session.activity().challenge();
+    attempt.expect("a challenge is open").status()
 }
 
 #[test]
@@ -101,10 +108,8 @@ fn solved_challenge_can_be_undone_and_reentered() {
             reached.expect("seeking should succeed");
             user.dispatch(Intent::ApplyAction(planned.action));
         }
-        let is_solved = |session: &Session| {
-            let status = session.active_run().grader.status();
-            matches!(status, ChallengeStatus::Solved { .. })
-        };
+        let is_solved =
+            |session: &Session| matches!(challenge_status(session), ChallengeStatus::Solved { .. });
         // Playback pauses at each property violation, so keep resuming it.
         while !is_solved(&user.session) {
             user.dispatch(Intent::Play(true));
@@ -116,16 +121,14 @@ fn solved_challenge_can_be_undone_and_reentered() {
         // lesson, and redo returns to the challenge.
         for _ in &challenge.solution {
             user.press_keys(&["z"]);
-            assert_eq!(
-                user.session.active_run().grader.status(),
-                ChallengeStatus::Unsolved
-            );
+            assert_eq!(challenge_status(&user.session), ChallengeStatus::Unsolved);
         }
-        while user.session.active_run().position.challenge.is_some() {
+        while user.session.activity().challenge().is_some() {
             user.press_keys(&["z"]);
         }
         assert_eq!(user.hash(), before, "{}", lesson.id);
         user.press_keys(&["⇧z"]);
-        assert_eq!(user.session.active_run().position.challenge, Some(0));
+        let attempt = user.session.activity().challenge();
+        assert_eq!(attempt.map(ChallengeAttempt::index), Some(0));
     }
 }

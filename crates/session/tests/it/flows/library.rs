@@ -148,10 +148,7 @@ fn mermaid_opens_the_sequence_diagram_export() {
 fn exercise_and_programming_open_a_programming_task() {
     for query in ["练习", "编程", "exercise", "programming"] {
         let user = open_feature(query);
-        assert!(
-            user.session.active_run().mode.task_attempt().is_some(),
-            "{query}"
-        );
+        assert!(user.session.activity().task().is_some(), "{query}");
     }
 }
 

@@ -18,14 +18,16 @@ use super::user::{Launch, TestUser, open_with_query, parse_fragment};
 #[test]
 fn link_restores_position_branches_and_question() {
     let mut user = open_with_query(&[("lesson", "partitions")]);
-    user.wait_for("the question", |session| session.lesson().is_asking());
+    user.wait_for("the question", |session| session.active_run().is_asking());
     let question_link = user.link();
     let recipient = Launch {
         link: Some(&question_link),
         ..Launch::default()
     };
     let mut recipient = recipient.open();
-    recipient.wait_for("the same question", |session| session.lesson().is_asking());
+    recipient.wait_for("the same question", |session| {
+        session.active_run().is_asking()
+    });
     assert_eq!(recipient.hash(), user.hash());
 
     user.dispatch(Intent::View(View::Explore));
@@ -59,7 +61,7 @@ fn reload_restores_session() {
         "the intro is not saved"
     );
     user.dispatch_learn(LearnIntent::GoTo(StepIndex { lesson: 3, step: 1 }));
-    user.wait_for("the question", |session| session.lesson().is_asking());
+    user.wait_for("the question", |session| session.active_run().is_asking());
     user.dispatch(Intent::Layout(LayoutName::Chart));
     let saved = user
         .session
@@ -81,7 +83,7 @@ fn reload_restores_session() {
     };
     assert_eq!(state_of(&reopened.session), state_of(&user.session));
     assert_eq!(reopened.hash(), user.hash());
-    assert!(reopened.session.lesson().is_asking());
+    assert!(reopened.session.active_run().is_asking());
 }
 
 #[test]

@@ -51,10 +51,10 @@ fn intro_resumes_after_intersection_overlay() {
     let mut user = open_with_query(&[]);
     user.press_keys(&["o"]);
     let active = user.session.active_run();
-    assert!(active.mode.intro().is_some() && active.intersection.is_some() && !active.playing);
+    assert!(active.activity.is_intro() && active.intersection.is_some() && !active.playing);
     user.press_keys(&["Escape"]);
     let active = user.session.active_run();
-    assert!(active.mode.intro().is_some() && active.intersection.is_none() && active.playing);
+    assert!(active.activity.is_intro() && active.intersection.is_none() && active.playing);
 }
 
 #[test]

@@ -108,9 +108,9 @@ fn learn_opens_a_lesson_and_back_returns_to_the_run() {
     let mut user = explore_and_kill_node();
     let hash = user.hash();
     user.dispatch(Intent::View(View::Learn));
-    assert!(user.session.lesson().is_run_unchanged());
+    assert!(user.session.active_run().is_step_unchanged());
     assert_eq!(address(&user), format!("?lesson={}", lesson::all()[0].id));
-    user.wait_for("the question", |session| session.lesson().is_asking());
+    user.wait_for("the question", |session| session.active_run().is_asking());
     user.dispatch_learn(LearnIntent::Guess(0));
 
     user.go_back();
@@ -131,7 +131,7 @@ fn changes_to_a_lesson_run_stay_in_explore() {
     user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(1))));
     let hash = user.hash();
     user.go_back();
-    assert!(user.session.view() == View::Learn && user.session.lesson().is_run_unchanged());
+    assert!(user.session.view() == View::Learn && user.session.active_run().is_step_unchanged());
     user.go_forward();
     assert_shows_killed_node(&user, hash);
 }

@@ -12,7 +12,7 @@ use quorate_session::practice::jobs::PracticeJob;
 use quorate_session::practice::{
     FeedbackStatus, Phase, Practice, PracticeIntent, Response, Round, Turn,
 };
-use quorate_session::{Intent, Panel, Selection, Session, Tool, View};
+use quorate_session::{Hidden, Intent, Panel, Selection, Session, Tool, View};
 use quorate_sim::action::Action;
 
 use super::user::{Launch, MemoryStorage, TestUser, open_url, open_with_query};
@@ -223,7 +223,10 @@ fn round_resumes_after_reload_and_back() {
 
     let mut user = user.reload();
     assert!(is_asking(&user.session) && user.turn() == second);
-    assert!(user.session.active_run().panels.viewpoint.is_some());
+    assert!(matches!(
+        user.session.active_run().panels.hidden,
+        Hidden::UnknownTo(_)
+    ));
     assert_eq!(
         user.take_jobs().len(),
         1,
@@ -294,7 +297,7 @@ fn played_node_is_asked_about_write_in_every_sandbox_with_rules() {
         user.dispatch(Intent::Write(ClientId(0)));
         user.wait_for("the next decision", is_asking);
         user.dispatch_practice(PracticeIntent::Leave);
-        assert_eq!(user.session.active_run().panels.viewpoint, None);
+        assert_eq!(user.session.active_run().panels.hidden, Hidden::Nothing);
     }
 }
 

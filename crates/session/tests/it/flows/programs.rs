@@ -102,9 +102,8 @@ fn task_opens_by_name_file_and_link() {
     let user = open_with_query(&[("task", "replication")]);
     let attempt = user
         .session
-        .active_run()
-        .mode
-        .task_attempt()
+        .activity()
+        .task()
         .cloned()
         .expect("the task is active");
     assert_eq!(attempt.task.id, "replication");
@@ -117,9 +116,8 @@ fn task_opens_by_name_file_and_link() {
     let task = |user: &TestUser| {
         let attempt = user
             .session
-            .active_run()
-            .mode
-            .task_attempt()
+            .activity()
+            .task()
             .cloned()
             .expect("the task is active");
         attempt.task
@@ -225,7 +223,7 @@ fn two_phase_preset_opens_with_comparison() {
         let active = &user.session.active_run();
         let second = active.comparison.second().expect("a comparison is open");
         assert_ne!(second.active_run.program(), active.program());
-        assert!(user.session.narration().caption().is_some());
+        assert!(user.session.caption().is_some());
     };
     let mut user = open_with_query(&[("view", "explore")]);
     user.dispatch(open("python-two-phase-commit"));
@@ -240,5 +238,5 @@ fn two_phase_preset_opens_with_comparison() {
     // The side-by-side comparison closes when another built-in scenario is opened.
     user.dispatch(open("python-abd"));
     assert!(user.session.active_run().comparison.second().is_none());
-    assert!(user.session.narration().caption().is_none());
+    assert!(user.session.caption().is_none());
 }

@@ -186,7 +186,7 @@ fn file_with_a_late_question_opens_unchecked_and_replays() {
     let opened = user.session.active_run().source_file.as_ref();
     assert_eq!(opened.expect("the file is valid").failed_assertions, None);
     assert!(user.session.active_run().is_replaying());
-    user.wait_for("the question", |session| session.lesson().is_asking());
+    user.wait_for("the question", |session| session.active_run().is_asking());
     assert_eq!(user.now(), END);
 }
 
@@ -198,6 +198,6 @@ fn playback_started_during_replay_stops_at_the_question() {
     assert!(user.session.active_run().is_replaying());
     user.dispatch(Intent::Play(true));
     finish_replay(&mut user);
-    assert!(user.session.lesson().is_asking());
+    assert!(user.session.active_run().is_asking());
     assert!(!user.session.active_run().playing);
 }

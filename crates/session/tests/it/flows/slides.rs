@@ -36,7 +36,7 @@ fn embed_in_slide(author: &mut TestUser) -> (TestUser, String) {
 #[test]
 fn embedded_question_waits_for_clicker() {
     let mut author = open_with_query(&[("lesson", "partitions")]);
-    author.wait_for("the question", |session| session.lesson().is_asking());
+    author.wait_for("the question", |session| session.active_run().is_asking());
     let asked_at = author.now();
     let (mut slide, code) = embed_in_slide(&mut author);
     let name = author.session.run_name();
@@ -50,7 +50,7 @@ fn embedded_question_waits_for_clicker() {
     );
     assert_eq!(slide.session.run_name(), name);
     assert_eq!(slide.now(), asked_at);
-    assert!(slide.session.lesson().is_asking());
+    assert!(slide.session.active_run().is_asking());
     slide.press_keys(&["PageDown"]);
     slide.wait_for("the answer", |session| {
         session.active_run().position.answer_shown
@@ -58,7 +58,7 @@ fn embedded_question_waits_for_clicker() {
     assert!(slide.now() > asked_at);
     slide.press_keys(&["PageUp"]);
     assert_eq!(slide.now(), asked_at);
-    assert!(slide.session.lesson().is_asking());
+    assert!(slide.session.active_run().is_asking());
     slide.press_keys(&["PageDown"]);
     slide.wait_for("the answer again", |session| {
         session.active_run().position.answer_shown
@@ -84,7 +84,7 @@ fn embedded_lecture_slide_keeps_title_and_captions() {
     assert!(code.contains(&card.en), "{code}");
     assert_eq!(slide.session.run_name(), card.en);
     assert_eq!(
-        slide.session.narration().caption().as_ref(),
+        slide.session.caption().as_ref(),
         lecture_slide.captions.first()
     );
 }
@@ -92,7 +92,7 @@ fn embedded_lecture_slide_keeps_title_and_captions() {
 #[test]
 fn exports_hide_answer_to_open_question() {
     let mut user = open_with_query(&[("lesson", "partitions")]);
-    user.wait_for("the question", |session| session.lesson().is_asking());
+    user.wait_for("the question", |session| session.active_run().is_asking());
     let picture = |user: &TestUser, question_time| {
         let run = user.session.active_run().run();
         let options = RenderOptions {
@@ -101,7 +101,7 @@ fn exports_hide_answer_to_open_question() {
         };
         export(run, ExportFormat::Stage, options)
     };
-    let hidden = picture(&user, user.session.lesson().question_time());
+    let hidden = picture(&user, user.session.active_run().hidden().question_time());
     assert!(hidden.contains("Make your guess first."), "{hidden}");
     assert!(!hidden.contains("can't"), "{hidden}");
     assert!(
@@ -116,7 +116,7 @@ fn exports_hide_answer_to_open_question() {
     user.wait_for("the answer", |session| {
         session.active_run().position.answer_shown
     });
-    assert_eq!(user.session.lesson().question_time(), None);
+    assert_eq!(user.session.active_run().hidden().question_time(), None);
     let captions = user.session.narration().animation_captions();
     assert!(captions.iter().all(|stop| !stop.en.is_empty()));
     let upcoming = captions.iter().filter(|stop| stop.at > user.now()).count();
@@ -132,7 +132,7 @@ fn picture_export_opens_while_a_question_is_unanswered() {
     // Opening the dialog paused the run.
     user.dispatch(Intent::Files(FilesIntent::Close));
     user.dispatch(Intent::Play(true));
-    user.wait_for("the question", |session| session.lesson().is_asking());
+    user.wait_for("the question", |session| session.active_run().is_asking());
     let asked_at = user.now();
     user.dispatch(Intent::Files(FilesIntent::Export(ExportKind::Gif)));
     assert_eq!(user.now(), asked_at);

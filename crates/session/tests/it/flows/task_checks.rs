@@ -26,7 +26,7 @@ fn start_check_of_solution() -> TestUser {
 }
 
 fn attempt(user: &TestUser) -> &TaskAttempt {
-    let attempt = user.session.active_run().mode.task_attempt();
+    let attempt = user.session.activity().task();
     attempt.expect("a task is open")
 }
 

@@ -7,7 +7,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_run::view_model::RunPosition;
 use quorate_session::navigation::parse_query;
 use quorate_session::practice::{Practice, Round};
-use quorate_session::{Modal, Panel, Selection, Session, View};
+use quorate_session::{Activity, Hidden, Modal, Panel, Selection, Session, View};
 use quorate_sim::scenario::Scenario;
 
 pub fn after_step(session: &Session) {
@@ -26,25 +26,53 @@ pub fn after_step(session: &Session) {
         "the current branch does not exist"
     );
     assert_eq!(
-        position.challenge.is_some(),
-        position.challenge().is_some(),
-        "the current challenge does not exist"
-    );
-    assert_eq!(
         position.lecture().is_some(),
         position.lecture_slide().is_some(),
         "the current slide of the lecture does not exist"
     );
-    if let Some(practice) = session.practice() {
-        assert_ne!(session.view(), View::Learn, "a lesson covers the question");
-        let active = session.active_run();
-        if practice.is_at_decision() && !active.is_replaying() {
-            assert!(!active.playing, "the run plays past a decision");
-            assert_eq!(panels.viewpoint, practice.node(), "other nodes are visible");
-        }
-    }
+    activity_matches_view(session);
     if let Some(toast) = session.toasts().latest() {
         check_message(session, &toast.text);
+    }
+}
+
+fn activity_matches_view(session: &Session) {
+    let (active, view) = (session.active_run(), session.view());
+    let is_in_course = active.position.lecture().is_some()
+        || active
+            .position
+            .step()
+            .is_none_or(|step| step.scenario == *active.initial_scenario);
+    match &active.activity {
+        Activity::Sandbox => assert!(
+            view == View::Explore || !is_in_course,
+            "the lesson is inactive"
+        ),
+        Activity::Lesson => assert!(
+            view != View::Explore && is_in_course,
+            "the lesson is not shown"
+        ),
+        Activity::Intro(_) => assert_eq!(view, View::Learn),
+        Activity::Practice(practice) => {
+            assert_ne!(view, View::Learn, "a lesson covers the question");
+            if practice.is_at_decision() && !active.is_replaying() {
+                assert!(!active.playing, "the run plays past a decision");
+                assert_eq!(
+                    Some(active.panels.hidden),
+                    practice.node().map(Hidden::UnknownTo),
+                    "other nodes are visible"
+                );
+            }
+        }
+        Activity::Challenge(attempt) => {
+            let challenge = active.position.lesson.challenges().nth(attempt.index());
+            assert_eq!(
+                challenge,
+                Some(attempt.challenge()),
+                "the challenge is from another lesson"
+            );
+        }
+        Activity::Task(_) => {}
     }
 }
 
@@ -68,7 +96,7 @@ pub fn address_matches_view(session: &Session, url: &str) {
 
 pub fn after_frame(session: &Session) {
     assert!(
-        !(session.lesson().is_asking() && session.active_run().playing),
+        !(session.active_run().is_asking() && session.active_run().playing),
         "the run plays while a question waits for its answer"
     );
 }
@@ -84,10 +112,9 @@ fn run_queries(session: &Session) {
     let focused = session.active_run().focused();
     black_box((
         session.run_name(),
-        session.narration().caption(),
-        session.lesson().question_time(),
-        session.lesson().option_count(),
-        session.lesson().is_answer_hidden(),
+        session.caption(),
+        active.hidden(),
+        active.option_count(),
         session.is_busy(),
         session.grading().status(),
         session.other_program_versions(),
@@ -102,8 +129,8 @@ fn run_queries(session: &Session) {
         check_message(session, &message);
     }
     if let Some(check) = active
-        .mode
-        .task_attempt()
+        .activity
+        .task()
         .and_then(|attempt| attempt.check.as_ref())
     {
         check_message(session, &check.summary());
@@ -167,7 +194,7 @@ pub struct Snapshot {
 impl Snapshot {
     pub fn of(session: &Session) -> Snapshot {
         let run = session.active_run().run();
-        let attempt = session.active_run().mode.task_attempt();
+        let attempt = session.activity().task();
         Snapshot {
             scenario: run.scenario(),
             position: run.position(),

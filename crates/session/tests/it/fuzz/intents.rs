@@ -45,7 +45,7 @@ impl Generator<'_> {
         if session.practice().is_some() && self.one_in(3) {
             return Intent::Practice(self.practice_intent(session));
         }
-        if session.active_run().mode.task_attempt().is_some() && self.one_in(4) {
+        if session.activity().task().is_some() && self.one_in(4) {
             return Intent::Task(self.task_intent());
         }
         let job;
@@ -241,7 +241,7 @@ impl Generator<'_> {
 
     fn learn_intent(&mut self, session: &Session) -> LearnIntent {
         any_variant!(self, LearnIntent {
-            6 => Guess(self.index(session.lesson().option_count())),
+            6 => Guess(self.index(session.active_run().option_count())),
             4 => Reveal,
             6 => Skip,
             2 => NextCaption,

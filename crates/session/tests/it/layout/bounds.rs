@@ -93,7 +93,7 @@ impl RenderedScreen {
         let diagnosis = panels
             .diagnosis
             .as_ref()
-            .filter(|_| !session.lesson().is_answer_hidden());
+            .filter(|_| !session.active_run().hidden().includes_outcome());
         let available = diagnosis.map(|diagnosis| diagnosis.serving_nodes(cluster.running_nodes()));
         let groups = draw_stage(
             cluster,
