@@ -11,8 +11,8 @@ use quorate_render::geometry::{Point, Rect};
 use quorate_render::interaction::hit::HitTarget;
 use quorate_render::layout::StageLayout;
 use quorate_render::picture::{ColorToken, Paint};
-use quorate_render::stage::quorum_highlight::{self, QuorumHighlights};
-use quorate_render::stage::{DrawContext, MESSAGE_RADIUS, MessageLayer};
+
+use quorate_render::stage::{DrawContext, MESSAGE_RADIUS, MovingLayers};
 use quorate_run::Run;
 use quorate_run::view_model::{MessageId, QuorumVoteCount};
 
@@ -24,7 +24,6 @@ pub(crate) struct StagePainter {
     /// The canvas below the nodes.
     pub background: Option<Surface>,
     pub vote_counts: Vec<QuorumVoteCount>,
-    quorum_highlights: QuorumHighlights,
     pub layout: Option<Rc<StageLayout>>,
     pub palette: Palette,
     pub selected: Option<MessageId>,
@@ -36,10 +35,10 @@ pub(crate) struct StagePainter {
     pub label_bounds: Vec<Rect>,
     pub reduced_motion: bool,
     pub lang: Lang,
-    pub messages: MessageLayer,
+    pub layers: MovingLayers,
     /// Whether the last frame painted nothing.
     is_blank: bool,
-    /// The background canvas is up to date with `quorum_highlights`.
+    /// The background canvas is up to date with the back layer.
     background_is_current: bool,
 }
 
@@ -52,7 +51,7 @@ impl StagePainter {
 
     /// Returns where each message was last painted, for hit testing.
     pub(crate) fn message_positions(&self) -> &[(MessageId, Point)] {
-        &self.messages.positions
+        &self.layers.front.positions
     }
 
     /// Paints the run at its cursor.
@@ -67,32 +66,14 @@ impl StagePainter {
             reduced_motion: self.reduced_motion,
             selected: self.selected,
         };
-        if let Some(background) = &mut self.background {
-            let now = run.position().at;
-            let quorum_highlights = quorum_highlight::draw(&self.vote_counts, now, draw_context);
-            if quorum_highlights != self.quorum_highlights || !self.background_is_current {
-                background.show(
-                    &quorum_highlights.regions,
-                    &self.palette,
-                    layout.viewport.scale,
-                );
-                self.quorum_highlights = quorum_highlights;
-                self.background_is_current = true;
-            }
+        let has_back_changed = self.layers.draw(run, &self.vote_counts, draw_context);
+        if let Some(background) = &mut self.background
+            && (has_back_changed || !self.background_is_current)
+        {
+            background.show(&self.layers.back, &self.palette, layout.viewport.scale);
+            self.background_is_current = true;
         }
-        let label_bounds = self
-            .label_bounds
-            .iter()
-            .copied()
-            .chain(self.quorum_highlights.text_bounds());
-        let label_bounds: Vec<Rect> = label_bounds.collect();
-        self.messages
-            .draw(run, draw_context.with_occupied(&label_bounds));
-        let picture = &mut self.messages.picture;
-        // Drawn last, so that messages do not hide the vote counts.
-        picture
-            .shapes
-            .extend(self.quorum_highlights.labels.iter().cloned());
+        let picture = &mut self.layers.front.picture;
         let is_blank = picture.shapes.is_empty();
         if is_blank && self.is_blank {
             return;
@@ -101,7 +82,7 @@ impl StagePainter {
         let endpoint_ring =
             |endpoint: Endpoint| Some((layout.position(endpoint)?, layout.node_radius() + 6.0));
         let message_ring = |message_id: MessageId| {
-            let mut positions = self.messages.positions.iter();
+            let mut positions = self.layers.front.positions.iter();
             let (_, center) = positions.find(|(id, _)| *id == message_id)?;
             Some((*center, MESSAGE_RADIUS + 5.5))
         };

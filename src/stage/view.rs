@@ -151,7 +151,7 @@ pub(crate) fn StageView(props: &StageViewProps) -> Html {
                     Selection::Message(id) => Some(*id),
                     _ => *incoming_message,
                 };
-                painter.messages.only_message = *incoming_message;
+                painter.layers.front.only_message = *incoming_message;
             });
         },
     );

@@ -10,10 +10,10 @@ use quorate_run::Run;
 use quorate_run::probe::Diagnosis;
 use quorate_sim::scenario::file::LayoutName;
 
-use crate::geometry::{Rect, point};
+use crate::geometry::point;
 use crate::layout::{Arrangement, StageLayout};
 use crate::picture::{Anchor, ColorToken, Picture, TextStyle};
-use crate::stage::{self, DrawContext, MessageLayer, NetworkView};
+use crate::stage::StageFrame;
 use crate::status_line::{merge_status, status_symbol};
 use crate::viewport::Viewport;
 
@@ -72,36 +72,11 @@ pub fn picture(
     }
     let stage_layout =
         StageLayout::for_cluster(viewport, arrangement, &cluster, kind == FrameKind::Still);
-    let network = NetworkView::new(
-        &cluster,
-        pending_quiz_at
-            .is_none()
-            .then(|| diagnosis.serving_nodes(cluster.running_nodes())),
-    );
-    let groups = stage::draw_stage(&cluster, &stage_layout, &network, lang);
-    let mut message_layer = MessageLayer::default();
-    let occupied: Vec<Rect> = stage::occupied_areas(&groups).collect();
-    let context = DrawContext {
-        layout: &stage_layout,
-        occupied: &occupied,
-        lang,
-        reduced_motion: false,
-        selected: None,
-    };
-    let now = run.position().at;
-    let highlights = stage::quorum_highlight::draw(&cluster.vote_counts, now, context);
-    let occupied: Vec<Rect> = occupied
-        .iter()
-        .copied()
-        .chain(highlights.text_bounds())
-        .collect();
-    message_layer.draw(run, context.with_occupied(&occupied));
-    let static_shapes = groups.into_iter().flat_map(|group| group.shapes);
-    let static_shapes = highlights.regions.shapes.into_iter().chain(static_shapes);
-    let moving_shapes = message_layer.picture.shapes.into_iter();
-    picture
-        .shapes
-        .extend(static_shapes.chain(moving_shapes).chain(highlights.labels));
+    let live_nodes = pending_quiz_at
+        .is_none()
+        .then(|| diagnosis.serving_nodes(cluster.running_nodes()));
+    let frame = StageFrame::draw(run, &cluster, &stage_layout, live_nodes, lang);
+    picture.shapes.extend(frame.into_shapes());
 
     let clock_position = point(WIDTH - 24.0, HEIGHT + 38.0);
     let now = format_duration(run.position().at, lang);

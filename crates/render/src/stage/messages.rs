@@ -61,12 +61,6 @@ pub struct DrawContext<'a> {
     pub selected: Option<MessageId>,
 }
 
-impl DrawContext<'_> {
-    pub fn with_occupied<'a>(&'a self, occupied: &'a [Rect]) -> DrawContext<'a> {
-        DrawContext { occupied, ..*self }
-    }
-}
-
 /// The layer of moving objects. Reuse it between frames to keep its buffers and label cache.
 #[derive(Default)]
 pub struct MessageLayer {
@@ -101,7 +95,7 @@ struct PlacedMessage {
 
 impl MessageLayer {
     /// Redraws the layer for the run's current cursor.
-    pub fn draw(&mut self, run: &Run, context: DrawContext) {
+    pub(super) fn draw(&mut self, run: &Run, context: DrawContext) {
         let viewport = context.layout.viewport;
         (self.picture.width, self.picture.height) = (viewport.width, viewport.height);
         self.picture.shapes.clear();

@@ -8,12 +8,13 @@ mod badge;
 mod block_labels;
 mod blocktree;
 mod client;
+mod frame;
 pub mod intro;
 mod links;
 mod messages;
 mod node;
 mod partitions;
-pub mod quorum_highlight;
+mod quorum_highlight;
 mod vote_arcs;
 
 use quorate_core::i18n::Lang;
@@ -26,6 +27,7 @@ use crate::layout::{Arrangement, StageLayout};
 use crate::picture::{Paint, Shape, TextStyle};
 pub use background::tally_text;
 pub use badge::Badge;
+pub use frame::{MovingLayers, StageFrame};
 pub use links::NetworkView;
 pub use messages::{DrawContext, MESSAGE_RADIUS, MessageLayer};
 pub use node::draw_player_label;
@@ -162,7 +164,7 @@ impl ShapeGroup {
     }
 }
 
-/// Draws everything that stays fixed between events. Moving objects are drawn by [`MessageLayer`].
+/// Draws everything that stays fixed between events. Moving objects are drawn by [`MovingLayers`].
 pub fn draw_stage(
     cluster: &ClusterView,
     layout: &StageLayout,

@@ -35,21 +35,15 @@ const STRETCH_TIME: Micros = Micros::from_millis(26);
 const LABEL_PADDING: f64 = 3.0;
 
 /// The highlights at one point in time.
-#[derive(Default, PartialEq)]
-pub struct QuorumHighlights {
+#[derive(Default)]
+pub(super) struct QuorumHighlights {
     /// The regions, drawn behind the links.
     pub regions: Picture,
     /// The vote counts, drawn in front of the links.
     pub labels: Vec<Shape>,
 }
 
-impl QuorumHighlights {
-    pub fn text_bounds(&self) -> impl Iterator<Item = Rect> {
-        self.labels.iter().filter_map(Shape::text_bounds)
-    }
-}
-
-pub fn draw(
+pub(super) fn draw(
     vote_counts: &[QuorumVoteCount],
     now: Micros,
     context: DrawContext,

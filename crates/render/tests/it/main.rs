@@ -1,4 +1,7 @@
 //! Integration tests of `quorate-render`.
+//!
+//! The `layout` tests of `quorate-session` look for overlapping text on the stage, because they need
+//! the screens that lessons and sandboxes produce.
 
 mod blocktree;
 mod busy_diagram;

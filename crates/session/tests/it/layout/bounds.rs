@@ -8,10 +8,7 @@ use quorate_render::geometry::outline::Outline;
 use quorate_render::geometry::{Point, Rect};
 use quorate_render::layout::{Arrangement, Disc, StageLayout};
 use quorate_render::picture::Shape;
-use quorate_render::stage::{
-    DrawContext, GroupKind, GroupOwner, MessageLayer, NetworkView, ShapeGroup, draw_stage,
-    occupied_areas, quorum_highlight,
-};
+use quorate_render::stage::{GroupKind, GroupOwner, ShapeGroup, StageFrame};
 use quorate_render::viewport::Viewport;
 
 use crate::layout::screens::Screen;
@@ -95,38 +92,13 @@ impl RenderedScreen {
             .as_ref()
             .filter(|_| !session.active_run().hidden().includes_outcome());
         let available = diagnosis.map(|diagnosis| diagnosis.serving_nodes(cluster.running_nodes()));
-        let groups = draw_stage(
-            cluster,
-            &layout,
-            &NetworkView::new(cluster, available),
-            lang,
-        );
-
-        let run = active.run();
-        let occupied: Vec<Rect> = occupied_areas(&groups).collect();
-        let mut message_layer = MessageLayer::default();
-        let context = DrawContext {
-            layout: &layout,
-            occupied: &occupied,
-            lang,
-            reduced_motion: false,
-            selected: None,
-        };
-        let highlights = quorum_highlight::draw(&cluster.vote_counts, run.position().at, context);
-        let occupied: Vec<Rect> = occupied
-            .iter()
-            .copied()
-            .chain(highlights.text_bounds())
-            .collect();
-        message_layer.draw(run, context.with_occupied(&occupied));
+        let StageFrame { groups, moving } =
+            StageFrame::draw(active.run(), cluster, &layout, available, lang);
 
         let owned_shapes = groups.iter();
         let owned_shapes =
             owned_shapes.flat_map(|group| group.shapes.iter().map(|shape| (group.owner, shape)));
-        let unowned_shapes = highlights
-            .labels
-            .iter()
-            .chain(&message_layer.picture.shapes);
+        let unowned_shapes = moving.front.picture.shapes.iter();
         let unowned_shapes = unowned_shapes.map(|shape| (GroupOwner::Stage, shape));
         let texts = owned_shapes
             .chain(unowned_shapes)
