@@ -9,7 +9,7 @@ use quorate_core::msg;
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::quorum::Quorum;
 
-use super::trial::{OTHER_VALUE, TrialOutcome};
+use super::example_run::{ExampleOutcome, OTHER_VALUE};
 use super::{QuorumPicker, QuorumSystemKind, TutorialStep};
 
 /// With more nodes, the number of quorum pairs is too large to be meaningful.
@@ -129,8 +129,8 @@ impl QuorumPicker {
             ),
             TutorialStep::Read | TutorialStep::Vote => {
                 let nodes = self.node_labels(shared);
-                match self.trial.as_ref().map(|trial| trial.outcome) {
-                    Some(TrialOutcome::Read(Some(value))) => {
+                match self.example_run.as_ref().map(|example| example.outcome) {
+                    Some(ExampleOutcome::Read(Some(value))) => {
                         let write = Command::Write { key: Key(0), value };
                         let read = msg!("intersection.read.result", value = write);
                         result(
@@ -139,7 +139,7 @@ impl QuorumPicker {
                             Some(true),
                         )
                     }
-                    Some(TrialOutcome::Votes { yes, quorum_size }) if yes.len() < quorum_size => {
+                    Some(ExampleOutcome::Votes { yes, quorum_size }) if yes.len() < quorum_size => {
                         let votes = msg!(
                             "intersection.vote.result",
                             yes = yes.len(),
@@ -254,15 +254,15 @@ impl QuorumPicker {
     /// Returns labels for the value and version that a node stores, in the tutorial steps that
     /// simulate a request.
     pub fn stored_labels(&self, node: NodeId) -> Option<Vec<LocalizedMsg>> {
-        let trial = self.trial.as_ref()?;
-        let caption = trial.node_states.get(node.index())?.as_ref();
+        let example = self.example_run.as_ref()?;
+        let caption = example.node_states.get(node.index())?.as_ref();
         let arg = |name| caption?.args.iter().find(|(arg_name, _)| *arg_name == name);
         let value_label =
             arg("command").map(|(_, arg)| msg!("intersection.node_value", value = arg.clone()));
         let version =
             arg("version").map(|(_, arg)| msg!("intersection.node_value", value = arg.clone()));
-        let voted = match trial.outcome {
-            TrialOutcome::Votes { yes, .. } if self.is_revealed() && yes.contains(node) => {
+        let voted = match example.outcome {
+            ExampleOutcome::Votes { yes, .. } if self.is_revealed() && yes.contains(node) => {
                 Some(msg!(
                     "intersection.node_value",
                     value = Command::Write {
@@ -278,35 +278,35 @@ impl QuorumPicker {
 
     /// Returns a node's reply to the client: its vote or its stored value.
     pub fn reply_label(&self, node: NodeId) -> Option<LocalizedMsg> {
-        let trial = self.trial.as_ref()?;
-        Some(match trial.outcome {
-            TrialOutcome::Votes { yes, .. } if yes.contains(node) => msg!("intersection.yes"),
-            TrialOutcome::Votes { .. } => msg!("intersection.no"),
-            TrialOutcome::Read(_) => self.stored_labels(node)?.first()?.clone(),
+        let example = self.example_run.as_ref()?;
+        Some(match example.outcome {
+            ExampleOutcome::Votes { yes, .. } if yes.contains(node) => msg!("intersection.yes"),
+            ExampleOutcome::Votes { .. } => msg!("intersection.no"),
+            ExampleOutcome::Read(_) => self.stored_labels(node)?.first()?.clone(),
         })
     }
 
     /// Returns the client's label: its request at first, and the result once that is revealed.
     pub fn client_label(&self) -> Option<LocalizedMsg> {
-        let trial = self.trial.as_ref()?;
+        let example = self.example_run.as_ref()?;
         let conflicting_write = Command::Write {
             key: Key(0),
             value: OTHER_VALUE,
         };
-        Some(match trial.outcome {
-            TrialOutcome::Read(Some(value)) if self.is_revealed() => {
+        Some(match example.outcome {
+            ExampleOutcome::Read(Some(value)) if self.is_revealed() => {
                 let read = Command::Write { key: Key(0), value };
                 msg!("intersection.node_value", value = read)
             }
-            TrialOutcome::Read(_) => msg!("intersection.node_value", value = "x = ?"),
-            TrialOutcome::Votes { yes, quorum_size } if self.is_revealed() => {
+            ExampleOutcome::Read(_) => msg!("intersection.node_value", value = "x = ?"),
+            ExampleOutcome::Votes { yes, quorum_size } if self.is_revealed() => {
                 msg!(
                     "intersection.vote_count",
                     yes = yes.len(),
                     need = quorum_size
                 )
             }
-            TrialOutcome::Votes { .. } => {
+            ExampleOutcome::Votes { .. } => {
                 msg!("intersection.node_value", value = conflicting_write)
             }
         })

@@ -4,9 +4,9 @@
 //! any two, then under custom quorum rules, which can be those of the active run.
 
 mod custom_rule;
+pub mod example_run;
 mod labels;
 mod picker;
-pub mod trial;
 
 use std::rc::Rc;
 
@@ -89,8 +89,8 @@ impl IntersectionOverlay {
     }
 
     /// Returns the scenario in which only the chosen nodes are reachable.
-    pub(crate) fn trial_scenario(&self) -> Option<Rc<Scenario>> {
-        Some(self.picker.trial.as_ref()?.scenario.clone())
+    pub(crate) fn example_scenario(&self) -> Option<Rc<Scenario>> {
+        Some(self.picker.example_run.as_ref()?.scenario.clone())
     }
 
     /// Handles the intents that affect only the overlay.

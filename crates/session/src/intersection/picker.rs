@@ -15,7 +15,7 @@ use quorate_render::intersection::{
 };
 
 use super::IntersectionIntent;
-use super::trial::{Trial, write_quorum};
+use super::example_run::{ExampleRun, write_quorum};
 
 /// How long each quorum is shown while the remaining ones are tried automatically.
 const AUTO_TRY_INTERVAL_MS: f64 = 800.0;
@@ -67,7 +67,7 @@ pub struct QuorumPicker {
     /// The second quorums tried so far.
     pub tried: BTreeSet<NodeSet>,
     /// The simulated result of sending a request to the second quorum.
-    pub trial: Option<Rc<Trial>>,
+    pub example_run: Option<Rc<ExampleRun>>,
     /// Time since the two quorums began to move apart on screen, negative during the pause before
     /// they move. `None` while the user is picking nodes or has moved the quorums back together.
     pub(super) separation_ms: Option<f64>,
@@ -91,7 +91,7 @@ impl QuorumPicker {
         }
         if matches!(step, TutorialStep::Read | TutorialStep::Vote) {
             picker.first = write_quorum();
-            picker.trial = Some(Rc::new(Trial::simulate(step, picker.first)));
+            picker.example_run = Some(Rc::new(ExampleRun::simulate(step, picker.first)));
         }
         picker
     }
@@ -106,7 +106,7 @@ impl QuorumPicker {
             first,
             second,
             tried: BTreeSet::new(),
-            trial: None,
+            example_run: None,
             separation_ms: Some(0.0),
             next_try_ms: None,
         }
@@ -184,7 +184,7 @@ impl QuorumPicker {
     /// Returns the animation time at which the result is revealed.
     fn reveal_time_ms(&self) -> f64 {
         match self.shared().is_empty() {
-            _ if self.trial.is_some() => READ_DONE_MS,
+            _ if self.example_run.is_some() => READ_DONE_MS,
             true => PARTITION_START_MS,
             false => SHARED_MOVE_START_MS,
         }
@@ -249,8 +249,8 @@ impl QuorumPicker {
     fn on_pair_complete(&mut self) {
         self.tried.insert(self.second);
         self.separation_ms = Some(-INITIAL_PAUSE_MS);
-        if self.trial.is_some() {
-            self.trial = Some(Rc::new(Trial::simulate(self.step, self.second)));
+        if self.example_run.is_some() {
+            self.example_run = Some(Rc::new(ExampleRun::simulate(self.step, self.second)));
         }
     }
 
@@ -374,7 +374,7 @@ impl QuorumPicker {
             is_quorum: self.completeness(),
             separation_ms: self.separation_ms,
             fixed_sides: self.step == TutorialStep::CustomRule,
-            client_reads: self.trial.is_some(),
+            client_reads: self.example_run.is_some(),
         }
     }
 }

@@ -349,10 +349,10 @@ impl Session {
                 if let Some(scenario) = active
                     .intersection
                     .as_ref()
-                    .and_then(IntersectionOverlay::trial_scenario)
+                    .and_then(IntersectionOverlay::example_scenario)
                 {
                     self.reopen(scenario);
-                    self.seek(intersection::trial::go_to_request);
+                    self.seek(intersection::example_run::go_to_request);
                     self.active_run.playing = true;
                 }
             }

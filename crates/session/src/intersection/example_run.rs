@@ -44,15 +44,15 @@ const RESPONSE_TIME: Micros = Micros::from_millis(2_500);
 
 /// A completed run in which one quorum handles the second client's request.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Trial {
+pub struct ExampleRun {
     pub scenario: Rc<Scenario>,
     /// Each node's stored state just before that request.
     pub node_states: Vec<Option<LocalizedMsg>>,
-    pub outcome: TrialOutcome,
+    pub outcome: ExampleOutcome,
 }
 
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub enum TrialOutcome {
+pub enum ExampleOutcome {
     Read(Option<u32>),
     /// The nodes that voted for the conflicting value, and the number of votes it needed.
     Votes {
@@ -61,11 +61,11 @@ pub enum TrialOutcome {
     },
 }
 
-impl Trial {
+impl ExampleRun {
     /// Simulates a request that can reach only the nodes in `quorum`.
-    pub(crate) fn simulate(step: TutorialStep, quorum: NodeSet) -> Trial {
+    pub(crate) fn simulate(step: TutorialStep, quorum: NodeSet) -> ExampleRun {
         let scenario = scenario(step, quorum);
-        let mut run = quorate_run::open(&scenario).expect("the trial scenario is valid");
+        let mut run = quorate_run::open(&scenario).expect("the example scenario is valid");
         run.advance_bounded(REQUEST_TIME);
         run.seek_to_time(REQUEST_TIME.saturating_sub(Micros(1)));
         let nodes = run.cluster_view().nodes.into_iter();
@@ -81,7 +81,7 @@ impl Trial {
             TutorialStep::Read => {
                 let operations = run.history(usize::MAX).into_iter();
                 let mut reads = operations.filter(|op| op.client == ClientId(1));
-                TrialOutcome::Read(reads.next_back().and_then(|op| match op.answered?.1 {
+                ExampleOutcome::Read(reads.next_back().and_then(|op| match op.answered?.1 {
                     Response::Done { value } => value,
                     _ => None,
                 }))
@@ -93,10 +93,10 @@ impl Trial {
                     .map_or((NodeSet::EMPTY, 0), |quorum| {
                         (quorum.members, quorum.quorum_size)
                     });
-                TrialOutcome::Votes { yes, quorum_size }
+                ExampleOutcome::Votes { yes, quorum_size }
             }
         };
-        Trial {
+        ExampleRun {
             scenario: Rc::new(scenario),
             node_states,
             outcome,
@@ -104,7 +104,7 @@ impl Trial {
     }
 }
 
-/// Moves the cursor of a trial's run to the second client's request.
+/// Moves the cursor of an example run to the second client's request.
 pub(crate) fn go_to_request(run: &mut Run) {
     run.advance_bounded(REQUEST_TIME);
     run.seek_to_time(REQUEST_TIME);
@@ -191,10 +191,10 @@ mod tests {
     #[test]
     fn every_read_quorum_returns_latest_value() {
         for quorum in all_triples() {
-            let trial = Trial::simulate(TutorialStep::Read, quorum);
+            let example = ExampleRun::simulate(TutorialStep::Read, quorum);
             assert_eq!(
-                trial.outcome,
-                TrialOutcome::Read(Some(QUORUM_VALUE)),
+                example.outcome,
+                ExampleOutcome::Read(Some(QUORUM_VALUE)),
                 "{quorum:?}"
             );
         }
@@ -203,11 +203,11 @@ mod tests {
     #[test]
     fn only_nodes_that_have_not_voted_accept_second_value() {
         for quorum in all_triples().filter(|quorum| *quorum != write_quorum()) {
-            let trial = Trial::simulate(TutorialStep::Vote, quorum);
+            let example = ExampleRun::simulate(TutorialStep::Vote, quorum);
             let yes = quorum.difference(write_quorum());
             assert_eq!(
-                trial.outcome,
-                TrialOutcome::Votes {
+                example.outcome,
+                ExampleOutcome::Votes {
                     yes,
                     quorum_size: 3
                 },
