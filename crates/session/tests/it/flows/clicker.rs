@@ -6,7 +6,7 @@
 use std::rc::Rc;
 
 use quorate_core::i18n::Lang;
-use quorate_core::ids::Micros;
+use quorate_core::ids::{Micros, NodeId};
 use quorate_core::key;
 use quorate_core::localized::LocalizedString;
 use quorate_course::lecture::{MAX_SLIDES, SlideContent};
@@ -16,7 +16,10 @@ use quorate_protocol_api::view_model::NodeStatus;
 use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};
 use quorate_session::files::FilesIntent;
 use quorate_session::share::ShareIntent;
-use quorate_session::{BrowserEffect, Intent, Modal, Selection, Session, View};
+use quorate_session::{
+    BrowserEffect, Intent, LearnIntent, Modal, PendingTool, Selection, Session, Tool, View,
+};
+use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 use quorate_sim::scenario::{Scenario, catalog};
 
@@ -30,12 +33,13 @@ fn present(scenario: Rc<Scenario>) -> TestUser {
 
 fn present_with(open: Intent) -> TestUser {
     let mut user = open_example_run();
-    user.press_keys(&["/"]);
+    user.dispatch(Intent::OpenTool(Tool::Library));
     user.dispatch(open);
     user.wait_for("playback to start", |session| {
         session.active_run().panels.position.step > 3
     });
-    user.press_keys(&["f", "Home"]);
+    user.dispatch(Intent::View(View::Present));
+    user.dispatch(Intent::GoToStart);
     user
 }
 
@@ -48,7 +52,7 @@ fn click_through(user: &mut TestUser) -> Vec<String> {
     let caption = |session: &Session| session.caption().map(|caption| caption.en);
     let mut captions: Vec<_> = caption(&user.session).into_iter().collect();
     while user.session.narration().can_go_forward() {
-        user.press_keys(&["PageDown"]);
+        user.dispatch_learn(LearnIntent::Forward);
         user.wait_for("the next stop", |session| !session.active_run().playing);
         captions.extend(caption(&user.session));
     }
@@ -64,7 +68,7 @@ fn step_counter(user: &TestUser) -> String {
 fn generated_stops_are_counted_and_end_with_the_description() {
     let mut user = present(majority_survives());
     assert!(step_counter(&user).starts_with("1 / "));
-    user.press_keys(&["PageDown"]);
+    user.dispatch_learn(LearnIntent::Forward);
     user.wait_for("the next stop", |session| !session.active_run().playing);
     assert!(step_counter(&user).starts_with("2 / "));
     let captions = click_through(&mut user);
@@ -104,7 +108,7 @@ fn real_system_examples_are_narrated_by_clicker() {
         assert_eq!(step_counter(&user), format!("{total} / {total}"), "{id}");
         user.press_keys(&["PageUp", "PageUp", "Home"]);
         assert_eq!(user.session.view(), View::Present);
-        user.press_keys(&["f"]);
+        user.dispatch(Intent::View(View::Learn));
         assert_eq!(
             user.session.view(),
             View::Explore,
@@ -118,13 +122,14 @@ fn real_system_examples_are_narrated_by_clicker() {
 fn action_during_presentation_starts_reversible_what_if_run() {
     let mut user = present(majority_survives());
     for _ in 0..2 {
-        user.press_keys(&["PageDown"]);
+        user.dispatch_learn(LearnIntent::Forward);
         user.wait_for("the next stop", |session| !session.active_run().playing);
     }
     let (start_time, start_hash) = (user.now(), user.hash());
     // The audience asks what happens if node 3 also fails.
     for back_keys in [&["Backspace"][..], &["Escape"], &["PageUp"]] {
-        user.press_keys(&["k", "3"]);
+        user.dispatch(Intent::ArmTool(PendingTool::Kill));
+        user.select_node(2);
         assert_eq!(user.node_status(2), NodeStatus::Down);
         let caption = user
             .session
@@ -132,7 +137,7 @@ fn action_during_presentation_starts_reversible_what_if_run() {
             .expect("the crash is captioned immediately")
             .en;
         assert!(caption.contains("Node 3 crashes"), "{caption}");
-        user.press_keys(&["PageDown"]);
+        user.dispatch_learn(LearnIntent::Forward);
         user.wait_for("the next stop", |session| !session.active_run().playing);
         assert!(user.now() > start_time);
         user.press_keys(back_keys);
@@ -146,7 +151,8 @@ fn action_during_presentation_starts_reversible_what_if_run() {
 fn slide_keeps_captions_of_its_run() {
     let mut user = present(majority_survives());
     let captions = click_through(&mut user);
-    user.press_keys(&["Home", "w"]);
+    user.dispatch(Intent::GoToStart);
+    user.dispatch(Intent::Lecture(LectureIntent::AddSlide));
     user.dispatch(Intent::Lecture(LectureIntent::Present(0)));
     assert_eq!(click_through(&mut user), captions);
     // Adding a question and closing takeaways does not change the stops.
@@ -181,7 +187,7 @@ fn slide_keeps_captions_of_its_run() {
     assert!(user.session.active_run().is_asking());
     assert_eq!(click_through(&mut user), captions);
     assert!(user.session.active_run().position.answer_shown);
-    user.press_keys(&["PageDown"]);
+    user.dispatch_learn(LearnIntent::Forward);
     assert!(user.session.presentation().is_closing());
     assert_eq!(user.session.closing_lecture().unwrap().closing.len(), 2);
 }
@@ -189,7 +195,7 @@ fn slide_keeps_captions_of_its_run() {
 #[test]
 fn shared_link_uses_public_url() {
     let mut user = open_example_run();
-    user.press_keys(&["q"]);
+    user.dispatch(Intent::OpenTool(Tool::Share));
     let typed = "https://course.example/q/?lesson=partitions#at".to_owned();
     user.dispatch(Intent::Share(ShareIntent::SetPublicUrl(typed)));
     let share_state = user
@@ -220,20 +226,20 @@ fn clicker_navigates_built_in_lecture() {
         if user.session.active_run().intersection.is_some() {
             // Each click picks a quorum or advances the overlay, until the next slide starts.
             let clicks = (0..100).take_while(|_| {
-                user.press_keys(&["PageDown"]);
+                user.dispatch_learn(LearnIntent::Forward);
                 user.session.active_run().position.slide_index() == slide
             });
             assert!((8..25).contains(&clicks.count()));
             continue;
         }
         if position.step().is_some_and(|step| step.has_question()) {
-            user.press_keys(&["PageDown"]);
+            user.dispatch_learn(LearnIntent::Forward);
         }
         while user.session.narration().can_go_forward() {
-            user.press_keys(&["PageDown"]);
+            user.dispatch_learn(LearnIntent::Forward);
             user.wait_for("the next stop", |session| !session.active_run().playing);
         }
-        user.press_keys(&["PageDown"]);
+        user.dispatch_learn(LearnIntent::Forward);
     }
     assert_eq!(user.toast_key(), Some(key!("presentation.last_slide")));
     assert!(user.session.presentation().is_closing());
@@ -267,13 +273,15 @@ fn custom_lecture_is_saved_presented_and_exported() {
         ..Launch::default()
     }
     .open();
-    // Kill node 4, send a write and step through two events. The W key then adds a slide.
-    user.press_keys(&["4", "k", "Escape", "r", "ArrowRight", "ArrowRight"]);
+    user.dispatch(Intent::ApplyAction(Action::Kill(NodeId(3))));
+    user.dispatch(Intent::WriteNextValue);
+    user.dispatch(Intent::StepForward);
+    user.dispatch(Intent::StepForward);
     let slide_hash = user.hash();
-    user.press_keys(&["w"]);
+    user.dispatch(Intent::Lecture(LectureIntent::AddSlide));
     assert_eq!(user.toast_key(), Some(key!("lecture.added")));
     storage.full.set(true);
-    user.press_keys(&["w"]);
+    user.dispatch(Intent::Lecture(LectureIntent::AddSlide));
     assert_eq!(user.toast_key(), Some(key!("lecture.not_saved")));
     storage.full.set(false);
     user.dispatch(Intent::Lecture(LectureIntent::Edit(LectureEdit::Undo)));
@@ -305,7 +313,7 @@ fn custom_lecture_is_saved_presented_and_exported() {
     recipient.dispatch(Intent::Files(FilesIntent::Read(text.into_bytes().into())));
     assert!(*recipient.session.modal() == Modal::LectureEditor);
     // A slide created by the user is not part of any lesson, so leaving it opens the Explore view.
-    next_visit.press_keys(&["⇧Escape"]);
+    next_visit.dispatch(Intent::View(View::Learn));
     assert_eq!(next_visit.session.view(), View::Explore);
 }
 

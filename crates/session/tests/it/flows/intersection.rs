@@ -89,7 +89,7 @@ fn overlay_uses_quorum_sizes_of_run() {
         .params
         .insert("read".to_owned(), ParamValue::Number(1));
     user.dispatch(Intent::OpenScenario(Rc::new(scenario)));
-    user.press_keys(&["o"]);
+    user.dispatch(Intent::Intersection(IntersectionIntent::OpenForRun(0)));
     let picker_of = |session: &Session| {
         session
             .active_run()
@@ -108,6 +108,6 @@ fn overlay_uses_quorum_sizes_of_run() {
     user.dispatch(Intent::OpenScenario(Rc::new(
         catalog::default_for_protocol("kafka_isr"),
     )));
-    user.press_keys(&["o"]);
+    user.dispatch(Intent::Intersection(IntersectionIntent::OpenForRun(0)));
     assert_eq!(user.toast_key(), Some(key!("intersection.no_quorums")));
 }

@@ -41,24 +41,26 @@ fn intro_counter_advances_only_with_majority() {
     let mut user = visit();
     assert!(!user.session.active_run().panels.cluster.is_partitioned());
     assert!(is_counting(&mut user));
-    // Digit keys crash and restart nodes. The counter keeps advancing even if the leader
+    // A click crashes or restarts a node. The counter keeps advancing even if the leader
     // is among the crashed nodes.
-    user.press_keys(&["1"]);
+    user.select_node(0);
     assert!(is_counting(&mut user));
-    user.press_keys(&["2"]);
+    user.select_node(1);
     assert!(is_counting(&mut user));
     assert_eq!(prompt(&user.session), "Still counting.");
-    user.press_keys(&["3"]);
+    user.select_node(2);
     assert!(!is_counting(&mut user));
     assert_eq!(prompt(&user.session), "Now it's stuck.");
-    user.press_keys(&["1"]);
+    user.select_node(0);
     assert!(is_counting(&mut user));
     assert_eq!(prompt(&user.session), "Nothing was lost.");
-    user.press_keys(&["2", "3", "s"]);
+    user.select_node(1);
+    user.select_node(2);
+    user.dispatch(Intent::PartitionMode(true));
     assert!(is_counting(&mut user));
     assert_eq!(prompt(&user.session), "3 keep counting.");
 
-    user.press_keys(&["o"]);
+    user.dispatch(Intent::Intersection(IntersectionIntent::OpenTutorial));
     assert!(user.session.active_run().intersection.is_some());
     user.dispatch(Intent::Intersection(IntersectionIntent::Close));
     assert!(is_counting(&mut user));
@@ -89,7 +91,7 @@ fn interaction_ends_intro_demo() {
     user.wait_for("the demo to crash a node again", |session| {
         crashed_count(session) == 1
     });
-    user.press_keys(&["1"]);
+    user.select_node(0);
     user.wait_for("exactly one node to be down", |session| {
         crashed_count(session) == 1
     });

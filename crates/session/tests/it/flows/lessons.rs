@@ -35,7 +35,7 @@ fn all_lessons_play_to_completion() {
                 user.wait_for(&label, |session| session.active_run().is_asking());
                 assert_eq!(user.now(), step.ask_at, "{label}");
                 // Playback is blocked until the question is answered, and a toast explains why.
-                user.press_keys(&[" "]);
+                user.dispatch(Intent::TogglePlay);
                 assert_eq!(user.toast_key(), Some(key!("learn.guess_first")), "{label}");
                 assert!(
                     user.session.active_run().hidden() == Hidden::Answer(step.ask_at)
@@ -68,7 +68,7 @@ fn all_lessons_play_to_completion() {
 fn answering_plays_to_the_result_and_pauses() {
     let mut user = open_with_query(&[("lesson", "partitions")]);
     user.wait_for("the question", |session| session.active_run().is_asking());
-    user.press_keys(&["1"]);
+    user.dispatch_learn(LearnIntent::Guess(0));
     assert_eq!(
         user.session.active_run().position.answer,
         Some(Answer::Guessed(0))
@@ -120,14 +120,14 @@ fn solved_challenge_can_be_undone_and_reentered() {
         // Undoing the actions resets the challenge to unsolved. One more undo returns to the
         // lesson, and redo returns to the challenge.
         for _ in &challenge.solution {
-            user.press_keys(&["z"]);
+            user.dispatch(Intent::Undo);
             assert_eq!(challenge_status(&user.session), ChallengeStatus::Unsolved);
         }
         while user.session.activity().challenge().is_some() {
-            user.press_keys(&["z"]);
+            user.dispatch(Intent::Undo);
         }
         assert_eq!(user.hash(), before, "{}", lesson.id);
-        user.press_keys(&["⇧z"]);
+        user.dispatch(Intent::Redo);
         let attempt = user.session.activity().challenge();
         assert_eq!(attempt.map(ChallengeAttempt::index), Some(0));
     }

@@ -10,6 +10,7 @@ mod files;
 mod grading;
 mod intersection;
 mod intro;
+mod keys;
 mod lessons;
 mod library;
 mod links;

@@ -1,14 +1,12 @@
 //! Transitions between pointer modes, dialogs and overlays.
-//!
-//! The K key activates the kill tool, S enters partition mode, and O opens the quorum intersection
-//! overlay.
 
 use std::rc::Rc;
 
-use quorate_core::ids::NodeId;
+use quorate_core::ids::{NodeId, NodeSet};
 use quorate_course::lecture;
 use quorate_protocol_api::view_model::NodeStatus;
 use quorate_session::files::FilesIntent;
+use quorate_session::intersection::IntersectionIntent;
 use quorate_session::jobs::{JobError, JobId};
 use quorate_session::{Intent, Menu, Modal, PendingTool, PointerMode, Selection, Tool};
 
@@ -17,7 +15,9 @@ use super::user::open_with_query;
 #[test]
 fn arming_a_tool_ends_partition_mode() {
     let mut user = open_with_query(&[("view", "explore")]);
-    user.press_keys(&["s", "1", "k"]);
+    user.dispatch(Intent::PartitionMode(true));
+    user.dispatch(Intent::Select(Selection::Nodes(NodeSet::all(1))));
+    user.dispatch(Intent::ArmTool(PendingTool::Kill));
     assert_eq!(
         user.session.active_run().pointer,
         PointerMode::Armed(PendingTool::Kill)
@@ -30,7 +30,8 @@ fn arming_a_tool_ends_partition_mode() {
 #[test]
 fn partition_mode_cancels_armed_tool() {
     let mut user = open_with_query(&[("view", "explore")]);
-    user.press_keys(&["k", "s"]);
+    user.dispatch(Intent::ArmTool(PendingTool::Kill));
+    user.dispatch(Intent::PartitionMode(true));
     assert_eq!(user.session.active_run().pointer, PointerMode::Partition);
     user.press_keys(&["Escape"]);
     assert_eq!(user.session.active_run().pointer, PointerMode::Select);
@@ -49,7 +50,7 @@ fn late_close_of_replaced_dialog_leaves_new_dialog_open() {
 #[test]
 fn intro_resumes_after_intersection_overlay() {
     let mut user = open_with_query(&[]);
-    user.press_keys(&["o"]);
+    user.dispatch(Intent::Intersection(IntersectionIntent::OpenTutorial));
     let active = user.session.active_run();
     assert!(active.activity.is_intro() && active.intersection.is_some() && !active.playing);
     user.press_keys(&["Escape"]);

@@ -12,7 +12,7 @@ use quorate_session::practice::jobs::PracticeJob;
 use quorate_session::practice::{
     FeedbackStatus, Phase, Practice, PracticeIntent, Response, Round, Turn,
 };
-use quorate_session::{Hidden, Intent, Panel, Selection, Session, Tool, View};
+use quorate_session::{Hidden, Intent, LearnIntent, Panel, Selection, Session, Tool, View};
 use quorate_sim::action::Action;
 
 use super::user::{Launch, MemoryStorage, TestUser, open_url, open_with_query};
@@ -270,13 +270,13 @@ fn clicker_reveals_answer_then_shows_harm_and_records_nothing() {
         Phase::Answered(_, feedback) => Some(feedback.response),
         _ => None,
     };
-    user.press_keys(&["PageDown"]);
+    user.dispatch_learn(LearnIntent::Forward);
     assert_eq!(response(&user), Some(Response::Revealed));
-    user.press_keys(&["PageDown"]);
+    user.dispatch_learn(LearnIntent::Forward);
     assert_eq!(response(&user), Some(Response::Demonstrated(choice)));
-    user.press_keys(&["PageDown"]);
+    user.dispatch_learn(LearnIntent::Forward);
     assert!(is_violated(&user.session));
-    user.press_keys(&["PageUp"]);
+    user.dispatch_learn(LearnIntent::Back);
     assert!(is_asking(&user.session));
     assert_eq!(user.session.view(), View::Present);
     assert!(stored_results(&storage).is_empty());

@@ -17,7 +17,7 @@ fn open_before_proposal() -> (TestUser, Selection) {
         found.map(|message| Selection::Message(message.message))
     };
     for _ in 0..20 {
-        user.press_keys(&["ArrowRight"]);
+        user.dispatch(Intent::StepForward);
         if let Some(selection) = proposal(&user) {
             return (user, selection);
         }
@@ -49,6 +49,6 @@ fn rules_are_computed_again_only_after_run_changes() {
     };
     let before = rules(&user);
     assert!(Rc::ptr_eq(&before, &rules(&user)));
-    user.press_keys(&["ArrowRight"]);
+    user.dispatch(Intent::StepForward);
     assert_eq!(rules(&user).step, before.step + 1);
 }

@@ -70,8 +70,9 @@ fn per_run_state_does_not_leak_into_next_run() {
 #[test]
 fn escape_leaves_innermost_mode() {
     let mut user = open_with_query(&[("view", "explore")]);
-    // Select node 1, open the diagram and enter partition mode.
-    user.press_keys(&["1", "d", "s"]);
+    user.select_node(0);
+    user.dispatch(Intent::OpenTool(Tool::SpacetimeDiagram));
+    user.dispatch(Intent::PartitionMode(true));
     assert!(user.session.active_run().pointer.is_partitioning() && user.session.has_diagram());
     user.press_keys(&["Escape"]);
     assert!(!user.session.active_run().pointer.is_partitioning() && user.session.has_diagram());
@@ -83,7 +84,7 @@ fn escape_leaves_innermost_mode() {
 #[test]
 fn compared_runs_share_faults() {
     let mut user = open_with_query(&[("view", "explore")]);
-    user.press_keys(&["c"]);
+    user.dispatch(Intent::OpenTool(Tool::Compare));
     assert_eq!(user.session.active_run().comparison.side(), Side::Second);
     let mut second_setup = (*user.session.active_run().focused().initial_scenario.clone()).clone();
     second_setup.disabled_rules = vec![

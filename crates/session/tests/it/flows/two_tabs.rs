@@ -97,7 +97,8 @@ fn stored_notes(user: &TestUser) -> Vec<Vec<String>> {
 
 fn open_lecture_in_two_tabs() -> [TestUser; 2] {
     let mut first = open_with_query(&[("view", "explore")]);
-    first.press_keys(&["w", "w"]);
+    first.dispatch(Intent::Lecture(LectureIntent::AddSlide));
+    first.dispatch(Intent::Lecture(LectureIntent::AddSlide));
     let second = first.open_tab(&[("view", "explore")]);
     [first, second].map(|mut tab| {
         tab.dispatch(Intent::Lecture(LectureIntent::Open(true)));

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, TextKey};
-use quorate_core::ids::Micros;
+use quorate_core::ids::{Micros, NodeId};
 use quorate_protocol_api::view_model::NodeStatus;
 use quorate_run::worker_protocol::{from_bytes, to_bytes};
 use quorate_session::jobs::{Job, JobId, JobOutput, JobResult, JobRunner};
@@ -13,7 +13,9 @@ use quorate_session::navigation::parse_query;
 use quorate_session::share::embed::EmbedConfig;
 use quorate_session::share::url::UrlFragment;
 use quorate_session::startup::StartupParams;
-use quorate_session::{BrowserEffect, Intent, LearnIntent, SavedState, Session, Storage, Theme};
+use quorate_session::{
+    BrowserEffect, Intent, LearnIntent, SavedState, Selection, Session, Storage, Theme,
+};
 use quorate_sim::scenario::{catalog, permalink};
 
 use super::browser_history::BrowserHistory;
@@ -273,6 +275,11 @@ impl TestUser {
 
     pub fn dispatch_learn(&mut self, intent: LearnIntent) {
         self.dispatch(Intent::Learn(intent));
+    }
+
+    /// Clicks the node with this index.
+    pub fn select_node(&mut self, node: u8) {
+        self.dispatch(Intent::Select(Selection::Node(NodeId(node))));
     }
 
     /// Presses each key in turn. The prefix `⇧` holds Shift. `input::keys` has the key bindings.

@@ -1,0 +1,80 @@
+//! Key bindings, which depend on the view and the activity.
+
+use quorate_core::ids::NodeId;
+use quorate_session::course::lecture_store::LectureIntent;
+use quorate_session::intersection::IntersectionIntent;
+use quorate_session::{Intent, LearnIntent, PendingTool, Selection, Tool, View};
+use quorate_sim::action::Action;
+
+use super::user::{TestUser, open_with_query};
+
+#[track_caller]
+fn assert_bindings(user: &TestUser, bindings: &[(&str, Intent)]) {
+    for (key, intent) in bindings {
+        let bound = user
+            .session
+            .intent_for_key(key.trim_start_matches('⇧'), key.starts_with('⇧'));
+        assert_eq!(bound.as_ref(), Some(intent), "{key}");
+    }
+}
+
+#[test]
+fn keys_reach_the_tools_of_a_sandbox() {
+    let mut user = open_with_query(&[("view", "explore")]);
+    assert_bindings(
+        &user,
+        &[
+            (" ", Intent::TogglePlay),
+            ("ArrowRight", Intent::StepForward),
+            ("z", Intent::Undo),
+            ("⇧Z", Intent::Redo),
+            ("1", Intent::Select(Selection::Node(NodeId(0)))),
+            ("k", Intent::ArmTool(PendingTool::Kill)),
+            ("s", Intent::PartitionMode(true)),
+            ("r", Intent::WriteNextValue),
+            ("/", Intent::OpenTool(Tool::Library)),
+            ("c", Intent::OpenTool(Tool::Compare)),
+            ("d", Intent::OpenTool(Tool::SpacetimeDiagram)),
+            ("q", Intent::OpenTool(Tool::Share)),
+            ("o", Intent::Intersection(IntersectionIntent::OpenForRun(0))),
+            ("w", Intent::Lecture(LectureIntent::AddSlide)),
+            ("f", Intent::View(View::Present)),
+        ],
+    );
+    user.select_node(3);
+    assert_bindings(
+        &user,
+        &[("k", Intent::ApplyAction(Action::Kill(NodeId(3))))],
+    );
+    user.dispatch(Intent::View(View::Present));
+    assert_bindings(
+        &user,
+        &[
+            ("Home", Intent::GoToStart),
+            ("PageDown", Intent::Learn(LearnIntent::Forward)),
+            ("PageUp", Intent::Learn(LearnIntent::Back)),
+            ("f", Intent::View(View::Learn)),
+        ],
+    );
+}
+
+#[test]
+fn intro_has_its_own_keys() {
+    let user = open_with_query(&[]);
+    assert_bindings(
+        &user,
+        &[
+            ("2", Intent::Select(Selection::Node(NodeId(1)))),
+            ("s", Intent::PartitionMode(true)),
+            ("o", Intent::Intersection(IntersectionIntent::OpenTutorial)),
+        ],
+    );
+    assert_eq!(user.session.intent_for_key("k", false), None);
+}
+
+#[test]
+fn digit_answers_the_question_of_a_lesson() {
+    let mut user = open_with_query(&[]);
+    user.dispatch(Intent::View(View::Learn));
+    assert_bindings(&user, &[("1", Intent::Learn(LearnIntent::Guess(0)))]);
+}
