@@ -344,7 +344,11 @@ fn notes(step: &LessonStep, position: &CoursePosition, state: &PresentationState
     let slide = position.lecture_slide();
     let notes = slide.map_or(step.notes.as_ref(), |slide| slide.notes());
     let if_asked = slide.and_then(|slide| slide.if_asked.as_ref());
-    let correct = step.options.iter().position(|choice| choice.correct);
+    let correct = step
+        .question
+        .options
+        .iter()
+        .position(|choice| choice.correct);
     let letter = correct.map(|index| char::from(b'A' + index as u8));
     let paragraph = |text: &LocalizedString| {
         (!text.is_empty()).then(|| html! { <p>{ inline_markup(text.in_lang(lang)) }</p> })
@@ -373,8 +377,8 @@ fn notes(step: &LessonStep, position: &CoursePosition, state: &PresentationState
             { letter.map(|letter| html! {
                 <h2>{ render(&msg!("speaker.answer", letter = letter.to_string().as_str()), lang) }</h2>
             }) }
-            { paragraph(&step.outcome) }
-            { paragraph(&step.explanation) }
+            { paragraph(&step.question.outcome) }
+            { paragraph(&step.question.explanation) }
             if position.answer_shown && step.has_question() { <p class="muted">{ t(lang, key!("speaker.seen")) }</p> }
             { if_asked_section }
         </>

@@ -92,7 +92,7 @@ fn question(
     html! {
         <>
             <p data-testid="lesson-card">{ inline_markup(step.card.in_lang(lang)) }</p>
-            <h2 class="question" data-testid="lesson-question">{ non_breaking(step.prompt.in_lang(lang)) }</h2>
+            <h2 class="question" data-testid="lesson-question">{ non_breaking(step.question.prompt.in_lang(lang)) }</h2>
             { options(step, answer, lang) }
             <p class="aside">{ aside }</p>
         </>
@@ -110,7 +110,7 @@ pub(crate) fn options(step: &LessonStep, answer: Option<Answer>, lang: Lang) -> 
             </Button>
         }
     };
-    html! { <div class="options">{ for step.options.iter().enumerate().map(option) }</div> }
+    html! { <div class="options">{ for step.question.options.iter().enumerate().map(option) }</div> }
 }
 
 fn link(id: &'static str, intent: LearnIntent, label: &'static str) -> Html {
@@ -131,15 +131,15 @@ fn explanation(
     };
     html! {
         <>
-            <h2 class="question">{ non_breaking(step.prompt.in_lang(lang)) }</h2>
+            <h2 class="question">{ non_breaking(step.question.prompt.in_lang(lang)) }</h2>
             { outcome(step, position.answer, context) }
             <div class="outcome">
                 <h3>{ context.t(key!("learn.happened")) }</h3>
-                <p data-testid="lesson-outcome">{ inline_markup(step.outcome.in_lang(lang)) }</p>
+                <p data-testid="lesson-outcome">{ inline_markup(step.question.outcome.in_lang(lang)) }</p>
             </div>
             <div>
                 <h3>{ context.t(key!("learn.explanation")) }</h3>
-                <p>{ inline_markup(step.explanation.in_lang(lang)) }</p>
+                <p>{ inline_markup(step.question.explanation.in_lang(lang)) }</p>
                 { step.experiment().map(|experiment| html! {
                     <Button id="learn-experiment" class="link" intent={Intent::Panel(Some(Panel::Experiments(experiment)))}>{ context.t(key!("learn.open_experiment")) }</Button>
                 }) }
@@ -156,15 +156,19 @@ fn explanation(
 /// Renders the correct answer, and the learner's guess if it was wrong.
 pub(crate) fn outcome(step: &LessonStep, answer: Option<Answer>, context: &AppContext) -> Html {
     let lang = context.lang;
-    let correct = step.options.iter().position(|option| option.correct);
+    let correct = step
+        .question
+        .options
+        .iter()
+        .position(|option| option.correct);
     let guess = match answer {
         Some(Answer::Guessed(index)) => Some(index),
         _ => None,
     };
     let wrong_guess = guess
         .filter(|index| Some(*index) != correct)
-        .and_then(|index| step.options.get(index));
-    let correct = correct.and_then(|index| step.options.get(index));
+        .and_then(|index| step.question.options.get(index));
+    let correct = correct.and_then(|index| step.question.options.get(index));
     html! {
         <>
             { wrong_guess.map(|wrong_guess| html! {

@@ -15,8 +15,8 @@ pub(crate) fn embedded_quiz(position: &CoursePosition, context: &AppContext) -> 
         html! {
             <>
                 { card::outcome(step, position.answer, context) }
-                <p data-testid="lesson-outcome">{ inline_markup(step.outcome.in_lang(context.lang)) }</p>
-                <p>{ inline_markup(step.explanation.in_lang(context.lang)) }</p>
+                <p data-testid="lesson-outcome">{ inline_markup(step.question.outcome.in_lang(context.lang)) }</p>
+                <p>{ inline_markup(step.question.explanation.in_lang(context.lang)) }</p>
             </>
         }
     } else {
@@ -24,7 +24,7 @@ pub(crate) fn embedded_quiz(position: &CoursePosition, context: &AppContext) -> 
     };
     html! {
         <section class="embedded-quiz" data-testid="embedded-quiz">
-            <h2 class="question" data-testid="lesson-question">{ step.prompt.in_lang(context.lang) }</h2>
+            <h2 class="question" data-testid="lesson-question">{ step.question.prompt.in_lang(context.lang) }</h2>
             { content }
         </section>
     }

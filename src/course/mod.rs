@@ -22,7 +22,7 @@ pub(crate) use presentation::{SlideList, closing_slide, lettered_options, presen
 
 /// Returns a step's question, falling back to its card text and then to its protocol's name.
 pub(crate) fn step_title(step: &LessonStep, lang: Lang) -> String {
-    let mut text = [&step.prompt, &step.card].into_iter();
+    let mut text = [&step.question.prompt, &step.card].into_iter();
     if let Some(text) = text.find(|text| !text.is_empty()) {
         return text.in_lang(lang).to_owned();
     }

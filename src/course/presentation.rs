@@ -37,14 +37,16 @@ pub(crate) fn presentation_header(session: &Session, context: &AppContext) -> Ht
     let shows_rules = session.panel() == Some(Panel::Rules);
     // A step without a question already uses its card text as the title. Otherwise the subtitle is
     // the card text, and later the outcome.
-    let card = step.filter(|step| !step.prompt.is_empty()).map(|step| {
-        let is_over = position.is_some_and(|position| position.answer_shown);
-        if is_over && !step.outcome.is_empty() {
-            &step.outcome
-        } else {
-            &step.card
-        }
-    });
+    let card = step
+        .filter(|step| !step.question.prompt.is_empty())
+        .map(|step| {
+            let is_over = position.is_some_and(|position| position.answer_shown);
+            if is_over && !step.question.outcome.is_empty() {
+                &step.question.outcome
+            } else {
+                &step.card
+            }
+        });
     let progress = position.map(|position| {
         let total = position.slides().len();
         format!("{} / {total}", (position.slide_index() + 1).min(total))
@@ -90,7 +92,7 @@ fn question(position: &CoursePosition, lang: Lang) -> Option<String> {
     if let Some(SlideContent::Custom(_)) = position.lecture_slide().map(|slide| &slide.content) {
         return Some(step_title(step, lang));
     }
-    let prompt = step.prompt.in_lang(lang);
+    let prompt = step.question.prompt.in_lang(lang);
     let title = position.lesson.title.in_lang(lang);
     let separator = if lang == Lang::Zh { "。" } else { ". " };
     let both_fit = text_width(prompt, 1.0) + text_width(title, 1.0) < MAX_TITLE_WIDTH_EM;
@@ -140,7 +142,7 @@ pub(crate) fn lettered_options(position: &CoursePosition, lang: Lang) -> Html {
         let letter = char::from(b'A' + index as u8);
         html! { <li key={index} {class}><i>{ letter }</i><span>{ non_breaking(choice.text.in_lang(lang)) }</span></li> }
     };
-    html! { <ol class="present-options">{ for step.options.iter().enumerate().map(option) }</ol> }
+    html! { <ol class="present-options">{ for step.question.options.iter().enumerate().map(option) }</ol> }
 }
 
 #[derive(Properties, PartialEq)]

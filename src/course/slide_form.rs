@@ -40,7 +40,7 @@ impl SlideForm {
                 { match &self.slide.content {
                     SlideContent::Custom(step) => html! { <>{ self.custom_step_fields(step) }{ self.caption_fields() }</> },
                     SlideContent::BuiltIn(step_index) => html! {
-                        <p>{ step_index.step().map(|step| step.prompt.in_lang(lang)) }{ " " }<span class="muted">{ self.context.t(key!("lecture.lesson_slide")) }</span></p>
+                        <p>{ step_index.step().map(|step| step.question.prompt.in_lang(lang)) }{ " " }<span class="muted">{ self.context.t(key!("lecture.lesson_slide")) }</span></p>
                     },
                 } }
                 { self.text_area("slide-notes", key!("lecture.notes"), &notes, move |slide, text| {
@@ -66,17 +66,13 @@ impl SlideForm {
         let lang = self.context.lang;
         let placeholder =
             |localized: &LocalizedString, text: &str| localized.is_empty().then(|| text.to_owned());
-        let default_title = step_title(
-            &LessonStep {
-                prompt: LocalizedString::default(),
-                ..step.clone()
-            },
-            lang,
-        );
+        let mut unasked = step.clone();
+        unasked.question.prompt = LocalizedString::default();
+        let default_title = step_title(&unasked, lang);
         html! {
             <>
                 { self.text_field("slide-card", key!("lecture.slide_text"), &step.card, placeholder(&step.card, &default_title), MAX_CARD_LEN, move |step, text| set_translation(&mut step.card, lang, text)) }
-                { self.text_field("slide-prompt", key!("lecture.question"), &step.prompt, None, MAX_LINE_LEN, move |step, text| set_translation(&mut step.prompt, lang, text)) }
+                { self.text_field("slide-prompt", key!("lecture.question"), &step.question.prompt, None, MAX_LINE_LEN, move |step, text| set_translation(&mut step.question.prompt, lang, text)) }
                 <fieldset class="slide-options">
                     <legend>{ self.context.t(key!("lecture.options")) }</legend>
                     { for (0..MAX_OPTIONS).map(|index| self.option(step, index)) }
@@ -88,17 +84,17 @@ impl SlideForm {
     fn option(&self, step: &LessonStep, index: usize) -> Html {
         let lang = self.context.lang;
         let letter = char::from(b'A' + index as u8).to_string();
-        let option = step.options.get(index);
+        let option = step.question.options.get(index);
         let on_text = self.edit_step(move |step, event: Event| {
             let text = field_value(&event);
-            match step.options.get_mut(index) {
-                Some(_) if text.trim().is_empty() => drop(step.options.remove(index)),
+            match step.question.options.get_mut(index) {
+                Some(_) if text.trim().is_empty() => drop(step.question.options.remove(index)),
                 Some(option) => set_translation(&mut option.text, lang, text),
                 None if text.trim().is_empty() => {}
                 None => {
                     let mut localized = LocalizedString::default();
                     set_translation(&mut localized, lang, text);
-                    step.options.push(QuizOption {
+                    step.question.options.push(QuizOption {
                         text: localized,
                         correct: false,
                         asserts: None,
@@ -107,7 +103,7 @@ impl SlideForm {
             }
         });
         let on_toggle_correct = self.edit_step(move |step, _: MouseEvent| {
-            for (number, option) in step.options.iter_mut().enumerate() {
+            for (number, option) in step.question.options.iter_mut().enumerate() {
                 option.correct = number == index && !option.correct;
             }
         });
@@ -174,19 +170,19 @@ impl SlideForm {
         let on_start = self.edit_slide(|slide: &mut Slide, time_ms: u32| {
             slide.start_event = None;
             if let SlideContent::Custom(step) = &mut slide.content {
-                step.ask_at = Micros::from_millis(time_ms.into());
-                step.until = step.until.max(step.ask_at);
+                step.question.ask_at = Micros::from_millis(time_ms.into());
+                step.question.until = step.question.until.max(step.question.ask_at);
             }
         });
         let on_end = self.edit_step(|step, time_ms: u32| {
-            step.until = Micros::from_millis(time_ms.into()).max(step.ask_at);
+            step.question.until = Micros::from_millis(time_ms.into()).max(step.question.ask_at);
         });
         html! {
             <>
                 <NumberField id="slide-start" label={self.context.t(key!("lecture.begins"))} unit="ms" min={0} max={MAX_TIME_MS} step={100}
-                    value={to_millis(step.ask_at)} on_change={on_start} />
-                <NumberField id="slide-end" label={self.context.t(key!("lecture.ends"))} hint={self.context.t(key!("lecture.ends_hint"))} unit="ms" min={to_millis(step.ask_at)} max={MAX_TIME_MS} step={100}
-                    value={to_millis(step.until)} on_change={on_end} />
+                    value={to_millis(step.question.ask_at)} on_change={on_start} />
+                <NumberField id="slide-end" label={self.context.t(key!("lecture.ends"))} hint={self.context.t(key!("lecture.ends_hint"))} unit="ms" min={to_millis(step.question.ask_at)} max={MAX_TIME_MS} step={100}
+                    value={to_millis(step.question.until)} on_change={on_end} />
             </>
         }
     }

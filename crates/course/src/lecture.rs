@@ -13,7 +13,7 @@ use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_core::msg;
 use quorate_run::{Deadline, Run};
 use quorate_sim::scenario::file::{Caption, LayoutName};
-use quorate_sim::scenario::quiz::Narration;
+use quorate_sim::scenario::quiz::{Narration, Quiz};
 use quorate_sim::scenario::{VERSION, parse};
 use serde::de::value::MapAccessDeserializer;
 use serde::de::{Error, MapAccess, Unexpected, Visitor};
@@ -117,19 +117,12 @@ impl Slide {
             caption.at = caption.at.max(cursor.at);
         }
         let last_caption_time = captions.last().map_or(cursor.at, |last| last.at);
-        let step = LessonStep {
-            scenario: run.scenario(),
+        let question = Quiz {
             ask_at: cursor.at,
             until: run.end().at.max(last_caption_time),
-            card: name,
-            prompt: LocalizedString::default(),
-            options: Vec::new(),
-            outcome: LocalizedString::default(),
-            explanation: LocalizedString::default(),
-            notes: None,
-            experiment: None,
-            assertions: Vec::new(),
+            ..Quiz::default()
         };
+        let step = LessonStep::new(run.scenario(), name, question);
         Slide {
             start_event: Some(cursor.step),
             captions,
@@ -148,7 +141,9 @@ impl Slide {
         let narration = Narration {
             title: Some(step.card.clone()).filter(|card| !card.is_empty()),
             captions: self.captions.clone(),
-            question: step.has_question().then(|| step.quiz()),
+            question: step
+                .has_question()
+                .then(|| step.question.without_assertions()),
             ..Narration::default()
         };
         // Validate, because the step's introductory text becomes the title, which has a lower

@@ -23,7 +23,8 @@ async function expectNoOverflow(page, state) {
 }
 
 async function playSteps(page, { id, steps }, lang) {
-  for (const [index, { prompt, options }] of steps.entries()) {
+  for (const [index, { question }] of steps.entries()) {
+    const { prompt, options } = question;
     await expectLessonStep(page, id, index + 1);
     await expect(page.getByTestId("lesson-question")).toHaveText(prompt[lang]);
     await skipAnimation(page);

@@ -83,7 +83,7 @@ fn duplicate_ids_and_likely_mistakes_are_reported() {
         .replacen("\"number\"", "\"next\": \"c.json\", \"number\"", 1);
     check_directory(&[("a.json", &modified), ("b.json", &lesson)])
         .stdout(contains(
-            "/steps/0/ask_at: a number without a unit means microseconds",
+            "/steps/0/question/ask_at: a number without a unit means microseconds",
         ))
         .stdout(contains("'partitions' is also used by built-in content"))
         .stdout(contains("'partitions' is also used by ./a.json"))

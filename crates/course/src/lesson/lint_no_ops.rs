@@ -42,7 +42,8 @@ impl Lecture {
             }
             if let Some(step) = slide.content.step() {
                 let late_captions =
-                    quorate_run::find_late_captions(&slide.captions, step.until).into_iter();
+                    quorate_run::find_late_captions(&slide.captions, step.question.until)
+                        .into_iter();
                 warnings.extend(late_captions.map(|warning| prefix_path(warning, &path)));
             }
         }

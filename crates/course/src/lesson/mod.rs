@@ -17,7 +17,6 @@ use std::rc::Rc;
 use quorate_content::Content;
 use quorate_content::bundle::{self, Bundled};
 use quorate_content::validate::prefix_path;
-use quorate_core::ids::Micros;
 use quorate_core::localized::{LocalizedMsg, LocalizedString};
 use quorate_sim::scenario::assertions::Assertions;
 use quorate_sim::scenario::file::{LayoutName, ScenarioFile};
@@ -119,10 +118,13 @@ impl Lesson {
 
     /// Returns the text to match search queries against, in both languages.
     pub fn search_text(&self) -> String {
-        let step_texts = self
-            .steps
-            .iter()
-            .flat_map(|step| [&step.card, &step.prompt, &step.explanation]);
+        let step_texts = self.steps.iter().flat_map(|step| {
+            [
+                &step.card,
+                &step.question.prompt,
+                &step.question.explanation,
+            ]
+        });
         let texts = [&self.title, &self.objective]
             .into_iter()
             .chain(&self.real_world_uses)
@@ -142,24 +144,10 @@ pub struct LessonStep {
     /// The scenario to simulate.
     #[serde(rename = "run")]
     pub scenario: Scenario,
-    /// The time at which the run pauses for the question.
-    pub ask_at: Micros,
-    /// The time up to which the run plays after the learner answers.
-    pub until: Micros,
     /// The text of the lesson card (the panel beside the cluster), which sets up the question.
     #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
     pub card: LocalizedString,
-    /// The question.
-    #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
-    pub prompt: LocalizedString,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub options: Vec<QuizOption>,
-    /// Describes the outcome.
-    #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
-    pub outcome: LocalizedString,
-    /// Explains the outcome.
-    #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
-    pub explanation: LocalizedString,
+    pub question: Quiz,
     /// Speaker notes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notes: Option<LocalizedString>,
@@ -172,6 +160,17 @@ pub struct LessonStep {
 }
 
 impl LessonStep {
+    pub(crate) fn new(scenario: Scenario, card: LocalizedString, question: Quiz) -> LessonStep {
+        LessonStep {
+            scenario,
+            card,
+            question,
+            notes: None,
+            experiment: None,
+            assertions: Vec::new(),
+        }
+    }
+
     /// Returns the index of the related experiment in [`EXPERIMENTS`].
     pub fn experiment(&self) -> Option<usize> {
         let id = self.experiment.as_ref()?;
@@ -183,23 +182,7 @@ impl LessonStep {
     /// Returns whether the step has a question, in which case the run pauses and its outcome stays
     /// hidden until the learner answers.
     pub fn has_question(&self) -> bool {
-        !self.prompt.is_empty() || !self.options.is_empty()
-    }
-
-    /// Returns the question without its assertions, for embedding in a link.
-    pub(crate) fn quiz(&self) -> Quiz {
-        let without_assertions = |option: &QuizOption| QuizOption {
-            asserts: None,
-            ..option.clone()
-        };
-        Quiz {
-            ask_at: self.ask_at,
-            until: self.until,
-            prompt: self.prompt.clone(),
-            options: self.options.iter().map(without_assertions).collect(),
-            outcome: self.outcome.clone(),
-            explanation: self.explanation.clone(),
-        }
+        !self.question.is_blank()
     }
 }
 
@@ -223,7 +206,8 @@ pub fn open(lesson: Lesson) -> Result<Content<Lesson>, LocalizedMsg> {
 
 /// Wraps a scenario's quiz in a one-step lesson that is not part of the course.
 pub fn from_quiz(file: &ScenarioFile) -> Option<Lesson> {
-    let quiz = file.question.clone()?;
+    let question = file.question.clone()?;
+    let card = file.description.clone().unwrap_or_default();
     let title = file.title.clone().unwrap_or_default();
     Some(Lesson {
         version: VERSION,
@@ -232,19 +216,7 @@ pub fn from_quiz(file: &ScenarioFile) -> Option<Lesson> {
         objective: title.clone(),
         title,
         layout: file.layout,
-        steps: vec![LessonStep {
-            scenario: file.scenario(),
-            ask_at: quiz.ask_at,
-            until: quiz.until,
-            card: file.description.clone().unwrap_or_default(),
-            prompt: quiz.prompt,
-            options: quiz.options,
-            outcome: quiz.outcome,
-            explanation: quiz.explanation,
-            notes: None,
-            experiment: None,
-            assertions: Vec::new(),
-        }],
+        steps: vec![LessonStep::new(file.scenario(), card, question)],
         challenge: None,
         parameter_exercise: None,
         classify_exercise: None,
@@ -262,7 +234,7 @@ pub fn narration_for(lesson: &Lesson, step_index: usize) -> Option<Narration> {
         title: Some(lesson.title.clone()),
         description: Some(step.card.clone()),
         captions: Vec::new(),
-        question: Some(step.quiz()),
+        question: Some(step.question.without_assertions()),
     })
 }
 

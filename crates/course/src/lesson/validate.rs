@@ -6,11 +6,10 @@ use quorate_content::validate::{
     prefix_path,
 };
 use quorate_core::ids::Micros;
-use quorate_core::localized::{LocalizedMsg, LocalizedString};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_sim::scenario::assertions::validate_assertions;
-use quorate_sim::scenario::file::{validate_captions, validate_text};
-use quorate_sim::scenario::quiz::{MAX_OPTIONS, validate_options};
+use quorate_sim::scenario::file::{validate_captions, validate_optional_text};
 use quorate_sim::scenario::validate::{
     MAX_TIME, ensure_field, ensure_time_in_range, validate_version,
 };
@@ -60,7 +59,7 @@ impl Lesson {
 impl Lecture {
     pub(crate) fn validate(&self) -> Result<(), LocalizedMsg> {
         validate_version(self.version)?;
-        check_optional_text("/title", &self.title, MAX_LINE_LEN)?;
+        validate_optional_text("/title", &self.title, MAX_LINE_LEN)?;
         ensure_field("/slides", !self.slides.is_empty(), || msg!("file.missing"))?;
         ensure_field("/slides", self.slides.len() <= MAX_SLIDES, || {
             msg!("error.too_many", max = MAX_SLIDES as u32)
@@ -69,7 +68,7 @@ impl Lecture {
             msg!("error.too_many", max = MAX_TAKEAWAYS as u32)
         })?;
         for (index, text) in self.closing.iter().enumerate() {
-            check_optional_text(&format!("/closing/{index}"), text, MAX_LINE_LEN)?;
+            validate_optional_text(&format!("/closing/{index}"), text, MAX_LINE_LEN)?;
         }
         for (index, slide) in self.slides.iter().enumerate() {
             slide
@@ -85,7 +84,7 @@ impl Slide {
         for (path, text) in [("/notes", &self.notes), ("/if_asked", &self.if_asked)] {
             let text = text.as_ref();
             text.map_or(Ok(()), |text| {
-                check_optional_text(path, text, MAX_NOTES_LEN)
+                validate_optional_text(path, text, MAX_NOTES_LEN)
             })?;
         }
         validate_captions(&self.captions)?;
@@ -102,61 +101,32 @@ impl LessonStep {
     /// Validates a lecture's custom step, in which the texts, options and assertions are optional.
     fn validate_custom(&self) -> Result<(), LocalizedMsg> {
         check_scenario(&self.scenario)?;
-        ensure_time_in_range("/until", self.until, Micros::ZERO, MAX_TIME)?;
-        ensure_field("/ask_at", self.ask_at <= self.until, || {
-            msg!("lesson.quiz_too_late")
-        })?;
-        for (path, text, max) in [
-            ("/prompt", &self.prompt, MAX_LINE_LEN),
-            ("/card", &self.card, MAX_CARD_LEN),
-            ("/outcome", &self.outcome, MAX_CARD_LEN),
-            ("/explanation", &self.explanation, MAX_CARD_LEN),
-        ] {
-            check_optional_text(path, text, max)?;
+        self.question.validate_partial()?;
+        validate_optional_text("/card", &self.card, MAX_CARD_LEN)?;
+        if let Some(notes) = &self.notes {
+            validate_optional_text("/notes", notes, MAX_NOTES_LEN)?;
         }
-        let notes = self.notes.as_ref();
-        notes.map_or(Ok(()), |notes| {
-            check_optional_text("/notes", notes, MAX_NOTES_LEN)
-        })?;
-        let correct_count = self.options.iter().filter(|option| option.correct).count();
-        let is_valid = self.options.len() <= MAX_OPTIONS && correct_count <= 1;
-        ensure_field("/options", is_valid, || msg!("lesson.custom_options"))?;
-        self.check_options()?;
-        validate_assertions("/assertions", &self.assertions, self.until)
-    }
-
-    fn check_options(&self) -> Result<(), LocalizedMsg> {
-        for (index, option) in self.options.iter().enumerate() {
-            let path = format!("/options/{index}");
-            check_optional_text(&format!("{path}/text"), &option.text, MAX_LINE_LEN)?;
-            let assertions = option.asserts.as_ref();
-            let path = format!("{path}/asserts");
-            assertions.map_or(Ok(()), |assertions| assertions.validate(&path, self.until))?;
-        }
-        Ok(())
+        validate_assertions("/assertions", &self.assertions, self.question.until)
     }
 
     fn validate(&self) -> Result<(), LocalizedMsg> {
         check_scenario(&self.scenario)?;
-        ensure_time_in_range("/until", self.until, Micros::ZERO, MAX_TIME)?;
-        ensure_field("/ask_at", self.ask_at < self.until, || {
-            msg!("lesson.quiz_too_late")
-        })?;
-        check_plain_line("/prompt", &self.prompt)?;
+        let question = &self.question;
+        question.validate()?;
+        check_plain_line("/question/prompt", &question.prompt)?;
+        for (index, option) in question.options.iter().enumerate() {
+            check_plain_line(&format!("/question/options/{index}/text"), &option.text)?;
+        }
         for (path, text) in [
             ("/card", &self.card),
-            ("/outcome", &self.outcome),
-            ("/explanation", &self.explanation),
+            ("/question/outcome", &question.outcome),
+            ("/question/explanation", &question.explanation),
         ] {
             check_markup(path, text, MAX_CARD_LEN)?;
         }
-        let notes = self.notes.as_ref();
-        notes.map_or(Ok(()), |notes| check_markup("/notes", notes, MAX_CARD_LEN))?;
-        validate_options("/options", &self.options)?;
-        for (index, option) in self.options.iter().enumerate() {
-            check_plain_line(&format!("/options/{index}/text"), &option.text)?;
+        if let Some(notes) = &self.notes {
+            check_markup("/notes", notes, MAX_CARD_LEN)?;
         }
-        self.check_options()?;
         let is_known = self.experiment.is_none() || self.experiment().is_some();
         ensure_field("/experiment", is_known, || {
             let found = self.experiment.clone().unwrap_or_default();
@@ -170,7 +140,7 @@ impl LessonStep {
         ensure_field("/assertions", !self.assertions.is_empty(), || {
             msg!("file.missing")
         })?;
-        validate_assertions("/assertions", &self.assertions, self.until)
+        validate_assertions("/assertions", &self.assertions, question.until)
     }
 }
 
@@ -245,13 +215,4 @@ impl ClassifyExercise {
         }
         Ok(())
     }
-}
-
-/// Validates text that may be empty and may contain line breaks.
-fn check_optional_text(path: &str, text: &LocalizedString, max: usize) -> Result<(), LocalizedMsg> {
-    if text.is_empty() {
-        return Ok(());
-    }
-    let [en, zh] = [&text.en, &text.zh].map(|text| text.replace('\n', " "));
-    validate_text(path, &en, &zh, max)
 }

@@ -137,18 +137,22 @@ pub(crate) fn verify_step(step: &LessonStep, deadline: Deadline) -> Vec<Localize
         Err(error) => return vec![error],
     };
     let mut errors = Vec::new();
-    if deadline.has_passed() || !run.advance_until(step.until, deadline) {
+    if deadline.has_passed() || !run.advance_until(step.question.until, deadline) {
         return errors;
     }
     for assertions in &step.assertions {
-        errors.extend(check_assertions_at(&mut run, assertions, step.until));
+        errors.extend(check_assertions_at(
+            &mut run,
+            assertions,
+            step.question.until,
+        ));
     }
     // Among the options that have assertions, exactly those marked as correct must hold.
-    for (number, option) in (1u32..).zip(&step.options) {
+    for (number, option) in (1u32..).zip(&step.question.options) {
         let Some(assertions) = &option.asserts else {
             continue;
         };
-        let failure = check_assertions_at(&mut run, assertions, step.until)
+        let failure = check_assertions_at(&mut run, assertions, step.question.until)
             .into_iter()
             .next();
         match failure {

@@ -42,19 +42,19 @@ fn captured_slide_round_trips_through_file() {
         panic!("expected two slides");
     };
     assert_eq!(
-        referenced.content.step().map(|step| &step.prompt),
-        Some(&find_lesson("partitions").steps[0].prompt)
+        referenced.content.step().map(|step| &step.question.prompt),
+        Some(&find_lesson("partitions").steps[0].question.prompt)
     );
     let step = captured.content.step().expect("the slide embeds its step");
     let mut restored = open(&step.scenario).expect("the scenario is valid");
-    restored.advance_to(step.ask_at);
+    restored.advance_to(step.question.ask_at);
     restored.seek_to_step(
         captured
             .start_event
             .expect("the slide stores its event number"),
     );
     assert_eq!((restored.position(), restored.hash()), start);
-    restored.advance_to(step.until);
+    restored.advance_to(step.question.until);
     assert_eq!((restored.position(), restored.hash()), end);
 }
 
@@ -62,9 +62,10 @@ fn captured_slide_round_trips_through_file() {
 fn invalid_lecture_errors_name_the_field() {
     let lecture =
         |slides: &str| format!(r#"{{"version":2,"title":{{"en":"x"}},"slides":[{slides}]}}"#);
-    let with_inline_step = |extra_fields: &str| {
-        let run = r#""run":{"protocol":"vote"},"ask_at":"1s","until":"2s""#;
-        lecture(&format!(r#"{{"content":{{{run}{extra_fields}}}}}"#))
+    let with_inline_step = |question_fields: &str| {
+        let question = format!(r#"{{"ask_at":"1s","until":"2s"{question_fields}}}"#);
+        let step = format!(r#"{{"run":{{"protocol":"vote"}},"question":{question}}}"#);
+        lecture(&format!(r#"{{"content":{step}}}"#))
     };
     assert!(lecture::parse(with_inline_step("").as_bytes()).is_ok());
     let long = "x".repeat(quorate_content::validate::MAX_LINE_LEN + 1);
@@ -92,22 +93,22 @@ fn invalid_lecture_errors_name_the_field() {
         ),
         (
             with_inline_step(r#","colour":1"#),
-            "/slides/0/content/colour: ",
+            "/slides/0/content/question/colour: ",
         ),
         (
             with_inline_step("").replace("2s", "0.5s"),
-            "/slides/0/content/ask_at: ",
+            "/slides/0/content/question/ask_at: ",
         ),
         (with_inline_step("").replace("vote", "magic"), "protocol"),
         (
             with_inline_step(&format!(r#","prompt":{{"en":"{long}"}}"#)),
-            "/slides/0/content/prompt: ",
+            "/slides/0/content/question/prompt: ",
         ),
         (
             with_inline_step(
                 r#","options":[{"text":{"en":"a"},"correct":true},{"text":{"en":"b"},"correct":true}]"#,
             ),
-            "/slides/0/content/options: ",
+            "/slides/0/content/question/options: ",
         ),
         (
             with_inline_step("").replace(r#""version":2"#, r#""version":9"#),

@@ -83,16 +83,16 @@ fn errors_identify_the_field_or_answer() {
         (
             "\"ask_at\":620000",
             "\"ask_at\":1000000",
-            "/steps/0/ask_at: ",
+            "/steps/0/question/ask_at: ",
         ),
         (
             "\"correct\":true",
             "\"correct\":false",
-            "/steps/0/options: ",
+            "/steps/0/question/options: ",
         ),
-        ("Which side", "**Which** side", "/steps/0/prompt: "),
-        ("Node 1 got", "**Node 1 got", "/steps/0/outcome: "),
-        ("\"prompt\":", "\"asks\":", "/steps/0/asks: "),
+        ("Which side", "**Which** side", "/steps/0/question/prompt: "),
+        ("Node 1 got", "**Node 1 got", "/steps/0/question/outcome: "),
+        ("\"prompt\":", "\"asks\":", "/steps/0/question/asks: "),
         ("\"vote\"", "\"vote\",\"colour\":1", "/steps/0/run/colour: "),
     ] {
         let error = parse_error(from, to);
@@ -100,7 +100,7 @@ fn errors_identify_the_field_or_answer() {
     }
 
     let mut mislabeled = split;
-    let options = &mut mislabeled.steps[0].options;
+    let options = &mut mislabeled.steps[0].question.options;
     (options[0].correct, options[2].correct) = (false, true);
     let mismatches = lesson::verify::verify_lesson(&mislabeled);
     let mismatches: Vec<String> = mismatches

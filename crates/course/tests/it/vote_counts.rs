@@ -92,7 +92,7 @@ fn conflicting_quorums_are_both_shown() {
         let step = StepIndex::from_name(name).and_then(StepIndex::step);
         let step = step.expect("the lesson step exists");
         let mut run = open(&step.scenario).expect("the scenario is valid");
-        let vote_counts = vote_counts_at(&mut run, step.until.0 / 1_000);
+        let vote_counts = vote_counts_at(&mut run, step.question.until.0 / 1_000);
         let [first, second] = &vote_counts[..] else {
             panic!("{name}: {vote_counts:?}");
         };

@@ -45,7 +45,7 @@ impl ActiveRun {
         match &self.activity {
             Activity::Lesson => match self.unresolved_step().filter(|step| step.has_question()) {
                 Some(_) if self.position.answer.is_some() => Hidden::Outcome,
-                Some(step) => Hidden::Answer(step.ask_at),
+                Some(step) => Hidden::Answer(step.question.ask_at),
                 None => Hidden::Nothing,
             },
             Activity::Practice(practice) if practice.is_at_decision() => {

@@ -49,8 +49,8 @@ impl ActiveRun {
             Activity::Lesson => {
                 let step = self.unresolved_step()?;
                 match self.position.answer {
-                    Some(_) => Some(Stop::between(step.ask_at, step.until)),
-                    None => step.has_question().then(|| Stop::at(step.ask_at)),
+                    Some(_) => Some(Stop::between(step.question.ask_at, step.question.until)),
+                    None => step.has_question().then(|| Stop::at(step.question.ask_at)),
                 }
             }
             Activity::Practice(practice) => practice.stop(),

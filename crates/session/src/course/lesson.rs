@@ -33,7 +33,7 @@ pub(crate) fn open_step(position: &CoursePosition, paused: bool) -> Option<Activ
     let slide = position.lecture_slide();
     let lead_in = if paused { Micros::ZERO } else { LEAD_IN };
     let start = RunPosition {
-        at: lesson_step.ask_at.saturating_sub(lead_in),
+        at: lesson_step.question.ask_at.saturating_sub(lead_in),
         step: slide
             .and_then(|slide| slide.start_event)
             .unwrap_or(u64::MAX),
@@ -79,13 +79,13 @@ impl ActiveRun {
     /// Returns the number of options of the step's unanswered question, or 0 if there is none.
     pub fn option_count(&self) -> usize {
         let step = self.shown_step().filter(|_| self.position.answer.is_none());
-        step.map_or(0, |step| step.options.len())
+        step.map_or(0, |step| step.question.options.len())
     }
 
     /// Returns `true` if nothing has happened in the current step yet.
     pub(crate) fn is_at_step_start(&self) -> bool {
         let step = self.position.step();
-        let is_early = step.is_none_or(|step| self.now() <= step.ask_at);
+        let is_early = step.is_none_or(|step| self.now() <= step.question.ask_at);
         is_early && self.position.answer.is_none() && self.is_step_unchanged()
     }
 

@@ -196,7 +196,7 @@ impl<'a> Narration<'a> {
         if !(step.has_question() && is_unanswered) && self.has_captions_left() {
             LearnIntent::NextCaption
         } else if active.position.answer_shown
-            || (!step.has_question() && active.now() >= step.until)
+            || (!step.has_question() && active.now() >= step.question.until)
         {
             LearnIntent::Next
         } else if is_unanswered && (active.is_asking() || !step.has_question()) {

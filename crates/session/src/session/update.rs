@@ -285,7 +285,7 @@ impl Session {
         // An embedded page replaces the question with its answer, so rewinding to before the
         // question must clear the answer.
         let step = active.position.step();
-        if self.embedded.is_some() && step.is_some_and(|step| active.now() < step.ask_at) {
+        if self.embedded.is_some() && step.is_some_and(|step| active.now() < step.question.ask_at) {
             active.position = active.position.restarted();
         }
     }

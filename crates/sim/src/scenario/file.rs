@@ -283,3 +283,16 @@ pub fn validate_text(path: &str, en: &str, zh: &str, max: usize) -> Result<(), L
     }
     Ok(())
 }
+
+/// Validates text that may be empty and may contain line breaks.
+pub fn validate_optional_text(
+    path: &str,
+    text: &LocalizedString,
+    max: usize,
+) -> Result<(), LocalizedMsg> {
+    if text.is_empty() {
+        return Ok(());
+    }
+    let [en, zh] = [&text.en, &text.zh].map(|text| text.replace('\n', " "));
+    validate_text(path, &en, &zh, max)
+}

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use super::Scenario;
 use super::assertions::Assertions;
-use super::file::{Caption, ScenarioFile, validate_text};
+use super::file::{Caption, ScenarioFile, validate_optional_text, validate_text};
 #[cfg(feature = "schema")]
 use super::schema;
 use super::validate::{MAX_TIME, ensure_field, ensure_time_in_range};
@@ -23,8 +23,9 @@ const MAX_EXPLANATION_CHARS: usize = 400;
 /// Options are labeled A to D.
 pub const MAX_OPTIONS: usize = 4;
 
+// The schema is that of scenario files, whose quiz must be complete.
 /// A multiple-choice question about a run.
-#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Quiz {
@@ -33,16 +34,20 @@ pub struct Quiz {
     /// The time by which the run has shown the answer.
     pub until: Micros,
     /// The text of the question.
-    #[cfg_attr(feature = "schema", schemars(with = "schema::Title"))]
+    #[cfg_attr(feature = "schema", schemars(with = "schema::Title", !default, !skip_serializing_if))]
+    #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
     pub prompt: LocalizedString,
     /// The possible answers. Exactly one must be correct.
-    #[cfg_attr(feature = "schema", schemars(length(min = 2, max = MAX_OPTIONS)))]
+    #[cfg_attr(feature = "schema", schemars(length(min = 2, max = MAX_OPTIONS), !default, !skip_serializing_if))]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub options: Vec<QuizOption>,
     /// The outcome of the run.
-    #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph"))]
+    #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph", !default, !skip_serializing_if))]
+    #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
     pub outcome: LocalizedString,
     /// The explanation of the outcome.
-    #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph"))]
+    #[cfg_attr(feature = "schema", schemars(with = "schema::Paragraph", !default, !skip_serializing_if))]
+    #[serde(default, skip_serializing_if = "LocalizedString::is_empty")]
     pub explanation: LocalizedString,
 }
 
@@ -63,37 +68,69 @@ pub struct QuizOption {
 }
 
 impl Quiz {
-    pub(super) fn validate(&self) -> Result<(), LocalizedMsg> {
-        ensure_time_in_range("/question/until", self.until, Micros::ZERO, MAX_TIME)?;
+    /// Returns `true` if there is nothing to ask, as on a slide that only plays its run.
+    pub fn is_blank(&self) -> bool {
+        self.prompt.is_empty() && self.options.is_empty()
+    }
+
+    /// Returns a copy for a link, without the assertions that only serve to verify a file.
+    pub fn without_assertions(&self) -> Quiz {
+        let mut quiz = self.clone();
+        for option in &mut quiz.options {
+            option.asserts = None;
+        }
+        quiz
+    }
+
+    /// Validates a complete quiz, which has all its texts and exactly one correct option.
+    pub fn validate(&self) -> Result<(), LocalizedMsg> {
         ensure_field("/question/ask_at", self.ask_at < self.until, || {
             msg!("lesson.quiz_too_late")
         })?;
-        let text = |name: &str, text: &LocalizedString, max| {
-            validate_text(&format!("/question/{name}"), &text.en, &text.zh, max)
-        };
-        text("prompt", &self.prompt, MAX_LINE_CHARS)?;
-        text("outcome", &self.outcome, MAX_EXPLANATION_CHARS)?;
-        text("explanation", &self.explanation, MAX_EXPLANATION_CHARS)?;
-        validate_options("/question/options", &self.options)?;
+        let is_valid = (2..=MAX_OPTIONS).contains(&self.options.len()) && self.correct_count() == 1;
+        ensure_field("/question/options", is_valid, || {
+            msg!("lesson.invalid_options")
+        })?;
+        self.validate_fields(|path, text, max| validate_text(path, &text.en, &text.zh, max))
+    }
+
+    /// Validates the quiz of a lecture's slide, in which texts and options are optional.
+    pub fn validate_partial(&self) -> Result<(), LocalizedMsg> {
+        ensure_field("/question/ask_at", self.ask_at <= self.until, || {
+            msg!("lesson.quiz_too_late")
+        })?;
+        let is_valid = self.options.len() <= MAX_OPTIONS && self.correct_count() <= 1;
+        ensure_field("/question/options", is_valid, || {
+            msg!("lesson.custom_options")
+        })?;
+        self.validate_fields(validate_optional_text)
+    }
+
+    fn correct_count(&self) -> usize {
+        self.options.iter().filter(|option| option.correct).count()
+    }
+
+    fn validate_fields(
+        &self,
+        check_text: impl Fn(&str, &LocalizedString, usize) -> Result<(), LocalizedMsg>,
+    ) -> Result<(), LocalizedMsg> {
+        ensure_time_in_range("/question/until", self.until, Micros::ZERO, MAX_TIME)?;
+        check_text("/question/prompt", &self.prompt, MAX_LINE_CHARS)?;
+        check_text("/question/outcome", &self.outcome, MAX_EXPLANATION_CHARS)?;
+        check_text(
+            "/question/explanation",
+            &self.explanation,
+            MAX_EXPLANATION_CHARS,
+        )?;
         for (index, option) in self.options.iter().enumerate() {
-            text(
-                &format!("options/{index}/text"),
-                &option.text,
-                MAX_LINE_CHARS,
-            )?;
-            let path = format!("/question/options/{index}/asserts");
-            let asserts = option.asserts.as_ref();
-            asserts.map_or(Ok(()), |assertions| assertions.validate(&path, self.until))?;
+            let path = format!("/question/options/{index}");
+            check_text(&format!("{path}/text"), &option.text, MAX_LINE_CHARS)?;
+            if let Some(assertions) = &option.asserts {
+                assertions.validate(&format!("{path}/asserts"), self.until)?;
+            }
         }
         Ok(())
     }
-}
-
-/// Checks that there are two to four options and that exactly one is correct.
-pub fn validate_options(path: &str, options: &[QuizOption]) -> Result<(), LocalizedMsg> {
-    let correct = options.iter().filter(|option| option.correct).count();
-    let is_valid = (2..=MAX_OPTIONS).contains(&options.len()) && correct == 1;
-    ensure_field(path, is_valid, || msg!("lesson.invalid_options"))
 }
 
 /// The texts of a scenario file, as a permalink carries them.
@@ -111,18 +148,12 @@ pub struct Narration {
 }
 
 impl Narration {
-    /// Extracts the narration. The options' assertions are dropped, since they only serve to verify
-    /// the file.
     pub fn from_file(file: &ScenarioFile) -> Narration {
-        let mut question = file.question.clone();
-        for option in question.iter_mut().flat_map(|quiz| &mut quiz.options) {
-            option.asserts = None;
-        }
         Narration {
             title: file.title.clone(),
             description: file.description.clone(),
             captions: file.captions.clone(),
-            question,
+            question: file.question.as_ref().map(Quiz::without_assertions),
         }
     }
 

@@ -170,8 +170,8 @@ fn slide_keeps_captions_of_its_run() {
         en: text.to_owned(),
         zh: String::new(),
     };
-    step.prompt = english("Can they still write?");
-    step.options = ["Yes", "No"]
+    step.question.prompt = english("Can they still write?");
+    step.question.options = ["Yes", "No"]
         .map(|text| QuizOption {
             text: english(text),
             correct: text == "Yes",

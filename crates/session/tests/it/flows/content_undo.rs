@@ -40,7 +40,7 @@ fn assert_shows_question(user: &mut TestUser, name: &str, protocol: &str) {
         .position
         .step()
         .expect("the file has a question");
-    assert_eq!(step.prompt.en, format!("Question {name}?"));
+    assert_eq!(step.question.prompt.en, format!("Question {name}?"));
     assert!(session.active_run().is_asking());
 }
 

@@ -145,6 +145,7 @@ fn reload_keeps_the_question_of_an_opened_file_when_the_url_names_a_built_in_les
             .position
             .step()
             .unwrap()
+            .question
             .prompt
             .clone()
     };

@@ -33,15 +33,15 @@ fn all_lessons_play_to_completion() {
             assert_eq!(user.step_index(), index, "{label}");
             if step.has_question() {
                 user.wait_for(&label, |session| session.active_run().is_asking());
-                assert_eq!(user.now(), step.ask_at, "{label}");
+                assert_eq!(user.now(), step.question.ask_at, "{label}");
                 // Playback is blocked until the question is answered, and a toast explains why.
                 user.dispatch(Intent::TogglePlay);
                 assert_eq!(user.toast_key(), Some(key!("learn.guess_first")), "{label}");
                 assert!(
-                    user.session.active_run().hidden() == Hidden::Answer(step.ask_at)
+                    user.session.active_run().hidden() == Hidden::Answer(step.question.ask_at)
                         && !user.session.active_run().playing
                 );
-                user.dispatch_learn(LearnIntent::Guess(index % step.options.len()));
+                user.dispatch_learn(LearnIntent::Guess(index % step.question.options.len()));
                 assert!(user.session.active_run().playing, "{label}");
             }
             user.dispatch_learn(LearnIntent::Skip);

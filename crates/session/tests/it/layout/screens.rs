@@ -210,11 +210,15 @@ impl Screen<'_> {
 
 /// Returns the text of the lesson card once the answer is shown.
 fn card_text(step: &LessonStep, lang: Lang) -> String {
-    let correct = step.options.iter().find(|option| option.correct);
+    let correct = step.question.options.iter().find(|option| option.correct);
     let correct = correct.map(|option| &option.text);
-    let texts = [&step.prompt, &step.outcome, &step.explanation]
-        .into_iter()
-        .chain(correct);
+    let texts = [
+        &step.question.prompt,
+        &step.question.outcome,
+        &step.question.explanation,
+    ]
+    .into_iter()
+    .chain(correct);
     let texts: Vec<&str> = texts.map(|text| text.in_lang(lang)).collect();
     texts.join(" ")
 }
