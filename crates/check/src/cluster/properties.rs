@@ -8,7 +8,7 @@ use super::Cluster;
 use super::clients::ClientModel;
 use super::local::LocalState;
 use crate::model_checker::PropertyBits;
-use crate::predicates::{preserves, survival_violation};
+use crate::predicates::{durability_violation, preserves};
 
 /// Returns whether a cluster model can evaluate the property.
 pub(super) fn is_supported(property: PropertyId) -> bool {
@@ -173,7 +173,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
                     holders.insert(id);
                 }
             }
-            survival_violation(protocol, history.membership, holders, byzantine).is_none()
+            durability_violation(protocol, history.membership, holders, byzantine).is_none()
         })
     }
 
