@@ -56,7 +56,7 @@ fn run_rule_buttons(
         let intent = Intent::Intersection(IntersectionIntent::OpenForRun(index));
         html! {
             <Button id={format!("intersection-run-rule-{}", index + 1)} key={index} {intent} pressed={index == current && !changed}>
-                { format!("{} + {}", name(rule.first.0), name(rule.second.0)) }
+                { format!("{} + {}", name(rule.first.name), name(rule.second.name)) }
             </Button>
         }
     };
@@ -140,9 +140,9 @@ fn cluster_size_buttons(picker: &QuorumPicker, context: &AppContext) -> Html {
             picker
                 .rule
                 .first
-                .1
+                .quorum
                 .min_size()
-                .max(picker.rule.second.1.min_size())
+                .max(picker.rule.second.quorum.min_size())
         } else {
             n / 2 + 1
         };

@@ -10,14 +10,25 @@ use crate::quorum::Quorum;
 /// The requirement that every quorum of one kind intersects every quorum of another kind.
 #[derive(Clone, PartialEq, Debug)]
 pub struct QuorumIntersection {
-    /// The first kind of quorum, with the text key of its name.
-    pub first: (TextKey, Quorum),
-    /// The second kind of quorum, with the text key of its name.
-    pub second: (TextKey, Quorum),
+    pub first: NamedQuorum,
+    pub second: NamedQuorum,
     /// Quorums are drawn from the nodes `0..nodes`.
     pub nodes: u8,
     /// The number of Byzantine nodes. Two quorums must share more nodes than this.
     pub max_byzantine: u8,
+}
+
+/// One kind of quorum, such as a read quorum.
+#[derive(Clone, PartialEq, Debug)]
+pub struct NamedQuorum {
+    pub name: TextKey,
+    pub quorum: Quorum,
+}
+
+impl NamedQuorum {
+    pub fn new(name: TextKey, quorum: Quorum) -> NamedQuorum {
+        NamedQuorum { name, quorum }
+    }
 }
 
 impl QuorumIntersection {
@@ -25,8 +36,8 @@ impl QuorumIntersection {
     pub fn for_votes(quorum_size: u8, nodes: u8) -> QuorumIntersection {
         let votes = Quorum::of_size(quorum_size);
         QuorumIntersection {
-            first: (key!("intersection.votes"), votes.clone()),
-            second: (key!("intersection.other_votes"), votes),
+            first: NamedQuorum::new(key!("intersection.votes"), votes.clone()),
+            second: NamedQuorum::new(key!("intersection.other_votes"), votes),
             nodes,
             max_byzantine: 0,
         }
@@ -39,11 +50,11 @@ impl QuorumIntersection {
         nodes: u8,
     ) -> QuorumIntersection {
         QuorumIntersection {
-            first: (
+            first: NamedQuorum::new(
                 key!("raft.quorum.election"),
                 Quorum::of_size(election_quorum),
             ),
-            second: (
+            second: NamedQuorum::new(
                 key!("raft.quorum.commit"),
                 Quorum::of_size(replication_quorum),
             ),
@@ -65,7 +76,7 @@ impl QuorumIntersection {
 
     /// Returns one quorum of each kind such that their intersection is as small as possible.
     pub fn least_overlapping_pair(&self) -> (NodeSet, NodeSet) {
-        let candidates = match &self.first.1 {
+        let candidates = match &self.first.quorum {
             // Nodes with one vote are interchangeable, so there are only two cases: with and
             // without the weighted node.
             votes @ Quorum::Votes { .. } => {
@@ -84,7 +95,7 @@ impl QuorumIntersection {
 
     /// Returns a quorum of the second kind that shares as few nodes with `group` as possible.
     pub fn least_overlapping_with(&self, group: NodeSet) -> NodeSet {
-        match &self.second.1 {
+        match &self.second.quorum {
             votes @ Quorum::Votes { .. } => {
                 let weighted_count = u8::from(votes.is_weighted());
                 let weighted_first = || {
@@ -120,8 +131,8 @@ mod tests {
 
     fn overlap(first: Quorum, second: Quorum, nodes: u8) -> QuorumIntersection {
         QuorumIntersection {
-            first: (key!("intersection.votes"), first),
-            second: (key!("intersection.other_votes"), second),
+            first: NamedQuorum::new(key!("intersection.votes"), first),
+            second: NamedQuorum::new(key!("intersection.other_votes"), second),
             nodes,
             max_byzantine: 0,
         }

@@ -68,7 +68,7 @@ impl ClusterSizes {
         ClusterSizes {
             steppers,
             derived_nodes: (!sets_nodes).then_some(node_count),
-            derived_quorum: quorum.map(|quorums| quorums.second.1.min_size()),
+            derived_quorum: quorum.map(|quorums| quorums.second.quorum.min_size()),
         }
     }
 }

@@ -6,7 +6,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::key;
-use quorate_protocol_api::intersection::QuorumIntersection;
+use quorate_protocol_api::intersection::{NamedQuorum, QuorumIntersection};
 use quorate_protocol_api::quorum::{Quorum, majority};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -79,8 +79,8 @@ impl Quorums {
     /// Returns the intersection requirement between Q1 and Q2.
     pub(crate) fn intersection(&self) -> QuorumIntersection {
         QuorumIntersection {
-            first: (key!("paxos.quorum.phase1"), self.phase1()),
-            second: (key!("paxos.quorum.phase2"), self.phase2()),
+            first: NamedQuorum::new(key!("paxos.quorum.phase1"), self.phase1()),
+            second: NamedQuorum::new(key!("paxos.quorum.phase2"), self.phase2()),
             nodes: self.nodes,
             max_byzantine: 0,
         }

@@ -1,6 +1,5 @@
 //! Metadata and view model of the quorum register.
 
-use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key, RequestId};
@@ -9,7 +8,7 @@ use quorate_protocol_api::inspect::{
     BACKGROUND, Inspect, LINEARIZABLE, MessageReport, NodeReport, REPLICAS_CONVERGE,
     REQUESTS_ANSWERED, SEQUENTIALLY_CONSISTENT, SOME_VALUE_COMMITTED, VoteCount, response_deadline,
 };
-use quorate_protocol_api::intersection::QuorumIntersection;
+use quorate_protocol_api::intersection::{NamedQuorum, QuorumIntersection};
 use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
 use quorate_protocol_api::{message_report, phase, protocol_info};
@@ -34,9 +33,9 @@ impl Inspect for Register {
     fn info(&self) -> ProtocolInfo {
         let write = (key!("register.quorum.write"), self.acks_needed());
         let read = (key!("register.quorum.read"), self.replies_needed());
-        let overlap = |first: (TextKey, u8), second: (TextKey, u8)| QuorumIntersection {
-            first: (first.0, Quorum::of_size(first.1)),
-            second: (second.0, Quorum::of_size(second.1)),
+        let overlap = |(first, first_size), (second, second_size)| QuorumIntersection {
+            first: NamedQuorum::new(first, Quorum::of_size(first_size)),
+            second: NamedQuorum::new(second, Quorum::of_size(second_size)),
             nodes: self.eligible_nodes(Key(0)).len(),
             max_byzantine: 0,
         };

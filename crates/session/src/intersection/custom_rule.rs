@@ -1,14 +1,15 @@
 //! Edits the custom quorum rule of the intersection tutorial: its node count, quorum sizes and quorum
 //! system.
 
-use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::quorum::{Quorum, majority};
 use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
 
 use super::{QuorumPicker, QuorumSystemKind};
 
 impl QuorumPicker {
-    fn set_rule(&mut self, rule: QuorumIntersection) {
+    fn set_quorums(&mut self, nodes: u8, first: Quorum, second: Quorum) {
+        let mut rule = self.rule.clone();
+        (rule.nodes, rule.first.quorum, rule.second.quorum) = (nodes, first, second);
         // Keep `run_rule`, so that a rule taken from the active run keeps that run's node labels.
         *self = QuorumPicker {
             run_rule: self.run_rule,
@@ -18,7 +19,7 @@ impl QuorumPicker {
     }
 
     pub fn kind(&self) -> QuorumSystemKind {
-        match (&self.rule.first.1, &self.rule.second.1) {
+        match (&self.rule.first.quorum, &self.rule.second.quorum) {
             (Quorum::Votes { weight: 1, .. }, Quorum::Votes { weight: 1, .. }) => {
                 QuorumSystemKind::Sizes
             }
@@ -29,7 +30,7 @@ impl QuorumPicker {
 
     /// Returns the number of votes that each quorum needs.
     pub fn quorum_sizes(&self) -> [u8; 2] {
-        [&self.rule.first.1, &self.rule.second.1].map(|quorum| match quorum {
+        [&self.rule.first.quorum, &self.rule.second.quorum].map(|quorum| match quorum {
             Quorum::Votes { required: size, .. } => *size,
             Quorum::Sets(_) => quorum.min_size(),
         })
@@ -37,19 +38,15 @@ impl QuorumPicker {
 
     /// Returns the number of votes of the first node.
     pub fn weight(&self) -> u8 {
-        match self.rule.first.1 {
+        match self.rule.first.quorum {
             Quorum::Votes { weight, .. } => weight,
             Quorum::Sets(_) => 1,
         }
     }
 
     pub(super) fn set_sizes(&mut self, nodes: u8, first: u8, second: u8) {
-        self.set_rule(QuorumIntersection {
-            first: (self.rule.first.0, Quorum::of_size(first.clamp(1, nodes))),
-            second: (self.rule.second.0, Quorum::of_size(second.clamp(1, nodes))),
-            nodes,
-            max_byzantine: self.rule.max_byzantine,
-        });
+        let [first, second] = [first, second].map(|size| Quorum::of_size(size.clamp(1, nodes)));
+        self.set_quorums(nodes, first, second);
     }
 
     pub(super) fn set_system(&mut self, nodes: u8, system: QuorumSystem) {
@@ -58,12 +55,7 @@ impl QuorumPicker {
             system,
             allow_disjoint: false,
         };
-        self.set_rule(QuorumIntersection {
-            first: (self.rule.first.0, quorums.phase1()),
-            second: (self.rule.second.0, quorums.phase2()),
-            nodes,
-            max_byzantine: self.rule.max_byzantine,
-        });
+        self.set_quorums(nodes, quorums.phase1(), quorums.phase2());
     }
 
     pub(super) fn set_nodes(&mut self, nodes: u8) {

@@ -7,6 +7,7 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::{LocalizedMsg, MsgArg};
 use quorate_core::msg;
 use quorate_core::op::{Command, Key};
+use quorate_protocol_api::intersection::NamedQuorum;
 use quorate_protocol_api::quorum::Quorum;
 
 use super::example_run::{ExampleOutcome, OTHER_VALUE};
@@ -321,7 +322,7 @@ impl QuorumPicker {
                 .zip(sets[0].iter().skip(1))
                 .all(|(a, b)| a.0 + 1 == b.0)
         };
-        [&rule.first, &rule.second].map(|(name, quorum)| {
+        [&rule.first, &rule.second].map(|NamedQuorum { name, quorum }| {
             let name = LocalizedMsg::from(*name);
             match quorum {
                 Quorum::Votes {

@@ -6,7 +6,7 @@ use std::rc::Rc;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::key;
-use quorate_protocol_api::intersection::QuorumIntersection;
+use quorate_protocol_api::intersection::{NamedQuorum, QuorumIntersection};
 use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_protocols::paxos::quorums::{QuorumSystem, grid_width};
@@ -158,8 +158,8 @@ impl QuorumPicker {
 
     /// Returns whether the first and the second set are complete quorums.
     pub(crate) fn completeness(&self) -> [bool; 2] {
-        let first = self.rule.first.1.is_met(self.first);
-        [first, first && self.rule.second.1.is_met(self.second)]
+        let first = self.rule.first.quorum.is_met(self.first);
+        [first, first && self.rule.second.quorum.is_met(self.second)]
     }
 
     pub(crate) fn is_complete(&self) -> bool {
@@ -382,8 +382,8 @@ impl QuorumPicker {
 /// Returns a rule with write and read quorums of the given sizes.
 fn read_write_rule(nodes: u8, write: u8, read: u8) -> QuorumIntersection {
     QuorumIntersection {
-        first: (key!("register.quorum.write"), Quorum::of_size(write)),
-        second: (key!("register.quorum.read"), Quorum::of_size(read)),
+        first: NamedQuorum::new(key!("register.quorum.write"), Quorum::of_size(write)),
+        second: NamedQuorum::new(key!("register.quorum.read"), Quorum::of_size(read)),
         nodes,
         max_byzantine: 0,
     }
