@@ -6,8 +6,6 @@
 //! once per revision of the run. Between revisions, the animation loop updates only the canvases
 //! and the clock.
 //!
-//! The *stage* is the drawing of the cluster. A run's *cursor* is its current playback position.
-//!
 //! # Test hooks
 //!
 //! Browser tests (see `tests/e2e/support/app.mjs`) find elements by `data-testid`, which does not

@@ -2,8 +2,6 @@
 //!
 //! It is the same app opened with `?speaker`, and communicates with the presentation window over a
 //! `BroadcastChannel`.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use std::rc::Rc;
 

@@ -41,8 +41,7 @@ impl App {
         }
     }
 
-    /// Renders the quorum intersection view, which replaces the stage (the drawing of the cluster)
-    /// while open.
+    /// Renders the quorum intersection view, which replaces the stage while open.
     pub(super) fn intersection(&self) -> Html {
         let session = &self.session;
         let open = session.active_run().intersection.as_ref();

@@ -2,8 +2,6 @@
 //!
 //! Commands are accepted only from the parent window, and only from the origin named in the query
 //! string. Event and field names are part of the public API, which `docs/embedding.md` describes.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use gloo::events::EventListener;
 use gloo::utils::window;

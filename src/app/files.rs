@@ -1,7 +1,5 @@
 //! File features of the root component: the export dialog, file captions, drag and drop, and
 //! shortcuts.
-//!
-//! A *preset* is a built-in scenario from the library.
 
 use gloo::events::{EventListener, EventListenerOptions};
 use gloo::utils::document_element;
@@ -58,7 +56,7 @@ impl App {
     }
 
     /// Renders the file's current caption. Its space is reserved from the start, so that the stage
-    /// (the drawing of the cluster) does not shift when the first caption appears.
+    /// does not shift when the first caption appears.
     pub(super) fn file_caption(&self) -> Html {
         let session = &self.session;
         let Some(caption) = session.caption() else {

@@ -89,8 +89,8 @@ impl FocusTracker {
     }
 }
 
-/// Blurs the focused element unless it is inside the stage (the drawing of the cluster), so that
-/// Enter reaches the global handler, which confirms the node selection.
+/// Blurs the focused element unless it is inside the stage, so that Enter reaches the global
+/// handler, which confirms the node selection.
 pub(super) fn blur_outside_stage() {
     let active = document().active_element();
     let active = active.and_then(|active| active.dyn_into::<HtmlElement>().ok());

@@ -3,8 +3,6 @@
 //!
 //! The loop also refreshes the recovery link: a permalink to the current state, which the crash
 //! dialog offers after a panic.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use gloo::render::request_animation_frame;
 

@@ -1,7 +1,5 @@
 //! The root component. It owns the session, renders it, performs its effects and drives the
 //! animation loop.
-//!
-//! The *stage* is the drawing of the cluster.
 
 mod announcements;
 mod compare;

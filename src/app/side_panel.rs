@@ -1,6 +1,4 @@
 //! The tabbed side panel and the contents of its tabs.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::t;
 use quorate_core::key;

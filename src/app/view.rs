@@ -1,4 +1,4 @@
-//! The page layout: top bar, toolbar, stage (the drawing of the cluster) and the panels beside it.
+//! The page layout: top bar, toolbar, stage and the panels beside it.
 
 use quorate_core::i18n::t;
 use quorate_core::key;

@@ -68,7 +68,7 @@ pub(crate) const DARK_SCHEME_QUERY: &str = "(prefers-color-scheme: dark)";
 
 pub(crate) const TOUCH_QUERY: &str = "(pointer: coarse)";
 
-/// Matches if there is room for the side panel beside the stage (the drawing of the cluster).
+/// Matches if there is room for the side panel beside the stage.
 pub(crate) const WIDE_SCREEN_QUERY: &str = "(min-width: 1100.1px)";
 
 pub(crate) fn media_query(query: &str) -> Option<MediaQueryList> {

@@ -1,5 +1,4 @@
-//! The banner that shows a challenge's goal and progress above the stage (the drawing of the
-//! cluster).
+//! The banner that shows a challenge's goal and progress above the stage.
 //!
 //! In a challenge, the learner injects faults to reach a goal, such as blocking a write. The
 //! challenge's *par* is the number of actions in the best known solution.

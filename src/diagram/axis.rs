@@ -1,7 +1,5 @@
 //! The visible time window of a diagram, and the hook that mounts a diagram. The window follows the
 //! run until the user zooms or pans.
-//!
-//! A run's *cursor* is its current playback position.
 
 use gloo::events::{EventListener, EventListenerOptions};
 use quorate_core::ids::Micros;

@@ -1,6 +1,4 @@
 //! Lets the animation loop paint a diagram directly, without a Yew render.
-//!
-//! A run's *cursor* is its current playback position.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -83,7 +81,7 @@ impl DiagramHandle {
         });
     }
 
-    /// Highlights the element that is hovered on the stage (the drawing of the cluster).
+    /// Highlights the element that is hovered on the stage.
     pub(crate) fn highlight(&self, target: Option<HitTarget>) {
         if self.with_painter(|painter| painter.stage_hover) != target {
             self.0.painter.borrow_mut().stage_hover = target;

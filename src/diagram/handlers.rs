@@ -1,8 +1,6 @@
 //! Mouse, touch and keyboard input for the full-size diagram.
 //!
 //! Each node and client has a horizontal lifeline. A step is the index of an event in the run.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use std::cell::RefCell;
 use std::rc::Rc;

@@ -1,7 +1,5 @@
 //! Draws the run's branches as lanes under the timeline, on the same time axis. Clicking a lane
 //! switches to its branch.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::render;
 use quorate_core::key;

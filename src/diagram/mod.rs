@@ -1,6 +1,5 @@
-//! The space-time diagram. It appears twice: small, as the timeline under the stage (the drawing of
-//! the cluster), and full size, where selecting an event highlights its causal past and future (the
-//! happens-before relation).
+//! The space-time diagram. It appears twice: small, as the timeline under the stage, and full size,
+//! where selecting an event highlights its causal past and future (the happens-before relation).
 
 mod axis;
 pub mod handle;

@@ -1,8 +1,6 @@
 //! Paints a space-time diagram on its canvas, throttling redraws during playback.
 //!
 //! Background messages are periodic ones, such as heartbeats. A step is the index of an event.
-//!
-//! A run's *cursor* is its current playback position.
 
 use quorate_core::i18n::{Lang, TextKey, format_duration, render};
 use quorate_core::msg;
@@ -94,7 +92,7 @@ pub(crate) struct DiagramPainter {
     /// The element hovered in the diagram.
     pub hover: Option<DiagramHit>,
     pub pointer: Option<Point>,
-    /// The element hovered on the stage (the drawing of the cluster).
+    /// The element hovered on the stage.
     pub stage_hover: Option<HitTarget>,
     /// Incremented whenever something other than the run changes.
     generation: u64,

@@ -1,6 +1,4 @@
 //! The timeline: a time slider drawn as a small space-time diagram.
-//!
-//! The *stage* is the drawing of the cluster. A run's *cursor* is its current playback position.
 
 use quorate_core::i18n::{format_duration, t};
 use quorate_core::ids::Micros;

@@ -108,7 +108,7 @@ fn reason(failure: &Failure, context: &AppContext) -> Html {
     }
 }
 
-/// Renders the caption above the stage (the drawing of the cluster) while it shows a counterexample.
+/// Renders the caption above the stage while it shows a counterexample.
 pub(crate) fn counterexample_caption(attempt: &TaskAttempt, context: &AppContext) -> Option<Html> {
     let (index, failure) = attempt.check.as_ref()?.watched_failure()?;
     let name = attempt.task.checks[index].name.in_lang(context.lang);

@@ -49,7 +49,7 @@ pub(crate) struct ProgramPanelProps {
     pub verification_status: Option<LocalizedMsg>,
     /// Whether counterexample searches are running on the program.
     pub verifying: bool,
-    /// A counterexample from a search or a check is being replayed on the stage (the drawing of the cluster).
+    /// A counterexample from a search or a check is being replayed on the stage.
     pub replaying: bool,
     /// The line that the counterexample is attributed to.
     pub faulty_line: Option<u32>,

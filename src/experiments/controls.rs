@@ -1,6 +1,4 @@
 //! The sliders, simulation controls, table and download buttons of the experiments panel.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::{TextKey, render, t};
 use quorate_core::{key, msg};

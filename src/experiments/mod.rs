@@ -1,5 +1,5 @@
 //! The experiments panel. It plots closed-form results for adjustable parameters and checks them
-//! against Monte Carlo runs, any of which can be opened on the stage (the drawing of the cluster).
+//! against Monte Carlo runs, any of which can be opened on the stage.
 //!
 //! A sweep simulates many seeds for each value on the x axis.
 

@@ -1,6 +1,4 @@
 //! The card beside the picture: instructions, the quorums tried so far and the next step.
-//!
-//! The *intro* is the interactive page shown on a first visit.
 
 use quorate_core::i18n::render;
 use quorate_core::ids::{NodeId, NodeSet};

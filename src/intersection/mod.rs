@@ -1,5 +1,5 @@
 //! The interactive quorum intersection view, in which the user tries to pull two quorums apart. It
-//! replaces the stage (the drawing of the cluster) while open.
+//! replaces the stage while open.
 
 mod card;
 mod picture;

@@ -1,5 +1,4 @@
-//! The frame around the stage (the drawing of the cluster): top bar, toolbar, status line and
-//! playback controls.
+//! The frame around the stage: top bar, toolbar, status line and playback controls.
 
 mod cluster_controls;
 mod controls;

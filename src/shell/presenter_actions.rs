@@ -15,9 +15,8 @@ use crate::context::{AppContext, Button};
 /// enough to fit in one row.
 const MAX_WRITE_BUTTONS: usize = 3;
 
-/// Renders the row of buttons. Outside a lesson or lecture, the row is below the stage (the drawing
-/// of the cluster). A slide needs that room, so there the row floats over the stage while the
-/// pointer moves.
+/// Renders the row of buttons. Outside a lesson or lecture, the row is below the stage. A slide
+/// needs that room, so there the row floats over the stage while the pointer moves.
 pub(crate) fn presenter_actions(session: &Session, context: &AppContext) -> Html {
     let active = session.active_run();
     let cluster = &active.panels.cluster;

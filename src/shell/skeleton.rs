@@ -1,8 +1,6 @@
 //! The loading skeleton that `index.html` shows until the app starts. `tests/it/skeleton.rs`
 //! renders it without text, so that it suits every language, and fails if `index.html` is out of
 //! date.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_session::course::position::CoursePosition;
 use quorate_session::{ActiveRun, Selection, intro};

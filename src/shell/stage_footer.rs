@@ -1,5 +1,5 @@
-//! The row below the stage (the drawing of the cluster): the layout switcher, and the active tool's
-//! prompt or the current faults.
+//! The row below the stage: the layout switcher, and the active tool's prompt or the current
+//! faults.
 
 use std::rc::Rc;
 

@@ -1,5 +1,4 @@
-//! The status line under the stage (the drawing of the cluster): the cluster's progress, its
-//! availability and any violation.
+//! The status line under the stage: the cluster's progress, its availability and any violation.
 
 use std::rc::Rc;
 

@@ -1,5 +1,4 @@
-//! The toolbar above the stage (the drawing of the cluster): the fault injection tools, the search
-//! and a menu of other tools.
+//! The toolbar above the stage: the fault injection tools, the search and a menu of other tools.
 
 use quorate_core::i18n::TextKey;
 use quorate_core::key;

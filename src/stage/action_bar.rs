@@ -1,6 +1,4 @@
 //! A floating toolbar with the most common actions for the selected node.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::{TextKey, render, t};
 use quorate_core::ids::NodeId;

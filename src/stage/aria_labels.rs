@@ -1,6 +1,4 @@
 //! Accessible names for nodes and clients.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::op::Response;

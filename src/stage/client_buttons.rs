@@ -1,5 +1,4 @@
-//! The Write and Read buttons that lie over a client's box on the stage (the drawing of the
-//! cluster).
+//! The Write and Read buttons that lie over a client's box on the stage.
 
 use quorate_core::i18n::{format_assignment, render};
 use quorate_core::ids::ClientId;

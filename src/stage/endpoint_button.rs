@@ -1,4 +1,4 @@
-//! A node or client on the stage (the drawing of the cluster), as a focusable SVG button.
+//! A node or client on the stage, as a focusable SVG button.
 
 use quorate_core::ids::Endpoint;
 use quorate_protocol_api::view_model::NodeStatus;

@@ -1,6 +1,5 @@
-//! The state machine for pointer gestures on the stage (the drawing of the cluster). Press and
-//! release is a click. Dragging from the background draws a line that cuts links, or a lasso that
-//! selects nodes.
+//! The state machine for pointer gestures on the stage. Press and release is a click. Dragging from
+//! the background draws a line that cuts links, or a lasso that selects nodes.
 
 use gloo::events::EventListener;
 use quorate_core::ids::{Endpoint, NodeSet};

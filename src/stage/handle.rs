@@ -1,6 +1,4 @@
 //! Lets the animation loop paint the stage's canvases directly, without a Yew render.
-//!
-//! The *stage* is the drawing of the cluster. A run's *cursor* is its current playback position.
 
 use std::cell::RefCell;
 use std::rc::Rc;

@@ -1,4 +1,4 @@
-//! Pointer and keyboard input for the stage (the drawing of the cluster).
+//! Pointer and keyboard input for the stage.
 
 use std::cell::RefCell;
 use std::rc::Rc;

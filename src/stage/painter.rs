@@ -1,6 +1,4 @@
 //! Paints the stage's animated parts: messages in flight, quorum highlights and selection rings.
-//!
-//! The *stage* is the drawing of the cluster. A run's *cursor* is its current playback position.
 
 use std::rc::Rc;
 

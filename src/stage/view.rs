@@ -1,8 +1,5 @@
 //! The stage component: an SVG of the cluster between a background canvas and a canvas for
 //! messages.
-//!
-//! The *stage* is the drawing of the cluster. The *intro* is the interactive page shown on a first
-//! visit.
 
 use std::rc::Rc;
 

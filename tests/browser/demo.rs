@@ -13,7 +13,7 @@ use yew::platform::time::sleep;
 
 use super::create_root;
 
-/// The styles that size the stage (the drawing of the cluster), on which clicks are hit-tested.
+/// The styles that size the stage, on which clicks are hit-tested.
 const STYLES: &str = concat!(
     include_str!("../../static/styles/base.css"),
     include_str!("../../static/styles/controls.css"),

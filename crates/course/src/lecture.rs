@@ -2,8 +2,6 @@
 //!
 //! A *step* ([`LessonStep`]) is a scenario with a question about its outcome. The built-in lecture
 //! and user-defined lectures share one file format.
-//!
-//! The *stage* is the drawing of the cluster. A run's *cursor* is its current playback position.
 
 use std::fmt;
 use std::sync::LazyLock;

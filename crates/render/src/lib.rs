@@ -3,9 +3,8 @@
 //! This crate turns the view models of `quorate_run` into geometry. It has no browser dependency
 //! and no protocol-specific code, so it is tested natively and shared by the web app and the CLI.
 //!
-//! - `layout` positions nodes and clients on the *stage*, the main view of the cluster, and
-//!   `stage` builds the shapes for it. `blocktree` and `partition` compute
-//!   the geometry of individual parts.
+//! - `layout` positions nodes and clients on the *stage*, the drawing of the cluster, and `stage`
+//!   builds the shapes for it. `blocktree` and `partition` compute the geometry of individual parts.
 //! - `sequence` lays out the live sequence diagram.
 //! - `diagram` draws the space-time diagram, `plot` the experiment charts and `intersection`
 //!   the quorum intersection animation.

@@ -1,5 +1,4 @@
-//! Helpers for the status line below the stage (the drawing of the cluster), shared by the page and
-//! exported pictures.
+//! Helpers for the status line below the stage, shared by the page and exported pictures.
 
 use quorate_protocol_api::view_model::StatusKind;
 pub use quorate_run::view_model::status_line::merge_status;

@@ -1,6 +1,4 @@
 //! Maps the stage's size in pixels to logical units.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use crate::geometry::Rect;
 

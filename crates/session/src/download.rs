@@ -1,9 +1,6 @@
 //! Tracks the download of the course, the scenarios and the Chinese translations, which a release
 //! build fetches after showing its first screen. An intent that needs this content is postponed
 //! until the download has finished.
-//!
-//! The *intro* is the interactive page shown on a first visit. A *sandbox* is a run that starts as
-//! an idle cluster, for free experimentation.
 
 use quorate_python::protocol as scripted;
 

@@ -8,7 +8,9 @@
 //! the run itself. Its [`Activity`] is what the user is doing with it.
 //!
 //! A *run* is a recorded simulation of a scenario. Its *cursor* is the position on screen, and the *stage*
-//! is the drawing of the cluster at the cursor.
+//! shows the cluster there. A *preset* is a built-in scenario from the library, and a *sandbox* is a run
+//! for free experimentation. The *intro* is the interactive page shown on a first visit. A *clicker* is a
+//! presenter's remote control, which sends the Page Down and Page Up keys.
 
 pub mod active_run;
 mod activity;

@@ -2,8 +2,6 @@
 //!
 //! The panel is *docked* when it has a column of its own, which makes the stage smaller. Selecting
 //! something must never move the stage, so a panel that opens only for a selection floats above it.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use crate::{Panel, Selection};
 

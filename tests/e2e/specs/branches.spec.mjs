@@ -34,8 +34,7 @@ test("a branch can be renamed, deleted and restored", SOAK, async ({ page }) => 
   await branchButton(page, 1, "delete").click();
   await expect(row).toHaveCount(0);
   await waitForRun(page, ({ hash }) => hash !== original.hash);
-  // The focused button is gone, but shortcuts must still not reach the stage (the drawing of the
-  // cluster) behind the dialog.
+  // The focused button is gone, but shortcuts must still not reach the stage behind the dialog.
   await press(page, "k");
   await expect(page.getByTestId("stage").locator('[data-status="down"]')).toHaveCount(0);
 

@@ -1,5 +1,4 @@
-// Injecting and repairing faults on the stage (the drawing of the cluster), and their effect on the
-// status line.
+// Injecting and repairing faults on the stage, and their effect on the status line.
 
 import {
   expectLinkFaults, expectNodeState, expectPartitions, expectPressed, expectText, expectVerdict, midpoint, nodeCenter,

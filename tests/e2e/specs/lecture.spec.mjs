@@ -1,5 +1,5 @@
-// Presenting and editing lectures. A clicker (a presenter's remote control) sends only PageDown,
-// PageUp, "b" or ".", F5 and Escape.
+// Presenting and editing lectures. A clicker sends only PageDown, PageUp, "b" or ".", F5 and
+// Escape.
 
 import {
   FAST_POLL, chooseFile, clickMoreTool, closeDialog, download, expectLanguage, expectNodeState, expectPaused,

@@ -1,5 +1,5 @@
-// Every view fits its viewport and is accessible, the stage (the drawing of the cluster) gets
-// enough space, and touch input works.
+// Every view fits its viewport and is accessible, the stage gets enough space, and touch input
+// works.
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import {

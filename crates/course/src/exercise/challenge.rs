@@ -1,7 +1,5 @@
 //! Challenges: the learner takes control of a run and must reach a goal state using only the
 //! allowed actions.
-//!
-//! A run's *cursor* is its current playback position.
 
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedString;

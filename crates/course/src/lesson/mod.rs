@@ -4,8 +4,6 @@
 //! Each step carries assertions for the claims in its text. `verify` checks them by simulation, so
 //! a lesson cannot silently diverge from the protocol it teaches. The file format is described in
 //! `docs/lesson-format.md`.
-//!
-//! The *stage* is the drawing of the cluster.
 
 mod lint_no_ops;
 pub mod validate;

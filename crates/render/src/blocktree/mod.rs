@@ -5,8 +5,6 @@
 //!
 //! Animation is stateless: the layout is computed as it was before each recent change, and the
 //! results are blended by the age of those changes.
-//!
-//! The *stage* is the drawing of the cluster.
 
 mod keyframe;
 pub mod lanes;

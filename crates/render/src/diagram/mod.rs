@@ -4,8 +4,6 @@
 //!
 //! A *step* is the index of an event in the run. A *marker* is a symbol for a notable event, such
 //! as a crash or an election.
-//!
-//! The *stage* is the drawing of the cluster.
 
 mod drawing;
 mod markers;

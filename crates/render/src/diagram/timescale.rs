@@ -1,6 +1,4 @@
 //! The time axis of a diagram: the visible range, panning, zooming and ticks.
-//!
-//! A run's *cursor* is its current playback position.
 
 use quorate_core::ids::Micros;
 

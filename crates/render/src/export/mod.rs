@@ -1,8 +1,6 @@
 //! Exports a run as Mermaid text, SVG, GIF, JSON or CSV.
 //!
 //! Exports are built from the same view models as the page, so the two always agree.
-//!
-//! The *stage* is the drawing of the cluster. A run's *cursor* is its current playback position.
 
 pub mod animation;
 mod csv;

@@ -1,6 +1,4 @@
 //! The settings of the export dialog, and saving a run as a scenario file.
-//!
-//! The *stage* is the drawing of the cluster. A run's *cursor* is its current playback position.
 
 use quorate_core::i18n::{Lang, TextKey};
 use quorate_core::ids::Micros;

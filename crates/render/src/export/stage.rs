@@ -1,6 +1,4 @@
 //! Exports the stage at the cursor, with the status line below it.
-//!
-//! The *stage* is the drawing of the cluster. A run's *cursor* is its current playback position.
 
 use quorate_core::i18n::{Lang, format_duration, render};
 use quorate_core::ids::Micros;

@@ -1,5 +1,4 @@
-//! Gestures on the stage (the drawing of the cluster): a line that cuts links, and a lasso that
-//! selects nodes.
+//! Gestures on the stage: a line that cuts links, and a lasso that selects nodes.
 
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 

@@ -1,5 +1,4 @@
-//! Hit testing on the stage (the drawing of the cluster). Small objects take priority over larger
-//! ones beneath them.
+//! Hit testing on the stage. Small objects take priority over larger ones beneath them.
 
 use quorate_core::ids::{ClientId, Endpoint, NodeId};
 use quorate_run::view_model::MessageId;

@@ -1,4 +1,4 @@
-//! Arrow-key navigation between the nodes and clients on the stage (the drawing of the cluster).
+//! Arrow-key navigation between the nodes and clients on the stage.
 
 use quorate_core::ids::{ClientId, Endpoint, NodeId};
 

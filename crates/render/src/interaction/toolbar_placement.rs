@@ -1,6 +1,4 @@
 //! Positions the selected node's toolbar so that it covers as little as possible.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::ids::NodeId;
 

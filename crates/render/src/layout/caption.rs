@@ -1,6 +1,4 @@
 //! Chooses and positions the captions next to nodes.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use std::iter;
 

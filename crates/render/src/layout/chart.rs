@@ -1,8 +1,6 @@
 //! The flowchart layout: clients on top, then the coordinator, the voting nodes and a commit box.
 //!
 //! The coordinator also votes, so the rows of voters contain a placeholder for its own vote.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::ids::NodeId;
 

@@ -1,7 +1,7 @@
 //! The space for the Write and Read buttons inside each client's box.
 //!
-//! The buttons are HTML elements laid over the stage (the drawing of the cluster). Because the box
-//! grows to contain them, every label that avoids clients also avoids the buttons.
+//! The buttons are HTML elements laid over the stage. Because the box grows to contain them, every
+//! label that avoids clients also avoids the buttons.
 
 use quorate_core::ids::ClientId;
 

@@ -1,5 +1,4 @@
-//! The ring layout for a small stage (the drawing of the cluster), with the only client in a
-//! corner.
+//! The ring layout for a small stage, with the only client in a corner.
 //!
 //! A separate column for the client would push the ring off center, and a separate row would
 //! flatten it.

@@ -1,6 +1,4 @@
 //! The geometry of network links, which are straight unless they would pass through other nodes.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::ids::Endpoint;
 

@@ -1,7 +1,5 @@
 //! The log layout: one row per node, with its log entries to the right. Messages travel in arcs on
 //! the left.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use std::collections::BTreeMap;
 

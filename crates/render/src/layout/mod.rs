@@ -1,7 +1,5 @@
 //! The layout of the cluster drawing: the positions of nodes, clients and captions, and the paths
 //! of messages between them.
-//!
-//! The *stage* is the drawing of the cluster.
 
 pub mod caption;
 mod chart;

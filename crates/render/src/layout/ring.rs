@@ -1,5 +1,4 @@
-//! The ring layout: nodes on an ellipse that fills the stage (the drawing of the cluster), with the
-//! clients outside it.
+//! The ring layout: nodes on an ellipse that fills the stage, with the clients outside it.
 //!
 //! Large clusters use two or three staggered concentric rows. A single row of 101 nodes would
 //! reduce each to a dot, while two rows nearly double their size.

@@ -1,6 +1,4 @@
 //! Checks that every layout fits the stage without overlap, at all cluster and screen sizes.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::ids::{ClientId, MAX_CLIENTS, MAX_NODES};
 use quorate_test_support::tier;

@@ -1,6 +1,4 @@
 //! The lines from the voters to the commit box (which shows the vote count) in the chart layout.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::ids::{NodeId, NodeSet};
 

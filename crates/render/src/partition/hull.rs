@@ -2,8 +2,6 @@
 //!
 //! An outline encloses all members and no other node. It is a padded convex hull where possible,
 //! and otherwise a set of circles joined by corridors that avoid the other nodes.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::ids::{NodeId, NodeSet};
 

@@ -1,6 +1,4 @@
 //! Positions a network component's label so that it covers no node, client or caption.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use super::hull::RegionOutline;
 use crate::geometry::{Point, Rect, point};

@@ -2,8 +2,6 @@
 //!
 //! It follows the widest straight gap between the sides or, if that is too narrow, curves around
 //! the smaller side.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use std::f64::consts::PI;
 

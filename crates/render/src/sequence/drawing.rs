@@ -94,8 +94,7 @@ impl RowPainter {
 
     fn draw_messages(&mut self, group: &MessageGroup, states: &[ArrowState]) {
         let color = match (group.color, group.arrows[0].to) {
-            // As on the stage (the drawing of the cluster), votes are amber, since green is
-            // reserved for decisions.
+            // As on the stage, votes are amber, since green is reserved for decisions.
             (SemanticColor::Success, Endpoint::Node(_)) if group.is_reply => ColorToken::Pending,
             (SemanticColor::Inactive, _) => ColorToken::Muted,
             (color, _) => ColorToken::from_semantic(color),

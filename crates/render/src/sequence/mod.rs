@@ -3,8 +3,6 @@
 //!
 //! The rows come from [`SequenceLog`]. Their heights depend on neither the language nor the width,
 //! so the rows in view can be found without measuring the others.
-//!
-//! A run's *cursor* is its current playback position.
 
 mod columns;
 mod description;

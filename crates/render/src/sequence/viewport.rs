@@ -1,7 +1,5 @@
 //! The scroll position and keyboard focus of a sequence diagram, and which rows are visible as a
 //! result.
-//!
-//! A run's *cursor* is its current playback position.
 
 use quorate_run::Run;
 

@@ -1,6 +1,4 @@
 //! Draws the backgrounds of the chart and log layouts.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::NodeSet;

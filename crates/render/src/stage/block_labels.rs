@@ -3,8 +3,6 @@
 //!
 //! With finality votes, as in Casper FFG, a block is *justified* once a quorum has voted for it,
 //! and *finalized* once it can no longer be reverted.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::{format_command, render, t};
 use quorate_core::{key, msg};

@@ -2,8 +2,6 @@
 //!
 //! A *tip* is the last block of the chain that a node follows. A *private* block has been mined by
 //! an attacker but not yet published.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use std::collections::BTreeSet;
 

@@ -1,6 +1,4 @@
 //! Draws a client as a rounded box that shows its pending request or the outcome of its last one.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::{Lang, format_command, render, t};
 use quorate_core::op::{Command, Response};

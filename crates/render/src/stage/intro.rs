@@ -1,7 +1,5 @@
 //! The simplified stage shown on a first visit: a ring of large nodes that show their stored
 //! values, with the committed value in the center.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::{Lang, t};
 use quorate_core::ids::{NodeId, NodeSet};

@@ -2,8 +2,6 @@
 //!
 //! A *component* is a set of nodes that can reach each other. A *twin* is one of the honest copies
 //! that together simulate a Byzantine node; each talks to different endpoints.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};

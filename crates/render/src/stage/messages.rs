@@ -4,8 +4,6 @@
 //!
 //! *Background* messages are periodic ones, such as heartbeats. *Queued* messages have reached a
 //! paused node and wait for it to resume. A *marker* is the small symbol that represents a message.
-//!
-//! The *stage* is the drawing of the cluster. A run's *cursor* is its current playback position.
 
 use std::f64::consts::TAU;
 

@@ -1,4 +1,4 @@
-//! Builds the display list of the stage (the drawing of the cluster).
+//! Builds the display list of the stage.
 //!
 //! The result is a list of shape groups in back-to-front order, each tagged with its owner and
 //! kind. The page, SVG exports and GIF exports all render this list.

@@ -5,9 +5,6 @@
 //!
 //! A *component*, or side, is a set of nodes that can reach each other. It is *available* if it can
 //! still commit writes.
-//!
-//! The *stage* is the drawing of the cluster. The *intro* is the interactive page shown on a first
-//! visit.
 
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::NodeSet;

@@ -3,8 +3,6 @@
 //! Each vote extends the region to its node. When the quorum is reached, the region emits one
 //! ripple and turns green for a decision, or blue for any other quorum. The drawing depends only on
 //! the simulated time, so exports match the page.
-//!
-//! The *intro* is the interactive page shown on a first visit.
 
 use std::f64::consts::TAU;
 

@@ -1,7 +1,5 @@
 //! Checks that block tree layouts stay inside the viewport and have no overlaps, for all blockchain
 //! scenarios and a range of stage sizes.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;

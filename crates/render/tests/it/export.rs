@@ -1,7 +1,5 @@
 //! Checks that exports of the catalog scenarios are well-formed, match the run and use the
 //! requested language.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;

@@ -1,7 +1,5 @@
 //! Checks that the stage's display list shows everything in the view model, for all protocols and
 //! layouts, and that the exported picture contains the same shapes.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use std::collections::BTreeSet;
 

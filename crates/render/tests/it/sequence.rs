@@ -1,6 +1,4 @@
 //! Checks the live sequence diagram: its rows, how it follows the cursor, and the work it does.
-//!
-//! The *stage* is the drawing of the cluster. A run's *cursor* is its current playback position.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, Micros, NodeId};

@@ -133,7 +133,7 @@ impl Run {
             .is_none_or(|last| last.is_invoked_by(decision.step))
     }
 
-    /// Returns the most recent votes before the cursor (the position shown), newest first.
+    /// Returns the most recent votes before the cursor, newest first.
     pub(crate) fn recent_votes(&self) -> impl Iterator<Item = &Vote> {
         let steps = self.cursor.world.steps();
         let votes = &self.branch().trace.votes;

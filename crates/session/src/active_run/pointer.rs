@@ -2,7 +2,7 @@
 
 use crate::PendingTool;
 
-/// The effect of a click on the stage (the drawing of the cluster).
+/// The effect of a click on the stage.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum PointerMode {
     #[default]

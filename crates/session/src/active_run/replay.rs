@@ -1,6 +1,4 @@
 //! A replay in progress: simulation towards a position that is too far away to reach in one frame.
-//!
-//! A run's *cursor* is its current playback position.
 
 use quorate_run::view_model::RunPosition;
 use quorate_run::{Deadline, Replay, ReplayOutcome};

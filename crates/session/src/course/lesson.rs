@@ -1,7 +1,5 @@
 //! Playback of lesson steps. A step's run plays up to its question, waits for an answer, and then
 //! continues until the outcome is visible.
-//!
-//! A *preset* is a built-in scenario from the library.
 
 use std::rc::Rc;
 

@@ -1,10 +1,5 @@
 //! Intents: user commands as plain data. Every click, key press and text edit reaches the session
 //! as an [`Intent`].
-//!
-//! A *clicker* is a presenter's remote control, which sends the Page Down and Page Up keys.
-//!
-//! A run's *cursor* is its current playback position. The *intro* is the interactive page shown on
-//! a first visit. A *sandbox* is a run that starts as an idle cluster, for free experimentation.
 
 use std::rc::Rc;
 

@@ -3,8 +3,6 @@
 //!
 //! Nodes A, B and C accept x = 7. A second client then sends a request that can reach only the
 //! quorum the user picked.
-//!
-//! A run's *cursor* is its current playback position.
 
 use std::rc::Rc;
 

@@ -2,9 +2,6 @@
 //!
 //! URLs differ only in their query, so they work on any static host and in the single-file build.
 //! `QueryRequest::parse` is the inverse mapping.
-//!
-//! The *intro* is the interactive page shown on a first visit. A *sandbox* is a run that starts as
-//! an idle cluster, for free experimentation.
 
 use std::rc::Rc;
 

@@ -1,8 +1,7 @@
 //! Captions, and the stops that a clicker moves between.
 //!
-//! A *clicker* is a presenter's remote control, and a *stop* is a time at which the caption changes.
-//! Captions come from the scenario file or the lecture. Without those, they are generated
-//! from the run.
+//! A *stop* is a time at which the caption changes. Captions come from the scenario file or the
+//! lecture. Without those, they are generated from the run.
 
 use std::cell::Cell;
 use std::fmt;

@@ -6,8 +6,6 @@
 //!
 //! In automatic mode, playback speeds up while only background messages are in flight,
 //! fast-forwards through idle periods, and briefly slows down after a decision.
-//!
-//! A run's *cursor* is its current playback position.
 
 use std::f64::consts::LN_2;
 

@@ -1,4 +1,4 @@
-//! Handles keys and a clicker (a presenter's remote control) in "Be a node".
+//! Handles keys and a clicker in "Be a node".
 
 use super::{FeedbackStatus, Phase, Practice, PracticeIntent, Response};
 use crate::{Intent, LearnIntent};

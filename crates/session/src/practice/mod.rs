@@ -4,8 +4,6 @@
 //! respond. The decisions come from a generated [`Round`], or from a node that the user plays in
 //! their own run. A wrong choice takes effect on a new branch of the run, where its *consequence* is
 //! played. See [`quorate_course::practice`] for how questions and consequences are found.
-//!
-//! A run's *cursor* is its current playback position. A *clicker* is a presenter's remote control.
 
 mod input;
 pub mod jobs;

@@ -1,7 +1,4 @@
-//! Selects objects on the stage (the drawing of the cluster) and applies the user's actions to the
-//! cluster.
-//!
-//! The *intro* is the interactive page shown on a first visit.
+//! Selects objects on the stage and applies the user's actions to the cluster.
 
 use quorate_core::ids::{ClientId, NodeSet};
 use quorate_core::msg;

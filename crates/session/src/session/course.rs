@@ -1,7 +1,6 @@
 //! Navigation through views, lessons and lectures.
 //!
-//! A *clicker* is a presenter's remote control with a forward and a back button. It moves between *stops*,
-//! the times at which the caption changes.
+//! A clicker moves between *stops*, the times at which the caption changes.
 
 use std::rc::Rc;
 

@@ -2,9 +2,6 @@
 //!
 //! This file has the session's fields and their accessors. The fields are private to this module and
 //! its children, so neither features nor the UI can change them.
-//!
-//! The *stage* is the drawing of the cluster. The *intro* is the interactive page shown on a first
-//! visit.
 
 mod actions;
 mod course;

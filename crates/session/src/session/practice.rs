@@ -1,6 +1,6 @@
 //! Coordinates "Be a node" with the run: opens each decision, and plays the effect of an answer.
 //!
-//! See [`crate::practice`] for the terms. A run's *cursor* is its current playback position.
+//! See [`crate::practice`] for the terms.
 
 use std::rc::Rc;
 

@@ -1,7 +1,5 @@
 //! Simulates the active run towards a distant position (a *replay*), one time slice per frame, and
 //! tells the user if the replay stops early.
-//!
-//! A run's *cursor* is its current playback position.
 
 use quorate_core::ids::Micros;
 use quorate_core::msg;

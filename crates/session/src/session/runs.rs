@@ -2,9 +2,7 @@
 //! second run and replaying a counterexample.
 //!
 //! A *setup* is the part of a scenario in which two compared runs differ: the protocol, its
-//! parameters and its disabled rules. A *preset* is a built-in scenario from the library.
-//!
-//! The *intro* is the interactive page shown on a first visit.
+//! parameters and its disabled rules.
 
 use std::rc::Rc;
 

@@ -1,7 +1,4 @@
 //! Routes intents to features.
-//!
-//! A run's *cursor* is its current playback position. The *intro* is the interactive page shown on
-//! a first visit.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::ClientId;

@@ -1,7 +1,5 @@
 //! The `postMessage` API for running inside an `<iframe>`: the commands that the embedding page can
 //! send, the state reported back to it, and which of the two pages handles each key press.
-//!
-//! *Clicker keys* are those sent by a presenter's remote control.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;

@@ -1,6 +1,4 @@
 //! Decides what to show first, from the URL, a link or the state saved before a reload.
-//!
-//! The *intro* is the interactive page shown on a first visit.
 
 pub(crate) mod saved_state;
 

@@ -1,4 +1,4 @@
-//! Keeps the rows of a sequence diagram up to date as a run's cursor (the position shown) moves.
+//! Keeps the rows of a sequence diagram up to date as a run's cursor moves.
 //!
 //! A *step* is the index of an event in the run. Moving the cursor forward reads only the new
 //! events, and moving it back replays a few from a checkpoint. The cost of an update therefore does

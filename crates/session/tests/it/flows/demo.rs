@@ -1,8 +1,5 @@
 //! Tests of the partition demo: choose a cluster size, write, partition the network, write on both
 //! sides, and heal.
-//!
-//! The *intro* is the interactive page shown on a first visit. A *sandbox* is a run that starts as
-//! an idle cluster, for free experimentation.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId, NodeSet};

@@ -1,6 +1,4 @@
 //! Using the app while some of its content is still being downloaded.
-//!
-//! The *intro* is the interactive page shown on a first visit.
 
 use quorate_core::i18n::Lang;
 use quorate_core::key;

@@ -1,6 +1,4 @@
 //! Links, reloads and embedded pages.
-//!
-//! A *clicker* is a presenter's remote control.
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};

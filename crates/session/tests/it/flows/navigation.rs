@@ -1,6 +1,4 @@
 //! URLs, the browser's Back and Forward buttons, and switching between views.
-//!
-//! The *intro* is the interactive page shown on a first visit.
 
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_course::lesson::{self, StepIndex};

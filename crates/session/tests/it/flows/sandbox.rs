@@ -1,6 +1,4 @@
 //! Opening, resizing and resetting sandboxes, and their direct controls.
-//!
-//! A *sandbox* is a run that starts as an idle cluster, for free experimentation.
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key, Response};

@@ -1,7 +1,5 @@
 //! Putting runs on slides, as exported images and as embedded pages driven by a presenter's remote
 //! control.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Micros;

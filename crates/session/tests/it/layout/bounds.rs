@@ -1,6 +1,4 @@
 //! Renders a screen and detects overlapping or clipped elements.
-//!
-//! The *stage* is the drawing of the cluster.
 
 use quorate_core::i18n::Lang;
 use quorate_core::ids::Endpoint;

@@ -1,5 +1,4 @@
-//! Checks the stage (the drawing of the cluster) throughout the partition demo, at several cluster
-//! sizes and in both layouts.
+//! Checks the stage throughout the partition demo, at several cluster sizes and in both layouts.
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_session::input::commands::heal_all;
