@@ -43,7 +43,6 @@ pub enum Answer {
     /// The user chose the option with this index.
     Guessed(usize),
     /// The user asked for the answer without guessing.
-    #[serde(rename = "Told")]
     Revealed,
 }
 
@@ -220,13 +219,9 @@ impl CoursePosition {
 pub struct SavedPosition {
     /// The lesson and step. An out-of-range lesson index stands for a lesson loaded from a file or
     /// link.
-    #[serde(rename = "place")]
     step: StepIndex,
     answer: Option<Answer>,
-    #[serde(rename = "seen")]
     answer_shown: bool,
-    #[serde(default)]
-    #[serde(rename = "lecturing")]
     slide_index: Option<usize>,
 }
 

@@ -81,7 +81,6 @@ impl TaskAttempt {
 pub(crate) struct SavedTaskAttempt {
     /// The index of a built-in task. An out-of-range index stands for a task loaded from a file or
     /// link.
-    #[serde(rename = "number")]
     index: usize,
     /// The number of hints requested.
     hints: usize,

@@ -23,24 +23,17 @@ pub struct SavedState {
     pub link: String,
     view: View,
     speed: Speed,
-    #[serde(rename = "automatic")]
     auto_speed: bool,
     layout: LayoutName,
     selection: Selection,
-    #[serde(rename = "learning")]
     position: SavedPosition,
     /// The lecture being presented, as JSON.
-    #[serde(default)]
     lecture: Option<String>,
     activity: Option<SavedActivity>,
     /// The program in the editor, if it differed from the running program.
-    #[serde(default)]
     draft: Option<String>,
     /// When the presentation started, in milliseconds since the Unix epoch.
-    #[serde(default)]
-    #[serde(rename = "began_ms")]
     pub presentation_start_ms: f64,
-    #[serde(default)]
     pub(crate) history: Option<History>,
 }
 

@@ -43,7 +43,7 @@ fn present_with(open: Intent) -> TestUser {
     user
 }
 
-fn majority_survives() -> Rc<Scenario> {
+fn partitioned_vote() -> Rc<Scenario> {
     Rc::new(catalog::by_id("vote-partition").expect("the scenario is built in"))
 }
 
@@ -66,16 +66,13 @@ fn step_counter(user: &TestUser) -> String {
 
 #[test]
 fn generated_stops_are_counted_and_end_with_the_description() {
-    let mut user = present(majority_survives());
+    let mut user = present(partitioned_vote());
     assert!(step_counter(&user).starts_with("1 / "));
     user.dispatch_learn(LearnIntent::Forward);
     user.wait_for("the next stop", |session| !session.active_run().playing);
     assert!(step_counter(&user).starts_with("2 / "));
     let captions = click_through(&mut user);
-    let preset = user
-        .session
-        .presets()
-        .find_by_scenario(&majority_survives());
+    let preset = user.session.presets().find_by_scenario(&partitioned_vote());
     let description = &preset.expect("the scenario is a preset").description;
     assert_eq!(captions.last(), Some(&description.en));
 }
@@ -120,7 +117,7 @@ fn real_system_examples_are_narrated_by_clicker() {
 
 #[test]
 fn action_during_presentation_starts_reversible_what_if_run() {
-    let mut user = present(majority_survives());
+    let mut user = present(partitioned_vote());
     for _ in 0..2 {
         user.dispatch_learn(LearnIntent::Forward);
         user.wait_for("the next stop", |session| !session.active_run().playing);
@@ -149,7 +146,7 @@ fn action_during_presentation_starts_reversible_what_if_run() {
 
 #[test]
 fn slide_keeps_captions_of_its_run() {
-    let mut user = present(majority_survives());
+    let mut user = present(partitioned_vote());
     let captions = click_through(&mut user);
     user.dispatch(Intent::GoToStart);
     user.dispatch(Intent::Lecture(LectureIntent::AddSlide));
