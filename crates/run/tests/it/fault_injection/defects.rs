@@ -85,7 +85,7 @@ fn defects() -> Vec<Defect> {
         paxos(Decrees::Multi, majority, "ignore_accepted_values", ALL, 500, &[0, 11]),
         paxos(Decrees::Single, majority, "disjoint_quorums", ALL, 150, &[0, 17, 55]),
         paxos(Decrees::Multi, majority, "disjoint_quorums", ALL, 50, &[0, 1]),
-        paxos(Decrees::Single, sizes, "disjoint_quorums", LOST_AND_REPLACED, 450, &[0, 132]),
+        paxos(Decrees::Single, sizes, "disjoint_quorums", LOST_AND_REPLACED, 900, &[0, 862]),
         paxos(Decrees::Multi, sizes, "disjoint_quorums", LOST, 150, &[0]),
         paxos(Decrees::Single, grid, "disjoint_quorums", LOST, 450, &[1]),
         paxos(Decrees::Multi, grid, "disjoint_quorums", LOST_AND_REPLACED, 150, &[0, 23]),
