@@ -17,8 +17,7 @@ use quorate_core::ids::Micros;
 use quorate_course::practice::{
     Question, QuestionRequest, ROUND_LENGTH, Topic, Verdict, find_consequence, generate,
 };
-use quorate_run::{Run, open};
-use quorate_sim::scenario::catalog;
+use quorate_run::{Run, catalog, open};
 
 #[cfg(target_arch = "wasm32")]
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);

@@ -37,7 +37,7 @@ fn decision_point(record: &DecisionRecord, lang: Lang) -> Html {
     let is_reached = record.answer().is_some();
     html! {
         <div class={classes!("decision-point", (!is_reached).then_some("not-reached"))}>
-            <h3><span>{ t(lang, record.point.title()) }</span><b>{ t(lang, answer) }</b></h3>
+            <h3><span>{ t(lang, record.point.title) }</span><b>{ t(lang, answer) }</b></h3>
             if is_reached { { rule_list(record, lang) } }
         </div>
     }
@@ -61,9 +61,9 @@ fn rule(check: &RuleCheck, lang: Lang) -> Html {
         <li data-testid="rule" data-status={status}>
             <i aria-hidden="true">{ mark }</i>
             <div>
-                <span class="rule-statement">{ t(lang, check.rule.statement()) }</span>{ " " }
+                <span class="rule-statement">{ t(lang, check.rule.statement) }</span>{ " " }
                 <b class={if is_broken { "rule-status" } else { "sr-only" }}>{ t(lang, check.status.label()) }</b>{ " " }
-                <cite>{ render(&check.rule.source(), lang) }</cite>
+                <cite>{ render(&(check.rule.source)(), lang) }</cite>
                 <div class="operands">
                     { operand_group(key!("rules_tab.message"), &check.message, lang) }
                     { operand_group(key!("rules_tab.node"), &check.state, lang) }

@@ -12,7 +12,7 @@ use quorate_core::i18n::{Lang, t};
 use quorate_core::key;
 use quorate_course::lecture::Slide;
 use quorate_course::lesson::{self, LessonStep};
-use quorate_run::PROTOCOLS;
+use quorate_run::registry;
 
 pub(crate) use card::LessonCard;
 pub(crate) use challenge::challenge_banner;
@@ -26,9 +26,8 @@ pub(crate) fn step_title(step: &LessonStep, lang: Lang) -> String {
     if let Some(text) = text.find(|text| !text.is_empty()) {
         return text.in_lang(lang).to_owned();
     }
-    let mut protocols = PROTOCOLS.iter();
-    let protocol = protocols.find(|(id, ..)| *id == step.scenario.protocol);
-    protocol.map_or(String::new(), |(_, name, _)| t(lang, *name).to_owned())
+    let protocol = registry::definition(&step.scenario.protocol);
+    protocol.map_or(String::new(), |protocol| t(lang, protocol.name).to_owned())
 }
 
 pub(crate) fn slide_title(slide: &Slide, lang: Lang) -> String {

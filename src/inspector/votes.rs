@@ -3,7 +3,7 @@
 use quorate_core::i18n::{Lang, TextKey, render_capitalized, t};
 use quorate_core::ids::NodeId;
 use quorate_core::key;
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::tally::Tally;
 use quorate_run::view_model::ClusterView;
 use yew::prelude::*;

@@ -34,7 +34,7 @@ pub(super) fn question(question: &Question, context: &AppContext) -> Html {
             <div class="aside question-help">
                 <details data-testid="practice-rules">
                     <summary>{ context.t(key!("play.show_rules")) }</summary>
-                    <ul>{ for rules.map(|rule| html! { <li>{ context.t(rule.statement()) }</li> }) }</ul>
+                    <ul>{ for rules.map(|rule| html! { <li>{ context.t(rule.statement) }</li> }) }</ul>
                 </details>
                 { button("practice-reveal", "link", PracticeIntent::Reveal, key!("learn.reveal"), context) }
             </div>

@@ -55,10 +55,10 @@ fn result_item(result: &DecisionResult, context: &AppContext) -> Html {
         <li data-status={status}>
             <i aria-hidden="true">{ mark }</i>
             <div>
-                <span class="rule-statement">{ context.t(result.point.title()) }</span>
+                <span class="rule-statement">{ context.t(result.point.title) }</span>
                 <span class="sr-only">{ context.t(label) }</span>
                 for rule in missed {
-                    <div>{ context.t(rule.statement()) }{ " " }<cite>{ render(&rule.source(), context.lang) }</cite></div>
+                    <div>{ context.t(rule.statement) }{ " " }<cite>{ render(&(rule.source)(), context.lang) }</cite></div>
                 }
             </div>
         </li>

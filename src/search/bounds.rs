@@ -2,9 +2,9 @@
 //!
 //! A budget is the number of faults of one kind that the model checker may inject in a trace.
 
-use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::i18n::{Lang, format_duration, render, t};
 use quorate_core::{key, msg};
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_run::search::{MEGABYTE, Workload};
 use quorate_session::Intent;
 use quorate_session::search::state::{SearchState, SearchTarget};

@@ -1,8 +1,8 @@
 //! The results of a search: counterexamples, coverage, or a worker failure.
 
-use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::{key, msg};
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_run::search::{Counterexample, Coverage};
 use quorate_session::Intent;
 use quorate_session::search::state::{SearchState, SearchStatus, SearchTarget, WorkerFailure};

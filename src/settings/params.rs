@@ -30,19 +30,23 @@ pub fn params(form: &SettingsForm) -> Html {
 fn protocol_picker(form: &SettingsForm) -> Html {
     let lang = form.context.lang;
     let onchange = form.change(|scenario, event: Event| {
-        if let Some((id, ..)) = PROTOCOLS.get(selected_index(&event)) {
-            scenario.change_protocol(id);
+        if let Some(protocol) = PROTOCOLS.get(selected_index(&event)) {
+            scenario.change_protocol(protocol.id);
         }
     });
     let is_current = |id: &str| id == form.scenario.protocol;
-    let index = PROTOCOLS.iter().position(|(id, ..)| is_current(id));
+    let index = PROTOCOLS
+        .iter()
+        .position(|protocol| is_current(protocol.id));
     html! {
         <div class="param">
             <label for="protocol">{ t(lang, key!("settings.protocol")) }</label>
             <select id="protocol" data-testid="protocol" data-selected-index={index.unwrap_or_default().to_string()}
                 {onchange}>
-                for (id, name, _) in PROTOCOLS {
-                    <option key={*id} value={*id} selected={is_current(id)}>{ t(lang, *name) }</option>
+                for protocol in PROTOCOLS {
+                    <option key={protocol.id} value={protocol.id} selected={is_current(protocol.id)}>
+                        { t(lang, protocol.name) }
+                    </option>
                 }
             </select>
         </div>

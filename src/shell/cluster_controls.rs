@@ -21,13 +21,12 @@ pub(crate) struct ClusterControlsProps {
 pub(crate) fn ClusterControls(props: &ClusterControlsProps) -> Html {
     let context = use_app_context();
     let sizes = &props.sizes;
-    let on_protocol = context.on_intent.reform(move |event: Event| {
-        let (id, ..) = PROTOCOLS[selected_index(&event)];
-        Intent::OpenSandbox(id)
-    });
+    let on_protocol = context
+        .on_intent
+        .reform(move |event: Event| Intent::OpenSandbox(PROTOCOLS[selected_index(&event)].id));
     let selected = PROTOCOLS
         .iter()
-        .position(|(id, ..)| *id == props.protocol_id);
+        .position(|protocol| protocol.id == props.protocol_id);
     let stepper = |stepper: &SizeStepper| {
         let SizeStepper {
             param,
@@ -53,8 +52,10 @@ pub(crate) fn ClusterControls(props: &ClusterControlsProps) -> Html {
         <>
             <select class="protocol-picker" data-testid="cluster-protocol" aria-label={protocol_label} title={protocol_label}
                 data-selected-index={selected.unwrap_or_default().to_string()} onchange={on_protocol}>
-                for (id, name, _) in PROTOCOLS {
-                    <option key={*id} value={*id} selected={*id == props.protocol_id}>{ context.t(*name) }</option>
+                for protocol in PROTOCOLS {
+                    <option key={protocol.id} value={protocol.id} selected={protocol.id == props.protocol_id}>
+                        { context.t(protocol.name) }
+                    </option>
                 }
             </select>
             <div class="size-controls">

@@ -7,7 +7,7 @@ use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::ids::{Endpoint, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_run::view_model::{ClusterView, cut_off_components};
 use quorate_session::{Intent, PendingTool, PointerMode};
 use quorate_sim::scenario::file::LayoutName;

@@ -3,7 +3,7 @@
 use quorate_core::i18n::{TextKey, render, t};
 use quorate_core::ids::NodeId;
 use quorate_core::{key, msg};
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_render::geometry::Rect;
 use quorate_session::Intent;
 use quorate_sim::action::Action;

@@ -3,7 +3,7 @@
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::op::Response;
 use quorate_core::{key, msg};
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_render::layout::caption::down_label;
 use quorate_render::picture::Shape;
 use quorate_render::stage::{ShapeGroup, tally_text};

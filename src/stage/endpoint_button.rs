@@ -1,7 +1,7 @@
 //! A node or client on the stage, as a focusable SVG button.
 
 use quorate_core::ids::Endpoint;
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_render::geometry::outline::Outline;
 use quorate_render::layout::StageLayout;
 use quorate_render::stage::ShapeGroup;

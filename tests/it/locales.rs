@@ -42,7 +42,7 @@ fn macro_keys(code: &str) -> Vec<String> {
             let (head, choices) = arguments.split_once(':').unwrap_or((arguments, ""));
             let head: Vec<&str> = head.split(',').map(str::trim).collect();
             match (name, &*head) {
-                ("protocol_info", [protocol, ..]) => {
+                ("protocol_info", [_, protocol, ..]) => {
                     keys.extend(["name", "description"].map(|part| format!("{protocol}.{part}")));
                 }
                 ("property", [id, ..]) => {
@@ -52,7 +52,7 @@ fn macro_keys(code: &str) -> Vec<String> {
                     let choices = choices.split(',').filter_map(|item| item.split_once('='));
                     keys.extend(choices.map(|(id, _)| format!("{protocol}.{param}.{}", id.trim())));
                 }
-                (kind, [protocol, id]) => {
+                (kind, [protocol, id, ..]) => {
                     let key = format!("{protocol}.{kind}.{id}");
                     keys.extend([format!("{key}.hint"), key]);
                 }
@@ -67,6 +67,19 @@ fn macro_keys(code: &str) -> Vec<String> {
     keys
 }
 
+/// Returns the keys of all decision points and their rules.
+fn rule_keys() -> Vec<TextKey> {
+    let mut keys = Vec::new();
+    for point in quorate_run::registry::decision_points() {
+        keys.push(point.title);
+        for rule in point.rules {
+            keys.push(rule.statement);
+            keys.extend(rule.refusal.map(|refusal| refusal.purpose));
+        }
+    }
+    keys
+}
+
 #[test]
 fn every_message_is_used() {
     let mut code = String::new();
@@ -77,12 +90,13 @@ fn every_message_is_used() {
     }
 
     let macro_keys = macro_keys(&code);
+    let rule_keys = rule_keys();
     let used: BTreeSet<&str> = code
         .split('"')
         .chain(macro_keys.iter().map(String::as_str))
         .collect();
     let unused: Vec<TextKey> = TextKey::all()
-        .filter(|key| !used.contains(key.name()))
+        .filter(|key| !used.contains(key.name()) && !rule_keys.contains(key))
         .collect();
     assert!(unused.is_empty(), "unused messages: {unused:#?}");
 }

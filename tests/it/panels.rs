@@ -8,11 +8,10 @@ use quorate_app::shell::StatusLineView;
 use quorate_app::widgets::number_field::NumberField;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
-use quorate_run::Run;
 use quorate_run::probe::diagnose;
+use quorate_run::{Run, catalog};
 use quorate_session::{PanelData, Selection};
 use quorate_sim::action::Action;
-use quorate_sim::scenario::catalog;
 use yew::prelude::*;
 
 /// Renders `content` and returns its text, without tags and with whitespace collapsed.

@@ -11,6 +11,14 @@ use quorate_core::ids::Endpoint;
 
 use crate::{Input, MessageBody, Outbox, Output, Protocol, ProtocolEvent, TimerDuration};
 
+/// Whether a node is running.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
+pub enum NodeStatus {
+    Up,
+    Paused,
+    Down,
+}
+
 /// The environment of one node during one step.
 pub trait Host<P: Protocol> {
     fn send(&mut self, to: Endpoint, body: MessageBody<P>);

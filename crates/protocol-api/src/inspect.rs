@@ -14,7 +14,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, RequestId};
 
 use crate::extensions::{ChainView, DecisionLabels, LogLabels, SourceView};
-use crate::view_model::{PropertyInfo, ProtocolInfo, SemanticColor};
+use crate::view_model::{ProtocolInfo, SemanticColor};
 use crate::{PropertyId, Protocol, Slot};
 
 /// A protocol that can describe its state for display.
@@ -30,6 +30,12 @@ pub trait Inspect: Protocol {
     /// Returns the wording that the UI uses for slots, decided values and client messages.
     fn labels(&self) -> &dyn DecisionLabels {
         &LogLabels
+    }
+
+    /// Returns the text keys of a property's name and explanation, if the protocol's paper has its
+    /// own words for it.
+    fn property_text(&self, _id: PropertyId) -> Option<(TextKey, TextKey)> {
+        None
     }
 
     /// Describes a node, using only its local state.
@@ -223,30 +229,18 @@ pub fn response_deadline(timeout: Micros) -> Micros {
     Micros::from_millis(30_000).max(Micros(timeout.0 * 120))
 }
 
-/// `property!(agreement, Agreement)` defines a property that the protocol claims to satisfy, with
-/// the text keys `property.agreement.name` and `property.agreement.hint`.
-macro_rules! property {
-    ($id:ident, $variant:ident) => {
-        PropertyInfo {
-            id: PropertyId::$variant,
-            guaranteed: true,
-            name: quorate_core::key!(concat!("property.", stringify!($id), ".name")),
-            hint: quorate_core::key!(concat!("property.", stringify!($id), ".hint")),
-        }
-    };
-}
-
-/// `protocol_info!(raft)` creates the default [`ProtocolInfo`] for the protocol `raft`. A second
+/// `protocol_info!(self, raft)` creates the default [`ProtocolInfo`] for the protocol `raft`. A third
 /// argument replaces the default description key, `raft.description`.
 #[macro_export]
 macro_rules! protocol_info {
-    ($protocol:ident) => {
+    ($self:expr, $protocol:ident) => {
         $crate::protocol_info!(
+            $self,
             $protocol,
             quorate_core::key!(concat!(stringify!($protocol), ".description"))
         )
     };
-    ($protocol:ident, $description:expr) => {
+    ($self:expr, $protocol:ident, $description:expr) => {
         $crate::view_model::ProtocolInfo {
             id: stringify!($protocol),
             name: quorate_core::key!(concat!(stringify!($protocol), ".name")),
@@ -255,7 +249,7 @@ macro_rules! protocol_info {
             params: Vec::new(),
             rules: Vec::new(),
             phases: Vec::new(),
-            properties: Vec::new(),
+            properties: $crate::view_model::PropertyInfo::list($self),
             supports_read: true,
             supports_swap: false,
             supports_append: false,
@@ -287,19 +281,3 @@ macro_rules! phase {
         }
     };
 }
-
-// The properties that protocols can list. `PropertyId` documents each of them.
-pub const ELECTION_SAFETY: PropertyInfo = property!(election_safety, ElectionSafety);
-pub const AGREEMENT: PropertyInfo = property!(agreement, Agreement);
-pub const DECISION_DURABILITY: PropertyInfo = property!(durability, DecisionDurability);
-pub const NO_DOUBLE_SPEND: PropertyInfo = property!(no_double_spend, NoDoubleSpend);
-pub const NO_STALE_TOKEN_WRITE: PropertyInfo = property!(fencing, NoStaleTokenWrite);
-pub const AT_MOST_ONCE_EFFECT: PropertyInfo = property!(at_most_once, AtMostOnceEffect);
-pub const NO_PROGRAM_FAILURE: PropertyInfo = property!(no_program_failure, NoProgramFailure);
-pub const PAYMENT_FINALITY: PropertyInfo = property!(finality, PaymentFinality);
-pub const LINEARIZABLE: PropertyInfo = property!(linearizable, Linearizable);
-pub const SEQUENTIALLY_CONSISTENT: PropertyInfo =
-    property!(sequentially_consistent, SequentiallyConsistent);
-pub const REPLICAS_CONVERGE: PropertyInfo = property!(convergence, ReplicasConverge);
-pub const REQUESTS_ANSWERED: PropertyInfo = property!(termination, RequestsAnswered);
-pub const SOME_VALUE_COMMITTED: PropertyInfo = property!(some_value_committed, SomeValueCommitted);

@@ -7,6 +7,7 @@
 //!
 //! - `quorum` and `intersection` have the quorum arithmetic.
 //! - `params` and `param_reader` construct a protocol from the `params` of a scenario.
+//! - `definition` has what the registry lists about a protocol, such as its search terms.
 //! - `rules` names the conditions that handlers check, so that a run can show and override them.
 //! - `inspect`, `fields` and `view_model` describe protocol state for the UI.
 //!
@@ -16,7 +17,9 @@
 //! - A *slot* is a zero-based position in the sequence of decisions, such as a log index.
 //! - *Durable* state survives a restart, and *volatile* state does not.
 
+pub mod budget;
 mod capabilities;
+pub mod definition;
 pub mod extensions;
 pub mod fields;
 pub mod host;
@@ -36,7 +39,7 @@ use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId, Response};
 
 pub use capabilities::Capabilities;
-pub use property::{InvariantViolation, PropertyId, PropertyKind, UnknownPropertyError};
+pub use property::{InvariantViolation, Property, PropertyId, PropertyKind, UnknownPropertyError};
 use rules::{DecisionPoint, RuleRecorder};
 
 /// A protocol together with its configuration. All nodes of a cluster run the same value.
@@ -55,6 +58,16 @@ pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
     /// Returns the constant characteristics of this configuration.
     fn capabilities(&self) -> Capabilities {
         Capabilities::default()
+    }
+
+    /// Returns the properties to check, in the order in which the UI lists them. By default, they
+    /// are those of a consensus protocol.
+    fn properties(&self) -> Vec<Property> {
+        vec![
+            PropertyId::Agreement.guaranteed(),
+            PropertyId::DecisionDurability.guaranteed(),
+            PropertyId::SomeValueCommitted.guaranteed(),
+        ]
     }
 
     /// Returns the decision points in this protocol's handlers.
@@ -257,18 +270,11 @@ pub enum ProtocolEvent {
 }
 
 /// The outputs of one step, in the order in which the node produced them.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct Outbox<P: Protocol> {
     pub outputs: Vec<Output<P>>,
     /// Present only in a step whose rules are recorded or overridden.
     pub recorder: Option<Box<RuleRecorder>>,
-}
-
-impl<P: Protocol> Clone for Outbox<P> {
-    /// Returns an empty outbox, since outboxes are drained after every step.
-    fn clone(&self) -> Self {
-        Outbox::default()
-    }
 }
 
 impl<P: Protocol> Default for Outbox<P> {

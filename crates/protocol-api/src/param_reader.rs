@@ -11,6 +11,7 @@ use quorate_core::msg;
 use quorate_core::serde_ids::parse_micros;
 
 use crate::PropertyId;
+use crate::budget::BudgetKind;
 use crate::params::{DISABLED_RULES, ParamError, ParamKind, ParamSpec, ParamValue, Params};
 use crate::view_model::SafetyRule;
 
@@ -31,11 +32,22 @@ macro_rules! param {
     };
 }
 
-/// Like [`param!`], for a rule that can be disabled: `rule!(raft, forget_vote)`.
+/// A rule that can be disabled, and what the model checker needs to expose its absence.
+#[derive(Clone, Copy)]
+pub struct RuleKey {
+    pub key: ParamKey,
+    pub min_budgets: &'static [(BudgetKind, u8)],
+}
+
+/// Like [`param!`], for a rule that can be disabled. The model checker's minimum budgets may follow:
+/// `rule!(paxos, forget_promise, Kill = 1, Restart = 1)`.
 #[macro_export]
 macro_rules! rule {
-    ($protocol:ident, $id:ident) => {
-        $crate::param_key!($protocol, rule, $id)
+    ($protocol:ident, $id:ident $(, $kind:ident = $minimum:literal)* $(,)?) => {
+        $crate::param_reader::RuleKey {
+            key: $crate::param_key!($protocol, rule, $id),
+            min_budgets: &[$(($crate::budget::BudgetKind::$kind, $minimum)),*],
+        }
     };
 }
 
@@ -245,29 +257,31 @@ impl<'a> ParamReader<'a> {
 
     /// Registers a rule and returns whether the scenario disables it. `violates` lists the
     /// properties that disabling the rule can violate.
-    pub fn rule_disabled(&mut self, param_key: ParamKey, violates: &'static [PropertyId]) -> bool {
+    pub fn rule_disabled(&mut self, rule: RuleKey, violates: &'static [PropertyId]) -> bool {
         let applies = true;
-        self.conditional_rule_disabled(param_key, violates, applies)
+        self.conditional_rule_disabled(rule, violates, applies)
     }
 
     /// Like [`Self::rule_disabled`], for a rule that matters only with some parameter values. If
     /// `applies` is false, the UI does not offer the rule, but a scenario may still name it.
     pub fn conditional_rule_disabled(
         &mut self,
-        param_key: ParamKey,
+        rule: RuleKey,
         violates: &'static [PropertyId],
         applies: bool,
     ) -> bool {
-        self.known_rules.push(param_key.id);
+        let RuleKey { key, min_budgets } = rule;
+        self.known_rules.push(key.id);
         if applies {
             self.rules.push(SafetyRule {
-                id: param_key.id,
-                name: param_key.name,
-                hint: param_key.hint,
+                id: key.id,
+                name: key.name,
+                hint: key.hint,
                 violates,
+                min_budgets,
             });
         }
-        self.disabled_rules.iter().any(|rule| rule == param_key.id)
+        self.disabled_rules.iter().any(|id| id == key.id)
     }
 
     /// Fails if the scenario names a parameter or rule that was never read.

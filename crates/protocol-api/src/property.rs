@@ -1,4 +1,4 @@
-//! Identifiers of the properties that the monitor and the model checker evaluate.
+//! The properties that the monitor and the model checker evaluate.
 
 use std::error::Error;
 use std::fmt;
@@ -47,6 +47,15 @@ impl InvariantViolation {
             InvariantViolation::ProgramFailure { .. } => PropertyId::NoProgramFailure,
         }
     }
+}
+
+/// A property that a protocol is checked against.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Property {
+    pub id: PropertyId,
+    /// Whether the protocol guarantees the property with its current parameters. If not, a
+    /// violation is shown but does not count as a failure.
+    pub guaranteed: bool,
 }
 
 macro_rules! properties {
@@ -115,6 +124,19 @@ properties! {
     AllAbort = "all_abort", Sometimes;
     /// All participants commit. Two-phase commit model only.
     AllCommit = "all_commit", Sometimes;
+}
+
+impl PropertyId {
+    pub const fn guaranteed(self) -> Property {
+        self.guaranteed_if(true)
+    }
+
+    pub const fn guaranteed_if(self, guaranteed: bool) -> Property {
+        Property {
+            id: self,
+            guaranteed,
+        }
+    }
 }
 
 impl fmt::Display for PropertyId {

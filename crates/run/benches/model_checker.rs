@@ -5,8 +5,8 @@ mod paxos;
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use quorate_core::ids::Micros;
+use quorate_run::catalog;
 use quorate_run::search::{CounterexampleSearch, SearchJob};
-use quorate_sim::scenario::catalog;
 
 fn main() {
     divan::main();

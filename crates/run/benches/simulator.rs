@@ -5,8 +5,7 @@ use std::cell::{Cell, RefCell};
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use quorate_core::ids::Micros;
-use quorate_run::Run;
-use quorate_sim::scenario::catalog;
+use quorate_run::{Run, catalog};
 use quorate_test_support::{busy_cluster, millis, open_scenario, run_events};
 
 fn main() {

@@ -1,6 +1,7 @@
 //! Runtime dispatch over all protocols, for callers that select a protocol from a scenario. The
 //! model checker's models and the protocol tests use the concrete types directly.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, Key, RequestId};
@@ -10,23 +11,9 @@ use quorate_protocol_api::inspect::{Inspect, LogView, MessageReport, NodeReport}
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_protocol_api::{
-    Capabilities, Input, InvariantViolation, Outbox, Output, Protocol, Slot, SlotContent, State,
+    Capabilities, Input, InvariantViolation, Outbox, Output, Property, PropertyId, Protocol, Slot,
+    SlotContent, State,
 };
-use quorate_protocols::bracha::Bracha;
-use quorate_protocols::fenced_lock::FencedLock;
-use quorate_protocols::kafka_isr::KafkaIsr;
-use quorate_protocols::nakamoto::Nakamoto;
-use quorate_protocols::paxos::multi::MultiPaxos;
-use quorate_protocols::paxos::single::SinglePaxos;
-use quorate_protocols::pbft::Pbft;
-use quorate_protocols::primary_backup::PrimaryBackup;
-use quorate_protocols::queue::WorkQueue;
-use quorate_protocols::raft::Raft;
-use quorate_protocols::register::Register;
-use quorate_protocols::vote::ballotless::BallotlessVote;
-use quorate_protocols::vote::coordinator::CoordinatorVote;
-use quorate_protocols::zab::Zab;
-use quorate_python::protocol::ScriptedProtocol;
 
 const SAME_PROTOCOL: &str = "state and messages belong to the protocol of the run";
 
@@ -81,6 +68,10 @@ macro_rules! any_protocol {
 
             fn capabilities(&self) -> Capabilities {
                 match self { $(Self::$name(protocol) => protocol.capabilities()),* }
+            }
+
+            fn properties(&self) -> Vec<Property> {
+                match self { $(Self::$name(protocol) => protocol.properties()),* }
             }
 
             fn decision_points(&self) -> &'static [DecisionPoint] {
@@ -221,6 +212,10 @@ macro_rules! any_protocol {
 
             fn labels(&self) -> &dyn DecisionLabels {
                 match self { $(Self::$name(protocol) => protocol.labels()),* }
+            }
+
+            fn property_text(&self, id: PropertyId) -> Option<(TextKey, TextKey)> {
+                match self { $(Self::$name(protocol) => protocol.property_text(id)),* }
             }
 
             fn describe_node(
@@ -420,23 +415,7 @@ macro_rules! any_protocol {
     };
 }
 
-any_protocol! {
-    CoordinatorVote(CoordinatorVote),
-    BallotlessVote(BallotlessVote),
-    SinglePaxos(SinglePaxos),
-    MultiPaxos(MultiPaxos),
-    Register(Register),
-    Raft(Raft),
-    KafkaIsr(KafkaIsr),
-    PrimaryBackup(PrimaryBackup),
-    Zab(Zab),
-    Pbft(Pbft),
-    Bracha(Bracha),
-    Nakamoto(Nakamoto),
-    FencedLock(FencedLock),
-    WorkQueue(WorkQueue),
-    Scripted(ScriptedProtocol),
-}
+crate::registry::with_protocol_types!(any_protocol);
 
 /// Moves the outputs of a concrete protocol into `out`, wrapping its messages and timers.
 fn forward_outputs<P: Protocol>(

@@ -9,8 +9,9 @@ use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::RequestId;
 use quorate_protocol_api::Protocol;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::view_model::{NodeStatus, ProtocolInfo};
+use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_sim::action::TimedAction;
 use quorate_sim::scenario::Scenario;
 

@@ -5,7 +5,8 @@
 //! the past forks a new branch, so the original continuation is preserved; undo and redo use the
 //! same mechanism. Create a run from a scenario with [`open()`].
 //!
-//! The other modules build on runs:
+//! `registry` lists the protocols that a scenario can name, and `catalog` has the built-in
+//! scenarios. The other modules build on runs:
 //!
 //! - `view_model` derives display data from the recorded trace.
 //! - `probe` diagnoses availability by simulating what-if continuations.
@@ -17,6 +18,7 @@
 pub mod any;
 mod api;
 mod branch;
+pub mod catalog;
 mod cursor;
 mod deadline;
 pub mod expect;

@@ -10,13 +10,13 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_sim::action::Action;
 use quorate_sim::observer::NoopObserver;
-use quorate_sim::scenario::catalog::BUILT_IN_SCENARIOS;
 use quorate_sim::scenario::file::{Caption, ScenarioFile};
 use quorate_sim::stepper::Stepper;
 use quorate_sim::world::World;
 
 use crate::Deadline;
 use crate::any::AnyProtocol;
+use crate::catalog::BUILT_IN_SCENARIOS;
 use crate::lookahead::Lookahead;
 use crate::open::{build_protocol, protocol_info};
 
@@ -189,7 +189,7 @@ mod tests {
 
     #[test]
     fn bundled_scenarios_have_no_warnings() {
-        for entry in quorate_sim::scenario::catalog::BUILT_IN_SCENARIOS {
+        for entry in crate::catalog::BUILT_IN_SCENARIOS {
             assert_eq!(
                 find_no_ops(&entry.file(), Deadline::NEVER),
                 [],

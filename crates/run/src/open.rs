@@ -1,14 +1,16 @@
 //! Builds protocols and runs from scenarios.
 
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::msg;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::view_model::ProtocolInfo;
+use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 
 use crate::any::AnyProtocol;
-use crate::registry;
+use crate::registry::{self, PROTOCOLS};
 use crate::tree::Run;
 
 /// Creates a run at time zero. Fails if the scenario is invalid.
@@ -21,7 +23,35 @@ pub fn open(scenario: &Scenario) -> Result<Run, LocalizedMsg> {
 pub fn build_protocol(scenario: &Scenario) -> Result<AnyProtocol, LocalizedMsg> {
     scenario.validate()?;
     let mut reader = param_reader(scenario);
-    registry::build(&scenario.protocol, &mut reader).map_err(|error| error.into_message())
+    let protocol =
+        registry::build(&scenario.protocol, &mut reader).map_err(ParamError::into_message)?;
+    for (index, timed_action) in scenario.schedule.iter().enumerate() {
+        if let Action::OverrideRule { rule, .. } = timed_action.action {
+            validate_override(rule.as_str(), &scenario.protocol).map_err(|reason| {
+                let path = format!("/plan/{index}/action/override_rule/rule");
+                msg!("error.param", field = path.as_str(), reason = reason)
+            })?;
+        }
+    }
+    Ok(protocol)
+}
+
+/// Checks that the protocol has a rule with this name, and that the rule can be overridden.
+fn validate_override(name: &str, protocol_id: &str) -> Result<(), LocalizedMsg> {
+    let found = PROTOCOLS.iter().find_map(|owner| {
+        let rule = owner
+            .all_decision_points()
+            .find_map(|point| point.rule(name))?;
+        Some((owner.id, rule))
+    });
+    match found {
+        None => Err(msg!("override.unknown_rule", name = name)),
+        Some((owner, _)) if owner != protocol_id => {
+            Err(msg!("override.other_protocol", protocol = owner))
+        }
+        Some((_, rule)) if !rule.can_override() => Err(msg!("override.shown_only")),
+        Some(_) => Ok(()),
+    }
 }
 
 /// Returns the metadata of a scenario's protocol, including its parameters and rules, without

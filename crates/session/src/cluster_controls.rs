@@ -75,7 +75,7 @@ impl ClusterSizes {
 
 #[cfg(test)]
 mod tests {
-    use quorate_sim::scenario::catalog;
+    use quorate_run::catalog;
 
     use super::*;
     use crate::PanelData;

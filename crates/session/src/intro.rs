@@ -9,9 +9,9 @@ use std::rc::Rc;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_run::catalog;
 use quorate_run::view_model::ClusterView;
 use quorate_sim::action::Action;
-use quorate_sim::scenario::catalog;
 
 use crate::activity::Interpretation;
 use crate::course::position::CoursePosition;

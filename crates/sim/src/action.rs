@@ -5,7 +5,7 @@
 
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, MAX_CLIENTS, Micros, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command};
-use quorate_protocol_api::rules::Rule;
+use quorate_protocol_api::rules::RuleName;
 use serde::{Deserialize, Serialize};
 
 #[cfg(feature = "schema")]
@@ -129,7 +129,7 @@ pub enum Action {
     /// were false.
     OverrideRule {
         message: MessageKey,
-        rule: Rule,
+        rule: RuleName,
         holds: bool,
     },
 }

@@ -6,8 +6,8 @@
 use quorate_core::ids::{Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_protocol_api::rules::{Rule, RuleOverride};
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::rules::{Rule, RuleName, RuleOverride};
 use quorate_protocol_api::{Input, Outbox, Protocol};
 
 use crate::action::{Action, LinkOverride, MessageKey};
@@ -75,7 +75,9 @@ impl<P: Protocol> World<P> {
             Action::Partition(group) if group.is_empty() || group.len() == self.protocol.size() => {
                 Err(msg!("rejected.partition"))
             }
-            Action::OverrideRule { message, rule, .. } if !self.can_override(message, rule) => {
+            Action::OverrideRule { message, rule, .. }
+                if message.to.node().is_none() || self.overridable_rule(rule).is_none() =>
+            {
                 Err(msg!("rejected.override"))
             }
             Action::Drop(key)
@@ -109,11 +111,10 @@ impl<P: Protocol> World<P> {
         Ok(())
     }
 
-    fn can_override(&self, message: MessageKey, rule: Rule) -> bool {
-        let points = self.protocol.decision_points();
-        message.to.node().is_some()
-            && rule.can_override()
-            && points.contains(&rule.decision_point())
+    fn overridable_rule(&self, name: RuleName) -> Option<Rule> {
+        let mut points = self.protocol.decision_points().iter();
+        let rule = points.find_map(|point| point.rule(name.as_str()));
+        rule.filter(|rule| rule.can_override())
     }
 
     fn check_targets(&self, action: &Action) -> Result<(), LocalizedMsg> {
@@ -200,6 +201,9 @@ impl<P: Protocol> World<P> {
             } => {
                 let index = self
                     .find_in_flight(message)
+                    .expect("the action was validated");
+                let rule = self
+                    .overridable_rule(rule)
                     .expect("the action was validated");
                 let message = self.in_flight[index as usize].as_mut();
                 let message = message.expect("the message is in flight");

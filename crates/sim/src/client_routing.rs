@@ -7,7 +7,7 @@
 use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
 use quorate_core::op::{Command, Response};
 use quorate_protocol_api::Protocol;
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 
 use crate::client::{Client, ClientAction, RetryPolicy};
 use crate::observer::{LossReason, Observer};

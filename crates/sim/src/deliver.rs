@@ -4,8 +4,7 @@
 //! honest node has only twin 0, the node itself.
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
-use quorate_protocol_api::host::Host;
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::{Host, NodeStatus};
 use quorate_protocol_api::{
     Input, MessageBody, Outbox, Protocol, ProtocolEvent, State, TimerDuration,
 };
@@ -58,7 +57,7 @@ impl<P: Protocol> World<P> {
                     observer.on_trace(self.trace_delivery(node, &message, self.now));
                 }
                 if !message.overrides.is_empty() {
-                    self.outbox = Outbox::recording(&message.overrides);
+                    self.outbox = Outbox::recording(&*self.protocol, &message.overrides);
                 }
                 let input = Input::from_delivery(from, message.body);
                 self.run_step(node, twin_index, input, observer);

@@ -4,8 +4,8 @@
 //! the node itself. See [`quorate_protocol_api::rules`] for rules, decision points and overrides.
 
 use quorate_core::ids::{Micros, NodeId};
-use quorate_protocol_api::rules::{DecisionRecord, Rule, RuleOverride};
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::rules::{DecisionRecord, RuleName, RuleOverride};
 use quorate_protocol_api::{Input, Outbox, Protocol, State};
 
 use crate::action::{Action, MessageKey, TimedAction};
@@ -43,18 +43,19 @@ impl<P: Protocol> StepTrace<P> {
                 at: override_time(self.at),
                 action: Action::OverrideRule {
                     message,
-                    rule,
+                    rule: rule.into(),
                     holds,
                 },
             });
         actions.collect()
     }
 
-    /// Returns whether the step evaluates `rule`.
-    pub fn checks(&self, rule: Rule) -> bool {
-        self.decisions
-            .iter()
-            .any(|decision| decision.has_checked(rule))
+    /// Returns whether the step evaluates the rule with this name.
+    pub fn checks(&self, name: RuleName) -> bool {
+        self.decisions.iter().any(|decision| {
+            let rule = decision.point.rule(name.as_str());
+            rule.is_some_and(|rule| decision.has_checked(rule))
+        })
     }
 
     fn forbid_overrides(&mut self) {
@@ -115,7 +116,7 @@ impl<P: Protocol> World<P> {
             volatile: &mut twin.volatile.clone(),
             clock: sim_node.clock(at),
         };
-        let mut outbox = Outbox::recording(overrides);
+        let mut outbox = Outbox::recording(&**protocol, overrides);
         protocol.step(node, state, input.clone(), &mut outbox);
         let mut trace = StepTrace {
             node,

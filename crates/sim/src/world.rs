@@ -7,8 +7,8 @@ use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
+use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::rules::RuleOverride;
-use quorate_protocol_api::view_model::NodeStatus;
 use quorate_protocol_api::{Input, MessageBody, Outbox, Protocol};
 use smallvec::SmallVec;
 

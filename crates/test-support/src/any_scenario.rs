@@ -1,9 +1,9 @@
 //! Scenarios with random protocol parameters.
 
 use quorate_protocol_api::params::{ParamKind, ParamSpec, ParamValue};
-use quorate_run::{build_protocol, protocol_info};
+use quorate_run::{build_protocol, catalog, protocol_info};
 use quorate_sim::rng::{KeyedRng, RngPurpose};
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_sim::scenario::Scenario;
 
 /// Caps a parameter's maximum. Small clusters concentrate the faults, and short timeouts keep runs
 /// short.

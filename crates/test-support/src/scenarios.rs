@@ -2,8 +2,8 @@
 
 use quorate_core::ids::Micros;
 use quorate_protocol_api::params::ParamValue;
-use quorate_run::{MAX_BLOCKING_EVENTS, Run, open, restore_run};
-use quorate_sim::scenario::{Scenario, catalog, permalink};
+use quorate_run::{MAX_BLOCKING_EVENTS, Run, catalog, open, restore_run};
+use quorate_sim::scenario::{Scenario, permalink};
 
 pub const fn millis(ms: u64) -> Micros {
     Micros::from_millis(ms)

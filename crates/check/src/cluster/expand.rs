@@ -5,9 +5,10 @@
 
 use quorate_core::ids::NodeId;
 use quorate_protocol_api::Protocol;
+use quorate_protocol_api::budget::BudgetKind;
 use smallvec::SmallVec;
 
-use super::budgets::{BudgetKind, FaultState};
+use super::budgets::FaultState;
 use super::clients::ClientModel;
 use super::global_state::Successor;
 use super::local::LocalState;

@@ -3,7 +3,7 @@
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::{MessageBody, Protocol, ProtocolEvent, TimerDuration};
 use quorate_sim::observer::Observer;
 use quorate_sim::scenario::Scenario;

@@ -32,12 +32,13 @@ mod transition_cache;
 
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, NodeId};
 use quorate_core::op::AdminCommand;
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::{MessageBody, PropertyId, Protocol};
 
 use crate::model_checker::fingerprint::{Fingerprint, Fingerprinter};
 use crate::model_checker::interner::{Interner, PairMap};
 use crate::model_checker::{Model, PropertyBits, SuccessorSink};
-use budgets::{BudgetKind, Budgets, FaultState};
+use budgets::{Budgets, FaultState};
 use clients::ClientModel;
 use global_state::{GlobalState, insert_message};
 use history_vars::HistoryVars;

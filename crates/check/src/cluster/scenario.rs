@@ -5,12 +5,12 @@
 
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{AdminCommand, Command, Key};
-use quorate_protocol_api::PropertyId;
-use quorate_protocol_api::inspect::Inspect;
+use quorate_protocol_api::budget::BudgetKind;
+use quorate_protocol_api::{PropertyId, Protocol};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
 
-use super::budgets::{BudgetKind, Budgets};
+use super::budgets::Budgets;
 use super::scripted_clients::ScriptedClients;
 use super::{Cluster, MAX_ADMIN_COMMANDS};
 
@@ -33,7 +33,7 @@ const OPTIONAL_PROPERTIES: [PropertyId; 4] = [
 ];
 
 /// Returns a model that checks the properties that the protocol guarantees.
-pub fn model<P: Inspect>(
+pub fn model<P: Protocol>(
     protocol: P,
     scenario: &Scenario,
     budgets: Budgets,
@@ -44,7 +44,7 @@ pub fn model<P: Inspect>(
 
 /// Returns a model that checks only the given properties. The model does not track the history that
 /// other properties need, so its state space is smaller.
-pub fn model_for_properties<P: Inspect>(
+pub fn model_for_properties<P: Protocol>(
     protocol: P,
     scenario: &Scenario,
     budgets: Budgets,
@@ -56,7 +56,7 @@ pub fn model_for_properties<P: Inspect>(
 
 /// Returns a model that starts from the scenario's state at time `from`. Later requests may be
 /// issued at any point. Without a list of properties, the protocol's guarantees are checked.
-pub fn model_from<P: Inspect>(
+pub fn model_from<P: Protocol>(
     protocol: P,
     scenario: &Scenario,
     from: Micros,
@@ -70,14 +70,14 @@ pub fn model_from<P: Inspect>(
     build_model(protocol, scenario, budgets, &properties, Some(from))
 }
 
-fn select_properties(protocol: &impl Inspect, requested: &[PropertyId]) -> Vec<PropertyId> {
+fn select_properties(protocol: &impl Protocol, requested: &[PropertyId]) -> Vec<PropertyId> {
     let mut properties = checkable_properties(protocol);
     properties.retain(|property| requested.contains(property));
     properties
 }
 
 /// Returns all properties that can be checked for the protocol.
-pub fn checkable_properties(protocol: &impl Inspect) -> Vec<PropertyId> {
+pub fn checkable_properties(protocol: &impl Protocol) -> Vec<PropertyId> {
     let mut properties = guaranteed_properties(protocol);
     for id in OPTIONAL_PROPERTIES {
         if !properties.contains(&id) {
@@ -87,17 +87,17 @@ pub fn checkable_properties(protocol: &impl Inspect) -> Vec<PropertyId> {
     properties
 }
 
-fn guaranteed_properties(protocol: &impl Inspect) -> Vec<PropertyId> {
+fn guaranteed_properties(protocol: &impl Protocol) -> Vec<PropertyId> {
     // Convergence is not checked by default. Some protocols converge only with high probability,
     // and every search would report that before any real bug.
-    let properties = protocol.info().properties.into_iter();
+    let properties = protocol.properties().into_iter();
     properties
         .filter(|property| property.guaranteed && property.id != PropertyId::ReplicasConverge)
         .map(|property| property.id)
         .collect()
 }
 
-fn build_model<P: Inspect>(
+fn build_model<P: Protocol>(
     protocol: P,
     scenario: &Scenario,
     budgets: Budgets,

@@ -14,7 +14,7 @@ mod violation;
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand};
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::{LastDecision, PropertyId, Protocol, ProtocolEvent, Slot, SlotContent};
 use quorate_sim::world::World;
 

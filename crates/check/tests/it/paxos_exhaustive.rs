@@ -1,12 +1,13 @@
 //! Model checks single-decree Paxos on three nodes, over all message orders.
 
 use quorate_check::cluster::Cluster;
-use quorate_check::cluster::budgets::{BudgetKind, Budgets};
+use quorate_check::cluster::budgets::Budgets;
 use quorate_check::cluster::scripted_clients::ScriptedClients;
 use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStats, SearchStrategy};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
 use quorate_protocols::paxos::single::SinglePaxos;
 use quorate_protocols::paxos::{Config, Defects};

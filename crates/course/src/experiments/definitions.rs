@@ -7,12 +7,13 @@ use quorate_core::i18n::TextKey;
 use quorate_core::ids::Micros;
 use quorate_core::key;
 use quorate_protocol_api::params::ParamValue;
+use quorate_run::catalog;
 use quorate_run::sweep::Sweep;
 use quorate_run::sweep::experiment::{
     Accuracy, AxisUnit, Curve, Estimate, Experiment, MonteCarlo, Slider,
 };
 use quorate_sim::delay::Delay;
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_sim::scenario::Scenario;
 
 use super::scenarios::{read_at_ms, register_scenario, scenario_with_params, write_at_ms};
 use crate::formulas::{chains, quorums};

@@ -4,9 +4,10 @@ use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::quorum::majority;
+use quorate_run::catalog;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_sim::scenario::Scenario;
 
 /// The only key that the experiments access.
 const KEY: Key = Key(0);

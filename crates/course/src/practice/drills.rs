@@ -3,7 +3,12 @@
 //! A script need not succeed every time. Its outcome depends on random message delays, and the
 //! generator plays it until it does.
 
-use quorate_protocol_api::rules::Rule;
+use quorate_protocol_api::rules::{DecisionPoint, Rule};
+use quorate_protocols::paxos::rules as paxos;
+use quorate_protocols::raft::rules as raft;
+use quorate_protocols::register::rules as register;
+use quorate_protocols::vote::rules as vote;
+use quorate_run::registry;
 
 use super::script::Role::{A, B, C};
 use super::script::Script;
@@ -21,6 +26,14 @@ pub(super) struct Drill {
     pub script: Script,
     /// Whether the generator must find harm in ignoring the rule.
     pub is_harmful: bool,
+}
+
+impl Drill {
+    /// Returns the decision point that the drill's rule belongs to.
+    pub fn point(&self) -> DecisionPoint {
+        registry::decision_point_of(self.rule.name)
+            .expect("drills use the rules of built-in protocols")
+    }
 }
 
 const fn drill(rule: Rule, setup: Script, script: Script) -> Drill {
@@ -70,38 +83,38 @@ const ONE_WRITE: Script = &[Write(A), SETTLE];
 
 #[rustfmt::skip]
 pub(super) const RAFT: &[Drill] = &[
-    drill(Rule::RaftNotVotedYet, ELECT_A, RIVAL_CANDIDATES),
-    drill(Rule::RaftVoteGranted, ELECT_A, RIVAL_CANDIDATES),
-    drill(Rule::RaftVoteQuorum, ELECT_A, RIVAL_CANDIDATES),
-    Drill { is_harmful: false, ..drill(Rule::RaftCandidateTermCurrent, ELECT_A, LATE_VOTE_REQUEST) },
+    drill(raft::NOT_VOTED_YET, ELECT_A, RIVAL_CANDIDATES),
+    drill(raft::VOTE_GRANTED, ELECT_A, RIVAL_CANDIDATES),
+    drill(raft::VOTE_QUORUM, ELECT_A, RIVAL_CANDIDATES),
+    Drill { is_harmful: false, ..drill(raft::CANDIDATE_TERM_CURRENT, ELECT_A, LATE_VOTE_REQUEST) },
     // The candidate has missed a committed write.
-    drill(Rule::RaftLogUpToDate, ELECT_A, &[
+    drill(raft::LOG_UP_TO_DATE, ELECT_A, &[
         Isolate(C), Write(A), SETTLE,
         Isolate(A), OneOf(&[&[Campaign(C)], &[Campaign(C)], &[Campaign(B)]]), SETTLE,
     ]),
     // The candidate's log may be longer, but it ends in an older term.
-    drill(Rule::RaftLogUpToDate, ELECT_A, &[
+    drill(raft::LOG_UP_TO_DATE, ELECT_A, &[
         Isolate(A), Write(A), Write(A), OneOf(&[&[], &[Write(A)]]),
         Campaign(B), WaitMs(250), Write(B), SETTLE,
         Isolate(B), WaitMs(300), OneOf(&[&[Campaign(A)], &[Campaign(A)], &[Campaign(C)]]), SETTLE,
     ]),
     // `C`'s vote reaches `B` after both have moved on to the next term.
-    drill(Rule::RaftVoteTermCurrent, ELECT_A, &[
+    drill(raft::VOTE_TERM_CURRENT, ELECT_A, &[
         Cut(A, B), Campaign(B), Slow(B, C), WaitMs(250), Campaign(A), Campaign(B), LONG_WAIT,
     ]),
-    drill(Rule::RaftLeaderTermCurrent, ELECT_A, DEPOSED_LEADER),
+    drill(raft::LEADER_TERM_CURRENT, ELECT_A, DEPOSED_LEADER),
     // `A` returns with an uncommitted entry that conflicts with the new leader's log.
-    drill(Rule::RaftPrevLogMatches, ELECT_A, &[
+    drill(raft::PREV_LOG_MATCHES, ELECT_A, &[
         Isolate(A), Write(A), Campaign(B), SETTLE, OneOf(&[&[], &[Write(B), SETTLE]]),
         Campaign(C), WaitMs(200), Repair, SETTLE,
     ]),
     // An old AppendEntries reaches `B` after a newer one.
-    drill(Rule::RaftEntryConflicts, ELECT_A, &[
+    drill(raft::ENTRY_CONFLICTS, ELECT_A, &[
         Isolate(C), Slow(A, B), Write(A), WaitMs(110), Isolate(C), Write(A), LONG_WAIT,
     ]),
     // The leader's log grows while an acknowledgment is on its way.
-    drill(Rule::RaftAckCoversLog, ELECT_A, &[Write(A), WaitMs(80), Write(A), SETTLE]),
-    drill(Rule::RaftStoredOnQuorum, ELECT_A, ONE_WRITE),
+    drill(raft::ACK_COVERS_LOG, ELECT_A, &[Write(A), WaitMs(80), Write(A), SETTLE]),
+    drill(raft::STORED_ON_QUORUM, ELECT_A, ONE_WRITE),
 ];
 
 /// `C` misses a write that `A` commits, and `A` is partitioned before it can tell `B`.
@@ -109,15 +122,15 @@ const UNANNOUNCED_COMMIT: Step = OneOf(&[&[Isolate(C), Write(A), WaitForCommit, 
 
 #[rustfmt::skip]
 pub(super) const VOTE: &[Drill] = &[
-    drill(Rule::VoteCommitQuorum, ELECT_A, ONE_WRITE),
-    drill(Rule::VoteNotVotedYet, ELECT_A, RIVAL_CANDIDATES),
-    Drill { is_harmful: false, ..drill(Rule::VoteCandidateTermCurrent, ELECT_A, LATE_VOTE_REQUEST) },
-    drill(Rule::VoteProposalTermCurrent, ELECT_A, DEPOSED_LEADER),
-    drill(Rule::VoteNoValueReported, ELECT_A, &[UNANNOUNCED_COMMIT, Campaign(C), SETTLE]),
+    drill(vote::COMMIT_QUORUM, ELECT_A, ONE_WRITE),
+    drill(vote::NOT_VOTED_YET, ELECT_A, RIVAL_CANDIDATES),
+    Drill { is_harmful: false, ..drill(vote::CANDIDATE_TERM_CURRENT, ELECT_A, LATE_VOTE_REQUEST) },
+    drill(vote::PROPOSAL_TERM_CURRENT, ELECT_A, DEPOSED_LEADER),
+    drill(vote::NO_VALUE_REPORTED, ELECT_A, &[UNANNOUNCED_COMMIT, Campaign(C), SETTLE]),
     // Without a coordinator, two nodes propose values for the same slot.
     Drill {
         mode: Some("leaderless"),
-        ..drill(Rule::VoteSlotUnused, EARLIER_WRITES, &[Write(A), Write(C), SETTLE])
+        ..drill(vote::SLOT_UNUSED, EARLIER_WRITES, &[Write(A), Write(C), SETTLE])
     },
 ];
 
@@ -132,13 +145,13 @@ const RIVAL_PROPOSERS: Script = &[Cut(A, C), Write(A), WaitMs(50), Write(C), SET
 
 #[rustfmt::skip]
 pub(super) const PAXOS: &[Drill] = &[
-    drill(Rule::PaxosPrepareNotOutdated, EARLIER_READS, RIVAL_PROPOSERS),
-    drill(Rule::PaxosAcceptNotOutdated, EARLIER_READS, RIVAL_PROPOSERS),
-    drill(Rule::PaxosPromiseQuorum, EARLIER_READS, &[UNANNOUNCED_COMMIT, Write(C), SETTLE]),
-    drill(Rule::PaxosNoValueReported, EARLIER_READS, &[UNANNOUNCED_COMMIT, Write(C), SETTLE]),
-    drill(Rule::PaxosAcceptQuorum, EARLIER_READS, ONE_WRITE),
+    drill(paxos::PREPARE_NOT_OUTDATED, EARLIER_READS, RIVAL_PROPOSERS),
+    drill(paxos::ACCEPT_NOT_OUTDATED, EARLIER_READS, RIVAL_PROPOSERS),
+    drill(paxos::PROMISE_QUORUM, EARLIER_READS, &[UNANNOUNCED_COMMIT, Write(C), SETTLE]),
+    drill(paxos::NO_VALUE_REPORTED, EARLIER_READS, &[UNANNOUNCED_COMMIT, Write(C), SETTLE]),
+    drill(paxos::ACCEPT_QUORUM, EARLIER_READS, ONE_WRITE),
     // Only `A` accepts its own value. `B` accepts a later one, and then hears of `A`'s.
-    drill(Rule::PaxosReportedBallotHighest, EARLIER_READS, &[
+    drill(paxos::REPORTED_BALLOT_HIGHEST, EARLIER_READS, &[
         Write(A), WaitMs(150), Isolate(A), Write(C), WaitForCommit, Isolate(C), Write(B), LONG_WAIT,
     ]),
 ];
@@ -157,21 +170,21 @@ const READ_WITH_STALE_REPLICA: Script = &[
 
 #[rustfmt::skip]
 pub(super) const REGISTER: &[Drill] = &[
-    drill(Rule::RegisterReadQuorum, EARLIER_WRITES, READ_WITH_STALE_REPLICA),
-    drill(Rule::RegisterOwnValueNewest, EARLIER_WRITES, READ_WITH_STALE_REPLICA),
-    drill(Rule::RegisterWriteQuorum, EARLIER_WRITES, &[
+    drill(register::READ_QUORUM, EARLIER_WRITES, READ_WITH_STALE_REPLICA),
+    drill(register::OWN_VALUE_NEWEST, EARLIER_WRITES, READ_WITH_STALE_REPLICA),
+    drill(register::WRITE_QUORUM, EARLIER_WRITES, &[
         Write(A), SETTLE, OneOf(&[&[], &[Read(B), SETTLE]]),
     ]),
     // `A`'s write reaches `B` after a newer one.
-    drill(Rule::RegisterVersionNewer, EARLIER_WRITES, &[
+    drill(register::VERSION_NEWER, EARLIER_WRITES, &[
         Slow(A, B), Write(A), WaitForCommit, WaitMs(100), Cut(A, C), Write(C), LONG_WAIT,
     ]),
     // A read sees a write that so far has reached only `A`.
-    drill(Rule::RegisterValueOnWriteQuorum, EARLIER_WRITES, &[
+    drill(register::VALUE_ON_WRITE_QUORUM, EARLIER_WRITES, &[
         Write(A), WaitMs(150), Isolate(A), Isolate(C), OneOf(&[&[Read(A)], &[Read(B)]]), SETTLE,
     ]),
     // `B`'s reply to one read reaches `C` during the next, after a write.
-    drill(Rule::RegisterReplyForRequest, EARLIER_WRITES, &[
+    drill(register::REPLY_FOR_REQUEST, EARLIER_WRITES, &[
         Read(C), WaitMs(60), Slow(B, C), WaitMs(100),
         Cut(A, C), Write(A), WaitForCommit, WaitMs(100), Read(C), SETTLE,
     ]),

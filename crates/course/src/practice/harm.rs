@@ -215,7 +215,8 @@ impl Simulation {
 mod tests {
     use quorate_core::op::LogCommand;
     use quorate_protocol_api::params::ParamValue;
-    use quorate_sim::scenario::{Scenario, catalog};
+    use quorate_run::catalog;
+    use quorate_sim::scenario::Scenario;
 
     use super::*;
 

@@ -33,7 +33,6 @@ mod round;
 mod script;
 mod simulation;
 mod topic;
-mod wording;
 
 pub use consequence::{Consequence, Outcome, find_consequence};
 pub use harm::{DecidedValue, Harm};

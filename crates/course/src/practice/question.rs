@@ -6,17 +6,16 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::rules::{
-    DecisionPoint, DecisionRecord, Operand, Rule, RuleOverride, RuleStatus,
+    DecisionPoint, DecisionRecord, Operand, Refusal, Rule, RuleOverride, RuleStatus,
 };
 use quorate_protocol_api::{Input, Protocol};
-use quorate_run::Run;
 use quorate_run::any::AnyProtocol;
+use quorate_run::{Run, registry};
 use quorate_sim::action::{MessageKey, TimedAction};
 use quorate_sim::scenario::{Scenario, permalink};
 use serde::{Deserialize, Serialize};
 
 use super::simulation::{Delivery, MAX_QUESTION_LEAD, Simulation};
-use super::wording;
 
 /// The index of the choice "yes".
 pub(super) const YES: usize = 0;
@@ -33,6 +32,7 @@ pub struct Decision {
     /// The time at which the question is asked. The message is then in flight.
     pub at: Micros,
     pub message: MessageKey,
+    #[serde(deserialize_with = "registry::deserialize_decision_point")]
     pub point: DecisionPoint,
 }
 
@@ -145,7 +145,7 @@ impl Question {
             Endpoint::Client(client) => msg!("endpoint.client", client = client),
         };
         let message = record.message();
-        let mut prompt = wording::prompt(record.point, &sender)?;
+        let mut prompt = (record.point.prompt?)(sender.clone());
         if message.is_empty() {
             // The rules read a tally. Without this remark, a student might add the sender to it.
             prompt = msg!("practice.after_message", prompt = prompt);
@@ -186,12 +186,12 @@ fn choices(delivery: &Delivery, record: &DecisionRecord) -> Option<Vec<Choice>> 
         },
     }];
     for rule in rules {
-        let text = msg!("practice.no", reason = wording::refusal_reason(rule)?);
+        let text = msg!("practice.no", reason = rule.refusal?.reason);
         choices.push(match first_failed {
             Some(_) if failed.contains(&rule) => Choice {
                 text,
                 verdict: Verdict::Correct,
-                explanation: rule.purpose()?.into(),
+                explanation: rule.refusal?.purpose.into(),
                 rules: vec![rule],
                 overrides: Vec::new(),
             },
@@ -205,7 +205,7 @@ fn choices(delivery: &Delivery, record: &DecisionRecord) -> Option<Vec<Choice>> 
             None => Choice {
                 text,
                 verdict: Verdict::Wrong,
-                explanation: msg!("practice.explain.rule_holds", rule = rule.statement()),
+                explanation: msg!("practice.explain.rule_holds", rule = rule.statement),
                 rules: vec![rule],
                 overrides: delivery
                     .step
@@ -217,7 +217,7 @@ fn choices(delivery: &Delivery, record: &DecisionRecord) -> Option<Vec<Choice>> 
 }
 
 fn explain_refusal(rule: Rule) -> Option<LocalizedMsg> {
-    let (reason, purpose) = (wording::refusal_reason(rule)?, rule.purpose()?);
+    let Refusal { reason, purpose } = rule.refusal?;
     Some(msg!(
         "practice.explain.no",
         reason = reason,
@@ -254,23 +254,8 @@ impl Delivery {
         if refusal.is_some() || self.is_background(protocol) {
             return refusal;
         }
-        self.records().rfind(|record| !is_bookkeeping(record.point))
+        self.records().rfind(|record| !record.point.is_routine)
     }
-}
-
-/// Returns whether the decision point only files a reply, which is unremarkable unless it fails.
-fn is_bookkeeping(point: DecisionPoint) -> bool {
-    matches!(
-        point,
-        DecisionPoint::RaftCountVote
-            | DecisionPoint::RaftCountAck
-            | DecisionPoint::RaftMatchLastEntry
-            | DecisionPoint::PaxosCountPromise
-            | DecisionPoint::PaxosCountAccepted
-            | DecisionPoint::VoteCountVote
-            | DecisionPoint::VoteCountSupporter
-            | DecisionPoint::RegisterCountReply
-    )
 }
 
 /// Returns whether a student can play a node of this run's protocol.

@@ -9,8 +9,9 @@ use std::ops::RangeInclusive;
 use quorate_core::ids::Micros;
 use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::rules::Rule;
+use quorate_run::{catalog, registry};
 use quorate_sim::rng::{KeyedRng, RngPurpose};
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_sim::scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
 use super::consequence::{Consequence, HarmSearch, SIMPLE_CONTINUATIONS};
@@ -50,6 +51,7 @@ pub struct QuestionRequest {
     pub nodes: u8,
     /// The rules that the student last got wrong, most recent first. Up to two questions of the
     /// round repeat them. Rules that the topic does not ask about are ignored.
+    #[serde(deserialize_with = "registry::deserialize_rules")]
     pub missed: Vec<Rule>,
 }
 
@@ -207,13 +209,13 @@ impl DrillRun {
     }
 
     /// Returns the decision in a scenario that has no actions after it.
-    fn decision(&self, delivery: &Delivery, rule: Rule) -> Decision {
+    fn decision(&self, delivery: &Delivery, drill: &Drill) -> Decision {
         let mut scenario = self.scenario.clone();
         let actions = self.end.schedule.iter();
         scenario
             .schedule
             .extend(actions.filter(|entry| entry.at <= delivery.ask_at));
-        Decision::new(&scenario, delivery, rule.decision_point())
+        Decision::new(&scenario, delivery, drill.point())
     }
 }
 
@@ -224,7 +226,7 @@ fn find_no_question(
     rng: &mut KeyedRng,
 ) -> Option<PreparedQuestion> {
     let run = DrillRun::simulate(request, drill, rng);
-    let point = drill.rule.decision_point();
+    let point = drill.point();
     let fails = |delivery: &Delivery| {
         let record = delivery.record(point);
         record.is_some_and(|record| record.failed_rules().contains(&drill.rule))
@@ -243,7 +245,7 @@ fn find_no_question(
         consequences.push((YES, search.run(SIMPLE_CONTINUATIONS)?));
     }
     Some(PreparedQuestion {
-        decision: run.decision(&delivery, drill.rule),
+        decision: run.decision(&delivery, drill),
         consequences,
     })
 }
@@ -258,13 +260,13 @@ fn find_yes_question(
     let drills = request.topic.drills();
     let run = DrillRun::simulate(request, &drills[random_index(drills.len(), rng)], rng);
     let says_yes = |delivery: &Delivery| {
-        let record = delivery.record(drill.rule.decision_point());
+        let record = delivery.record(drill.point());
         record.is_some_and(|record| record.answer() == Some(true))
             && !delivery.is_background(&run.start.world.protocol)
     };
     let delivery = pick(run.deliveries().filter(says_yes).collect(), rng)?;
     Some(PreparedQuestion {
-        decision: run.decision(&delivery, drill.rule),
+        decision: run.decision(&delivery, drill),
         consequences: Vec::new(),
     })
 }

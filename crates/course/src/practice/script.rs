@@ -4,8 +4,8 @@ use quorate_check::history::ClientOperation;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::Protocol;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::view_model::NodeStatus;
 use quorate_sim::action::{Action, LinkOverride};
 use quorate_sim::rng::KeyedRng;
 

@@ -57,7 +57,7 @@ impl Topic {
     /// Returns the rules that this topic's rounds ask about.
     pub fn rules(self) -> Vec<Rule> {
         let mut rules: Vec<Rule> = self.drills().iter().map(|drill| drill.rule).collect();
-        rules.sort();
+        rules.sort_by_key(|rule| rule.name);
         rules.dedup();
         rules
     }

@@ -11,7 +11,8 @@ use quorate_content::bundle::{self, Bundled};
 use quorate_core::ids::{ClientId, Micros};
 use quorate_core::localized::LocalizedString;
 use quorate_core::op::Command;
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_run::catalog;
+use quorate_sim::scenario::Scenario;
 use serde::Deserialize;
 
 use crate::lesson::StepIndex;

@@ -8,12 +8,12 @@ use quorate_core::op::{Command, Key};
 use quorate_course::formulas::chains::{double_spend, selfish_mining};
 use quorate_protocol_api::Protocol;
 use quorate_protocols::nakamoto::{Attack, Block, Nakamoto};
-use quorate_run::open;
+use quorate_run::{catalog, open};
 use quorate_sim::action::Action;
 use quorate_sim::delay::Delay;
 use quorate_sim::observer::NoopObserver;
+use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::parse::scenario_file;
-use quorate_sim::scenario::{Scenario, catalog};
 use quorate_sim::world::World;
 
 const ATTACKER: NodeId = NodeId(4);

@@ -4,8 +4,7 @@
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_course::lesson::StepIndex;
 use quorate_run::view_model::{QuorumState, QuorumVoteCount};
-use quorate_run::{Run, open};
-use quorate_sim::scenario::catalog;
+use quorate_run::{Run, catalog, open};
 
 /// Builds a set from 1-based node labels.
 fn nodes(ids: &[u8]) -> NodeSet {

@@ -1,134 +1,93 @@
-//! The decision points of all protocols, and the rules that make up each of them.
+//! Decision points, which group a protocol's rules by the question that they answer.
+
+use std::fmt;
 
 use quorate_core::i18n::TextKey;
-use quorate_core::key;
-use serde::{Deserialize, Serialize};
+use quorate_core::localized::LocalizedMsg;
+use serde::{Serialize, Serializer};
 
 use super::Rule;
 
-/// Defines [`DecisionPoint`] from rows of the form `Name: protocol id, title key, [rules];`. A row
-/// may end in `then` and the points that the handler goes on to if the answer is yes.
-macro_rules! define_decision_points {
-    ($($name:ident: $protocol:literal, $title:literal, [$($rule:ident),+] $(, then $($next:ident),+)?;)*) => {
-        /// A yes-or-no question that a handler answers. The answer is yes if all its rules hold.
-        #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize, Deserialize)]
-        #[serde(rename_all = "snake_case")]
-        pub enum DecisionPoint { $($name),* }
+/// A yes-or-no question that a handler answers. The answer is yes if all its rules hold.
+///
+/// It is created by [`decision_point!`](crate::decision_point), and compared and serialized by name.
+#[derive(Clone, Copy)]
+pub struct DecisionPoint {
+    pub name: &'static str,
+    /// Text key of the question.
+    pub title: TextKey,
+    /// The rules in the order in which the handler checks them.
+    pub rules: &'static [Rule],
+    /// The points that the handler reaches only if the answer to this one is yes.
+    pub dependents: &'static [DecisionPoint],
+    /// Words the question for a student who plays the node, given the sender of the message. `None`
+    /// if the point's rules cannot be overridden.
+    pub prompt: Option<fn(LocalizedMsg) -> LocalizedMsg>,
+    /// The point only files a reply, which is unremarkable unless the answer is no.
+    pub is_routine: bool,
+}
 
-        impl DecisionPoint {
-            pub const ALL: &[DecisionPoint] = &[$(DecisionPoint::$name),*];
-
-            /// Returns the id that scenarios use for the point's protocol.
-            pub fn protocol_id(self) -> &'static str {
-                match self { $(DecisionPoint::$name => $protocol),* }
-            }
-
-            /// Returns the text key of the question.
-            pub fn title(self) -> TextKey {
-                match self { $(DecisionPoint::$name => key!($title)),* }
-            }
-
-            /// Returns the rules in the order in which the handler checks them.
-            pub fn rules(self) -> &'static [Rule] {
-                match self { $(DecisionPoint::$name => &[$(Rule::$rule),+]),* }
-            }
-
-            /// Returns the points that the handler reaches only if the answer to this one is yes.
-            pub(super) fn dependents(self) -> &'static [DecisionPoint] {
-                match self { $(DecisionPoint::$name => &[$($(DecisionPoint::$next),+)?]),* }
-            }
+/// `decision_point!(raft_commit, [A, B])` creates a [`DecisionPoint`] with the rules `A` and `B`
+/// and the text key `decision.raft_commit`.
+#[macro_export]
+macro_rules! decision_point {
+    ($name:ident, $rules:expr $(,)?) => {
+        $crate::rules::DecisionPoint {
+            name: stringify!($name),
+            title: quorate_core::key!(concat!("decision.", stringify!($name))),
+            rules: &$rules,
+            dependents: &[],
+            prompt: None,
+            is_routine: false,
         }
     };
 }
 
-define_decision_points! {
-    RaftAdvanceTerm: "raft", "decision.raft_advance_term",
-        [RaftLaterTerm];
-    RaftGrantVote: "raft", "decision.raft_grant_vote",
-        [RaftCandidateTermCurrent, RaftNotVotedYet, RaftLogUpToDate, RaftNoLiveLeader];
-    RaftCountVote: "raft", "decision.raft_count_vote",
-        [RaftVoteTermCurrent, RaftVoteGranted];
-    RaftBecomeLeader: "raft", "decision.raft_become_leader",
-        [RaftVoteQuorum];
-    RaftServeRequest: "raft", "decision.raft_serve_request",
-        [RaftIsLeader], then RaftCommit;
-    RaftAcceptEntries: "raft", "decision.raft_accept_entries",
-        [RaftLeaderTermCurrent, RaftPrevLogMatches], then RaftTruncateLog, RaftFollowCommit;
-    RaftTruncateLog: "raft", "decision.raft_truncate_log",
-        [RaftEntryConflicts];
-    RaftFollowCommit: "raft", "decision.raft_follow_commit",
-        [RaftLeaderCommitAhead];
-    RaftCountAck: "raft", "decision.raft_count_ack",
-        [RaftAckTermCurrent], then RaftMatchLastEntry, RaftCommit;
-    RaftMatchLastEntry: "raft", "decision.raft_match_last_entry",
-        [RaftAckCoversLog];
-    RaftCommit: "raft", "decision.raft_commit",
-        [RaftStoredOnQuorum, RaftEntryFromCurrentTerm];
-    PaxosReportChosen: "paxos", "decision.paxos_report_chosen",
-        [PaxosAlreadyChosen];
-    PaxosPromise: "paxos", "decision.paxos_promise",
-        [PaxosPrepareNotOutdated];
-    PaxosCountPromise: "paxos", "decision.paxos_count_promise",
-        [PaxosPromiseForBallot], then PaxosAdoptValue, PaxosStartPhase2, PaxosProposeOwnValue;
-    PaxosAdoptValue: "paxos", "decision.paxos_adopt_value",
-        [PaxosReportedBallotHighest];
-    PaxosStartPhase2: "paxos", "decision.paxos_start_phase2",
-        [PaxosPromiseQuorum], then PaxosProposeOwnValue;
-    PaxosProposeOwnValue: "paxos", "decision.paxos_propose_own_value",
-        [PaxosNoValueReported];
-    PaxosAccept: "paxos", "decision.paxos_accept",
-        [PaxosAcceptNotOutdated];
-    PaxosCountAccepted: "paxos", "decision.paxos_count_accepted",
-        [PaxosAcceptedForBallot], then PaxosChoose;
-    PaxosChoose: "paxos", "decision.paxos_choose",
-        [PaxosAcceptQuorum];
-    PaxosFollowLeader: "paxos", "decision.paxos_follow_leader",
-        [PaxosLeaderNotOutdated];
-    VoteAcceptProposal: "vote", "decision.vote_accept_proposal",
-        [VoteProposalTermCurrent];
-    VoteCastVote: "vote", "decision.vote_cast_vote",
-        [VoteSlotUnused];
-    VoteCountVote: "vote", "decision.vote_count_vote",
-        [VoteReplyTermCurrent], then VoteCommit;
-    VoteCommit: "vote", "decision.vote_commit",
-        [VoteCommitQuorum];
-    VoteFollowCoordinator: "vote", "decision.vote_follow_coordinator",
-        [VoteCoordinatorTermCurrent];
-    VoteElectCandidate: "vote", "decision.vote_elect_candidate",
-        [VoteCandidateTermCurrent, VoteNotVotedYet];
-    VoteCountSupporter: "vote", "decision.vote_count_supporter",
-        [VoteSupportTermCurrent], then VoteBecomeCoordinator, VoteStartFresh;
-    VoteBecomeCoordinator: "vote", "decision.vote_become_coordinator",
-        [VoteElectionQuorum], then VoteStartFresh;
-    VoteStartFresh: "vote", "decision.vote_start_fresh",
-        [VoteNoValueReported];
-    RegisterStoreValue: "register", "decision.register_store_value",
-        [RegisterVersionNewer];
-    RegisterCountReply: "register", "decision.register_count_reply",
-        [RegisterReplyForRequest];
-    RegisterEndQuery: "register", "decision.register_end_query",
-        [RegisterReadQuorum];
-    RegisterUseOwnValue: "register", "decision.register_use_own_value",
-        [RegisterOwnValueNewest];
-    RegisterSkipWriteBack: "register", "decision.register_skip_write_back",
-        [RegisterValueOnWriteQuorum];
-    RegisterEndStore: "register", "decision.register_end_store",
-        [RegisterWriteQuorum];
-    PbftAcceptPrePrepare: "pbft", "decision.pbft_accept_pre_prepare",
-        [PbftInView, PbftFromPrimary, PbftSequenceNumberUnused, PbftBelowHighWaterMark], then PbftPrepared, PbftCommitted;
-    PbftPrepared: "pbft", "decision.pbft_prepared",
-        [PbftPrepareQuorum], then PbftCommitted;
-    PbftCommitted: "pbft", "decision.pbft_committed",
-        [PbftCommitQuorum];
-    PbftJoinViewChange: "pbft", "decision.pbft_join_view_change",
-        [PbftHonestReplicaAhead];
-    PbftEnterView: "pbft", "decision.pbft_enter_view",
-        [PbftViewNotEntered, PbftViewChangeQuorum, PbftCheckpointReached];
-}
-
 impl DecisionPoint {
+    /// Sets [`Self::dependents`].
+    pub const fn then(self, dependents: &'static [DecisionPoint]) -> DecisionPoint {
+        DecisionPoint { dependents, ..self }
+    }
+
+    /// Sets [`Self::prompt`].
+    pub const fn ask(mut self, prompt: fn(LocalizedMsg) -> LocalizedMsg) -> DecisionPoint {
+        self.prompt = Some(prompt);
+        self
+    }
+
+    /// Sets [`Self::is_routine`].
+    pub const fn routine(mut self) -> DecisionPoint {
+        self.is_routine = true;
+        self
+    }
+
+    /// Returns the point's rule with the given name.
+    pub fn rule(self, name: &str) -> Option<Rule> {
+        self.rules.iter().copied().find(|rule| rule.name == name)
+    }
+
     /// Returns whether the point's rules can be overridden. The other points are only shown.
     pub fn can_override(self) -> bool {
-        self.rules().iter().all(|rule| rule.can_override())
+        self.rules.iter().all(|rule| rule.can_override())
+    }
+}
+
+impl PartialEq for DecisionPoint {
+    fn eq(&self, other: &DecisionPoint) -> bool {
+        self.name == other.name
+    }
+}
+
+impl Eq for DecisionPoint {}
+
+impl fmt::Debug for DecisionPoint {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(self.name)
+    }
+}
+
+impl Serialize for DecisionPoint {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_str(self.name)
     }
 }

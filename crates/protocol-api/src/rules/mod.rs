@@ -6,9 +6,9 @@
 //!   has failed, so that all reasons for a refusal are known.
 //! - A [`RuleOverride`] forces the outcome of a rule in one step, to show the effect of a mistake.
 //!
-//! Each protocol evaluates its rules in its own `rules` module with the `check!` macro. In an
-//! ordinary step, that costs one branch. Only an outbox created by [`Outbox::recording`] applies
-//! overrides and collects a [`DecisionRecord`] for each point.
+//! Each protocol defines its rules in its own `rules` module, and evaluates them with the `check!`
+//! macro. In an ordinary step, that costs one branch. Only an outbox created by
+//! [`Outbox::recording`] applies overrides and collects a [`DecisionRecord`] for each point.
 
 mod decision_point;
 mod record;
@@ -18,7 +18,7 @@ use crate::{Outbox, Protocol};
 pub use decision_point::DecisionPoint;
 pub use record::{DecisionRecord, Operand, RuleCheck, RuleStatus};
 pub use record::{nodes_label, quorum_label};
-pub use rule::Rule;
+pub use rule::{Refusal, Rule, RuleName};
 
 /// Forces the outcome of a rule the first time that a step checks it.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -49,7 +49,7 @@ macro_rules! check {
         match &mut $out.recorder {
             None => status != $crate::rules::RuleStatus::Failed,
             Some(recorder) => recorder.record($crate::rules::RuleCheck {
-                rule: $crate::rules::Rule::$rule,
+                rule: $rule,
                 holds,
                 status,
                 state: vec![$($crate::rules::Operand::new($state_name, $state)),*],
@@ -60,8 +60,9 @@ macro_rules! check {
 }
 
 /// Applies the overrides of one step and collects the rules that it checks.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub struct RuleRecorder {
+    points: &'static [DecisionPoint],
     /// The overrides that have not been applied yet.
     overrides: Vec<RuleOverride>,
     decisions: Vec<DecisionRecord>,
@@ -82,7 +83,11 @@ impl RuleRecorder {
         self.overrides.retain(|forced| forced.rule != rule);
         let outcome = check.outcome() == Some(true);
 
-        let point = rule.decision_point();
+        let point = *self
+            .points
+            .iter()
+            .find(|point| point.rules.contains(&rule))
+            .expect("a protocol lists the decision point of every rule that it checks");
         match self.decisions.last_mut() {
             Some(last) if last.point == point && !last.has_checked(rule) => last.checks.push(check),
             _ => {
@@ -101,11 +106,12 @@ impl RuleRecorder {
 impl<P: Protocol> Outbox<P> {
     /// Returns an outbox for one step that applies `overrides` and records the rules checked. Of
     /// several overrides of the same rule, the last one counts.
-    pub fn recording(overrides: &[RuleOverride]) -> Outbox<P> {
+    pub fn recording(protocol: &P, overrides: &[RuleOverride]) -> Outbox<P> {
         let overrides = overrides.iter().filter(|forced| forced.rule.can_override());
         Outbox {
             outputs: Vec::new(),
             recorder: Some(Box::new(RuleRecorder {
+                points: protocol.decision_points(),
                 overrides: overrides.copied().collect(),
                 decisions: Vec::new(),
             })),
@@ -120,7 +126,7 @@ impl<P: Protocol> Outbox<P> {
         if let Some(last) = decisions.last()
             && last.answer() == Some(false)
         {
-            let skipped = last.point.dependents().iter().copied();
+            let skipped = last.point.dependents.iter().copied();
             decisions.extend(skipped.map(DecisionRecord::not_reached));
         }
         decisions

@@ -55,7 +55,7 @@ pub struct Operand {
 
 impl DecisionRecord {
     pub(super) fn not_reached(point: DecisionPoint) -> DecisionRecord {
-        let checks = point.rules().iter().map(|&rule| RuleCheck {
+        let checks = point.rules.iter().map(|&rule| RuleCheck {
             rule,
             holds: false,
             status: RuleStatus::NotReached,

@@ -4,11 +4,11 @@ use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::op::Command;
 
-use super::NodeStatus;
 use super::input::NodeSnapshot;
 use super::node::describe_body;
 use crate::MessageBody;
 use crate::fields::{InspectorField, ListFields};
+use crate::host::NodeStatus;
 use crate::inspect::Inspect;
 
 /// The variables of a node.

@@ -3,7 +3,7 @@
 use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
 
-use super::NodeStatus;
+use crate::host::NodeStatus;
 use crate::{LastDecision, Protocol};
 
 /// The node states, connectivity and in-flight messages at one point in time.

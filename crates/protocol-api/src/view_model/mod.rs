@@ -7,6 +7,7 @@ mod idle_summary;
 pub mod input;
 pub mod node;
 pub mod phases;
+mod property;
 pub mod summary;
 pub mod tally;
 
@@ -17,10 +18,12 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use serde::{Deserialize, Serialize};
 
+use crate::budget::BudgetKind;
 use crate::intersection::QuorumIntersection;
 use crate::params::{ParamSpec, Params};
-use crate::{PropertyId, PropertyKind, Slot};
+use crate::{PropertyId, Slot};
 use phases::PhaseChartState;
+pub use property::PropertyInfo;
 pub use tally::Tally;
 
 /// The meaning of a color. The UI also conveys it through shape, text or pattern.
@@ -51,14 +54,6 @@ impl SemanticColor {
     pub fn is_round_in_progress(self) -> bool {
         self == SemanticColor::Pending
     }
-}
-
-/// Whether a node is running.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Hash)]
-pub enum NodeStatus {
-    Up,
-    Paused,
-    Down,
 }
 
 /// The display data of a node.
@@ -188,37 +183,8 @@ pub struct SafetyRule {
     pub hint: TextKey,
     /// The properties that disabling the rule can violate.
     pub violates: &'static [PropertyId],
-}
-
-/// A property that a protocol lists and the monitor reports on. See the constants in
-/// `inspect`.
-#[derive(Clone, Copy, PartialEq, Debug)]
-#[non_exhaustive]
-pub struct PropertyInfo {
-    pub id: PropertyId,
-    /// Whether the protocol guarantees the property with its current parameters. If not, a
-    /// violation is shown but does not count as a failure.
-    pub guaranteed: bool,
-    pub name: TextKey,
-    /// Text key of a sentence that explains the property.
-    pub hint: TextKey,
-}
-
-impl PropertyInfo {
-    /// Returns the same property under the name and explanation that a protocol gives it.
-    pub fn renamed(self, name: TextKey, hint: TextKey) -> PropertyInfo {
-        PropertyInfo { name, hint, ..self }
-    }
-
-    /// Returns the same property, guaranteed only if `guaranteed` is true.
-    pub fn guaranteed_if(self, guaranteed: bool) -> PropertyInfo {
-        PropertyInfo { guaranteed, ..self }
-    }
-
-    /// Returns whether this is a safety property that the protocol guarantees.
-    pub fn is_invariant(&self) -> bool {
-        self.guaranteed && self.id.kind() == PropertyKind::Always
-    }
+    /// The smallest budgets with which the model checker finds such a violation.
+    pub min_budgets: &'static [(BudgetKind, u8)],
 }
 
 /// The metadata of a configured protocol, for menus, forms and explanatory text.

@@ -7,9 +7,8 @@ use quorate_core::op::{AdminCommand, Command, Key, Response};
 
 use super::input::{ClusterSnapshot, Payload};
 use super::tally::Tally;
-use super::{
-    LogEntryView, LogViewModel, MessageViewModel, NodeStatus, NodeViewModel, SemanticColor,
-};
+use super::{LogEntryView, LogViewModel, MessageViewModel, NodeViewModel, SemanticColor};
+use crate::host::NodeStatus;
 use crate::inspect::{Inspect, LogView, MessageReport, VoteCount};
 use crate::{MessageBody, Slot, message_report};
 

@@ -1,14 +1,13 @@
 //! Parameters, metadata and view model of Bracha's reliable broadcast.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::LogCommand;
 use quorate_core::{key, msg};
+use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::extensions::DecisionLabels;
-use quorate_protocol_api::inspect::{
-    AGREEMENT, BACKGROUND, DECISION_DURABILITY, Inspect, MessageReport, NodeReport,
-    REPLICAS_CONVERGE, SOME_VALUE_COMMITTED, VoteCount,
-};
+use quorate_protocol_api::inspect::{BACKGROUND, Inspect, MessageReport, NodeReport, VoteCount};
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
@@ -18,6 +17,11 @@ use quorate_protocol_api::{
 };
 
 use super::{Bracha, Defects, Durable, Instance, Message, Timer, VoteKind};
+
+pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
+    keywords: "Bracha, Echo, Ready, Byzantine 拜占庭",
+    ..ProtocolDefinition::new("broadcast", key!("broadcast.name"))
+};
 
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<Bracha, ParamError> {
@@ -68,18 +72,6 @@ impl Inspect for Bracha {
                 key!("broadcast.simplified.byzantine"),
             ],
             phases: PHASES.to_vec(),
-            properties: vec![
-                AGREEMENT.renamed(
-                    key!("broadcast.property.consistency"),
-                    key!("broadcast.property.consistency.hint"),
-                ),
-                DECISION_DURABILITY,
-                REPLICAS_CONVERGE.renamed(
-                    key!("broadcast.property.totality"),
-                    key!("broadcast.property.totality.hint"),
-                ),
-                SOME_VALUE_COMMITTED,
-            ],
             supports_read: false,
             has_leader: false,
             intersections: vec![QuorumIntersection {
@@ -87,12 +79,26 @@ impl Inspect for Bracha {
                 ..QuorumIntersection::for_votes(self.quorum(), self.size())
             }],
             commit_quorum_size: self.quorum(),
-            ..protocol_info!(broadcast)
+            ..protocol_info!(self, broadcast)
         }
     }
 
     fn labels(&self) -> &dyn DecisionLabels {
         self
+    }
+
+    fn property_text(&self, id: PropertyId) -> Option<(TextKey, TextKey)> {
+        match id {
+            PropertyId::Agreement => Some((
+                key!("broadcast.property.consistency"),
+                key!("broadcast.property.consistency.hint"),
+            )),
+            PropertyId::ReplicasConverge => Some((
+                key!("broadcast.property.totality"),
+                key!("broadcast.property.totality.hint"),
+            )),
+            _ => None,
+        }
     }
 
     fn describe_node(

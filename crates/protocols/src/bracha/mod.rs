@@ -29,11 +29,12 @@ use std::collections::BTreeMap;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::{
-    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, TimerDuration,
+    Capabilities, Input, Outbox, Property, PropertyId, Protocol, ProtocolEvent, Slot, SlotContent,
+    State, TimerDuration,
 };
 
 use crate::StepContext;
-pub use inspect::build;
+pub use inspect::{DEFINITION, build};
 
 /// The configuration of a reliable broadcast cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -161,6 +162,15 @@ impl Protocol for Bracha {
 
     fn size(&self) -> u8 {
         3 * self.f + u8::from(!self.defects.too_few_nodes)
+    }
+
+    fn properties(&self) -> Vec<Property> {
+        vec![
+            PropertyId::Agreement.guaranteed(),
+            PropertyId::DecisionDurability.guaranteed(),
+            PropertyId::ReplicasConverge.guaranteed(),
+            PropertyId::SomeValueCommitted.guaranteed(),
+        ]
     }
 
     fn capabilities(&self) -> Capabilities {

@@ -1,18 +1,24 @@
 //! Parameters, metadata and view model of the fenced lock.
 
-use quorate_core::ids::NodeId;
+use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{RequestId, Response};
 use quorate_core::{key, msg};
-use quorate_protocol_api::inspect::{
-    Inspect, MessageReport, NO_STALE_TOKEN_WRITE, NodeReport, SOME_VALUE_COMMITTED,
-};
+use quorate_protocol_api::definition::ProtocolDefinition;
+use quorate_protocol_api::inspect::{Inspect, MessageReport, NodeReport};
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
 use quorate_protocol_api::{PropertyId, message_report, param, phase, protocol_info, rule};
 
 use super::{Durable, FencedLock, Message, Timer, Volatile};
+
+pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
+    keywords: "distributed lock, lease, fencing token 分布式锁 租约 防护令牌",
+    // The protocol recovers from a failure without a client retry, but takes its time.
+    sandbox_client_timeout: Some(Micros::from_millis(6_000)),
+    ..ProtocolDefinition::new("lock", key!("lock.name"))
+};
 
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<FencedLock, ParamError> {
@@ -47,10 +53,9 @@ impl Inspect for FencedLock {
                 key!("lock.simplified.reads"),
             ],
             phases: PHASES.to_vec(),
-            properties: vec![NO_STALE_TOKEN_WRITE, SOME_VALUE_COMMITTED],
             supports_read: false,
             has_leader: false,
-            ..protocol_info!(lock)
+            ..protocol_info!(self, lock)
         }
     }
 

@@ -16,13 +16,13 @@ mod inspect;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::{
-    Input, InvariantViolation, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State,
-    TimerDuration,
+    Input, InvariantViolation, Outbox, Property, PropertyId, Protocol, ProtocolEvent, Slot,
+    SlotContent, State, TimerDuration,
 };
 
 use crate::StepContext;
 use crate::common::state_machine::KvStateMachine;
-pub use inspect::build;
+pub use inspect::{DEFINITION, build};
 
 /// The configuration of the workers, the lock service and the store.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -113,6 +113,13 @@ impl Protocol for FencedLock {
 
     fn size(&self) -> u8 {
         self.workers + 2
+    }
+
+    fn properties(&self) -> Vec<Property> {
+        vec![
+            PropertyId::NoStaleTokenWrite.guaranteed(),
+            PropertyId::SomeValueCommitted.guaranteed(),
+        ]
     }
 
     fn initial_durable(&self) -> Durable {

@@ -3,10 +3,10 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
+use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::extensions::{DecisionLabels, LogIndexLabels};
 use quorate_protocol_api::inspect::{
-    AGREEMENT, BACKGROUND, DECISION_DURABILITY, ELECTION_SAFETY, Inspect, LogView, MessageReport,
-    NodeReport, SOME_VALUE_COMMITTED, VoteCount,
+    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, VoteCount,
 };
 use quorate_protocol_api::param_reader::{ParamReader, SESSIONS};
 use quorate_protocol_api::params::ParamError;
@@ -18,6 +18,12 @@ use crate::common::log::{command_label, replicas_of};
 
 const SAFETY_PROPERTIES: &[PropertyId] = &[PropertyId::Agreement, PropertyId::DecisionDurability];
 
+pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
+    keywords: "Kafka, ISR, high watermark, min.insync.replicas, acks, unclean leader election \
+        高水位",
+    ..ProtocolDefinition::new("kafka_isr", key!("kafka_isr.name"))
+};
+
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<KafkaIsr, ParamError> {
     let nodes = reader.node_count(param!(kafka_isr, nodes), 1..=15, 3)?;
@@ -26,10 +32,14 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<KafkaIsr, ParamError> {
     let max_lag = reader.duration(param!(kafka_isr, max_lag_ms), 500..=60_000, 2_000)?;
     let sessions = reader.switch(SESSIONS, true)?;
     let defects = Defects {
-        unclean_election: reader
-            .rule_disabled(rule!(kafka_isr, unclean_election), SAFETY_PROPERTIES),
+        // A follower must be removed from the ISR, and then its leader must time out.
+        unclean_election: reader.rule_disabled(
+            rule!(kafka_isr, unclean_election, Timeout = 4),
+            SAFETY_PROPERTIES,
+        ),
+        // Takes two leader changes: the third leader loses the first one's writes.
         truncate_to_high_watermark: reader.rule_disabled(
-            rule!(kafka_isr, truncate_to_high_watermark),
+            rule!(kafka_isr, truncate_to_high_watermark, Timeout = 2),
             SAFETY_PROPERTIES,
         ),
         rejoin_at_high_watermark: reader.rule_disabled(
@@ -70,15 +80,9 @@ impl Inspect for KafkaIsr {
                 key!("settings.crash_faults_only"),
             ],
             phases: PHASES.to_vec(),
-            properties: vec![
-                ELECTION_SAFETY,
-                AGREEMENT,
-                DECISION_DURABILITY,
-                SOME_VALUE_COMMITTED,
-            ],
             supports_append: true,
             term_name: key!("term_name.epoch"),
-            ..protocol_info!(kafka_isr)
+            ..protocol_info!(self, kafka_isr)
         }
     }
 

@@ -28,13 +28,14 @@ mod replication;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::{
-    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, TimerDuration,
+    Capabilities, Input, Outbox, Property, PropertyId, Protocol, ProtocolEvent, Slot, SlotContent,
+    State, TimerDuration,
 };
 
 use crate::StepContext;
 use crate::common::log::{Entry, Log, Snapshot};
 use crate::common::state_machine::KvStateMachine;
-pub use inspect::build;
+pub use inspect::{DEFINITION, build};
 
 /// The configuration of a Kafka partition.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -210,6 +211,15 @@ impl Protocol for KafkaIsr {
 
     fn size(&self) -> u8 {
         self.nodes + 1
+    }
+
+    fn properties(&self) -> Vec<Property> {
+        vec![
+            PropertyId::ElectionSafety.guaranteed(),
+            PropertyId::Agreement.guaranteed(),
+            PropertyId::DecisionDurability.guaranteed(),
+            PropertyId::SomeValueCommitted.guaranteed(),
+        ]
     }
 
     fn capabilities(&self) -> Capabilities {

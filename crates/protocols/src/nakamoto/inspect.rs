@@ -5,11 +5,9 @@ use std::rc::Rc;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
+use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::extensions::{ChainView, DecisionLabels};
-use quorate_protocol_api::inspect::{
-    AGREEMENT, DECISION_DURABILITY, Inspect, LogView, MessageReport, NO_DOUBLE_SPEND, NodeReport,
-    PAYMENT_FINALITY, REPLICAS_CONVERGE, SOME_VALUE_COMMITTED, VoteCount,
-};
+use quorate_protocol_api::inspect::{Inspect, LogView, MessageReport, NodeReport, VoteCount};
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
@@ -22,6 +20,14 @@ use quorate_protocol_api::{
 
 use super::finality::EPOCH_LENGTH;
 use super::{Attack, Block, Durable, Message, Nakamoto, Payment, Timer, Volatile};
+
+pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
+    keywords: "Nakamoto consensus, Bitcoin, proof of work, longest chain, Casper, finality \
+        比特币 工作量证明 最长链",
+    // Long enough to mine the blocks that confirm a payment.
+    sandbox_client_timeout: Some(Micros::from_millis(15_000)),
+    ..ProtocolDefinition::new("blockchain", key!("blockchain.name"))
+};
 
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<Nakamoto, ParamError> {
@@ -85,23 +91,6 @@ impl Inspect for Nakamoto {
     type VoteSubject = Rc<Block>;
 
     fn info(&self) -> ProtocolInfo {
-        let is_final = self.finality && !self.inactivity_leak;
-        // An attacker that mines in private does not announce its public chain. If only that chain
-        // has the latest justified checkpoint, the attacker never adopts the honest one.
-        let may_diverge = self.finality && self.attack == Attack::DoubleSpend;
-        let mut properties = vec![
-            NO_DOUBLE_SPEND,
-            PAYMENT_FINALITY.guaranteed_if(is_final),
-            REPLICAS_CONVERGE.guaranteed_if(!may_diverge),
-            SOME_VALUE_COMMITTED,
-        ];
-        let confirm_phase = phase!(blockchain, bury);
-        if self.finality {
-            properties.extend([
-                AGREEMENT.guaranteed_if(is_final),
-                DECISION_DURABILITY.guaranteed_if(is_final),
-            ]);
-        }
         // Quorum intersection applies only with finality.
         let votes = || QuorumIntersection::for_votes(self.quorum(), self.nodes);
         ProtocolInfo {
@@ -115,16 +104,15 @@ impl Inspect for Nakamoto {
             phases: vec![
                 Phase::REQUEST,
                 phase!(blockchain, find),
-                confirm_phase,
+                phase!(blockchain, bury),
                 Phase::ANSWER,
             ],
-            properties,
             response_deadline: Micros::from_millis(60_000)
                 .max(self.capabilities().max_response_time),
             has_leader: false,
             intersections: self.finality.then(votes).into_iter().collect(),
             commit_quorum_size: self.quorum(),
-            ..protocol_info!(blockchain)
+            ..protocol_info!(self, blockchain)
         }
     }
 

@@ -26,14 +26,14 @@ use std::rc::Rc;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::{
-    Capabilities, Input, InvariantViolation, Outbox, Protocol, ProtocolEvent, Slot, SlotContent,
-    State, TimerDuration,
+    Capabilities, Input, InvariantViolation, Outbox, Property, PropertyId, Protocol, ProtocolEvent,
+    Slot, SlotContent, State, TimerDuration,
 };
 
 use crate::StepContext;
 pub use attack::{Attack, PrivateFork};
 pub use block::{Block, Payment};
-pub use inspect::build;
+pub use inspect::{DEFINITION, build};
 
 /// The configuration of a proof-of-work network.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -140,6 +140,26 @@ impl Protocol for Nakamoto {
 
     fn size(&self) -> u8 {
         self.nodes
+    }
+
+    fn properties(&self) -> Vec<Property> {
+        let is_final = self.finality && !self.inactivity_leak;
+        // An attacker that mines in private does not announce its public chain. If only that chain
+        // has the latest justified checkpoint, the attacker never adopts the honest one.
+        let may_diverge = self.finality && self.attack == Attack::DoubleSpend;
+        let mut properties = vec![
+            PropertyId::NoDoubleSpend.guaranteed(),
+            PropertyId::PaymentFinality.guaranteed_if(is_final),
+            PropertyId::ReplicasConverge.guaranteed_if(!may_diverge),
+            PropertyId::SomeValueCommitted.guaranteed(),
+        ];
+        if self.finality {
+            properties.extend([
+                PropertyId::Agreement.guaranteed_if(is_final),
+                PropertyId::DecisionDurability.guaranteed_if(is_final),
+            ]);
+        }
+        properties
     }
 
     fn capabilities(&self) -> Capabilities {

@@ -5,11 +5,9 @@ use quorate_core::ids::{MAX_NODES, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{LogCommand, RequestId};
 use quorate_core::{key, msg};
+use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::fields::FieldValue;
-use quorate_protocol_api::inspect::{
-    AGREEMENT, DECISION_DURABILITY, LINEARIZABLE, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED,
-    VoteCount, response_deadline,
-};
+use quorate_protocol_api::inspect::{Inspect, VoteCount, response_deadline};
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::quorum::{Quorum, majority};
@@ -19,7 +17,7 @@ use quorate_protocol_api::{PropertyId, Slot, choices, param, protocol_info, rule
 use super::multi::MultiPaxos;
 use super::quorums::{QuorumSystem, Quorums};
 use super::single::SinglePaxos;
-use super::{AcceptedValue, Ballot, Config, Defects};
+use super::{AcceptedValue, Ballot, Config, Defects, rules};
 
 /// The properties at risk when a proposer can miss a chosen value.
 const SAFETY_PROPERTIES: &[PropertyId] = &[
@@ -28,12 +26,24 @@ const SAFETY_PROPERTIES: &[PropertyId] = &[
     PropertyId::Linearizable,
 ];
 
+pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
+    keywords: "Multi-Paxos, Prepare, Promise, Accept, Accepted, proposer, acceptor, learner, \
+        proposal number, ballot, consensus 提议者 接受者 提案 共识",
+    decision_points: &[rules::SINGLE_DECISION_POINTS, rules::MULTI_DECISION_POINTS],
+    // Single-decree Paxos would accept only one write.
+    sandbox_params: &[("mode", "multi")],
+    ..ProtocolDefinition::new("paxos", key!("paxos.name"))
+};
+
 /// Constructs single-decree Paxos or Multi-Paxos from the parameters of a scenario.
 pub fn build<P>(reader: &mut ParamReader<'_>) -> Result<P, ParamError>
 where
     P: From<SinglePaxos> + From<MultiPaxos>,
 {
-    let forget_promise = reader.rule_disabled(rule!(paxos, forget_promise), SAFETY_PROPERTIES);
+    let forget_promise = reader.rule_disabled(
+        rule!(paxos, forget_promise, Kill = 1, Restart = 1),
+        SAFETY_PROPERTIES,
+    );
     let allow_disjoint = reader.rule_disabled(rule!(paxos, disjoint_quorums), SAFETY_PROPERTIES);
     let ignore_accepted =
         reader.rule_disabled(rule!(paxos, ignore_accepted_values), SAFETY_PROPERTIES);
@@ -131,34 +141,14 @@ impl FieldValue for Ballot {
 
 impl Config {
     /// Returns the metadata common to both variants.
-    pub(super) fn info(&self, description: TextKey) -> ProtocolInfo {
-        let mut properties = vec![
-            AGREEMENT.renamed(
-                key!("paxos.property.agreement"),
-                key!("paxos.property.agreement.hint"),
-            ),
-            DECISION_DURABILITY.renamed(
-                key!("paxos.property.durability"),
-                key!("paxos.property.durability.hint"),
-            ),
-            LINEARIZABLE,
-            SOME_VALUE_COMMITTED.renamed(
-                key!("paxos.property.chosen"),
-                key!("property.some_value_committed.hint"),
-            ),
-        ];
-        // Without backoff, dueling proposers can livelock.
-        if self.back_off {
-            properties.push(REQUESTS_ANSWERED);
-        }
+    pub(super) fn info(&self, protocol: &impl Inspect, description: TextKey) -> ProtocolInfo {
         ProtocolInfo {
-            properties,
             intersections: vec![self.quorums.intersection()],
             response_deadline: response_deadline(self.timeout),
             commit_quorum_size: self.quorums.phase2().min_size(),
             term_name: key!("term_name.round"),
             decision_verb: key!("decided_name.chosen"),
-            ..protocol_info!(paxos, description)
+            ..protocol_info!(protocol, paxos, description)
         }
     }
 
@@ -224,4 +214,23 @@ impl Config {
 pub(super) fn accepted_label((ballot, log_command): AcceptedValue) -> LocalizedMsg {
     let label = log_command.command;
     msg!("paxos.in_ballot", ballot = ballot.label(), value = label)
+}
+
+/// Returns the words that Paxos Made Simple has for a property.
+pub(super) fn property_text(id: PropertyId) -> Option<(TextKey, TextKey)> {
+    match id {
+        PropertyId::Agreement => Some((
+            key!("paxos.property.agreement"),
+            key!("paxos.property.agreement.hint"),
+        )),
+        PropertyId::DecisionDurability => Some((
+            key!("paxos.property.durability"),
+            key!("paxos.property.durability.hint"),
+        )),
+        PropertyId::SomeValueCommitted => Some((
+            key!("paxos.property.chosen"),
+            key!("property.some_value_committed.hint"),
+        )),
+        _ => None,
+    }
 }

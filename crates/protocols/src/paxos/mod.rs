@@ -32,14 +32,15 @@
 mod inspect;
 pub mod multi;
 pub mod quorums;
-mod rules;
+pub mod rules;
 pub mod single;
 
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::op::LogCommand;
+use quorate_protocol_api::{Property, PropertyId};
 
 use self::quorums::Quorums;
-pub use inspect::build;
+pub use inspect::{DEFINITION, build};
 
 /// A proposal number, ordered by round and then by node. The node id makes it unique.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
@@ -92,6 +93,21 @@ const MAX_ELECTION_PERCENT: u64 = 800;
 const HEARTBEAT_PERCENT: u64 = 60;
 
 impl Config {
+    /// Returns the properties that both modes have.
+    fn properties(&self) -> Vec<Property> {
+        let mut properties = vec![
+            PropertyId::Agreement.guaranteed(),
+            PropertyId::DecisionDurability.guaranteed(),
+            PropertyId::Linearizable.guaranteed(),
+            PropertyId::SomeValueCommitted.guaranteed(),
+        ];
+        // Without backoff, dueling proposers can livelock.
+        if self.back_off {
+            properties.push(PropertyId::RequestsAnswered.guaranteed());
+        }
+        properties
+    }
+
     pub fn nodes(&self) -> u8 {
         self.quorums.nodes
     }

@@ -7,42 +7,91 @@ use quorate_core::msg;
 use quorate_core::op::LogCommand;
 use quorate_protocol_api::quorum::Quorum;
 use quorate_protocol_api::rules::{DecisionPoint, nodes_label, quorum_label};
-use quorate_protocol_api::{Outbox, Protocol, Slot, check};
+use quorate_protocol_api::{Outbox, Protocol, Slot, check, decision_point, define_rules};
 
 use super::inspect::accepted_label;
 use super::{AcceptedValue, Ballot, Config};
 
+define_rules! {
+    ALREADY_CHOSEN = paxos_already_chosen: "paper.paxos" "2.3";
+    PREPARE_NOT_OUTDATED = paxos_prepare_not_outdated: "paper.paxos" "2.2",
+        refusal "practice.reason.promised_higher";
+    PROMISE_FOR_BALLOT = paxos_promise_for_ballot: "paper.paxos" "2.2",
+        refusal "practice.reason.other_ballot";
+    REPORTED_BALLOT_HIGHEST = paxos_reported_ballot_highest: "paper.paxos" "2.2",
+        refusal "practice.reason.higher_report";
+    PROMISE_QUORUM = paxos_promise_quorum: "paper.paxos" "2.2",
+        refusal "practice.reason.too_few_promises";
+    NO_VALUE_REPORTED = paxos_no_value_reported: "paper.paxos" "2.2",
+        refusal "practice.reason.value_reported";
+    ACCEPT_NOT_OUTDATED = paxos_accept_not_outdated: "paper.paxos" "2.2",
+        refusal "practice.reason.promised_higher";
+    ACCEPTED_FOR_BALLOT = paxos_accepted_for_ballot: "paper.paxos" "2.3",
+        refusal "practice.reason.other_ballot";
+    ACCEPT_QUORUM = paxos_accept_quorum: "paper.paxos" "2.3",
+        refusal "practice.reason.too_few_acceptances";
+    LEADER_NOT_OUTDATED = paxos_leader_not_outdated: "paper.paxos" "3";
+}
+
+pub const REPORT_CHOSEN: DecisionPoint = decision_point!(paxos_report_chosen, [ALREADY_CHOSEN]);
+pub const PROMISE: DecisionPoint = decision_point!(paxos_promise, [PREPARE_NOT_OUTDATED])
+    .ask(|sender| msg!("practice.ask.promise", sender = sender));
+pub const COUNT_PROMISE: DecisionPoint = decision_point!(paxos_count_promise, [PROMISE_FOR_BALLOT])
+    .then(&[ADOPT_VALUE, START_PHASE2, PROPOSE_OWN_VALUE])
+    .ask(|_| msg!("practice.ask.count_reply"))
+    .routine();
+pub const ADOPT_VALUE: DecisionPoint =
+    decision_point!(paxos_adopt_value, [REPORTED_BALLOT_HIGHEST])
+        .ask(|_| msg!("practice.ask.adopt_value"));
+pub const START_PHASE2: DecisionPoint = decision_point!(paxos_start_phase2, [PROMISE_QUORUM])
+    .then(&[PROPOSE_OWN_VALUE])
+    .ask(|_| msg!("practice.ask.start_phase2"));
+pub const PROPOSE_OWN_VALUE: DecisionPoint =
+    decision_point!(paxos_propose_own_value, [NO_VALUE_REPORTED])
+        .ask(|_| msg!("practice.ask.propose_own_value"));
+pub const ACCEPT: DecisionPoint =
+    decision_point!(paxos_accept, [ACCEPT_NOT_OUTDATED]).ask(|_| msg!("practice.ask.accept"));
+pub const COUNT_ACCEPTED: DecisionPoint =
+    decision_point!(paxos_count_accepted, [ACCEPTED_FOR_BALLOT])
+        .then(&[CHOOSE])
+        .ask(|_| msg!("practice.ask.count_reply"))
+        .routine();
+pub const CHOOSE: DecisionPoint =
+    decision_point!(paxos_choose, [ACCEPT_QUORUM]).ask(|_| msg!("practice.ask.choose"));
+pub const FOLLOW_LEADER: DecisionPoint =
+    decision_point!(paxos_follow_leader, [LEADER_NOT_OUTDATED]);
+
 /// The questions that the handlers of single-decree Paxos answer.
 pub(super) const SINGLE_DECISION_POINTS: &[DecisionPoint] = &[
-    DecisionPoint::PaxosReportChosen,
-    DecisionPoint::PaxosPromise,
-    DecisionPoint::PaxosCountPromise,
-    DecisionPoint::PaxosAdoptValue,
-    DecisionPoint::PaxosStartPhase2,
-    DecisionPoint::PaxosProposeOwnValue,
-    DecisionPoint::PaxosAccept,
-    DecisionPoint::PaxosCountAccepted,
-    DecisionPoint::PaxosChoose,
+    REPORT_CHOSEN,
+    PROMISE,
+    COUNT_PROMISE,
+    ADOPT_VALUE,
+    START_PHASE2,
+    PROPOSE_OWN_VALUE,
+    ACCEPT,
+    COUNT_ACCEPTED,
+    CHOOSE,
 ];
 
 /// The questions that the handlers of Multi-Paxos answer.
 pub(super) const MULTI_DECISION_POINTS: &[DecisionPoint] = &[
-    DecisionPoint::PaxosPromise,
-    DecisionPoint::PaxosCountPromise,
-    DecisionPoint::PaxosAdoptValue,
-    DecisionPoint::PaxosStartPhase2,
-    DecisionPoint::PaxosProposeOwnValue,
-    DecisionPoint::PaxosAccept,
-    DecisionPoint::PaxosCountAccepted,
-    DecisionPoint::PaxosChoose,
-    DecisionPoint::PaxosFollowLeader,
+    PROMISE,
+    COUNT_PROMISE,
+    ADOPT_VALUE,
+    START_PHASE2,
+    PROPOSE_OWN_VALUE,
+    ACCEPT,
+    COUNT_ACCEPTED,
+    CHOOSE,
+    FOLLOW_LEADER,
 ];
 
 pub(super) fn is_already_chosen(
     out: &mut Outbox<impl Protocol>,
     chosen: Option<LogCommand>,
 ) -> bool {
-    check!(out, PaxosAlreadyChosen, chosen.is_some(),
+    check!(out, ALREADY_CHOSEN, chosen.is_some(),
         state { "chosen" => chosen.map(|chosen| chosen.command) },
     )
 }
@@ -52,7 +101,7 @@ pub(super) fn may_promise(
     ballot: Ballot,
     promised: Ballot,
 ) -> bool {
-    check!(out, PaxosPrepareNotOutdated, ballot >= promised,
+    check!(out, PREPARE_NOT_OUTDATED, ballot >= promised,
         state { "promised" => promised },
         message { "n" => ballot },
     )
@@ -63,7 +112,7 @@ pub(super) fn may_accept(
     ballot: Ballot,
     promised: Ballot,
 ) -> bool {
-    check!(out, PaxosAcceptNotOutdated, ballot >= promised,
+    check!(out, ACCEPT_NOT_OUTDATED, ballot >= promised,
         state { "promised" => promised },
         message { "n" => ballot },
     )
@@ -74,7 +123,7 @@ pub(super) fn may_follow(
     ballot: Ballot,
     promised: Ballot,
 ) -> bool {
-    check!(out, PaxosLeaderNotOutdated, ballot >= promised,
+    check!(out, LEADER_NOT_OUTDATED, ballot >= promised,
         state { "promised" => promised },
         message { "n" => ballot },
     )
@@ -85,7 +134,7 @@ pub(super) fn is_promise_current(
     reply_ballot: Ballot,
     own_ballot: Ballot,
 ) -> bool {
-    check!(out, PaxosPromiseForBallot, reply_ballot == own_ballot,
+    check!(out, PROMISE_FOR_BALLOT, reply_ballot == own_ballot,
         state { "n" => own_ballot },
         message { "n" => reply_ballot },
     )
@@ -96,7 +145,7 @@ pub(super) fn is_acceptance_current(
     reply_ballot: Ballot,
     own_ballot: Ballot,
 ) -> bool {
-    check!(out, PaxosAcceptedForBallot, reply_ballot == own_ballot,
+    check!(out, ACCEPTED_FOR_BALLOT, reply_ballot == own_ballot,
         state { "n" => own_ballot },
         message { "n" => reply_ballot },
     )
@@ -112,7 +161,7 @@ pub(super) fn replaces_highest(
     let (reported_ballot, _) = reported;
     let is_highest = highest.is_none_or(|(highest_ballot, _)| reported_ballot >= highest_ballot);
     highest != Some(reported)
-        && check!(out, PaxosReportedBallotHighest, is_highest,
+        && check!(out, REPORTED_BALLOT_HIGHEST, is_highest,
             state { "highestAccepted" => highest.map(accepted_label) },
             message { "accepted" => accepted_label(reported) },
         )
@@ -123,7 +172,7 @@ pub(super) fn has_promise_quorum(
     config: &Config,
     promises: NodeSet,
 ) -> bool {
-    check!(out, PaxosPromiseQuorum, config.is_phase1_quorum(promises),
+    check!(out, PROMISE_QUORUM, config.is_phase1_quorum(promises),
         state {
             "promises" => nodes_label(promises),
             "quorum" => quorum_items(config.quorums.phase1(), config.nodes()),
@@ -136,7 +185,7 @@ pub(super) fn has_accept_quorum(
     config: &Config,
     accepted_by: NodeSet,
 ) -> bool {
-    check!(out, PaxosAcceptQuorum, config.is_phase2_quorum(accepted_by),
+    check!(out, ACCEPT_QUORUM, config.is_phase2_quorum(accepted_by),
         state {
             "acceptedBy" => nodes_label(accepted_by),
             "quorum" => quorum_items(config.quorums.phase2(), config.nodes()),
@@ -151,7 +200,7 @@ pub(super) fn may_propose_own_value(
     highest: Option<AcceptedValue>,
     own_value: LogCommand,
 ) -> bool {
-    check!(out, PaxosNoValueReported, highest.is_none(),
+    check!(out, NO_VALUE_REPORTED, highest.is_none(),
         disabled: config.defects.ignore_accepted,
         state { "highestAccepted" => highest.map(accepted_label), "ownValue" => own_value.command },
     )
@@ -171,7 +220,7 @@ pub(super) fn are_slots_free<'a>(
             value = accepted_label(*value)
         )
     };
-    check!(out, PaxosNoValueReported, reported.clone().next().is_none(),
+    check!(out, NO_VALUE_REPORTED, reported.clone().next().is_none(),
         disabled: config.defects.ignore_accepted,
         state { "highestAccepted[]" => reported.map(item).collect::<Vec<_>>() },
     )

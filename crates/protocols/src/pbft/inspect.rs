@@ -4,10 +4,10 @@ use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::LogCommand;
 use quorate_core::{key, msg};
+use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::extensions::DecisionLabels;
 use quorate_protocol_api::inspect::{
-    AGREEMENT, BACKGROUND, DECISION_DURABILITY, Inspect, LINEARIZABLE, LogView, MessageReport,
-    NodeReport, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED, VoteCount,
+    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, VoteCount,
 };
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::param_reader::ParamReader;
@@ -18,7 +18,16 @@ use quorate_protocol_api::{
 };
 
 use super::normal_case::voters_for;
-use super::{Defects, Durable, Message, Pbft, Timer, Volatile};
+use super::{Defects, Durable, Message, Pbft, Timer, Volatile, rules};
+
+pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
+    keywords: "Byzantine fault tolerance, pre-prepare, prepare, commit, view change, 3f + 1 \
+        拜占庭容错 视图变更 更换视图",
+    decision_points: &[rules::DECISION_POINTS],
+    // The protocol recovers from a failure without a client retry, but takes its time.
+    sandbox_client_timeout: Some(Micros::from_millis(6_000)),
+    ..ProtocolDefinition::new("pbft", key!("pbft.name"))
+};
 
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<Pbft, ParamError> {
@@ -90,13 +99,6 @@ impl Inspect for Pbft {
                 key!("pbft.simplified.byzantine"),
             ],
             phases: PHASES.to_vec(),
-            properties: vec![
-                AGREEMENT,
-                DECISION_DURABILITY,
-                LINEARIZABLE,
-                REQUESTS_ANSWERED,
-                SOME_VALUE_COMMITTED,
-            ],
             supports_swap: true,
             supports_append: true,
             response_deadline: Micros::from_millis(60_000),
@@ -107,7 +109,7 @@ impl Inspect for Pbft {
             commit_quorum_size: self.quorum(),
             leader_name: key!("pbft.role.primary"),
             term_name: key!("term_name.view"),
-            ..protocol_info!(pbft)
+            ..protocol_info!(self, pbft)
         }
     }
 

@@ -23,7 +23,7 @@
 mod fields;
 mod inspect;
 mod normal_case;
-mod rules;
+pub mod rules;
 mod view_change;
 
 use std::collections::BTreeMap;
@@ -32,12 +32,13 @@ use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId};
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::{
-    Capabilities, Input, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State, TimerDuration,
+    Capabilities, Input, Outbox, Property, PropertyId, Protocol, ProtocolEvent, Slot, SlotContent,
+    State, TimerDuration,
 };
 
 use crate::StepContext;
 use crate::common::slots::{SlotLog, Snapshot};
-pub use inspect::build;
+pub use inspect::{DEFINITION, build};
 
 /// The configuration of a PBFT cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -201,6 +202,16 @@ impl Protocol for Pbft {
 
     fn size(&self) -> u8 {
         3 * self.f + u8::from(!self.defects.too_few_nodes)
+    }
+
+    fn properties(&self) -> Vec<Property> {
+        vec![
+            PropertyId::Agreement.guaranteed(),
+            PropertyId::DecisionDurability.guaranteed(),
+            PropertyId::Linearizable.guaranteed(),
+            PropertyId::RequestsAnswered.guaranteed(),
+            PropertyId::SomeValueCommitted.guaranteed(),
+        ]
     }
 
     fn capabilities(&self) -> Capabilities {

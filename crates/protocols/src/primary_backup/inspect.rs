@@ -3,10 +3,10 @@
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
+use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::extensions::{DecisionLabels, LogIndexLabels};
 use quorate_protocol_api::inspect::{
-    AGREEMENT, BACKGROUND, DECISION_DURABILITY, ELECTION_SAFETY, Inspect, LogView, MessageReport,
-    NodeReport, SOME_VALUE_COMMITTED, VoteCount,
+    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, VoteCount,
 };
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::param_reader::{ParamReader, SESSIONS};
@@ -22,6 +22,12 @@ use super::{
     Volatile,
 };
 use crate::common::log::{command_label, replicas_of};
+
+pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
+    keywords: "primary-backup, single-leader replication, asynchronous replication, \
+        semi-synchronous, failover 主从复制 异步复制 半同步 故障转移",
+    ..ProtocolDefinition::new("primary_backup", key!("primary_backup.name"))
+};
 
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<PrimaryBackup, ParamError> {
@@ -112,8 +118,7 @@ impl Inspect for PrimaryBackup {
     fn info(&self) -> ProtocolInfo {
         let mut phases = vec![phase!(primary_backup, elect), Phase::REQUEST, Phase::ANSWER];
         phases.insert(self.replication_phase(), phase!(primary_backup, copy));
-        let (preserves_writes, write_quorum) =
-            (self.preserves_acknowledged_writes(), self.required_acks + 1);
+        let write_quorum = self.required_acks + 1;
         ProtocolInfo {
             simplifications: &[
                 key!("primary_backup.simplified.times"),
@@ -123,12 +128,6 @@ impl Inspect for PrimaryBackup {
                 key!("settings.crash_faults_only"),
             ],
             phases,
-            properties: vec![
-                ELECTION_SAFETY,
-                AGREEMENT.guaranteed_if(preserves_writes),
-                DECISION_DURABILITY.guaranteed_if(preserves_writes),
-                SOME_VALUE_COMMITTED,
-            ],
             supports_append: true,
             intersections: match self.voters {
                 Electorate::DataNodes => vec![QuorumIntersection::for_leader(
@@ -141,7 +140,7 @@ impl Inspect for PrimaryBackup {
             },
             commit_quorum_size: write_quorum,
             leader_name: key!("primary_backup.role.primary"),
-            ..protocol_info!(primary_backup)
+            ..protocol_info!(self, primary_backup)
         }
     }
 

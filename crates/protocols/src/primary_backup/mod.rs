@@ -30,13 +30,14 @@ use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::Key;
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::{
-    Capabilities, Input, Outbox, Protocol, Slot, SlotContent, State, TimerDuration,
+    Capabilities, Input, Outbox, Property, PropertyId, Protocol, Slot, SlotContent, State,
+    TimerDuration,
 };
 
 use crate::StepContext;
 use crate::common::log;
 use crate::common::state_machine::KvStateMachine;
-pub use inspect::build;
+pub use inspect::{DEFINITION, build};
 
 /// The configuration of a primary-backup cluster.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -277,6 +278,16 @@ impl Protocol for PrimaryBackup {
             Electorate::Sentinels => self.nodes + SENTINEL_COUNT,
             Electorate::DataNodes | Electorate::NoFailover => self.nodes,
         }
+    }
+
+    fn properties(&self) -> Vec<Property> {
+        let preserves_writes = self.preserves_acknowledged_writes();
+        vec![
+            PropertyId::ElectionSafety.guaranteed(),
+            PropertyId::Agreement.guaranteed_if(preserves_writes),
+            PropertyId::DecisionDurability.guaranteed_if(preserves_writes),
+            PropertyId::SomeValueCommitted.guaranteed(),
+        ]
     }
 
     fn capabilities(&self) -> Capabilities {

@@ -1,17 +1,23 @@
 //! Parameters, metadata and view model of the work queue.
 
-use quorate_core::ids::NodeId;
+use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
-use quorate_protocol_api::inspect::{
-    AT_MOST_ONCE_EFFECT, Inspect, MessageReport, NodeReport, SOME_VALUE_COMMITTED,
-};
+use quorate_protocol_api::definition::ProtocolDefinition;
+use quorate_protocol_api::inspect::{Inspect, MessageReport, NodeReport};
 use quorate_protocol_api::param_reader::{ParamReader, SESSIONS};
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
 use quorate_protocol_api::{PropertyId, message_report, param, phase, protocol_info, rule};
 
 use super::{Durable, Message, Timer, Volatile, WorkQueue};
+
+pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
+    keywords: "at least once, exactly once, idempotence 消息队列 幂等",
+    // The protocol recovers from a failure without a client retry, but takes its time.
+    sandbox_client_timeout: Some(Micros::from_millis(6_000)),
+    ..ProtocolDefinition::new("queue", key!("queue.name"))
+};
 
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<WorkQueue, ParamError> {
@@ -50,10 +56,9 @@ impl Inspect for WorkQueue {
                 key!("queue.simplified.one"),
             ],
             phases: PHASES.to_vec(),
-            properties: vec![AT_MOST_ONCE_EFFECT, SOME_VALUE_COMMITTED],
             supports_read: false,
             has_leader: false,
-            ..protocol_info!(queue)
+            ..protocol_info!(self, queue)
         }
     }
 

@@ -18,13 +18,13 @@ use std::collections::{BTreeMap, VecDeque};
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::{
-    Input, InvariantViolation, Outbox, Protocol, ProtocolEvent, Slot, SlotContent, State,
-    TimerDuration,
+    Input, InvariantViolation, Outbox, Property, PropertyId, Protocol, ProtocolEvent, Slot,
+    SlotContent, State, TimerDuration,
 };
 
 use crate::StepContext;
 use crate::common::state_machine::KvStateMachine;
-pub use inspect::build;
+pub use inspect::{DEFINITION, build};
 
 /// The configuration of the consumers, the broker and the store.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -115,6 +115,13 @@ impl Protocol for WorkQueue {
 
     fn size(&self) -> u8 {
         self.consumers + 2
+    }
+
+    fn properties(&self) -> Vec<Property> {
+        vec![
+            PropertyId::AtMostOnceEffect.guaranteed(),
+            PropertyId::SomeValueCommitted.guaranteed(),
+        ]
     }
 
     fn initial_durable(&self) -> Durable {

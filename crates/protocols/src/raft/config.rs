@@ -1,11 +1,13 @@
 //! Raft's parameters and the timeouts derived from them.
 
 use quorate_core::ids::{MAX_NODES, Micros, NodeId};
+use quorate_core::key;
+use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::param_reader::{ParamReader, SESSIONS};
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::{PropertyId, TimerDuration, choices, param, rule};
 
-use super::Raft;
+use super::{Raft, rules};
 
 /// How election timeouts are chosen.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -103,6 +105,17 @@ const LOG_AND_ELECTION_SAFETY: &[PropertyId] = &[
     PropertyId::Linearizable,
 ];
 
+pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
+    keywords: "RequestVote, AppendEntries, InstallSnapshot, PreVote, CheckQuorum, ReadIndex, \
+        currentTerm, votedFor, commitIndex, lastApplied, nextIndex, matchIndex, \
+        prevLogIndex, prevLogTerm, leaderCommit, heartbeat, leader election, \
+        election timeout, log replication, joint consensus, membership change, \
+        Election Safety, Log Matching, Leader Completeness, State Machine Safety \
+        领导者选举 日志复制 心跳 任期 成员变更 共识",
+    decision_points: &[rules::DECISION_POINTS],
+    ..ProtocolDefinition::new("raft", key!("raft.name"))
+};
+
 /// Constructs Raft from the parameters of a scenario.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<Raft, ParamError> {
     let nodes = reader.node_count(param!(raft, nodes), 1..=MAX_NODES, 5)?;
@@ -127,25 +140,37 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<Raft, ParamError> {
         read_mode == ReadMode::Lease,
     );
     let defects = Defects {
-        commit_old_terms: reader.rule_disabled(rule!(raft, commit_old_terms), LOG_SAFETY),
-        forget_vote: reader.rule_disabled(rule!(raft, forget_vote), LOG_AND_ELECTION_SAFETY),
-        no_log_check: reader.rule_disabled(rule!(raft, no_log_check), LOG_AND_ELECTION_SAFETY),
+        commit_old_terms: reader
+            .rule_disabled(rule!(raft, commit_old_terms, Timeout = 1), LOG_SAFETY),
+        forget_vote: reader.rule_disabled(
+            rule!(raft, forget_vote, Timeout = 1, Kill = 1, Restart = 1),
+            LOG_AND_ELECTION_SAFETY,
+        ),
+        no_log_check: reader.rule_disabled(
+            rule!(raft, no_log_check, Timeout = 1),
+            LOG_AND_ELECTION_SAFETY,
+        ),
         early_reconfig: reader.conditional_rule_disabled(
-            rule!(raft, early_membership_change),
+            rule!(raft, early_membership_change, Timeout = 1, Admin = 1),
             LOG_AND_ELECTION_SAFETY,
             is_single_server,
         ),
         ignore_clock_drift: reader.conditional_rule_disabled(
-            rule!(raft, ignore_clock_drift),
+            rule!(raft, ignore_clock_drift, Timeout = 1, Tick = 1, Skew = 1),
             &[PropertyId::Linearizable],
             uses_leases,
         ),
-        always_truncate: reader.rule_disabled(rule!(raft, always_truncate), LOG_SAFETY),
-        no_prev_log_check: reader.rule_disabled(rule!(raft, no_prev_log_check), LOG_SAFETY),
+        always_truncate: reader
+            .rule_disabled(rule!(raft, always_truncate, Timeout = 2), LOG_SAFETY),
+        no_prev_log_check: reader
+            .rule_disabled(rule!(raft, no_prev_log_check, Timeout = 2), LOG_SAFETY),
         match_index_from_log_length: reader
             .rule_disabled(rule!(raft, match_index_from_log_length), LOG_SAFETY),
-        count_old_term_votes: reader
-            .rule_disabled(rule!(raft, count_old_term_votes), LOG_AND_ELECTION_SAFETY),
+        // One candidate campaigns twice, and its rival once.
+        count_old_term_votes: reader.rule_disabled(
+            rule!(raft, count_old_term_votes, Timeout = 3),
+            LOG_AND_ELECTION_SAFETY,
+        ),
     };
     let config = Config {
         nodes,

@@ -1,21 +1,19 @@
 //! Introspection of Raft for the UI.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::AdminCommand;
 use quorate_core::{key, msg};
 use quorate_protocol_api::extensions::{DecisionLabels, LogIndexLabels};
 use quorate_protocol_api::inspect::{
-    AGREEMENT, BACKGROUND, DECISION_DURABILITY, ELECTION_SAFETY, Inspect, LINEARIZABLE, LogView,
-    MessageReport, NodeReport, REPLICAS_CONVERGE, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED,
-    VoteCount, response_deadline,
+    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, VoteCount, response_deadline,
 };
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
-use quorate_protocol_api::{Slot, message_report, phase, protocol_info};
+use quorate_protocol_api::{PropertyId, Slot, message_report, phase, protocol_info};
 
-use super::config::{ElectionTimers, ReadMode};
 use super::log::Entry;
 use super::membership::Membership;
 use super::{Durable, Leader, Message, Raft, Role, Timer, Volatile, VoteReason, VoteTally};
@@ -43,29 +41,6 @@ impl Inspect for Raft {
     fn info(&self) -> ProtocolInfo {
         let config = &self.0;
         let quorum = majority(config.voters);
-        let mut properties = vec![
-            ELECTION_SAFETY.renamed(
-                key!("raft.property.election_safety"),
-                key!("raft.property.election_safety.hint"),
-            ),
-            AGREEMENT.renamed(
-                key!("raft.property.state_machine_safety"),
-                key!("raft.property.state_machine_safety.hint"),
-            ),
-            DECISION_DURABILITY.renamed(
-                key!("raft.property.leader_completeness"),
-                key!("raft.property.leader_completeness.hint"),
-            ),
-        ];
-        // Stale reads and duplicated requests violate linearizability. Identical election timeouts
-        // can prevent progress.
-        if config.read_mode != ReadMode::Stale && config.sessions {
-            properties.push(LINEARIZABLE);
-        }
-        if config.timers != ElectionTimers::Identical {
-            properties.extend([REPLICAS_CONVERGE, REQUESTS_ANSWERED]);
-        }
-        properties.push(SOME_VALUE_COMMITTED);
         ProtocolInfo {
             simplifications: &[
                 key!("raft.simplified.last_applied"),
@@ -79,7 +54,6 @@ impl Inspect for Raft {
                 key!("settings.crash_faults_only"),
             ],
             phases: PHASES.to_vec(),
-            properties,
             supports_swap: true,
             supports_append: true,
             intersections: vec![QuorumIntersection::for_leader(
@@ -88,12 +62,30 @@ impl Inspect for Raft {
                 config.voters,
             )],
             response_deadline: response_deadline(config.timeout),
-            ..protocol_info!(raft)
+            ..protocol_info!(self, raft)
         }
     }
 
     fn labels(&self) -> &dyn DecisionLabels {
         &LogIndexLabels
+    }
+
+    fn property_text(&self, id: PropertyId) -> Option<(TextKey, TextKey)> {
+        match id {
+            PropertyId::ElectionSafety => Some((
+                key!("raft.property.election_safety"),
+                key!("raft.property.election_safety.hint"),
+            )),
+            PropertyId::Agreement => Some((
+                key!("raft.property.state_machine_safety"),
+                key!("raft.property.state_machine_safety.hint"),
+            )),
+            PropertyId::DecisionDurability => Some((
+                key!("raft.property.leader_completeness"),
+                key!("raft.property.leader_completeness.hint"),
+            )),
+            _ => None,
+        }
     }
 
     fn describe_node(

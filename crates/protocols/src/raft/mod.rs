@@ -50,16 +50,18 @@ pub mod log;
 pub mod membership;
 pub mod reads;
 mod replication;
-mod rules;
+pub mod rules;
 pub mod state;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, Key, RequestId};
 use quorate_protocol_api::rules::DecisionPoint;
-use quorate_protocol_api::{Capabilities, Input, Outbox, Protocol, Slot, SlotContent, State};
+use quorate_protocol_api::{
+    Capabilities, Input, Outbox, Property, PropertyId, Protocol, Slot, SlotContent, State,
+};
 
 use crate::StepContext;
-pub use config::{Config, Defects, ElectionTimers, ReadMode, ReconfigMode, build};
+pub use config::{Config, DEFINITION, Defects, ElectionTimers, ReadMode, ReconfigMode, build};
 use config::{HEARTBEAT_PERCENT, MIN_ELECTION_PERCENT};
 use log::{Entry, Log, LogPosition, Snapshot};
 use membership::Membership;
@@ -151,6 +153,28 @@ impl Protocol for Raft {
 
     fn size(&self) -> u8 {
         self.0.nodes
+    }
+
+    fn properties(&self) -> Vec<Property> {
+        let config = &self.0;
+        let mut properties = vec![
+            PropertyId::ElectionSafety.guaranteed(),
+            PropertyId::Agreement.guaranteed(),
+            PropertyId::DecisionDurability.guaranteed(),
+        ];
+        // Stale reads and duplicated requests violate linearizability. Identical election timeouts
+        // can prevent progress.
+        if config.read_mode != ReadMode::Stale && config.sessions {
+            properties.push(PropertyId::Linearizable.guaranteed());
+        }
+        if config.timers != ElectionTimers::Identical {
+            properties.extend([
+                PropertyId::ReplicasConverge.guaranteed(),
+                PropertyId::RequestsAnswered.guaranteed(),
+            ]);
+        }
+        properties.push(PropertyId::SomeValueCommitted.guaranteed());
+        properties
     }
 
     fn capabilities(&self) -> Capabilities {

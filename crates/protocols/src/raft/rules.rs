@@ -4,42 +4,115 @@
 //! rules with `&`, which evaluates all of them.
 
 use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::msg;
 use quorate_protocol_api::fields::term_label;
 use quorate_protocol_api::rules::{DecisionPoint, nodes_label};
-use quorate_protocol_api::{Slot, check};
+use quorate_protocol_api::{Slot, check, decision_point, define_rules};
 
 use super::inspect::membership_label;
 use super::log::{Entry, LogPosition};
 use super::{Raft, StepContext, VoteReason};
 use crate::common::log::entry_items;
 
+define_rules! {
+    LATER_TERM = raft_later_term: "paper.raft" "5.1";
+    CANDIDATE_TERM_CURRENT = raft_candidate_term_current: "paper.raft" "5.1",
+        refusal "practice.reason.stale_term";
+    NOT_VOTED_YET = raft_not_voted_yet: "paper.raft" "5.2",
+        refusal "practice.reason.already_voted";
+    LOG_UP_TO_DATE = raft_log_up_to_date: "paper.raft" "5.4.1",
+        refusal "practice.reason.log_behind";
+    NO_LIVE_LEADER = raft_no_live_leader: "paper.raft" "6",
+        refusal "practice.reason.live_leader";
+    VOTE_TERM_CURRENT = raft_vote_term_current: "paper.raft" "5.1",
+        refusal "practice.reason.other_term";
+    VOTE_GRANTED = raft_vote_granted: "paper.raft" "5.2",
+        refusal "practice.reason.refused";
+    VOTE_QUORUM = raft_vote_quorum: "paper.raft" "5.2",
+        refusal "practice.reason.too_few_votes";
+    IS_LEADER = raft_is_leader: "paper.raft" "8";
+    LEADER_TERM_CURRENT = raft_leader_term_current: "paper.raft" "5.1",
+        refusal "practice.reason.stale_term";
+    PREV_LOG_MATCHES = raft_prev_log_matches: "paper.raft" "5.3",
+        refusal "practice.reason.prev_log_mismatch";
+    ENTRY_CONFLICTS = raft_entry_conflicts: "paper.raft" "5.3",
+        refusal "practice.reason.no_conflict";
+    LEADER_COMMIT_AHEAD = raft_leader_commit_ahead: "paper.raft" "5.3";
+    ACK_TERM_CURRENT = raft_ack_term_current: "paper.raft" "5.1",
+        refusal "practice.reason.other_term";
+    ACK_COVERS_LOG = raft_ack_covers_log: "paper.raft" "5.3",
+        refusal "practice.reason.partial_ack";
+    STORED_ON_QUORUM = raft_stored_on_quorum: "paper.raft" "5.3",
+        refusal "practice.reason.too_few_copies";
+    ENTRY_FROM_CURRENT_TERM = raft_entry_from_current_term: "paper.raft" "5.4.2",
+        refusal "practice.reason.old_entry";
+}
+
+pub const ADVANCE_TERM: DecisionPoint = decision_point!(raft_advance_term, [LATER_TERM]);
+pub const GRANT_VOTE: DecisionPoint = decision_point!(
+    raft_grant_vote,
+    [
+        CANDIDATE_TERM_CURRENT,
+        NOT_VOTED_YET,
+        LOG_UP_TO_DATE,
+        NO_LIVE_LEADER
+    ]
+)
+.ask(|sender| msg!("practice.ask.vote_for", sender = sender));
+pub const COUNT_VOTE: DecisionPoint =
+    decision_point!(raft_count_vote, [VOTE_TERM_CURRENT, VOTE_GRANTED])
+        .ask(|_| msg!("practice.ask.count_vote"))
+        .routine();
+pub const BECOME_LEADER: DecisionPoint =
+    decision_point!(raft_become_leader, [VOTE_QUORUM]).ask(|_| msg!("practice.ask.become_leader"));
+pub const SERVE_REQUEST: DecisionPoint =
+    decision_point!(raft_serve_request, [IS_LEADER]).then(&[COMMIT]);
+pub const ACCEPT_ENTRIES: DecisionPoint =
+    decision_point!(raft_accept_entries, [LEADER_TERM_CURRENT, PREV_LOG_MATCHES])
+        .then(&[TRUNCATE_LOG, FOLLOW_COMMIT])
+        .ask(|_| msg!("practice.ask.accept_entries"));
+pub const TRUNCATE_LOG: DecisionPoint = decision_point!(raft_truncate_log, [ENTRY_CONFLICTS])
+    .ask(|_| msg!("practice.ask.truncate_log"));
+pub const FOLLOW_COMMIT: DecisionPoint = decision_point!(raft_follow_commit, [LEADER_COMMIT_AHEAD]);
+pub const COUNT_ACK: DecisionPoint = decision_point!(raft_count_ack, [ACK_TERM_CURRENT])
+    .then(&[MATCH_LAST_ENTRY, COMMIT])
+    .ask(|_| msg!("practice.ask.count_reply"))
+    .routine();
+pub const MATCH_LAST_ENTRY: DecisionPoint =
+    decision_point!(raft_match_last_entry, [ACK_COVERS_LOG])
+        .ask(|sender| msg!("practice.ask.match_last_entry", sender = sender))
+        .routine();
+pub const COMMIT: DecisionPoint =
+    decision_point!(raft_commit, [STORED_ON_QUORUM, ENTRY_FROM_CURRENT_TERM])
+        .ask(|_| msg!("practice.ask.commit_entry"));
+
 /// The questions that Raft's handlers answer.
 pub(super) const DECISION_POINTS: &[DecisionPoint] = &[
-    DecisionPoint::RaftAdvanceTerm,
-    DecisionPoint::RaftGrantVote,
-    DecisionPoint::RaftCountVote,
-    DecisionPoint::RaftBecomeLeader,
-    DecisionPoint::RaftServeRequest,
-    DecisionPoint::RaftAcceptEntries,
-    DecisionPoint::RaftTruncateLog,
-    DecisionPoint::RaftFollowCommit,
-    DecisionPoint::RaftCountAck,
-    DecisionPoint::RaftMatchLastEntry,
-    DecisionPoint::RaftCommit,
+    ADVANCE_TERM,
+    GRANT_VOTE,
+    COUNT_VOTE,
+    BECOME_LEADER,
+    SERVE_REQUEST,
+    ACCEPT_ENTRIES,
+    TRUNCATE_LOG,
+    FOLLOW_COMMIT,
+    COUNT_ACK,
+    MATCH_LAST_ENTRY,
+    COMMIT,
 ];
 
 /// The rules for all servers.
 impl StepContext<'_, Raft> {
     pub(super) fn is_later_term(&mut self, term: u32) -> bool {
         let current_term = self.durable.current_term;
-        check!(self.out, RaftLaterTerm, term > current_term,
+        check!(self.out, LATER_TERM, term > current_term,
             state { "currentTerm" => current_term },
             message { "term" => term },
         )
     }
 
     pub(super) fn may_serve_requests(&mut self) -> bool {
-        check!(self.out, RaftIsLeader, self.is_leader(),
+        check!(self.out, IS_LEADER, self.is_leader(),
             state { "leaderId" => self.volatile.leader },
         )
     }
@@ -51,12 +124,12 @@ impl StepContext<'_, Raft> {
         let current_term = self.durable.current_term;
         if reason == VoteReason::PreVote {
             // The request names the term that the sender would start, which is one above its own.
-            return check!(self.out, RaftCandidateTermCurrent, term > current_term,
+            return check!(self.out, CANDIDATE_TERM_CURRENT, term > current_term,
                 state { "currentTerm" => current_term },
                 message { "term - 1" => term - 1 },
             );
         }
-        check!(self.out, RaftCandidateTermCurrent, term >= current_term,
+        check!(self.out, CANDIDATE_TERM_CURRENT, term >= current_term,
             state { "currentTerm" => current_term },
             message { "term" => term },
         )
@@ -65,7 +138,7 @@ impl StepContext<'_, Raft> {
     pub(super) fn has_not_voted_for_another(&mut self, candidate: NodeId, term: u32) -> bool {
         let (current_term, voted_for) = (self.durable.current_term, self.durable.voted_for);
         let is_free = term > current_term || voted_for.is_none_or(|voted| voted == candidate);
-        check!(self.out, RaftNotVotedYet, is_free,
+        check!(self.out, NOT_VOTED_YET, is_free,
             state { "currentTerm" => current_term, "votedFor" => voted_for },
             message { "term" => term, "candidateId" => candidate },
         )
@@ -76,7 +149,7 @@ impl StepContext<'_, Raft> {
             term: self.durable.log.last_term(),
             index: self.durable.log.end(),
         };
-        check!(self.out, RaftLogUpToDate, candidate_last >= own_last,
+        check!(self.out, LOG_UP_TO_DATE, candidate_last >= own_last,
             disabled: self.config.0.defects.no_log_check,
             state { "lastLogTerm" => own_last.term, "lastLogIndex" => own_last.index },
             message { "lastLogTerm" => candidate_last.term, "lastLogIndex" => candidate_last.index },
@@ -85,7 +158,7 @@ impl StepContext<'_, Raft> {
 
     pub(super) fn has_no_live_leader(&mut self) -> bool {
         let has_live_leader = self.has_live_leader();
-        check!(self.out, RaftNoLiveLeader, !has_live_leader,
+        check!(self.out, NO_LIVE_LEADER, !has_live_leader,
             state { "hasLiveLeader" => has_live_leader },
         )
     }
@@ -95,7 +168,7 @@ impl StepContext<'_, Raft> {
 impl StepContext<'_, Raft> {
     pub(super) fn is_vote_term_current(&mut self, term: u32) -> bool {
         let current_term = self.durable.current_term;
-        check!(self.out, RaftVoteTermCurrent, term == current_term,
+        check!(self.out, VOTE_TERM_CURRENT, term == current_term,
             disabled: self.config.0.defects.count_old_term_votes,
             state { "currentTerm" => current_term },
             message { "term" => term },
@@ -103,7 +176,7 @@ impl StepContext<'_, Raft> {
     }
 
     pub(super) fn is_vote_granted(&mut self, vote_granted: bool) -> bool {
-        check!(self.out, RaftVoteGranted, vote_granted,
+        check!(self.out, VOTE_GRANTED, vote_granted,
             state {},
             message { "voteGranted" => vote_granted },
         )
@@ -111,7 +184,7 @@ impl StepContext<'_, Raft> {
 
     pub(super) fn has_vote_quorum(&mut self, votes: NodeSet) -> bool {
         let members = self.durable.log.members();
-        check!(self.out, RaftVoteQuorum, members.is_quorum(votes),
+        check!(self.out, VOTE_QUORUM, members.is_quorum(votes),
             state { "votesGranted" => nodes_label(votes), "configuration" => membership_label(members) },
         )
     }
@@ -121,7 +194,7 @@ impl StepContext<'_, Raft> {
 impl StepContext<'_, Raft> {
     pub(super) fn is_leader_term_current(&mut self, term: u32) -> bool {
         let current_term = self.durable.current_term;
-        check!(self.out, RaftLeaderTermCurrent, term >= current_term,
+        check!(self.out, LEADER_TERM_CURRENT, term >= current_term,
             state { "currentTerm" => current_term },
             message { "term" => term },
         )
@@ -132,12 +205,12 @@ impl StepContext<'_, Raft> {
         let own_term = log.term_before(prev.index);
         // Compacted entries are committed, so every leader has them.
         if prev.index < log.snapshot().end {
-            return check!(self.out, RaftPrevLogMatches, true,
+            return check!(self.out, PREV_LOG_MATCHES, true,
                 state { "lastIncludedIndex" => log.snapshot().end },
                 message { "prevLogIndex" => prev.index, "prevLogTerm" => prev.term },
             );
         }
-        check!(self.out, RaftPrevLogMatches, own_term == Some(prev.term),
+        check!(self.out, PREV_LOG_MATCHES, own_term == Some(prev.term),
             disabled: self.config.0.defects.no_prev_log_check,
             state { "lastLogIndex" => log.end(), "log[prevLogIndex].term" => own_term },
             message { "prevLogIndex" => prev.index, "prevLogTerm" => prev.term },
@@ -156,7 +229,7 @@ impl StepContext<'_, Raft> {
         // Show the log from the entry at `prevLogIndex` to just past the message's entries.
         let shown_from = first_slot.saturating_sub(1).max(log.snapshot().end);
         let shown = log.entries_from(shown_from).take(entries.len() + 2);
-        check!(self.out, RaftEntryConflicts, conflict.is_some(),
+        check!(self.out, ENTRY_CONFLICTS, conflict.is_some(),
             disabled: self.config.0.defects.always_truncate,
             state {
                 "log[]" => entry_items(shown_from + 1, shown, term_label),
@@ -171,7 +244,7 @@ impl StepContext<'_, Raft> {
 
     pub(super) fn is_leader_commit_ahead(&mut self, leader_commit: Slot) -> bool {
         let commit_index = self.volatile.commit_index;
-        check!(self.out, RaftLeaderCommitAhead, leader_commit > commit_index,
+        check!(self.out, LEADER_COMMIT_AHEAD, leader_commit > commit_index,
             state { "commitIndex" => commit_index },
             message { "leaderCommit" => leader_commit },
         )
@@ -182,7 +255,7 @@ impl StepContext<'_, Raft> {
 impl StepContext<'_, Raft> {
     pub(super) fn is_ack_term_current(&mut self, term: u32) -> bool {
         let current_term = self.durable.current_term;
-        check!(self.out, RaftAckTermCurrent, term == current_term,
+        check!(self.out, ACK_TERM_CURRENT, term == current_term,
             state { "currentTerm" => current_term },
             message { "term" => term },
         )
@@ -190,7 +263,7 @@ impl StepContext<'_, Raft> {
 
     pub(super) fn ack_covers_log(&mut self, match_index: Slot) -> bool {
         let last_index = self.durable.log.end();
-        check!(self.out, RaftAckCoversLog, match_index >= last_index,
+        check!(self.out, ACK_COVERS_LOG, match_index >= last_index,
             disabled: self.config.0.defects.match_index_from_log_length,
             state { "lastLogIndex" => last_index },
             message { "matchIndex" => match_index },
@@ -199,7 +272,7 @@ impl StepContext<'_, Raft> {
 
     pub(super) fn is_stored_on_quorum(&mut self, index: Slot, replicas: NodeSet) -> bool {
         let members = self.durable.log.members();
-        check!(self.out, RaftStoredOnQuorum, members.is_quorum(replicas),
+        check!(self.out, STORED_ON_QUORUM, members.is_quorum(replicas),
             state {
                 "N" => index,
                 "storedOn" => nodes_label(replicas),
@@ -211,7 +284,7 @@ impl StepContext<'_, Raft> {
     pub(super) fn is_entry_from_current_term(&mut self, index: Slot) -> bool {
         let current_term = self.durable.current_term;
         let entry_term = self.durable.log.term_before(index);
-        check!(self.out, RaftEntryFromCurrentTerm, entry_term == Some(current_term),
+        check!(self.out, ENTRY_FROM_CURRENT_TERM, entry_term == Some(current_term),
             disabled: self.config.0.defects.commit_old_terms,
             state { "log[N].term" => entry_term, "currentTerm" => current_term },
         )

@@ -3,13 +3,16 @@
 use std::ops::Range;
 
 use quorate_core::ids::{MAX_NODES, Micros, NodeId, NodeSet};
+use quorate_core::key;
 use quorate_core::op::Key;
+use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::quorum::{majority, must_intersect};
 use quorate_protocol_api::{PropertyId, TimerDuration, choices, param, rule};
 
 use super::replica_selection::mix;
+use super::rules;
 
 /// The configuration of a quorum register.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -82,6 +85,18 @@ pub struct Defects {
     pub skip_version_check: bool,
 }
 
+pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
+    keywords: "Dynamo, ABD, read quorum, write quorum, R + W > N, read repair, anti-entropy, \
+        sloppy quorum, hinted handoff, last write wins, eventual consistency, \
+        leaderless replication 读修复 反熵 提示移交 最终一致性",
+    decision_points: &[rules::DECISION_POINTS],
+    // Without anti-entropy, a replica that missed a write would stay stale.
+    sandbox_params: &[("anti_entropy", "true")],
+    // The client times out before the coordinating node gives up, as in the other protocols.
+    sandbox_client_timeout: Some(Micros::from_millis(750)),
+    ..ProtocolDefinition::new("register", key!("register.name"))
+};
+
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<Register, ParamError> {
     let nodes = reader.node_count(param!(register, nodes), 1..=MAX_NODES, 3)?;
@@ -147,11 +162,13 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<Register, ParamError> {
             affected_by_single_reply,
         ),
         report_partial_as_failed: reader.rule_disabled(
-            rule!(register, partial_write_fails),
+            rule!(register, partial_write_fails, Timeout = 1),
             affected_if(write_quorum > 1),
         ),
-        skip_version_check: reader
-            .rule_disabled(rule!(register, no_version_check), affected_if(true)),
+        skip_version_check: reader.rule_disabled(
+            rule!(register, no_version_check, Duplicate = 1),
+            affected_if(true),
+        ),
     };
     Ok(Register {
         nodes,

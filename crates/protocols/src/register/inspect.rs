@@ -5,8 +5,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key, RequestId};
 use quorate_core::{key, msg};
 use quorate_protocol_api::inspect::{
-    BACKGROUND, Inspect, LINEARIZABLE, MessageReport, NodeReport, REPLICAS_CONVERGE,
-    REQUESTS_ANSWERED, SEQUENTIALLY_CONSISTENT, SOME_VALUE_COMMITTED, VoteCount, response_deadline,
+    BACKGROUND, Inspect, MessageReport, NodeReport, VoteCount, response_deadline,
 };
 use quorate_protocol_api::intersection::{NamedQuorum, QuorumIntersection};
 use quorate_protocol_api::quorum::Quorum;
@@ -49,18 +48,11 @@ impl Inspect for Register {
                 key!("register.simplified.compare"),
             ],
             phases: PHASES.to_vec(),
-            properties: vec![
-                LINEARIZABLE,
-                SEQUENTIALLY_CONSISTENT,
-                REQUESTS_ANSWERED,
-                REPLICAS_CONVERGE.guaranteed_if(self.anti_entropy),
-                SOME_VALUE_COMMITTED,
-            ],
             intersections: vec![overlap(write, read), overlap(write, write)],
             response_deadline: response_deadline(self.timeout),
             has_leader: false,
             commit_quorum_size: self.write_quorum,
-            ..protocol_info!(register)
+            ..protocol_info!(self, register)
         }
     }
 

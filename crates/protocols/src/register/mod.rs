@@ -30,7 +30,7 @@ mod inspect;
 mod operation;
 mod replica;
 mod replica_selection;
-mod rules;
+pub mod rules;
 pub mod version;
 
 use std::collections::BTreeMap;
@@ -39,10 +39,12 @@ use std::ops::Range;
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId};
 use quorate_protocol_api::rules::DecisionPoint;
-use quorate_protocol_api::{Input, Outbox, Protocol, Slot, SlotContent, State};
+use quorate_protocol_api::{
+    Input, Outbox, Property, PropertyId, Protocol, Slot, SlotContent, State,
+};
 
 use crate::StepContext;
-pub use config::{Defects, Register, ReplicaSelection, Versioning, build};
+pub use config::{DEFINITION, Defects, Register, ReplicaSelection, Versioning, build};
 pub use operation::{OpPhase, Operation};
 use version::{SiblingSet, Version, VersionedValue};
 
@@ -151,6 +153,16 @@ impl Protocol for Register {
 
     fn size(&self) -> u8 {
         self.nodes
+    }
+
+    fn properties(&self) -> Vec<Property> {
+        vec![
+            PropertyId::Linearizable.guaranteed(),
+            PropertyId::SequentiallyConsistent.guaranteed(),
+            PropertyId::RequestsAnswered.guaranteed(),
+            PropertyId::ReplicasConverge.guaranteed_if(self.anti_entropy),
+            PropertyId::SomeValueCommitted.guaranteed(),
+        ]
     }
 
     fn decision_points(&self) -> &'static [DecisionPoint] {

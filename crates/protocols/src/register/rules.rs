@@ -4,26 +4,57 @@ use quorate_core::ids::NodeSet;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Key, RequestId};
-use quorate_protocol_api::check;
 use quorate_protocol_api::rules::{DecisionPoint, nodes_label};
+use quorate_protocol_api::{check, decision_point, define_rules};
 
 use super::version::{Version, VersionedValue};
 use super::{Operation, Register, StepContext, key_index};
 
+define_rules! {
+    VERSION_NEWER = register_version_newer: "paper.abd" "4",
+        refusal "practice.reason.not_newer";
+    REPLY_FOR_REQUEST = register_reply_for_request: "paper.abd" "3",
+        refusal "practice.reason.other_request";
+    READ_QUORUM = register_read_quorum: "paper.dynamo" "4.5",
+        refusal "practice.reason.too_few_replies";
+    OWN_VALUE_NEWEST = register_own_value_newest: "paper.abd" "4",
+        refusal "practice.reason.newer_reply";
+    VALUE_ON_WRITE_QUORUM = register_value_on_write_quorum: "paper.after_abd" "4",
+        refusal "practice.reason.must_write_back";
+    WRITE_QUORUM = register_write_quorum: "paper.dynamo" "4.5",
+        refusal "practice.reason.too_few_acks";
+}
+
+pub const STORE_VALUE: DecisionPoint = decision_point!(register_store_value, [VERSION_NEWER])
+    .ask(|_| msg!("practice.ask.store_value"));
+pub const COUNT_REPLY: DecisionPoint = decision_point!(register_count_reply, [REPLY_FOR_REQUEST])
+    .ask(|_| msg!("practice.ask.count_reply"))
+    .routine();
+pub const END_QUERY: DecisionPoint =
+    decision_point!(register_end_query, [READ_QUORUM]).ask(|_| msg!("practice.ask.end_query"));
+pub const USE_OWN_VALUE: DecisionPoint =
+    decision_point!(register_use_own_value, [OWN_VALUE_NEWEST])
+        .ask(|_| msg!("practice.ask.use_own_value"));
+pub const SKIP_WRITE_BACK: DecisionPoint =
+    decision_point!(register_skip_write_back, [VALUE_ON_WRITE_QUORUM])
+        .ask(|_| msg!("practice.ask.skip_write_back"));
+pub const END_STORE: DecisionPoint =
+    decision_point!(register_end_store, [WRITE_QUORUM]).ask(|_| msg!("practice.ask.end_store"));
+
 /// The questions that the register's handlers answer.
 pub(super) const DECISION_POINTS: &[DecisionPoint] = &[
-    DecisionPoint::RegisterStoreValue,
-    DecisionPoint::RegisterCountReply,
-    DecisionPoint::RegisterEndQuery,
-    DecisionPoint::RegisterUseOwnValue,
-    DecisionPoint::RegisterSkipWriteBack,
-    DecisionPoint::RegisterEndStore,
+    STORE_VALUE,
+    COUNT_REPLY,
+    END_QUERY,
+    USE_OWN_VALUE,
+    SKIP_WRITE_BACK,
+    END_STORE,
 ];
 
 impl StepContext<'_, Register> {
     pub(super) fn is_version_newer(&mut self, key: Key, incoming: VersionedValue) -> bool {
         let (config, stored) = (self.config, &self.durable.values[key_index(key)]);
-        check!(self.out, RegisterVersionNewer, stored.is_older_than(incoming),
+        check!(self.out, VERSION_NEWER, stored.is_older_than(incoming),
             disabled: config.defects.skip_version_check,
             state { "value" => stored.newest().map(|stored| config.value_label(key, stored)) },
             message { "value" => config.value_label(key, incoming) },
@@ -31,7 +62,7 @@ impl StepContext<'_, Register> {
     }
 
     pub(super) fn is_reply_current(&mut self, reply_id: RequestId, own_id: RequestId) -> bool {
-        check!(self.out, RegisterReplyForRequest, reply_id == own_id,
+        check!(self.out, REPLY_FOR_REQUEST, reply_id == own_id,
             state { "requestId" => own_id.number },
             message { "requestId" => reply_id.number },
         )
@@ -40,7 +71,7 @@ impl StepContext<'_, Register> {
     /// Checks an acknowledgment against the request and version that the coordinator is storing.
     pub(super) fn is_ack_current(&mut self, ack: StoreId, own: StoreId) -> bool {
         let config = self.config;
-        check!(self.out, RegisterReplyForRequest, ack == own,
+        check!(self.out, REPLY_FOR_REQUEST, ack == own,
             state { "requestId" => own.request.number, "version" => config.version_label(own.version) },
             message { "requestId" => ack.request.number, "version" => config.version_label(ack.version) },
         )
@@ -48,14 +79,14 @@ impl StepContext<'_, Register> {
 
     pub(super) fn has_read_quorum(&mut self, op: &Operation) -> bool {
         let quorum = op.quorum(self.config);
-        check!(self.out, RegisterReadQuorum, op.replied.len() >= quorum,
+        check!(self.out, READ_QUORUM, op.replied.len() >= quorum,
             state { "request" => op.command(), "replies" => nodes_label(op.replied), "R" => u32::from(quorum) },
         )
     }
 
     pub(super) fn has_write_quorum(&mut self, op: &Operation) -> bool {
         let quorum = op.quorum(self.config);
-        check!(self.out, RegisterWriteQuorum, op.replied.len() >= quorum,
+        check!(self.out, WRITE_QUORUM, op.replied.len() >= quorum,
             state { "request" => op.command(), "acks" => nodes_label(op.replied), "W" => u32::from(quorum) },
         )
     }
@@ -68,7 +99,7 @@ impl StepContext<'_, Register> {
         others: Option<VersionedValue>,
     ) -> bool {
         let config = self.config;
-        check!(self.out, RegisterOwnValueNewest, own > others,
+        check!(self.out, OWN_VALUE_NEWEST, own > others,
             state { "coordinator" => self.me, "replies" => reply_items(config, op) },
         )
     }
@@ -81,7 +112,7 @@ impl StepContext<'_, Register> {
         holders: NodeSet,
     ) -> bool {
         let (config, quorum) = (self.config, self.config.acks_needed());
-        check!(self.out, RegisterValueOnWriteQuorum, holders.len() >= quorum,
+        check!(self.out, VALUE_ON_WRITE_QUORUM, holders.len() >= quorum,
             state {
                 "result" => config.value_label(op.key, result),
                 "replies" => reply_items(config, op),

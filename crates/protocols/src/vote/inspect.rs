@@ -4,10 +4,8 @@ use quorate_core::ids::{MAX_NODES, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::LogCommand;
 use quorate_core::{key, msg};
-use quorate_protocol_api::inspect::{
-    AGREEMENT, DECISION_DURABILITY, NodeReport, REPLICAS_CONVERGE, REQUESTS_ANSWERED,
-    SOME_VALUE_COMMITTED, VoteCount, response_deadline,
-};
+use quorate_protocol_api::definition::{ProtocolDefinition, ProtocolPreset};
+use quorate_protocol_api::inspect::{Inspect, NodeReport, VoteCount, response_deadline};
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
@@ -17,10 +15,39 @@ use quorate_protocol_api::{PropertyId, choices, param, phase, protocol_info, rul
 
 use super::ballotless::BallotlessVote;
 use super::coordinator::CoordinatorVote;
-use super::{Config, Defects, Mode};
+use super::{Config, Defects, Mode, rules};
 
 /// The properties at risk when quorums need not intersect or votes are lost.
 const SAFETY_PROPERTIES: &[PropertyId] = &[PropertyId::Agreement, PropertyId::DecisionDurability];
+
+pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
+    keywords: "majority quorum, voting, coordinator 多数派 法定人数 投票 协调者",
+    decision_points: &[
+        rules::COORDINATOR_DECISION_POINTS,
+        rules::BALLOTLESS_DECISION_POINTS,
+    ],
+    presets: &[
+        ProtocolPreset {
+            id: "coordinator",
+            name: key!("vote.mode.coordinator"),
+            description: key!("suggestion.coordinator"),
+            params: &[("mode", "coordinator"), ("nodes", "5")],
+        },
+        ProtocolPreset {
+            id: "peer",
+            name: key!("vote.mode.peer"),
+            description: key!("suggestion.peer"),
+            params: &[("mode", "peer"), ("nodes", "5")],
+        },
+        ProtocolPreset {
+            id: "leaderless",
+            name: key!("vote.mode.leaderless"),
+            description: key!("suggestion.leaderless"),
+            params: &[("mode", "leaderless"), ("nodes", "5")],
+        },
+    ],
+    ..ProtocolDefinition::new("vote", key!("vote.name"))
+};
 
 /// Constructs the selected voting mode from the parameters of a scenario.
 pub fn build<P>(reader: &mut ParamReader<'_>) -> Result<P, ParamError>
@@ -38,11 +65,14 @@ where
         count_replies_only: reader
             .rule_disabled(rule!(vote, count_replies_only), SAFETY_PROPERTIES),
         trust_coordinator_claims: reader.conditional_rule_disabled(
-            rule!(vote, unelected_leader),
+            rule!(vote, unelected_leader, Timeout = 1),
             &[PropertyId::Agreement],
             has_leader,
         ),
-        forget_on_restart: reader.rule_disabled(rule!(vote, forget_on_restart), SAFETY_PROPERTIES),
+        forget_on_restart: reader.rule_disabled(
+            rule!(vote, forget_on_restart, Kill = 1, Restart = 1),
+            SAFETY_PROPERTIES,
+        ),
     };
     let config = Config {
         mode,
@@ -110,7 +140,7 @@ pub(super) const CONFIRM: usize = 3;
 pub(super) const BUILD_QUORUM: usize = 4;
 pub(super) const EXECUTE: usize = 5;
 
-pub(super) fn shared_info(config: &Config) -> ProtocolInfo {
+pub(super) fn shared_info(protocol: &impl Inspect, config: &Config) -> ProtocolInfo {
     let has_leader = config.mode == Mode::Coordinator;
     // If only replies are counted, the coordinator's own vote can suffice.
     let commit_quorum_size = config.quorum_size_after_timeout(1);
@@ -141,13 +171,6 @@ pub(super) fn shared_info(config: &Config) -> ProtocolInfo {
             Mode::Coordinator | Mode::Leaderless => PHASES.to_vec(),
             Mode::AllToAll => ALL_TO_ALL_PHASES.to_vec(),
         },
-        properties: vec![
-            AGREEMENT,
-            DECISION_DURABILITY,
-            REPLICAS_CONVERGE,
-            REQUESTS_ANSWERED,
-            SOME_VALUE_COMMITTED,
-        ],
         supports_read: false,
         has_leader,
         intersections: vec![QuorumIntersection::for_votes(
@@ -157,7 +180,7 @@ pub(super) fn shared_info(config: &Config) -> ProtocolInfo {
         response_deadline: response_deadline(config.timeout),
         commit_quorum_size,
         leader_name: key!("role.coordinator"),
-        ..protocol_info!(vote, description)
+        ..protocol_info!(protocol, vote, description)
     }
 }
 

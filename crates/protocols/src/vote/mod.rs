@@ -30,12 +30,12 @@
 pub mod ballotless;
 pub mod coordinator;
 mod inspect;
-mod rules;
+pub mod rules;
 
-pub use inspect::build;
+pub use inspect::{DEFINITION, build};
 use quorate_core::ids::Micros;
-use quorate_protocol_api::TimerDuration;
 use quorate_protocol_api::quorum::Threshold;
+use quorate_protocol_api::{Property, PropertyId, TimerDuration};
 
 /// Determines which nodes propose values and count votes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -111,4 +111,15 @@ impl Config {
     fn scaled_timeout(&self, percent: u64) -> Micros {
         Micros((self.timeout.0 * percent / 100).max(1))
     }
+}
+
+/// Returns the properties of every mode.
+fn properties() -> Vec<Property> {
+    vec![
+        PropertyId::Agreement.guaranteed(),
+        PropertyId::DecisionDurability.guaranteed(),
+        PropertyId::ReplicasConverge.guaranteed(),
+        PropertyId::RequestsAnswered.guaranteed(),
+        PropertyId::SomeValueCommitted.guaranteed(),
+    ]
 }

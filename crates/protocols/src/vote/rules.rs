@@ -2,31 +2,83 @@
 //! [`Rule`](quorate_protocol_api::rules::Rule).
 
 use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::msg;
 use quorate_core::op::LogCommand;
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::rules::{DecisionPoint, nodes_label, quorum_label};
-use quorate_protocol_api::{Outbox, Protocol, Slot, check};
+use quorate_protocol_api::{Outbox, Protocol, Slot, check, decision_point, define_rules};
 
 use super::Config;
 use super::coordinator::Durable;
 use super::coordinator::fields::vote_items;
 use crate::common::slots::Entry;
 
+define_rules! {
+    PROPOSAL_TERM_CURRENT = vote_proposal_term_current: "paper.viewstamped" "4.1",
+        refusal "practice.reason.stale_term";
+    SLOT_UNUSED = vote_slot_unused: "paper.paxos" "2.2",
+        refusal "practice.reason.slot_used";
+    REPLY_TERM_CURRENT = vote_reply_term_current: "paper.viewstamped" "4.1",
+        refusal "practice.reason.other_term";
+    COMMIT_QUORUM = vote_commit_quorum: "paper.viewstamped" "4.1",
+        refusal "practice.reason.too_few_votes";
+    COORDINATOR_TERM_CURRENT = vote_coordinator_term_current: "paper.viewstamped" "4.1";
+    CANDIDATE_TERM_CURRENT = vote_candidate_term_current: "paper.viewstamped" "4.2",
+        refusal "practice.reason.stale_term";
+    NOT_VOTED_YET = vote_not_voted_yet: "paper.raft" "5.2",
+        refusal "practice.reason.already_voted";
+    SUPPORT_TERM_CURRENT = vote_support_term_current: "paper.viewstamped" "4.2",
+        refusal "practice.reason.other_term";
+    ELECTION_QUORUM = vote_election_quorum: "paper.viewstamped" "4.2",
+        refusal "practice.reason.too_few_votes";
+    NO_VALUE_REPORTED = vote_no_value_reported: "paper.viewstamped" "4.2",
+        refusal "practice.reason.value_reported";
+}
+
+pub const ACCEPT_PROPOSAL: DecisionPoint =
+    decision_point!(vote_accept_proposal, [PROPOSAL_TERM_CURRENT])
+        .ask(|_| msg!("practice.ask.vote_for_value"));
+pub const CAST_VOTE: DecisionPoint =
+    decision_point!(vote_cast_vote, [SLOT_UNUSED]).ask(|_| msg!("practice.ask.vote_for_value"));
+pub const COUNT_VOTE: DecisionPoint = decision_point!(vote_count_vote, [REPLY_TERM_CURRENT])
+    .then(&[COMMIT])
+    .ask(|_| msg!("practice.ask.count_vote"))
+    .routine();
+pub const COMMIT: DecisionPoint =
+    decision_point!(vote_commit, [COMMIT_QUORUM]).ask(|_| msg!("practice.ask.commit_value"));
+pub const FOLLOW_COORDINATOR: DecisionPoint =
+    decision_point!(vote_follow_coordinator, [COORDINATOR_TERM_CURRENT]);
+pub const ELECT_CANDIDATE: DecisionPoint = decision_point!(
+    vote_elect_candidate,
+    [CANDIDATE_TERM_CURRENT, NOT_VOTED_YET]
+)
+.ask(|sender| msg!("practice.ask.vote_for", sender = sender));
+pub const COUNT_SUPPORTER: DecisionPoint =
+    decision_point!(vote_count_supporter, [SUPPORT_TERM_CURRENT])
+        .then(&[BECOME_COORDINATOR, START_FRESH])
+        .ask(|_| msg!("practice.ask.count_vote"))
+        .routine();
+pub const BECOME_COORDINATOR: DecisionPoint =
+    decision_point!(vote_become_coordinator, [ELECTION_QUORUM])
+        .then(&[START_FRESH])
+        .ask(|_| msg!("practice.ask.become_coordinator"));
+pub const START_FRESH: DecisionPoint = decision_point!(vote_start_fresh, [NO_VALUE_REPORTED])
+    .ask(|_| msg!("practice.ask.start_fresh"));
+
 /// The questions that the handlers of coordinator voting answer.
 pub(super) const COORDINATOR_DECISION_POINTS: &[DecisionPoint] = &[
-    DecisionPoint::VoteAcceptProposal,
-    DecisionPoint::VoteCountVote,
-    DecisionPoint::VoteCommit,
-    DecisionPoint::VoteFollowCoordinator,
-    DecisionPoint::VoteElectCandidate,
-    DecisionPoint::VoteCountSupporter,
-    DecisionPoint::VoteBecomeCoordinator,
-    DecisionPoint::VoteStartFresh,
+    ACCEPT_PROPOSAL,
+    COUNT_VOTE,
+    COMMIT,
+    FOLLOW_COORDINATOR,
+    ELECT_CANDIDATE,
+    COUNT_SUPPORTER,
+    BECOME_COORDINATOR,
+    START_FRESH,
 ];
 
 /// The questions that the handlers of all-to-all and leaderless voting answer.
-pub(super) const BALLOTLESS_DECISION_POINTS: &[DecisionPoint] =
-    &[DecisionPoint::VoteCastVote, DecisionPoint::VoteCommit];
+pub(super) const BALLOTLESS_DECISION_POINTS: &[DecisionPoint] = &[CAST_VOTE, COMMIT];
 
 pub(super) fn has_commit_quorum(
     out: &mut Outbox<impl Protocol>,
@@ -34,7 +86,7 @@ pub(super) fn has_commit_quorum(
     votes: NodeSet,
     quorum_size: u8,
 ) -> bool {
-    check!(out, VoteCommitQuorum, votes.len() >= quorum_size,
+    check!(out, COMMIT_QUORUM, votes.len() >= quorum_size,
         state { "yesVotes" => nodes_label(votes), "quorum" => quorum_label(quorum_size, config.nodes) },
     )
 }
@@ -46,7 +98,7 @@ pub(super) fn is_slot_unused(
     own_vote: Option<LogCommand>,
     proposed: LogCommand,
 ) -> bool {
-    check!(out, VoteSlotUnused, own_vote.is_none(),
+    check!(out, SLOT_UNUSED, own_vote.is_none(),
         state { "votes[slot]" => own_vote.map(|vote| vote.command) },
         message { "slot" => slot + 1, "value" => proposed.command },
     )
@@ -57,7 +109,7 @@ pub(super) fn is_proposal_term_current(
     term: u32,
     current_term: u32,
 ) -> bool {
-    check!(out, VoteProposalTermCurrent, term >= current_term,
+    check!(out, PROPOSAL_TERM_CURRENT, term >= current_term,
         state { "currentTerm" => current_term },
         message { "term" => term },
     )
@@ -68,7 +120,7 @@ pub(super) fn is_vote_term_current(
     term: u32,
     current_term: u32,
 ) -> bool {
-    check!(out, VoteReplyTermCurrent, term == current_term,
+    check!(out, REPLY_TERM_CURRENT, term == current_term,
         state { "currentTerm" => current_term },
         message { "term" => term },
     )
@@ -79,7 +131,7 @@ pub(super) fn is_coordinator_term_current(
     term: u32,
     current_term: u32,
 ) -> bool {
-    check!(out, VoteCoordinatorTermCurrent, term >= current_term,
+    check!(out, COORDINATOR_TERM_CURRENT, term >= current_term,
         state { "currentTerm" => current_term },
         message { "term" => term },
     )
@@ -90,7 +142,7 @@ pub(super) fn is_candidate_term_current(
     term: u32,
     current_term: u32,
 ) -> bool {
-    check!(out, VoteCandidateTermCurrent, term >= current_term,
+    check!(out, CANDIDATE_TERM_CURRENT, term >= current_term,
         state { "currentTerm" => current_term },
         message { "term" => term },
     )
@@ -101,7 +153,7 @@ pub(super) fn is_support_term_current(
     term: u32,
     current_term: u32,
 ) -> bool {
-    check!(out, VoteSupportTermCurrent, term == current_term,
+    check!(out, SUPPORT_TERM_CURRENT, term == current_term,
         state { "currentTerm" => current_term },
         message { "term" => term },
     )
@@ -115,7 +167,7 @@ pub(super) fn has_not_voted_for_another(
 ) -> bool {
     let (current_term, voted_for) = (durable.current_term, durable.voted_for);
     let is_free = term > current_term || voted_for.is_none_or(|voted| voted == candidate);
-    check!(out, VoteNotVotedYet, is_free,
+    check!(out, NOT_VOTED_YET, is_free,
         state { "currentTerm" => current_term, "votedFor" => voted_for },
         message { "term" => term, "candidateId" => candidate },
     )
@@ -127,7 +179,7 @@ pub(super) fn has_election_quorum(
     votes: NodeSet,
 ) -> bool {
     let quorum_size = majority(config.nodes);
-    check!(out, VoteElectionQuorum, votes.len() >= quorum_size,
+    check!(out, ELECTION_QUORUM, votes.len() >= quorum_size,
         state { "votesGranted" => nodes_label(votes), "quorum" => quorum_label(quorum_size, config.nodes) },
     )
 }
@@ -137,7 +189,7 @@ pub(super) fn are_slots_free(
     out: &mut Outbox<impl Protocol>,
     reported: &[(Slot, Entry<u32>)],
 ) -> bool {
-    check!(out, VoteNoValueReported, reported.is_empty(),
+    check!(out, NO_VALUE_REPORTED, reported.is_empty(),
         state { "reportedVotes[]" => vote_items(reported) },
     )
 }

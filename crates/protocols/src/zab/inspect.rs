@@ -4,11 +4,10 @@ use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key};
 use quorate_core::{key, msg};
+use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::extensions::{DecisionLabels, LogIndexLabels};
 use quorate_protocol_api::inspect::{
-    AGREEMENT, BACKGROUND, DECISION_DURABILITY, ELECTION_SAFETY, Inspect, LINEARIZABLE, LogView,
-    MessageReport, NodeReport, REPLICAS_CONVERGE, REQUESTS_ANSWERED, SOME_VALUE_COMMITTED,
-    VoteCount,
+    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, VoteCount,
 };
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::param_reader::{ParamReader, SESSIONS};
@@ -21,6 +20,11 @@ use quorate_protocol_api::{
 
 use super::{Defects, Durable, Message, MessageBody, ReadMode, Role, Timer, Volatile, Zab, Zxid};
 use crate::common::log::replicas_of;
+
+pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
+    keywords: "atomic broadcast, zxid, epoch, observer 原子广播 观察者",
+    ..ProtocolDefinition::new("zab", key!("zab.name"))
+};
 
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<Zab, ParamError> {
@@ -92,20 +96,11 @@ impl Inspect for Zab {
                 key!("settings.crash_faults_only"),
             ],
             phases: PHASES.to_vec(),
-            properties: vec![
-                ELECTION_SAFETY,
-                AGREEMENT,
-                DECISION_DURABILITY,
-                LINEARIZABLE.guaranteed_if(self.read_mode == ReadMode::Log && self.sessions),
-                REPLICAS_CONVERGE,
-                REQUESTS_ANSWERED,
-                SOME_VALUE_COMMITTED,
-            ],
             supports_swap: true,
             supports_append: true,
             intersections: vec![QuorumIntersection::for_leader(quorum, quorum, voters)],
             term_name: key!("term_name.epoch"),
-            ..protocol_info!(zab)
+            ..protocol_info!(self, zab)
         }
     }
 

@@ -31,12 +31,14 @@ mod inspect;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::quorum::majority;
-use quorate_protocol_api::{Input, Outbox, Protocol, Slot, SlotContent, State, TimerDuration};
+use quorate_protocol_api::{
+    Input, Outbox, Property, PropertyId, Protocol, Slot, SlotContent, State, TimerDuration,
+};
 
 use crate::StepContext;
 use crate::common::log::{Entry, Log};
 use crate::common::state_machine::KvStateMachine;
-pub use inspect::build;
+pub use inspect::{DEFINITION, build};
 
 /// The configuration of a ZooKeeper ensemble.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -195,6 +197,19 @@ impl Protocol for Zab {
 
     fn size(&self) -> u8 {
         self.nodes
+    }
+
+    fn properties(&self) -> Vec<Property> {
+        vec![
+            PropertyId::ElectionSafety.guaranteed(),
+            PropertyId::Agreement.guaranteed(),
+            PropertyId::DecisionDurability.guaranteed(),
+            PropertyId::Linearizable
+                .guaranteed_if(self.read_mode == ReadMode::Log && self.sessions),
+            PropertyId::ReplicasConverge.guaranteed(),
+            PropertyId::RequestsAnswered.guaranteed(),
+            PropertyId::SomeValueCommitted.guaranteed(),
+        ]
     }
 
     fn initial_durable(&self) -> Durable {

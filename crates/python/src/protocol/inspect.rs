@@ -4,11 +4,9 @@ use quorate_core::ids::{MAX_NODES, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key, LogCommand, RequestId};
 use quorate_core::{key, msg};
+use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::extensions::{DecisionLabels, SourceView};
-use quorate_protocol_api::inspect::{
-    AGREEMENT, ELECTION_SAFETY, Inspect, LINEARIZABLE, MessageReport, NO_PROGRAM_FAILURE,
-    NodeReport, REQUESTS_ANSWERED, VoteCount,
-};
+use quorate_protocol_api::inspect::{Inspect, MessageReport, NodeReport, VoteCount};
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
@@ -23,6 +21,11 @@ use crate::vm::{DurableState, Timer, WaitState};
 
 /// The default program. Scenarios that omit the program rely on its behavior.
 const DEFAULT_PROGRAM: &str = include_str!("default.py");
+
+pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
+    default_scenario_reads: true,
+    ..ProtocolDefinition::new(PROTOCOL_ID, key!("scripted.name"))
+};
 
 /// Builds the protocol from a scenario's parameters.
 pub fn build(reader: &mut ParamReader<'_>) -> Result<ScriptedProtocol, ParamError> {
@@ -103,33 +106,15 @@ impl Inspect for ScriptedProtocol {
 
     fn info(&self) -> ProtocolInfo {
         let has_method = |name| self.program.method_named(name).is_some();
-        let properties = [
-            (
-                ["write", "swap", "append"].into_iter().any(has_method),
-                LINEARIZABLE,
-            ),
-            (self.program.uses_builtin("lead"), ELECTION_SAFETY),
-            (
-                self.write_once || self.program.uses_builtin("decide"),
-                AGREEMENT,
-            ),
-            (true, NO_PROGRAM_FAILURE),
-            (true, REQUESTS_ANSWERED),
-        ];
         ProtocolInfo {
             phases: PHASES.to_vec(),
-            properties: properties
-                .into_iter()
-                .filter(|(applies, _)| *applies)
-                .map(|(_, property)| property)
-                .collect(),
             supports_read: has_method("read"),
             supports_swap: has_method("swap"),
             supports_append: has_method("append"),
             has_leader: false,
             has_opaque_storage: true,
             id: PROTOCOL_ID,
-            ..protocol_info!(scripted)
+            ..protocol_info!(self, scripted)
         }
     }
 

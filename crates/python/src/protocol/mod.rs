@@ -17,8 +17,8 @@ use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::msg;
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::{
-    Capabilities, Input, InvariantViolation, Outbox, Protocol, ProtocolEvent, Slot, SlotContent,
-    State, TimerDuration,
+    Capabilities, Input, InvariantViolation, Outbox, Property, PropertyId, Protocol, ProtocolEvent,
+    Slot, SlotContent, State, TimerDuration,
 };
 
 use crate::ast::{SourceOffset, Symbol};
@@ -27,7 +27,7 @@ use crate::value::{Obj, Packet, Val, display_string, str_value};
 use crate::vm::{
     Caller as RemoteCaller, DurableState, RuntimeError, Timer, Vm, VmOutput, VolatileState,
 };
-pub use inspect::build;
+pub use inspect::{DEFINITION, build};
 pub use source::SharedProgram;
 
 /// The id of this protocol in scenario files.
@@ -123,6 +123,28 @@ impl Protocol for ScriptedProtocol {
 
     fn size(&self) -> u8 {
         self.nodes
+    }
+
+    fn properties(&self) -> Vec<Property> {
+        let has_method = |name| self.program.method_named(name).is_some();
+        let properties = [
+            (
+                ["write", "swap", "append"].into_iter().any(has_method),
+                PropertyId::Linearizable,
+            ),
+            (
+                self.program.uses_builtin("lead"),
+                PropertyId::ElectionSafety,
+            ),
+            (
+                self.write_once || self.program.uses_builtin("decide"),
+                PropertyId::Agreement,
+            ),
+            (true, PropertyId::NoProgramFailure),
+            (true, PropertyId::RequestsAnswered),
+        ];
+        let applicable = properties.into_iter().filter(|(applies, _)| *applies);
+        applicable.map(|(_, id)| id.guaranteed()).collect()
     }
 
     fn capabilities(&self) -> Capabilities {

@@ -369,7 +369,7 @@ fn observed_outcome(run: &Run) -> Option<Expectations> {
 #[cfg(test)]
 mod tests {
     use quorate_core::localized::LocalizedString;
-    use quorate_sim::scenario::catalog;
+    use quorate_run::catalog;
     use quorate_sim::scenario::quiz::Quiz;
 
     use super::*;

@@ -5,7 +5,8 @@ use std::iter;
 use quorate_core::i18n::{Lang, TextKey, render, t};
 use quorate_core::ids::NodeId;
 use quorate_core::{key, msg};
-use quorate_protocol_api::view_model::{NodeStatus, SemanticColor};
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::view_model::SemanticColor;
 use quorate_run::view_model::{ClusterView, NodeDetail};
 
 use super::labels::LabelPlacer;

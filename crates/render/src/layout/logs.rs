@@ -9,7 +9,8 @@ use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use quorate_protocol_api::Slot;
-use quorate_protocol_api::view_model::{LogEntryView, NodeStatus};
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::view_model::LogEntryView;
 use quorate_run::view_model::ClusterView;
 
 use super::{Arrangement, CaptionSlot, Disc, Side, StageLayout};

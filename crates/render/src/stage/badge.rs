@@ -1,6 +1,7 @@
 //! The status badge at a node's upper right.
 
-use quorate_protocol_api::view_model::{NodeStatus, SemanticColor};
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::view_model::SemanticColor;
 use quorate_run::view_model::NodeDetail;
 
 use super::{GroupKind, ShapeGroup};

@@ -5,7 +5,8 @@ use quorate_core::i18n::{Lang, t};
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::key;
 use quorate_core::op::Command;
-use quorate_protocol_api::view_model::{LogViewModel, NodeStatus};
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::view_model::LogViewModel;
 use quorate_run::view_model::{ClusterView, NodeDetail, QuorumState};
 
 use super::{GroupKind, GroupOwner, ShapeGroup};

@@ -4,7 +4,8 @@
 use quorate_core::i18n::{Lang, t};
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::key;
-use quorate_protocol_api::view_model::{NodeStatus, SemanticColor, Tally};
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::view_model::{SemanticColor, Tally};
 use quorate_run::view_model::{ClusterView, NodeDetail, QuorumState};
 
 use super::vote_arcs::{self, VoteArcs, VoteState};

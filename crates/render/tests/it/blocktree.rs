@@ -9,8 +9,8 @@ use quorate_render::layout::{Arrangement, StageLayout};
 use quorate_render::picture::Shape;
 use quorate_render::stage::{GroupKind, draw_cluster};
 use quorate_render::viewport::Viewport;
+use quorate_run::catalog::{self, BUILT_IN_SCENARIOS};
 use quorate_run::{Run, open};
-use quorate_sim::scenario::catalog::{self, BUILT_IN_SCENARIOS};
 use quorate_sim::scenario::{Scenario, VERSION, parse};
 use quorate_test_support::{list_repo_dir, read_repo_file};
 

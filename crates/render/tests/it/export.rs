@@ -7,8 +7,8 @@ use quorate_render::export::{ExportFormat, RenderOptions, export, export_picture
 use quorate_render::geometry::Rect;
 use quorate_render::picture::{Anchor, Shape, Theme};
 use quorate_render::text_metrics::text_width;
+use quorate_run::catalog::{BUILT_IN_SCENARIOS, default_scenario};
 use quorate_run::{Run, open};
-use quorate_sim::scenario::catalog::{BUILT_IN_SCENARIOS, default_scenario};
 use quorate_sim::scenario::file::LayoutName;
 use quorate_test_support::tier;
 

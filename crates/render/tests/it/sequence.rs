@@ -8,13 +8,13 @@ use quorate_render::export::{ExportFormat, RenderOptions, export};
 use quorate_render::geometry::Rect;
 use quorate_render::picture::Shape;
 use quorate_render::sequence::{Columns, FocusMove, PlacedRow, SequenceDiagram, SequenceViewport};
+use quorate_run::catalog::{self, BUILT_IN_SCENARIOS};
 use quorate_run::view_model::sequence::{
     ArrowState, Folding, MAX_CATCH_UP_EVENTS, MessageGroup, NoteKind, RowContent,
 };
 use quorate_run::{Run, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::catalog::{self, BUILT_IN_SCENARIOS};
 use quorate_test_support::tier;
 
 const VIEWPORT_HEIGHT: f64 = 400.0;

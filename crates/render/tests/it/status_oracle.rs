@@ -5,7 +5,7 @@ use proptest::prelude::*;
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::key;
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::{PropertyId, Protocol, SlotContent};
 use quorate_render::layout::logs::{LogCell, SlotState};
 use quorate_run::probe::diagnose;
@@ -22,7 +22,7 @@ use quorate_test_support::tier;
 /// Starts a run of the protocol with this index, with random parameters, busy clients and 5%
 /// message loss.
 fn random_run(index: usize, seed: u64) -> Run {
-    let (protocol, ..) = PROTOCOLS[index];
+    let protocol = PROTOCOLS[index].id;
     let mut scenario = random_scenario(protocol, seed, &[]);
     scenario.clients.request_interval = Some(Micros::from_millis(100));
     scenario.network.loss_permille = 50;
@@ -134,7 +134,7 @@ proptest! {
 #[test]
 fn message_loss_is_not_diagnosed_as_blocking() {
     for protocol in ["register", "broadcast"] {
-        let index = PROTOCOLS.iter().position(|(id, ..)| *id == protocol);
+        let index = PROTOCOLS.iter().position(|known| known.id == protocol);
         for seed in 0..30 {
             let mut run = random_run(index.expect("the protocol is registered"), seed);
             run.advance_to(Micros::from_millis(1_000));

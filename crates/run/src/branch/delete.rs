@@ -66,9 +66,9 @@ mod tests {
     use quorate_core::ids::{Micros, NodeId};
     use quorate_protocol_api::PropertyId;
     use quorate_sim::action::Action;
-    use quorate_sim::scenario::catalog;
 
     use super::*;
+    use crate::catalog;
     use crate::view_model::PropertyStatus;
 
     fn liveness(run: &Run) -> PropertyStatus {

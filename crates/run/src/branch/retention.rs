@@ -51,9 +51,9 @@ impl Run {
 mod tests {
     use quorate_core::ids::{Micros, NodeId};
     use quorate_sim::action::Action;
-    use quorate_sim::scenario::catalog;
 
     use super::*;
+    use crate::catalog;
     use crate::view_model::BranchId;
 
     fn long_run() -> Run {

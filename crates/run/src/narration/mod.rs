@@ -168,9 +168,9 @@ impl HighlightGroup {
 #[cfg(test)]
 mod tests {
     use quorate_core::key;
-    use quorate_sim::scenario::catalog;
 
     use super::*;
+    use crate::catalog;
 
     #[test]
     fn lost_writes_and_stale_reads_are_narrated() {

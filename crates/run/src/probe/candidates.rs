@@ -5,7 +5,7 @@
 
 use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
 use quorate_protocol_api::Protocol;
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_sim::action::{Action, LinkOverride};
 
 use super::connectivity::Connectivity;

@@ -2,7 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_protocol_api::Protocol;
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_sim::world::World;
 
 use crate::any::AnyProtocol;

@@ -3,8 +3,9 @@
 //! A search consists of *passes*, each of which is one run of the model checker. A *budget* limits
 //! how often one kind of fault may occur.
 
-use quorate_check::cluster::budgets::{BudgetKind, Budgets};
+use quorate_check::cluster::budgets::Budgets;
 use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::budget::BudgetKind;
 use serde::{Deserialize, Serialize};
 
 use super::passes::{PassStrategy, PropertyGroup};

@@ -1,11 +1,12 @@
 //! The specification of a search: starting state, fault budgets, workload and resource limits.
 
-use quorate_check::cluster::budgets::{BudgetKind, Budgets};
+use quorate_check::cluster::budgets::Budgets;
 use quorate_check::cluster::scenario::default_budgets;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::Protocol;
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::permalink::{self, MAX_LINK_BYTES};
@@ -13,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use super::workload::{Workload, default_workload_budgets};
 use crate::any::AnyProtocol;
-use crate::build_protocol;
+use crate::{build_protocol, protocol_info};
 
 pub const MEGABYTE: u64 = 1 << 20;
 
@@ -73,11 +74,9 @@ impl SearchJob {
         job.budgets = job
             .budgets
             .with(BudgetKind::Byzantine, protocol.capabilities().max_byzantine);
-        for rule in &scenario.disabled_rules {
-            for (kind, minimum) in required_budgets(rule) {
-                let limit = job.budgets.get(*kind).max(*minimum);
-                job.budgets = job.budgets.with(*kind, limit);
-            }
+        for (_, kind, minimum) in required_budgets(scenario) {
+            let limit = job.budgets.get(kind).max(minimum);
+            job.budgets = job.budgets.with(kind, limit);
         }
         Ok(job)
     }
@@ -115,13 +114,10 @@ impl SearchJob {
     /// Returns each disabled rule whose bug cannot be found within this job's budgets, together
     /// with the kind of budget that is too small.
     pub fn insufficient_budgets(&self, scenario: &Scenario) -> Vec<(String, BudgetKind)> {
-        let mut insufficient = Vec::new();
-        for rule in &scenario.disabled_rules {
-            let missing = required_budgets(rule).iter();
-            let missing = missing.filter(|(kind, minimum)| self.budgets.get(*kind) < *minimum);
-            insufficient.extend(missing.map(|(kind, _)| (rule.clone(), *kind)));
-        }
-        insufficient
+        required_budgets(scenario)
+            .filter(|&(_, kind, minimum)| self.budgets.get(kind) < minimum)
+            .map(|(rule, kind, _)| (rule.to_owned(), kind))
+            .collect()
     }
 
     /// Decodes the scenario.
@@ -141,46 +137,26 @@ pub(super) fn actions_after(
         .filter(move |entry| entry.at > start_time)
 }
 
-/// Returns the minimum budgets needed to expose a disabled rule.
-fn required_budgets(rule: &str) -> &'static [(BudgetKind, u8)] {
-    match rule {
-        "unelected_leader" | "no_log_check" | "commit_old_terms" | "partial_write_fails" => {
-            &[(BudgetKind::Timeout, 1)]
-        }
-        "forget_on_restart" | "forget_promise" => {
-            &[(BudgetKind::Kill, 1), (BudgetKind::Restart, 1)]
-        }
-        "forget_vote" => &[
-            (BudgetKind::Timeout, 1),
-            (BudgetKind::Kill, 1),
-            (BudgetKind::Restart, 1),
-        ],
-        "early_membership_change" => &[(BudgetKind::Timeout, 1), (BudgetKind::Admin, 1)],
-        "ignore_clock_drift" => &[
-            (BudgetKind::Timeout, 1),
-            (BudgetKind::Tick, 1),
-            (BudgetKind::Skew, 1),
-        ],
-        "always_truncate" | "no_prev_log_check" => &[(BudgetKind::Timeout, 2)],
-        // One candidate campaigns twice, and its rival once.
-        "count_old_term_votes" => &[(BudgetKind::Timeout, 3)],
-        "no_version_check" => &[(BudgetKind::Duplicate, 1)],
-        // Takes two leader changes: the third leader loses the first one's writes.
-        "truncate_to_high_watermark" => &[(BudgetKind::Timeout, 2)],
-        // A follower must be removed from the ISR, and then its leader must time out.
-        "unclean_election" => &[(BudgetKind::Timeout, 4)],
-        _ => &[],
-    }
+/// Returns the minimum budgets needed to expose each of the scenario's disabled rules.
+fn required_budgets(scenario: &Scenario) -> impl Iterator<Item = (&'static str, BudgetKind, u8)> {
+    let rules = protocol_info(scenario)
+        .into_iter()
+        .flat_map(|info| info.rules);
+    let disabled = rules.filter(|rule| scenario.disabled_rules.iter().any(|id| id == rule.id));
+    disabled.flat_map(|rule| {
+        let budgets = rule.min_budgets.iter();
+        budgets.map(move |&(kind, minimum)| (rule.id, kind, minimum))
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use quorate_core::key;
     use quorate_core::op::{Command, Key};
-    use quorate_sim::scenario::catalog;
     use quorate_sim::scenario::validate::MAX_ACTIONS;
 
     use super::*;
+    use crate::catalog;
 
     #[test]
     fn default_budgets_cover_disabled_rules() {

@@ -3,11 +3,11 @@
 //! A workload consists of one or more *cases*, each with its own requests and faults, because a bug
 //! is often visible only to a client that contacts a particular node.
 
-use crate::any::AnyProtocol;
-use quorate_check::cluster::budgets::{BudgetKind, Budgets};
+use quorate_check::cluster::budgets::Budgets;
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::Protocol as _;
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::params::ParamValue;
 use quorate_sim::action::{Action, TimedAction};
@@ -15,6 +15,7 @@ use quorate_sim::scenario::Scenario;
 use serde::{Deserialize, Serialize};
 
 use super::job::{SearchJob, actions_after};
+use crate::any::AnyProtocol;
 use crate::protocol_info;
 
 /// A planned workload is padded to this many requests, because most bugs need two requests that
@@ -286,10 +287,8 @@ impl DefaultCase {
 
 #[cfg(test)]
 mod tests {
-    use quorate_sim::scenario::catalog;
-
     use super::*;
-    use crate::build_protocol;
+    use crate::{build_protocol, catalog};
 
     #[test]
     fn planned_workload_is_padded_to_two_requests() {

@@ -26,8 +26,9 @@ use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{AdminCommand, Command, Response};
+use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::{
-    ClusterSummary, MessageViewModel, NodeStatus, NodeViewModel, PropertyInfo, SemanticColor,
+    ClusterSummary, MessageViewModel, NodeViewModel, PropertyInfo, SemanticColor,
 };
 use quorate_sim::action::{Action, MessageKey};
 pub use quorate_sim::network::LinkFault;

@@ -7,8 +7,9 @@ use quorate_check::consistency::Consistency;
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::view_model::{NodeStatus, PropertyInfo};
+use quorate_protocol_api::view_model::PropertyInfo;
 use quorate_protocol_api::{PropertyId, Protocol};
 
 use super::violations::{describe_anomaly, describe_value, describe_violation};

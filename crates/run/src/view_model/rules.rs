@@ -208,7 +208,7 @@ impl Run {
             .iter()
             .map(|&RuleOverride { rule, holds }| Action::OverrideRule {
                 message,
-                rule,
+                rule: rule.into(),
                 holds,
             });
         self.act_as_group(&actions.collect::<Vec<_>>())?;

@@ -3,8 +3,8 @@
 
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::msg;
 use quorate_core::op::AdminCommand;
+use quorate_core::{key, msg};
 use quorate_protocol_api::ProtocolEvent;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_sim::action::Action;
@@ -12,6 +12,7 @@ use quorate_sim::action::Action;
 use super::{LeaderTerm, MarkerKind, RunPosition, TimelineMarker};
 use crate::any::AnyProtocol;
 use crate::record::{MarkerEvent, TraceMarker};
+use crate::registry;
 
 /// Returns the display name of an endpoint.
 pub(crate) fn endpoint_label(endpoint: Endpoint) -> LocalizedMsg {
@@ -121,7 +122,9 @@ pub fn describe_action(action: &Action) -> LocalizedMsg {
             rule,
             holds,
         } => {
-            let (node, question) = (endpoint_label(message.to), rule.decision_point().title());
+            let point = registry::decision_point_of(rule.as_str());
+            let node = endpoint_label(message.to);
+            let question = point.map_or(key!("common.none"), |point| point.title);
             if holds {
                 msg!("action.override_rule.yes", node = node, question = question)
             } else {

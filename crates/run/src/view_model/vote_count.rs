@@ -14,8 +14,9 @@ use quorate_core::msg;
 use quorate_core::op::Command;
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::ProtocolEvent;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect as _;
-use quorate_protocol_api::view_model::{ClusterSummary, NodeStatus, StatusKind, Tally};
+use quorate_protocol_api::view_model::{ClusterSummary, StatusKind, Tally};
 use quorate_sim::action::Action;
 
 use super::{ClusterView, NodeDetail, QuorumState, QuorumVoteCount};

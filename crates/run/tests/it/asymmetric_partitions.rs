@@ -10,17 +10,18 @@ use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::probe::{Repair, diagnose};
 use quorate_run::view_model::{PropertyState, PropertyStatus};
-use quorate_run::{Run, open};
+use quorate_run::{Run, catalog, open, registry};
 use quorate_sim::action::Action;
+use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::parse::scenario_file;
-use quorate_sim::scenario::{Scenario, catalog};
 
 /// Returns the protocol's first preset, without scheduled actions or background load. An empty
 /// `mode` keeps the default.
 fn idle_scenario(protocol: &'static str, mode: &str) -> Scenario {
+    let protocol = registry::definition(protocol).expect("the protocol exists");
     let mut scenario = catalog::default_presets(protocol)
         .into_iter()
-        .map(|(_, _, scenario)| scenario)
+        .map(|(_, scenario)| scenario)
         .next()
         .expect("every protocol has a preset");
     let params = &mut scenario.params;

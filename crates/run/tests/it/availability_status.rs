@@ -9,9 +9,9 @@ use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::view_model::phases::PhaseChartState;
 use quorate_protocol_api::view_model::{ClusterSummary, StatusKind};
 use quorate_run::probe::diagnose;
-use quorate_run::{Run, open};
+use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_sim::scenario::Scenario;
 
 fn vote(mode: &str, threshold: &str) -> Scenario {
     let mut scenario = catalog::vote(mode, 5);

@@ -4,12 +4,12 @@ use proptest::prelude::*;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key};
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_run::view_model::{BranchId, NodeDetail};
-use quorate_run::{MAX_BLOCKING_EVENTS, Run, restore_run};
+use quorate_run::{MAX_BLOCKING_EVENTS, Run, catalog, restore_run};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::tree::{BranchTree, ForkCause, ForkPoint, MAX_BRANCHES};
-use quorate_sim::scenario::{Scenario, catalog, permalink};
+use quorate_sim::scenario::{Scenario, permalink};
 use quorate_test_support::any_action::any_action;
 use quorate_test_support::{millis, open_scenario, tier};
 

@@ -3,18 +3,19 @@
 //! One Byzantine node is enough to violate the safety of majority quorums. With 3f + 1 nodes and
 //! quorums of 2f + 1, there is no counterexample.
 
-use quorate_check::cluster::budgets::{BudgetKind, Budgets};
+use quorate_check::cluster::budgets::Budgets;
 use quorate_check::cluster::scenario;
 use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStrategy};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::params::ParamValue;
 use quorate_protocols::bracha::Defects;
-use quorate_run::build_protocol;
 use quorate_run::search::{Counterexample, CounterexampleSearch, SearchJob, broadcast_model};
+use quorate_run::{build_protocol, catalog};
 use quorate_sim::action::{Action, TimedAction};
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_sim::scenario::Scenario;
 use quorate_test_support::tier;
 
 /// Returns a scenario in which two clients send a request at 500 ms, one to the first node and one

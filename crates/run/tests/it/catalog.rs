@@ -5,10 +5,10 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Endpoint, Micros, NodeId};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::view_model::StatusKind;
+use quorate_run::catalog::BUILT_IN_SCENARIOS;
 use quorate_run::expect::check_expectations;
 use quorate_run::view_model::{MarkerKind, PropertyStatus};
 use quorate_run::{Run, open};
-use quorate_sim::scenario::catalog::BUILT_IN_SCENARIOS;
 use quorate_sim::scenario::{Scenario, parse};
 use quorate_test_support::list_repo_dir;
 
@@ -192,5 +192,18 @@ fn known_failure_flag_matches_behavior() {
         } else {
             assert_eq!(violated_properties(&run), [], "{} fails", entry.id);
         }
+    }
+}
+
+#[test]
+fn bundled_scenarios_have_no_warnings() {
+    for entry in BUILT_IN_SCENARIOS {
+        let file = serde_json::to_vec(&entry.file()).expect("a scenario file is serializable");
+        assert_eq!(
+            quorate_sim::scenario::parse::lint(&file),
+            [],
+            "{}",
+            entry.id
+        );
     }
 }

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use quorate_core::ids::{Endpoint, Micros};
+use quorate_run::catalog::{BUILT_IN_SCENARIOS, by_id};
 use quorate_run::view_model::spacetime::{CausalRelation, DiagramEventKind, Spacetime};
 use quorate_run::{Run, open};
-use quorate_sim::scenario::catalog::{BUILT_IN_SCENARIOS, by_id};
 
 type VectorClock = BTreeMap<Endpoint, u64>;
 

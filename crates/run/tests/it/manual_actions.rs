@@ -2,12 +2,12 @@
 //! Scenario files turn them into ordinary scheduled actions.
 
 use quorate_core::ids::NodeId;
-use quorate_protocol_api::view_model::NodeStatus;
-use quorate_run::{Run, open};
+use quorate_protocol_api::host::NodeStatus;
+use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::ScenarioFile;
+use quorate_sim::scenario::permalink;
 use quorate_sim::scenario::tree::BranchTree;
-use quorate_sim::scenario::{catalog, permalink};
 use quorate_test_support::{millis, open_link};
 
 /// Returns the default scenario with manual crashes of node 3 and then node 4.

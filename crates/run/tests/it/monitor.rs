@@ -3,9 +3,8 @@
 use quorate_check::monitor::{Monitor, MonitorEvent, MonitoredRun, ViolationKind};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_protocol_api::{PropertyId, ProtocolEvent};
-use quorate_run::{build_protocol, open};
+use quorate_run::{build_protocol, catalog, open};
 use quorate_sim::observer::NoopObserver;
-use quorate_sim::scenario::catalog;
 use quorate_sim::stepper::simulate;
 
 #[test]

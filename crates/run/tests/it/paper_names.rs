@@ -6,9 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use quorate_core::i18n::{Lang, render, t};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_protocol_api::fields::InspectorField;
-use quorate_run::{PROTOCOLS, Run};
+use quorate_run::{PROTOCOLS, Run, catalog};
 use quorate_sim::action::{Action, TimedAction};
-use quorate_sim::scenario::catalog;
 use quorate_test_support::{open_scenario, read_repo_file, scenario_with};
 
 const END_MILLIS: u64 = 8_000;
@@ -247,7 +246,7 @@ fn raft_leader_state_uses_the_indices_of_the_paper() {
 
 #[test]
 fn crashed_node_shows_only_its_durable_state() {
-    for (protocol, ..) in PROTOCOLS {
+    for protocol in PROTOCOLS.iter().map(|protocol| protocol.id) {
         let mut run = two_write_run(protocol, &[]);
         run.advance_to(Micros(Micros::from_millis(3_000).0 - 1));
         let running = run.node_state(NodeId(0)).expect("the node exists");

@@ -5,10 +5,11 @@ use std::fmt::Write as _;
 
 use quorate_core::i18n::{Lang, TextKey, t};
 use quorate_protocol_api::PropertyKind;
+use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::params::{ParamKind, ParamSpec, ParamValue, Params, YES};
 use quorate_protocol_api::view_model::{PropertyInfo, ProtocolInfo, SafetyRule};
-use quorate_run::{PROTOCOLS, protocol_info};
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_run::{PROTOCOLS, catalog, protocol_info};
+use quorate_sim::scenario::Scenario;
 use quorate_test_support::repo_path;
 
 #[test]
@@ -30,7 +31,10 @@ the cluster size. **Requires** lists the settings under which a parameter has an
 
 fn render_document() -> String {
     let mut out = INTRODUCTION.to_owned();
-    for (protocol, name, _) in PROTOCOLS {
+    for ProtocolDefinition {
+        id: protocol, name, ..
+    } in PROTOCOLS
+    {
         let _ = write!(out, "\n## `{protocol}`: {}\n\n", en(*name));
         out.push_str("| Parameter | Values | Default | Description |\n|---|---|---|---|\n");
         let infos = variants(protocol);
@@ -72,7 +76,7 @@ A protocol in parentheses provides the property only in some configurations. In 
 /// Renders the table of properties and the protocols that guarantee them.
 fn render_properties() -> String {
     let mut rows: Vec<(PropertyInfo, Vec<String>)> = Vec::new();
-    for (protocol, ..) in PROTOCOLS {
+    for protocol in PROTOCOLS.iter().map(|protocol| protocol.id) {
         let infos = variants(protocol);
         let properties = || infos.iter().flat_map(|(_, info)| &info.properties);
         for property in properties().filter(|property| property.guaranteed) {

@@ -9,12 +9,12 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, Response};
 use quorate_protocol_api::Protocol;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::params::ParamValue;
-use quorate_protocol_api::view_model::NodeStatus;
 use quorate_run::probe::{Diagnosis, Repair, diagnose};
-use quorate_run::{Run, build_protocol, open};
+use quorate_run::{Run, build_protocol, catalog, open};
 use quorate_sim::action::Action;
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_sim::scenario::Scenario;
 use quorate_test_support::any_scenario::random_scenario;
 use quorate_test_support::tier;
 

@@ -1,9 +1,8 @@
 //! Replays with an event limit, and copies of a run.
 
 use quorate_core::ids::{Micros, NodeId};
-use quorate_run::{Deadline, Replay, ReplayOutcome, Run, open};
+use quorate_run::{Deadline, Replay, ReplayOutcome, Run, catalog, open};
 use quorate_sim::action::{Action, TimedAction};
-use quorate_sim::scenario::catalog;
 
 fn busy_run() -> Run {
     let mut scenario = catalog::default_for_protocol("raft");

@@ -7,11 +7,11 @@ use proptest::prelude::*;
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::PropertyId;
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_run::view_model::{BranchId, PropertyStatus};
-use quorate_run::{Run, first_new_violation, open};
+use quorate_run::{Run, catalog, first_new_violation, open};
 use quorate_sim::action::Action;
-use quorate_sim::scenario::{Scenario, catalog, permalink};
+use quorate_sim::scenario::{Scenario, permalink};
 use quorate_test_support::any_action::any_action;
 use quorate_test_support::{millis, open_scenario, tier};
 

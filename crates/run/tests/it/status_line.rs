@@ -3,8 +3,8 @@
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_protocol_api::view_model::phases::PhaseChartState;
-use quorate_run::{PROTOCOLS, open};
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_run::{catalog, open, registry};
+use quorate_sim::scenario::Scenario;
 use quorate_test_support::tier;
 
 /// Runs the first three seconds of a scenario. After each event, records the node that is counting
@@ -27,25 +27,18 @@ fn first_three_seconds(scenario: &Scenario) -> (Vec<(NodeId, u8)>, Vec<PhaseChar
     (counts, chart)
 }
 
+/// Returns the id and the scenario of each of a protocol's presets.
+fn presets(protocol: &str) -> impl Iterator<Item = (&'static str, Scenario)> {
+    let protocol = registry::definition(protocol).expect("the protocol exists");
+    let presets = catalog::default_presets(protocol).into_iter();
+    presets.map(|(preset, scenario)| (preset.id, scenario))
+}
+
 #[test]
 fn count_advances_one_vote_at_a_time() {
-    // These protocols do not count one vote at a time. The register switches from counting replies
-    // to counting replicas. In PBFT and Bracha's broadcast, a node that receives a vote may cast
-    // its own vote in the same step. The blockchain counts blocks, and primary-backup, Kafka,
-    // the lock and the queue have no votes.
-    let excluded = [
-        "register",
-        "pbft",
-        "broadcast",
-        "blockchain",
-        "primary_backup",
-        "kafka_isr",
-        "lock",
-        "queue",
-    ];
-    let protocols = PROTOCOLS.iter().filter(|(id, ..)| !excluded.contains(id));
-    for (protocol, ..) in protocols {
-        for (id, _, scenario) in catalog::default_presets(protocol) {
+    // In these protocols, one node collects the votes and each reply carries one.
+    for protocol in ["vote", "paxos", "raft", "zab", "python"] {
+        for (id, scenario) in presets(protocol) {
             let (counts, _) = first_three_seconds(&scenario);
             assert!(counts.iter().any(|(_, yes)| *yes > 1), "{id}");
             for pair in counts.windows(2) {
@@ -59,7 +52,7 @@ fn count_advances_one_vote_at_a_time() {
 
 #[test]
 fn phase_chart_visits_every_phase_and_finishes() {
-    for (id, _, scenario) in catalog::default_presets("vote") {
+    for (id, scenario) in presets("vote") {
         let phases = open(&scenario)
             .expect("the scenario is valid")
             .protocol_info()

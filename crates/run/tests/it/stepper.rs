@@ -2,11 +2,10 @@
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_run::any::AnyProtocol;
-use quorate_run::{build_protocol, open};
+use quorate_run::{build_protocol, catalog, open};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::observer::{NoopObserver, Observer, SimEvent};
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::catalog;
 use quorate_sim::stepper::simulate;
 use quorate_test_support::millis;
 

@@ -3,11 +3,11 @@
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::key;
 use quorate_run::view_model::{BranchId, RunPosition};
-use quorate_run::{Run, open, start_restore};
+use quorate_run::{Run, catalog, open, start_restore};
 use quorate_sim::action::Action;
 use quorate_sim::delay::Delay;
+use quorate_sim::scenario::permalink;
 use quorate_sim::scenario::tree::MAX_BRANCHES;
-use quorate_sim::scenario::{catalog, permalink};
 use quorate_test_support::{millis, open_link};
 
 fn kill(node: u8) -> Action {

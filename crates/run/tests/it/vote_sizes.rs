@@ -7,9 +7,9 @@ use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::view_model::StatusKind;
 use quorate_run::view_model::PropertyStatus;
-use quorate_run::{Run, open};
+use quorate_run::{Run, catalog, open};
 use quorate_sim::action::Action;
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_sim::scenario::Scenario;
 
 const MODES: [&str; 3] = ["coordinator", "peer", "leaderless"];
 

@@ -4,8 +4,9 @@ use std::rc::Rc;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::msg;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::view_model::{
-    NodeStatus, NodeViewModel, ProtocolInfo, SemanticColor, StatusKind, StatusLine,
+    NodeViewModel, ProtocolInfo, SemanticColor, StatusKind, StatusLine,
 };
 use quorate_render::status_line;
 use quorate_run::Run;

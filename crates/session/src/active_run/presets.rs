@@ -6,10 +6,11 @@ use std::rc::Rc;
 use quorate_core::i18n::{Lang, TextKey, t, with_fallback};
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedString;
+use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::params::ParamValue;
-use quorate_run::PROTOCOLS;
+use quorate_run::{PROTOCOLS, catalog};
+use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::ScenarioFile;
-use quorate_sim::scenario::{Scenario, catalog};
 
 use super::sandbox;
 use crate::program::PROGRAM_PARAM;
@@ -35,6 +36,8 @@ pub struct PresetGroup {
     /// The id of the protocol.
     pub protocol: &'static str,
     pub name: TextKey,
+    /// Search terms in both languages, in addition to the name.
+    pub keywords: &'static str,
     /// One idle cluster (sandbox) for each configuration of the protocol.
     pub defaults: Vec<Preset>,
     /// Scripted scenarios from the catalog.
@@ -62,19 +65,20 @@ impl Presets {
             en: t(Lang::En, key).to_owned(),
             zh: t(Lang::Zh, key).to_owned(),
         };
-        let group = |&(protocol, protocol_name, _): &(&'static str, TextKey, _)| {
-            let protocol_entries = entries.iter().filter(|(_, file)| file.protocol == protocol);
+        let group = |protocol: &'static ProtocolDefinition| {
+            let protocol_entries = entries
+                .iter()
+                .filter(|(_, file)| file.protocol == protocol.id);
             let defaults = catalog::default_presets(protocol).into_iter();
             PresetGroup {
-                protocol,
-                name: protocol_name,
+                protocol: protocol.id,
+                name: protocol.name,
+                keywords: protocol.keywords,
                 defaults: defaults
-                    .map(|(id, [name, description], scenario)| Preset {
-                        id,
-                        // If a protocol has only one configuration, list it under the protocol's
-                        // name.
-                        name: localize(if id == protocol { protocol_name } else { name }),
-                        description: localize(description),
+                    .map(|(preset, scenario)| Preset {
+                        id: preset.id,
+                        name: localize(preset.name),
+                        description: localize(preset.description),
                         is_known_failure: false,
                         narration_end: None,
                         scenario: Rc::new(sandbox::from_preset(scenario)),

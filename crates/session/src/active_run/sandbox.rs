@@ -6,10 +6,11 @@
 use std::rc::Rc;
 
 use quorate_core::ids::Micros;
+use quorate_protocol_api::definition::parse_params;
 use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::view_model::StatusKind;
-use quorate_run::Run;
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_run::{Run, catalog, registry};
+use quorate_sim::scenario::Scenario;
 
 use crate::ActiveRun;
 use crate::cluster_controls::NODES_PARAM;
@@ -29,28 +30,16 @@ pub(crate) fn scenario(protocol: &str) -> Scenario {
     from_preset(catalog::default_for_protocol(protocol))
 }
 
-/// Turns a protocol's default scenario into a sandbox. Parameters are overridden here instead of
-/// changing their defaults, because existing links depend on the defaults.
+/// Turns one of a protocol's default scenarios into a sandbox.
 pub(crate) fn from_preset(mut scenario: Scenario) -> Scenario {
     scenario.schedule.clear();
-    let mut set = |id: &str, value| scenario.params.insert(id.to_owned(), value);
-    match scenario.protocol.as_str() {
-        // Single-decree Paxos would accept only one write.
-        "paxos" => {
-            set("mode", ParamValue::Text("multi".to_owned()));
+    if let Some(protocol) = registry::definition(&scenario.protocol) {
+        scenario
+            .params
+            .extend(parse_params(protocol.sandbox_params));
+        if let Some(timeout) = protocol.sandbox_client_timeout {
+            scenario.clients.timeout = timeout;
         }
-        "register" => {
-            // Without anti-entropy, a replica that missed a write would stay stale.
-            set("anti_entropy", ParamValue::switch(true));
-            // Make the client time out before the coordinating node gives up, as in the other
-            // protocols.
-            scenario.clients.timeout = Micros::from_millis(750);
-        }
-        // These protocols recover from a failure without a client retry, but need a longer client
-        // timeout.
-        "pbft" | "lock" | "queue" => scenario.clients.timeout = Micros::from_millis(6_000),
-        "blockchain" => scenario.clients.timeout = Micros::from_millis(15_000),
-        _ => {}
     }
     scenario
 }

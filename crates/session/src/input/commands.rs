@@ -3,7 +3,7 @@
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_run::view_model::ClusterView;
 use quorate_sim::action::Action;
 

@@ -60,8 +60,7 @@ pub fn search<'a>(presets: &'a Presets, query: &str) -> LibraryResults<'a> {
     });
     let default_runs = query.select(runs(|group| &group.defaults), |entry| {
         let (title, text) = describe_run(entry);
-        let keywords = keywords::protocol_keywords(entry.0.protocol);
-        (title, format!("{text} {keywords}"))
+        (title, format!("{text} {}", entry.0.keywords))
     });
     let (known_failures, other_runs) = query
         .select(runs(|group| &group.scenarios), describe_run)

@@ -14,12 +14,6 @@ fn load(storage: &dyn Storage) -> PracticeResults {
     serde_json::from_str(&json).unwrap_or_default()
 }
 
-/// Returns the name of a rule in stored results, which is the one it has in scenario files.
-fn rule_id(rule: Rule) -> String {
-    let json = serde_json::to_value(rule).and_then(serde_json::from_value);
-    json.expect("a rule is serialized as a string")
-}
-
 /// Adds an answer to the stored results. A revealed answer is not recorded.
 pub(crate) fn record(round_seed: u32, result: &DecisionResult, storage: &dyn Storage) {
     let answer = match result.is_correct {
@@ -29,7 +23,7 @@ pub(crate) fn record(round_seed: u32, result: &DecisionResult, storage: &dyn Sto
     };
     let mut results = load(storage);
     for rule in &result.rules {
-        results.record(round_seed.into(), &rule_id(*rule), answer);
+        results.record(round_seed.into(), rule.name, answer);
     }
     let json = serde_json::to_string(&results).expect("practice results are serializable");
     storage.set(PRACTICE_KEY, &json);
@@ -40,7 +34,7 @@ pub(crate) fn record(round_seed: u32, result: &DecisionResult, storage: &dyn Sto
 pub(crate) fn missed_rules(topic: Topic, storage: &dyn Storage) -> Vec<Rule> {
     let results = load(storage);
     let rules = topic.rules();
-    let find_rule = |id: &str| rules.iter().copied().find(|rule| rule_id(*rule) == id);
+    let find_rule = |id: &str| rules.iter().copied().find(|rule| rule.name == id);
     results
         .rules_to_review()
         .into_iter()

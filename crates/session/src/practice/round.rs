@@ -2,6 +2,7 @@
 
 use quorate_course::practice::{PreparedQuestion, QuestionRequest, ROUND_LENGTH, Topic, Verdict};
 use quorate_protocol_api::rules::{DecisionPoint, Rule};
+use quorate_run::registry;
 use serde::{Deserialize, Serialize};
 
 use super::{Response, Turn};
@@ -14,6 +15,7 @@ pub struct Round {
     asked: u8,
     results: Vec<DecisionResult>,
     /// The rules that were last answered wrongly, most recent first. Later questions repeat them.
+    #[serde(deserialize_with = "registry::deserialize_rules")]
     missed: Vec<Rule>,
     /// `None` once the last question has been asked.
     next: Option<NextQuestion>,
@@ -29,8 +31,10 @@ enum NextQuestion {
 /// The first response to one question.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct DecisionResult {
+    #[serde(deserialize_with = "registry::deserialize_decision_point")]
     pub point: DecisionPoint,
     /// The rules that the answer got right or wrong.
+    #[serde(deserialize_with = "registry::deserialize_rules")]
     pub rules: Vec<Rule>,
     /// `None` if the answer was revealed instead.
     pub is_correct: Option<bool>,

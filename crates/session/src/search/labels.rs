@@ -1,10 +1,11 @@
 //! Localized labels and summaries for the search dialog.
 
-use quorate_check::cluster::budgets::{BudgetKind, Budgets};
+use quorate_check::cluster::budgets::Budgets;
 use quorate_core::i18n::{Lang, TextKey, render, render_capitalized, t};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
 use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::search::{PassReport, PassStrategy, PropertyGroup, StopReason};
 

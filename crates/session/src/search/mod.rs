@@ -8,9 +8,9 @@ pub mod state;
 
 use std::rc::Rc;
 
-use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_run::Run;
 use quorate_run::search::{Coverage, MEGABYTE, SearchJob, Workload};
 use quorate_sim::scenario::Scenario;

@@ -2,10 +2,10 @@
 
 use std::rc::Rc;
 
-use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::ids::Micros;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::search::{Counterexample, Coverage, MEGABYTE, SearchJob, SearchProgress};
 use quorate_run::view_model::BranchId;
@@ -278,8 +278,8 @@ impl SearchState {
 mod tests {
     use quorate_check::cluster::budgets::Budgets;
     use quorate_core::key;
+    use quorate_run::catalog;
     use quorate_run::search::{PassReport, PassStrategy, PropertyGroup, StopReason, Workload};
-    use quorate_sim::scenario::catalog;
 
     use super::*;
 

@@ -7,8 +7,8 @@ use quorate_core::{key, msg};
 use quorate_homework::program_file::{self, Header};
 use quorate_homework::task;
 use quorate_python::protocol as scripted;
-use quorate_run::Run;
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_run::{Run, catalog};
+use quorate_sim::scenario::Scenario;
 
 use super::Session;
 use crate::course::progress;

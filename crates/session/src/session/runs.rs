@@ -8,8 +8,9 @@ use std::rc::Rc;
 
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::{key, msg};
+use quorate_run::catalog;
+use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::ScenarioFile;
-use quorate_sim::scenario::{Scenario, catalog};
 
 use super::Session;
 use crate::active_run::compare::{with_extra_node_if_valid, with_setup};

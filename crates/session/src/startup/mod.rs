@@ -12,7 +12,8 @@ use quorate_course::lecture::Lecture;
 use quorate_course::lesson::{self, StepIndex};
 use quorate_course::practice::Topic;
 use quorate_homework::task::{self, Task};
-use quorate_sim::scenario::{catalog, permalink};
+use quorate_run::catalog;
+use quorate_sim::scenario::permalink;
 
 use crate::active_run::replay::RunLink;
 use crate::active_run::sandbox;

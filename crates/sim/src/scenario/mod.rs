@@ -2,7 +2,6 @@
 //! in links (`permalink`).
 
 pub mod assertions;
-pub mod catalog;
 pub mod file;
 pub mod parse;
 pub mod permalink;
@@ -49,6 +48,20 @@ pub struct Scenario {
 }
 
 impl Scenario {
+    /// Creates a scenario with default settings and an empty schedule.
+    pub fn new(protocol: &str) -> Scenario {
+        Scenario {
+            version: VERSION,
+            protocol: protocol.to_owned(),
+            params: Params::new(),
+            disabled_rules: Vec::new(),
+            seed: 0,
+            network: NetworkSettings::default(),
+            clients: ClientSettings::default(),
+            schedule: Vec::new(),
+        }
+    }
+
     pub fn set_param(&mut self, id: &str, value: ParamValue) {
         self.params.insert(id.to_owned(), value);
     }

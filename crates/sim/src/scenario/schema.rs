@@ -12,8 +12,9 @@ use serde_json::{Value, json};
 use super::file::{MAX_TEXT_CHARS, MAX_TITLE_CHARS, ScenarioFile};
 use super::validate::MAX_TIME;
 
-/// Returns the schema of a scenario file that uses one of `protocols`, as formatted JSON.
-pub fn generate(protocols: &[&str]) -> String {
+/// Returns the schema of a scenario file that uses one of `protocols` and overrides only
+/// `rules`, as formatted JSON.
+pub fn generate(protocols: &[&str], rules: &[&str]) -> String {
     let mut schema = SchemaSettings::draft2020_12()
         .with_transform(RestrictFormats::default())
         .into_generator()
@@ -22,6 +23,7 @@ pub fn generate(protocols: &[&str]) -> String {
         schema.pointer_mut(pointer).expect("the subschema exists")[keyword] = value;
     };
     constrain("/properties/protocol", "enum", json!(protocols));
+    constrain("/$defs/RuleName", "enum", json!(rules));
     constrain("/$defs/Micros", "maximum", json!(MAX_TIME));
     serde_json::to_string_pretty(&schema).expect("a schema is valid JSON") + "\n"
 }

@@ -6,10 +6,9 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::params::ParamValue;
-use quorate_protocol_api::rules::Rule;
 
 use super::{Scenario, VERSION};
-use crate::action::{Action, MessageKey, TimedAction};
+use crate::action::{Action, TimedAction};
 use crate::delay::{Delay, MAX_DELAY};
 
 /// The maximum number of actions in a scenario.
@@ -83,7 +82,7 @@ impl Scenario {
             || msg!("error.not_sorted"),
         )?;
         let mut schedule = self.schedule.iter();
-        schedule.try_for_each(|timed_action| validate_timed_action(timed_action, &self.protocol))
+        schedule.try_for_each(validate_timed_action)
     }
 
     /// Checks the ids of the protocol, parameters and rules. Error messages quote unknown ids, so
@@ -157,10 +156,7 @@ pub fn validate_version(version: u16) -> Result<(), LocalizedMsg> {
 
 /// Validates the parts of an action that do not depend on the cluster. The simulator checks the
 /// rest when it applies the action.
-pub(super) fn validate_timed_action(
-    timed_action: &TimedAction,
-    protocol: &str,
-) -> Result<(), LocalizedMsg> {
+pub(super) fn validate_timed_action(timed_action: &TimedAction) -> Result<(), LocalizedMsg> {
     ensure_time_in_range("/plan/at", timed_action.at, Micros::ZERO, MAX_TIME)?;
     match timed_action.action {
         Action::Request { command, .. } => {
@@ -188,25 +184,13 @@ pub(super) fn validate_timed_action(
                 MAX_PERMILLE,
             )
         }
-        Action::OverrideRule { message, rule, .. } => validate_override(message, rule, protocol),
+        Action::OverrideRule { message, .. } => ensure_field(
+            "/plan/action/override_rule/message/to",
+            message.to.node().is_some(),
+            || msg!("override.to_client"),
+        ),
         _ => Ok(()),
     }
-}
-
-fn validate_override(message: MessageKey, rule: Rule, protocol: &str) -> Result<(), LocalizedMsg> {
-    let rule_path = "/plan/action/override_rule/rule";
-    let owner = rule.decision_point().protocol_id();
-    ensure_field(rule_path, owner == protocol, || {
-        msg!("override.other_protocol", protocol = owner)
-    })?;
-    ensure_field(rule_path, rule.can_override(), || {
-        msg!("override.shown_only")
-    })?;
-    ensure_field(
-        "/plan/action/override_rule/message/to",
-        message.to.node().is_some(),
-        || msg!("override.to_client"),
-    )
 }
 
 fn validate_command(path: &str, command: Command) -> Result<(), LocalizedMsg> {
@@ -256,7 +240,7 @@ mod tests {
     use super::*;
 
     fn rejected_path(change: impl FnOnce(&mut Scenario)) -> String {
-        let mut scenario = crate::scenario::catalog::default_scenario();
+        let mut scenario = Scenario::new("vote");
         change(&mut scenario);
         let error = scenario.validate().expect_err("the scenario is invalid");
         format!("{:?}", error.args[0].1)
@@ -264,7 +248,7 @@ mod tests {
 
     #[test]
     fn error_names_invalid_field() {
-        crate::scenario::catalog::default_scenario()
+        Scenario::new("vote")
             .validate()
             .expect("the default scenario is valid");
         assert_eq!(

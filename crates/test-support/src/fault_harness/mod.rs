@@ -9,14 +9,16 @@ use quorate_check::consistency::ConsistencyMonitor;
 use quorate_check::monitor::{Monitor, MonitorEvent};
 use quorate_core::ids::{Endpoint, Micros, NodeId};
 use quorate_core::op::{Command, RequestId, Response};
+use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::view_model::{NodeStatus, ProtocolInfo};
+use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_protocol_api::{MessageBody, PropertyId, Protocol, ProtocolEvent, Slot};
+use quorate_run::catalog;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;
 use quorate_sim::observer::{Observer, SentMessage};
 use quorate_sim::rng::{KeyedRng, RngPurpose};
-use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario, catalog};
+use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario};
 use quorate_sim::world::World;
 
 const CLIENT_COUNT: u8 = 3;

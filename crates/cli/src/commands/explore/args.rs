@@ -5,9 +5,10 @@ use std::path::PathBuf;
 use anyhow::{Context, Result};
 use bytesize::ByteSize;
 use clap::value_parser;
-use quorate_check::cluster::budgets::{BudgetKind, Budgets};
+use quorate_check::cluster::budgets::Budgets;
 use quorate_check::model_checker::search::{Limits, SearchStrategy};
 use quorate_core::ids::Micros;
+use quorate_protocol_api::budget::BudgetKind;
 
 use crate::args::{key_value, millis, unknown_name};
 use crate::input::Input;

@@ -10,7 +10,8 @@ use quorate_course::practice::{
     generate,
 };
 use quorate_protocol_api::PropertyId;
-use quorate_protocol_api::rules::{Operand, Rule};
+use quorate_protocol_api::rules::Operand;
+use quorate_protocols::raft::rules as raft;
 use quorate_run::worker_protocol::{from_bytes, to_bytes};
 use quorate_test_support::tier;
 
@@ -189,7 +190,7 @@ fn every_missed_rule_is_asked_again() {
         for rule in topic.rules() {
             let request = QuestionRequest {
                 // The first rule is not in any topic.
-                missed: vec![Rule::RaftNoLiveLeader, rule],
+                missed: vec![raft::NO_LIVE_LEADER, rule],
                 ..base.clone()
             };
             let fails = |question: &Question| question.record.failed_rules().contains(&rule);

@@ -5,12 +5,13 @@ use quorate_course::practice::{
     Harm, Outcome, Question, Verdict, find_consequence, is_playable, next_question,
 };
 use quorate_protocol_api::params::ParamValue;
-use quorate_protocol_api::rules::{DecisionPoint, Rule};
-use quorate_run::open;
+use quorate_protocols::raft::rules as raft;
+use quorate_protocols::vote::rules as vote;
 use quorate_run::view_model::MessageId;
+use quorate_run::{catalog, open};
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::delay::Delay;
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_sim::scenario::Scenario;
 use quorate_test_support::tier;
 
 use super::{assert_replays, open_at_question};
@@ -91,10 +92,7 @@ fn simultaneous_arrivals_are_asked_of_every_recipient() {
     scenario.network.delay = Delay::Fixed(Micros::from_millis(50));
     for backup in [NodeId(1), NodeId(2)] {
         let questions = play(&scenario, backup);
-        assert_eq!(
-            questions[0].decision.point,
-            DecisionPoint::VoteAcceptProposal
-        );
+        assert_eq!(questions[0].decision.point, vote::ACCEPT_PROPOSAL);
         assert!(questions[0].decision.at < questions[0].arrives_at);
     }
 }
@@ -105,7 +103,7 @@ fn early_commit_loses_the_write_even_if_a_node_must_be_restarted() {
     let (at, action) = (Micros::from_millis(10), Action::Kill(NodeId(2)));
     scenario.schedule.insert(0, TimedAction { at, action });
     let question = &play(&scenario, NodeId(0))[0];
-    assert_eq!(question.decision.point, DecisionPoint::VoteCommit);
+    assert_eq!(question.decision.point, vote::COMMIT);
     let consequence = find_consequence(&question.decision, YES).expect("the choice is wrong");
     assert!(
         matches!(consequence.harm(), Some(Harm::LostWrite { .. })),
@@ -133,7 +131,7 @@ fn vote_during_a_lease_causes_a_stale_read() {
         let mut run = open(&scenario).expect("the scenario is valid");
         run.advance_to(at);
         let question = next_question(&run, NodeId(voter))
-            .filter(|question| question.record.failed_rules() == [Rule::RaftNoLiveLeader])?;
+            .filter(|question| question.record.failed_rules() == [raft::NO_LIVE_LEADER])?;
         let consequence = find_consequence(&question.decision, YES).expect("the choice is wrong");
         Some((question.decision, consequence))
     });

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use quorate_core::ids::{ClientId, Endpoint, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, RequestId, Response};
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::{Input, MessageBody, ProtocolEvent};
 use quorate_python::ast::Symbol;
 use quorate_python::protocol::{Message, ScriptedProtocol, Volatile};

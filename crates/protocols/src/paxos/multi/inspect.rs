@@ -1,29 +1,24 @@
 //! Introspection of Multi-Paxos for the UI.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Command;
 use quorate_core::{key, msg};
 use quorate_protocol_api::extensions::DecisionLabels;
-use quorate_protocol_api::inspect::{
-    BACKGROUND, Inspect, LogView, MessageReport, NodeReport, REPLICAS_CONVERGE,
-};
+use quorate_protocol_api::inspect::{BACKGROUND, Inspect, LogView, MessageReport, NodeReport};
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
-use quorate_protocol_api::{message_report, phase};
+use quorate_protocol_api::{PropertyId, message_report, phase};
 
 use super::{Durable, Message, MultiPaxos, Timer, Volatile};
 use crate::paxos::MAX_ELECTION_PERCENT;
-use crate::paxos::inspect::{ACCEPT, CHOSEN, ELECT, PaxosVote, accepted_label};
+use crate::paxos::inspect::{ACCEPT, CHOSEN, ELECT, PaxosVote, accepted_label, property_text};
 
 impl Inspect for MultiPaxos {
     type VoteSubject = PaxosVote;
 
     fn info(&self) -> ProtocolInfo {
-        let common = self.0.info(key!("paxos.description.multi"));
-        let mut properties = common.properties;
-        properties.extend(self.0.back_off.then_some(REPLICAS_CONVERGE));
         ProtocolInfo {
-            properties,
             simplifications: &[
                 key!("paxos.simplified.roles"),
                 key!("paxos.simplified.learners"),
@@ -42,12 +37,16 @@ impl Inspect for MultiPaxos {
             ],
             supports_swap: true,
             supports_append: true,
-            ..common
+            ..self.0.info(self, key!("paxos.description.multi"))
         }
     }
 
     fn labels(&self) -> &dyn DecisionLabels {
         self
+    }
+
+    fn property_text(&self, id: PropertyId) -> Option<(TextKey, TextKey)> {
+        property_text(id)
     }
 
     fn describe_node(&self, _: NodeId, _: &Durable, volatile: &Volatile) -> NodeReport<PaxosVote> {

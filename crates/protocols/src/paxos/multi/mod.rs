@@ -26,7 +26,9 @@ use std::collections::BTreeMap;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Key, LogCommand};
 use quorate_protocol_api::rules::DecisionPoint;
-use quorate_protocol_api::{Input, Outbox, Protocol, Slot, SlotContent, State};
+use quorate_protocol_api::{
+    Input, Outbox, Property, PropertyId, Protocol, Slot, SlotContent, State,
+};
 
 use super::{AcceptedValue, Ballot, Config, rules};
 use crate::StepContext;
@@ -129,6 +131,16 @@ impl Protocol for MultiPaxos {
 
     fn size(&self) -> u8 {
         self.0.nodes()
+    }
+
+    fn properties(&self) -> Vec<Property> {
+        let mut properties = self.0.properties();
+        properties.extend(
+            self.0
+                .back_off
+                .then_some(PropertyId::ReplicasConverge.guaranteed()),
+        );
+        properties
     }
 
     fn decision_points(&self) -> &'static [DecisionPoint] {

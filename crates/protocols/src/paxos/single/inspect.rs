@@ -1,5 +1,6 @@
 //! Introspection of single-decree Paxos for the UI.
 
+use quorate_core::i18n::TextKey;
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::Key;
@@ -7,11 +8,11 @@ use quorate_core::{key, msg};
 use quorate_protocol_api::extensions::DecisionLabels;
 use quorate_protocol_api::inspect::{Inspect, MessageReport, NodeReport};
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
-use quorate_protocol_api::{Slot, message_report, phase};
+use quorate_protocol_api::{PropertyId, Slot, message_report, phase};
 
 use super::{Durable, Message, ProposerPhase, SinglePaxos, Timer, Volatile};
 use crate::paxos::Ballot;
-use crate::paxos::inspect::{ACCEPT, CHOSEN, PREPARE, PaxosVote, accepted_label};
+use crate::paxos::inspect::{ACCEPT, CHOSEN, PREPARE, PaxosVote, accepted_label, property_text};
 
 impl Inspect for SinglePaxos {
     type VoteSubject = PaxosVote;
@@ -33,12 +34,16 @@ impl Inspect for SinglePaxos {
                 Phase::ANSWER,
             ],
             has_leader: false,
-            ..self.0.info(key!("paxos.description.single"))
+            ..self.0.info(self, key!("paxos.description.single"))
         }
     }
 
     fn labels(&self) -> &dyn DecisionLabels {
         self
+    }
+
+    fn property_text(&self, id: PropertyId) -> Option<(TextKey, TextKey)> {
+        property_text(id)
     }
 
     fn describe_node(

@@ -21,7 +21,9 @@ use std::collections::BTreeMap;
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
 use quorate_protocol_api::rules::DecisionPoint;
-use quorate_protocol_api::{Input, Outbox, Protocol, Slot, SlotContent, State, TimerDuration};
+use quorate_protocol_api::{
+    Input, Outbox, Property, Protocol, Slot, SlotContent, State, TimerDuration,
+};
 
 use super::{AcceptedValue, Ballot, Config, rules};
 use crate::StepContext;
@@ -133,6 +135,10 @@ impl Protocol for SinglePaxos {
 
     fn size(&self) -> u8 {
         self.0.nodes()
+    }
+
+    fn properties(&self) -> Vec<Property> {
+        self.0.properties()
     }
 
     fn decision_points(&self) -> &'static [DecisionPoint] {

@@ -19,7 +19,7 @@ impl Inspect for BallotlessVote {
     type VoteSubject = (Slot, LogCommand);
 
     fn info(&self) -> ProtocolInfo {
-        shared_info(&self.0)
+        shared_info(self, &self.0)
     }
 
     fn describe_node(

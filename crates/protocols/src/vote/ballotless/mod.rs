@@ -27,7 +27,7 @@ mod vote_log;
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Key, LogCommand};
 use quorate_protocol_api::rules::DecisionPoint;
-use quorate_protocol_api::{Input, Outbox, Protocol, Slot, SlotContent, State};
+use quorate_protocol_api::{Input, Outbox, Property, Protocol, Slot, SlotContent, State};
 
 use super::{Config, Mode, rules};
 use crate::StepContext;
@@ -129,6 +129,10 @@ impl Protocol for BallotlessVote {
 
     fn size(&self) -> u8 {
         self.0.nodes
+    }
+
+    fn properties(&self) -> Vec<Property> {
+        super::properties()
     }
 
     fn decision_points(&self) -> &'static [DecisionPoint] {

@@ -28,7 +28,7 @@ impl Inspect for CoordinatorVote {
     type VoteSubject = CoordinatorSubject;
 
     fn info(&self) -> ProtocolInfo {
-        shared_info(&self.0)
+        shared_info(self, &self.0)
     }
 
     fn describe_node(

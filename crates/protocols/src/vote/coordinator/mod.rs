@@ -27,7 +27,7 @@ use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Key, LogCommand};
 use quorate_protocol_api::quorum::majority;
 use quorate_protocol_api::rules::DecisionPoint;
-use quorate_protocol_api::{Input, Outbox, Protocol, Slot, SlotContent, State};
+use quorate_protocol_api::{Input, Outbox, Property, Protocol, Slot, SlotContent, State};
 
 use super::{Config, HEARTBEAT_PERCENT, MAX_ELECTION_PERCENT, MIN_ELECTION_PERCENT, rules};
 use crate::StepContext;
@@ -149,6 +149,10 @@ impl Protocol for CoordinatorVote {
 
     fn size(&self) -> u8 {
         self.0.nodes
+    }
+
+    fn properties(&self) -> Vec<Property> {
+        super::properties()
     }
 
     fn decision_points(&self) -> &'static [DecisionPoint] {

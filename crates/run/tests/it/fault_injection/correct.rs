@@ -228,7 +228,7 @@ fn targets() -> Vec<Target> {
             move |seed| FaultRun::from_scenario(&scenario, seed).run_with_faults(1_000),
         ));
     }
-    for &(protocol, ..) in PROTOCOLS {
+    for protocol in PROTOCOLS.iter().map(|protocol| protocol.id) {
         // Random parameters can make these unsafe by design, such as with disjoint quorums.
         if matches!(protocol, "vote" | "register" | "python") {
             continue;
@@ -252,7 +252,11 @@ fn correct_protocols_survive_random_faults() {
 #[test]
 fn every_built_in_protocol_has_a_target_that_requires_liveness() {
     let targets = targets();
-    for &(protocol, ..) in PROTOCOLS.iter().filter(|(id, ..)| *id != "python") {
+    for protocol in PROTOCOLS
+        .iter()
+        .map(|protocol| protocol.id)
+        .filter(|&id| id != "python")
+    {
         let is_covered = targets.iter().any(|target| {
             target.protocol == protocol && matches!(target.liveness, Liveness::Required)
         });

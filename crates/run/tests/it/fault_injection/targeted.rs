@@ -22,7 +22,8 @@ fn disk_loss_violates_properties_without_panicking() {
     // The fixed seeds guarantee that a violation is seen.
     let mut seeds: Vec<u64> = (0..3).collect();
     seeds.extend(tier::seed_range(0, 60));
-    par_map(PROTOCOLS, |&(id, ..)| {
+    par_map(PROTOCOLS, |protocol| {
+        let id = protocol.id;
         let default = scenario_with(id, &[]);
         let info = protocol_info(&default).expect("the scenario is valid");
         let mut scenarios = vec![default];

@@ -6,9 +6,9 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::Micros;
+use quorate_run::catalog::{BUILT_IN_SCENARIOS, default_scenario};
 use quorate_run::open;
 use quorate_sim::rng::{KeyedRng, RngPurpose};
-use quorate_sim::scenario::catalog::{BUILT_IN_SCENARIOS, default_scenario};
 use quorate_sim::scenario::{Scenario, parse, permalink};
 use quorate_test_support::{malformed_files, read_repo_file, tier};
 

@@ -2,8 +2,8 @@
 //!
 //! `tests/mutants.txt` refers to these tests by name: each must detect the mutants of its protocol.
 
-use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_test_support::tier;
 

@@ -1,7 +1,7 @@
 //! Known bugs of a lease-based lock whose store ignores fencing tokens.
 
-use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::ids::{ClientId, NodeId};
+use quorate_protocol_api::budget::BudgetKind;
 
 use crate::known_bugs::harness::small_cluster;
 

@@ -4,7 +4,7 @@
 //! often one kind of fault may occur. Comments number nodes from 1, as the app does, so node 1 is
 //! `NodeId(0)`.
 
-use quorate_check::cluster::budgets::{BudgetKind, Budgets};
+use quorate_check::cluster::budgets::Budgets;
 use quorate_check::cluster::schedule::schedule_trace_with;
 use quorate_check::cluster::scripted_clients::ScriptedClients;
 use quorate_check::cluster::{Cluster, scenario};
@@ -14,12 +14,13 @@ use quorate_check::model_checker::search::{
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::any::AnyProtocol;
 use quorate_run::view_model::PropertyStatus;
-use quorate_run::{build_protocol, open};
+use quorate_run::{build_protocol, catalog, open};
 use quorate_sim::action::{Action, TimedAction};
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_sim::scenario::Scenario;
 use quorate_test_support::tier;
 
 /// A scenario to model check, with the properties, fault budgets and search limits.

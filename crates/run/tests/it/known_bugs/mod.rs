@@ -20,7 +20,7 @@ mod vote;
 mod zab;
 
 use quorate_core::i18n::TextKey;
-use quorate_sim::scenario::catalog::BUILT_IN_SCENARIOS;
+use quorate_run::catalog::BUILT_IN_SCENARIOS;
 
 /// Every rule must be covered by a test in its protocol's file, which either disables the rule by
 /// name or starts from a bundled scenario that disables it.

@@ -1,7 +1,7 @@
 //! Known bugs of primary-backup replication.
 
-use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::ids::{ClientId, NodeId};
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_test_support::tier;
 
 use crate::known_bugs::harness::small_cluster;

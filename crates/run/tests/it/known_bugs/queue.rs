@@ -1,7 +1,7 @@
 //! Known bugs of an at-least-once queue whose store does not deduplicate.
 
-use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::ids::{ClientId, NodeId};
+use quorate_protocol_api::budget::BudgetKind;
 
 use crate::known_bugs::harness::small_cluster;
 

@@ -1,7 +1,7 @@
 //! Known linearizability violations of the leaderless quorum register.
 
-use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::ids::{ClientId, NodeId};
+use quorate_protocol_api::budget::BudgetKind;
 
 use crate::known_bugs::harness::{CheckCase, small_cluster};
 

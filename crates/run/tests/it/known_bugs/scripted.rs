@@ -3,9 +3,9 @@
 
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::params::ParamValue;
+use quorate_run::catalog::{BUILT_IN_SCENARIOS, by_id, default_for_protocol};
 use quorate_run::search::{CounterexampleSearch, SearchJob};
 use quorate_sim::scenario::Scenario;
-use quorate_sim::scenario::catalog::{BUILT_IN_SCENARIOS, by_id, default_for_protocol};
 use quorate_test_support::{list_repo_dir, par_map, read_repo_file, tier};
 
 /// Returns the first property that is found to be violated in a bundled example.

@@ -1,8 +1,8 @@
 //! Known bugs of the majority vote.
 
-use quorate_check::cluster::budgets::BudgetKind;
 use quorate_check::model_checker::search::SearchCoverage;
 use quorate_core::ids::{ClientId, NodeId};
+use quorate_protocol_api::budget::BudgetKind;
 
 use crate::known_bugs::harness::{CheckCase, small_cluster};
 

@@ -1,6 +1,6 @@
 //! Known bugs of Zab, ZooKeeper's atomic broadcast protocol.
 
-use quorate_check::cluster::budgets::BudgetKind;
+use quorate_protocol_api::budget::BudgetKind;
 
 use crate::known_bugs::harness::CheckCase;
 

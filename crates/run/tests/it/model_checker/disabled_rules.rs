@@ -1,16 +1,17 @@
 //! Tests that the model checker finds shortest counterexamples when a rule of the vote protocol is
 //! disabled, and none otherwise.
 
-use quorate_check::cluster::budgets::{BudgetKind, Budgets};
+use quorate_check::cluster::budgets::Budgets;
 use quorate_check::cluster::scenario::{self, default_budgets};
 use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStrategy};
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::params::ParamValue;
-use quorate_run::build_protocol;
+use quorate_run::{build_protocol, catalog};
 use quorate_sim::action::{Action, TimedAction};
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_sim::scenario::Scenario;
 
 /// Returns a scenario in which each client sends a write to a different node.
 pub fn vote_scenario(mode: &str, nodes: u32, clients: u8, disabled_rules: &[&str]) -> Scenario {

@@ -1,6 +1,6 @@
 //! Tests of search strategies, limits, fault budgets and incremental searching.
 
-use quorate_check::cluster::budgets::{BudgetKind, Budgets};
+use quorate_check::cluster::budgets::Budgets;
 use quorate_check::cluster::{Step, scenario};
 use quorate_check::model_checker::Model;
 use quorate_check::model_checker::fingerprint::Fingerprint;
@@ -10,9 +10,9 @@ use quorate_check::models::paxos::Paxos;
 use quorate_check::models::register;
 use quorate_check::models::single_copy::SingleCopy;
 use quorate_check::models::two_phase::TwoPhase;
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::{PropertyId, PropertyKind};
-use quorate_run::build_protocol;
-use quorate_sim::scenario::catalog;
+use quorate_run::{build_protocol, catalog};
 
 fn search(
     model: impl Model,

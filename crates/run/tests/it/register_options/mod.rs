@@ -9,9 +9,10 @@ use quorate_core::op::{Command, Key, RequestId, Response};
 use quorate_protocol_api::{Input, Outbox, Output, Protocol, State};
 use quorate_protocols::register::version::{Version, VersionedValue};
 use quorate_protocols::register::{Message, Register, ReplicaSelection, Timer, Versioning};
+use quorate_run::catalog;
 use quorate_sim::action::Action;
 use quorate_sim::delay::Delay;
-use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario, catalog};
+use quorate_sim::scenario::{ClientSettings, NetworkSettings, Scenario};
 use quorate_test_support::fault_harness::FaultHarness;
 
 const X: Key = Key(0);

@@ -8,13 +8,16 @@ use quorate_core::ids::{ClientId, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::rules::{
-    DecisionPoint, DecisionRecord, Operand, Rule, RuleOverride, RuleStatus,
+    DecisionPoint, DecisionRecord, Operand, RuleOverride, RuleStatus,
 };
+use quorate_protocols::paxos::rules as paxos;
+use quorate_protocols::pbft;
+use quorate_protocols::raft::rules as raft;
 use quorate_run::view_model::rules::StepRules;
 use quorate_run::view_model::{BranchId, PropertyStatus};
-use quorate_run::{Deadline, Run, find_no_ops};
+use quorate_run::{Deadline, Run, build_protocol, catalog, find_no_ops};
 use quorate_sim::action::Action;
-use quorate_sim::scenario::{Scenario, catalog, parse, permalink};
+use quorate_sim::scenario::{Scenario, parse, permalink};
 use quorate_test_support::{millis, open_link, open_scenario, scenario_with};
 
 const VOTER: NodeId = NodeId(1);
@@ -67,14 +70,14 @@ fn step_lists_rules_with_values_from_before_the_step() {
         render(&step.handler, Lang::En),
         "Node 2 handles “RequestVote, term 2” from node 3"
     );
-    let vote = decision(&step, DecisionPoint::RaftGrantVote);
+    let vote = decision(&step, raft::GRANT_VOTE);
     assert_eq!(
         statuses(vote),
         [RuleStatus::Passed, RuleStatus::Passed, RuleStatus::Failed]
     );
     assert_eq!(
         (vote.answer(), vote.failed_rules()),
-        (Some(false), vec![Rule::RaftLogUpToDate])
+        (Some(false), vec![raft::LOG_UP_TO_DATE])
     );
     assert_eq!(
         rendered(&vote.state()),
@@ -112,10 +115,10 @@ fn preview_equals_recorded_step() {
 fn timer_step_is_shown_but_cannot_be_overridden() {
     let (mut run, _) = before_vote();
     let step = run.latest_step_rules(None).expect("a timer has fired");
-    assert!(!decision(&step, DecisionPoint::RaftBecomeLeader).can_override);
+    assert!(!decision(&step, raft::BECOME_LEADER).can_override);
     let position = run.position();
     let forced = RuleOverride {
-        rule: Rule::RaftVoteQuorum,
+        rule: raft::VOTE_QUORUM,
         holds: true,
     };
     assert!(run.override_step(&step, &[forced]).is_err());
@@ -126,12 +129,12 @@ fn timer_step_is_shown_but_cannot_be_overridden() {
 fn override_of_past_step_forks_replays_from_link_and_can_be_undone() {
     let (mut run, step) = before_vote();
     assert!(!has_lost_write(&mut run));
-    let overrides = decision(&step, DecisionPoint::RaftGrantVote).overrides_for_yes();
+    let overrides = decision(&step, raft::GRANT_VOTE).overrides_for_yes();
     run.override_step(&step, &overrides)
         .expect("the rule can be overridden");
     assert_eq!(run.current_branch_id(), BranchId(1));
     let taken = run.latest_step_rules(None).expect("the step was executed");
-    let vote = decision(&taken, DecisionPoint::RaftGrantVote);
+    let vote = decision(&taken, raft::GRANT_VOTE);
     assert_eq!(
         (vote.answer(), vote.checks[2].status),
         (Some(true), RuleStatus::Overridden)
@@ -156,13 +159,13 @@ fn leader_repairs_follower_that_deleted_acknowledged_entries() {
     let keeps_entries = |step: &StepRules| {
         step.decisions
             .iter()
-            .any(|decision| decision.failed_rules() == [Rule::RaftEntryConflicts])
+            .any(|decision| decision.failed_rules() == [raft::ENTRY_CONFLICTS])
     };
     let step = run
         .next_decision(NodeId(1), keeps_entries)
         .expect("a heartbeat is delayed");
     let forced = RuleOverride {
-        rule: Rule::RaftEntryConflicts,
+        rule: raft::ENTRY_CONFLICTS,
         holds: true,
     };
     run.override_step(&step, &[forced])
@@ -187,7 +190,7 @@ fn disabled_rule_is_shown_as_disabled() {
     let mut run = open_scenario(&bundled("raft-no-election-restriction"));
     run.advance_to(correct.at);
     let step = run.step_rules(correct.step).expect("the step is recorded");
-    let vote = decision(&step, DecisionPoint::RaftGrantVote);
+    let vote = decision(&step, raft::GRANT_VOTE);
     assert_eq!(
         (vote.answer(), vote.checks[2].status),
         (Some(true), RuleStatus::Disabled)
@@ -201,12 +204,12 @@ fn refusal_leaves_later_decision_points_unreached() {
     let is_refusal = |step: &StepRules| {
         step.decisions
             .iter()
-            .any(|decision| decision.failed_rules() == [Rule::RaftPrevLogMatches])
+            .any(|decision| decision.failed_rules() == [raft::PREV_LOG_MATCHES])
     };
     let step = open_scenario(&scenario)
         .next_decision(NodeId(2), is_refusal)
         .expect("node 3 lacks an entry");
-    let truncation = decision(&step, DecisionPoint::RaftTruncateLog);
+    let truncation = decision(&step, raft::TRUNCATE_LOG);
     assert_eq!(statuses(truncation), [RuleStatus::NotReached]);
     assert_eq!(
         (truncation.answer(), truncation.can_override),
@@ -227,9 +230,9 @@ fn pbft_checks_all_its_rules_and_allows_no_override() {
     let steps = (0..run.end().step).filter_map(|step| run.step_rules(step));
     let decisions: Vec<DecisionRecord> = steps.flat_map(|step| step.decisions).collect();
     assert!(decisions.iter().all(|decision| !decision.can_override));
-    for &rule in Rule::ALL
-        .iter()
-        .filter(|rule| rule.decision_point().protocol_id() == "pbft")
+    for &rule in pbft::DEFINITION
+        .all_decision_points()
+        .flat_map(|point| point.rules)
     {
         assert!(
             decisions.iter().any(|decision| decision.has_checked(rule)),
@@ -240,9 +243,9 @@ fn pbft_checks_all_its_rules_and_allows_no_override() {
 }
 
 #[test]
-fn rule_of_another_protocol_is_rejected_in_run_and_link() {
+fn rule_of_another_protocol_is_rejected_in_run_and_scenario() {
     let (mut run, step) = before_vote();
-    let overrides = decision(&step, DecisionPoint::RaftGrantVote).overrides_for_yes();
+    let overrides = decision(&step, raft::GRANT_VOTE).overrides_for_yes();
     let message = run
         .cursor()
         .world
@@ -250,7 +253,7 @@ fn rule_of_another_protocol_is_rejected_in_run_and_link() {
         .next()
         .expect("a request is in flight")
         .key;
-    let rule = Rule::PaxosAcceptQuorum;
+    let rule = paxos::ACCEPT_QUORUM.into();
     assert!(
         run.act(Action::OverrideRule {
             message,
@@ -264,7 +267,7 @@ fn rule_of_another_protocol_is_rejected_in_run_and_link() {
         .expect("the rule can be overridden");
     let mut scenario = run.scenario();
     scenario.protocol = "paxos".to_owned();
-    let error = permalink::decode(&permalink::encode(&scenario)).expect_err("the rule is Raft's");
+    let error = build_protocol(&scenario).expect_err("the rule is Raft's");
     assert!(
         render(&error, Lang::En).contains("belongs to the protocol “raft”"),
         "{error:?}"

@@ -4,7 +4,11 @@ use quorate_check::cluster::scenario::{default_budgets, model_from};
 use quorate_check::model_checker::search::{Limits, ModelChecker, SearchStrategy};
 use quorate_core::ids::NodeId;
 use quorate_protocol_api::rules::{DecisionRecord, Rule, RuleOverride};
-use quorate_run::build_protocol;
+use quorate_protocols::paxos::rules as paxos;
+use quorate_protocols::raft::rules as raft;
+use quorate_protocols::register::rules as register;
+use quorate_protocols::vote::rules as vote;
+use quorate_run::{build_protocol, registry};
 use quorate_sim::rng::KeyedRng;
 use quorate_test_support::{open_scenario, par_map, tier};
 
@@ -99,22 +103,25 @@ fn wrong_choices_cause_no_panic_in_simulator_views_or_model_checker() {
 #[test]
 fn every_override_has_an_effect_in_both_directions() {
     const MAX_SEEDS: u64 = 3_000;
-    let rules = Rule::ALL.iter().filter(|rule| rule.can_override());
+    let rules = registry::decision_points().flat_map(|point| point.rules);
+    let rules = rules.filter(|rule| rule.can_override());
     let mut missing: Vec<_> = rules
         .flat_map(|&rule| [wrong_yes(rule), wrong_no(rule)])
         .collect();
     // A new leader sends its no-op along with the earlier entries, so this rule fails only if they
     // do not fit in one message.
-    missing.retain(|mistake| *mistake != wrong_yes(Rule::RaftEntryFromCurrentTerm));
+    missing.retain(|mistake| *mistake != wrong_yes(raft::ENTRY_FROM_CURRENT_TERM));
     if !tier::is_soak() {
         // It takes many seeds until a coordinator gets an old vote for a slot that it proposes again.
-        missing.retain(|mistake| *mistake != wrong_yes(Rule::VoteReplyTermCurrent));
+        missing.retain(|mistake| *mistake != wrong_yes(vote::REPLY_TERM_CURRENT));
     }
     for seed in 0..MAX_SEEDS {
         for &variant in VARIANTS {
             let (protocol_id, _) = variant;
-            let mut points = missing.iter().map(|mistake| mistake.rule.decision_point());
-            if points.any(|point| point.protocol_id() == protocol_id) {
+            if missing
+                .iter()
+                .any(|mistake| mistake.rule.name.starts_with(protocol_id))
+            {
                 let effective = Sequence::run(variant, seed, random_mistake).effective;
                 missing.retain(|mistake| !effective.contains(mistake));
             }
@@ -136,41 +143,41 @@ const fn wrong_no(rule: Rule) -> RuleOverride {
 /// that random faults rarely reach.
 #[rustfmt::skip]
 const HARMFUL_MISTAKES: &[(Variant, RuleOverride, u64)] = &[
-    (RAFT, wrong_yes(Rule::RaftNotVotedYet), 12),
-    (RAFT, wrong_yes(Rule::RaftLogUpToDate), 1),
-    (RAFT, wrong_yes(Rule::RaftVoteTermCurrent), 449),
-    (RAFT, wrong_yes(Rule::RaftVoteGranted), 3),
-    (RAFT, wrong_yes(Rule::RaftVoteQuorum), 3),
-    (RAFT, wrong_yes(Rule::RaftLeaderTermCurrent), 15),
-    (RAFT, wrong_yes(Rule::RaftPrevLogMatches), 2),
-    (RAFT, wrong_yes(Rule::RaftEntryConflicts), 2),
-    (RAFT, wrong_no(Rule::RaftEntryConflicts), 5),
-    (RAFT, wrong_yes(Rule::RaftAckCoversLog), 1),
-    (RAFT, wrong_yes(Rule::RaftStoredOnQuorum), 0),
-    (SINGLE_PAXOS, wrong_no(Rule::PaxosReportedBallotHighest), 599),
-    (SINGLE_PAXOS, wrong_yes(Rule::PaxosPromiseQuorum), 8),
-    (SINGLE_PAXOS, wrong_yes(Rule::PaxosNoValueReported), 22),
-    (SINGLE_PAXOS, wrong_yes(Rule::PaxosAcceptNotOutdated), 111),
-    (SINGLE_PAXOS, wrong_yes(Rule::PaxosAcceptQuorum), 0),
-    (MULTI_PAXOS, wrong_yes(Rule::PaxosReportedBallotHighest), 787),
-    (MULTI_PAXOS, wrong_no(Rule::PaxosReportedBallotHighest), 547),
-    (MULTI_PAXOS, wrong_yes(Rule::PaxosNoValueReported), 26),
-    (MULTI_PAXOS, wrong_yes(Rule::PaxosAcceptNotOutdated), 131),
-    (MULTI_PAXOS, wrong_yes(Rule::PaxosAcceptQuorum), 0),
-    (COORDINATOR, wrong_yes(Rule::VoteProposalTermCurrent), 144),
-    (COORDINATOR, wrong_yes(Rule::VoteCommitQuorum), 0),
-    (COORDINATOR, wrong_yes(Rule::VoteNotVotedYet), 49),
-    (COORDINATOR, wrong_yes(Rule::VoteNoValueReported), 23),
-    (LARGE_COORDINATOR, wrong_yes(Rule::VoteElectionQuorum), 39),
-    (LEADERLESS, wrong_yes(Rule::VoteSlotUnused), 7),
-    (LEADERLESS, wrong_yes(Rule::VoteCommitQuorum), 0),
-    (REGISTER, wrong_yes(Rule::RegisterVersionNewer), 238),
-    (REGISTER, wrong_no(Rule::RegisterVersionNewer), 0),
-    (REGISTER, wrong_yes(Rule::RegisterReadQuorum), 7),
-    (REGISTER, wrong_yes(Rule::RegisterOwnValueNewest), 3),
-    (REGISTER, wrong_no(Rule::RegisterOwnValueNewest), 0),
-    (REGISTER, wrong_yes(Rule::RegisterValueOnWriteQuorum), 634),
-    (REGISTER, wrong_yes(Rule::RegisterWriteQuorum), 83),
+    (RAFT, wrong_yes(raft::NOT_VOTED_YET), 12),
+    (RAFT, wrong_yes(raft::LOG_UP_TO_DATE), 1),
+    (RAFT, wrong_yes(raft::VOTE_TERM_CURRENT), 449),
+    (RAFT, wrong_yes(raft::VOTE_GRANTED), 3),
+    (RAFT, wrong_yes(raft::VOTE_QUORUM), 3),
+    (RAFT, wrong_yes(raft::LEADER_TERM_CURRENT), 15),
+    (RAFT, wrong_yes(raft::PREV_LOG_MATCHES), 2),
+    (RAFT, wrong_yes(raft::ENTRY_CONFLICTS), 2),
+    (RAFT, wrong_no(raft::ENTRY_CONFLICTS), 5),
+    (RAFT, wrong_yes(raft::ACK_COVERS_LOG), 1),
+    (RAFT, wrong_yes(raft::STORED_ON_QUORUM), 0),
+    (SINGLE_PAXOS, wrong_no(paxos::REPORTED_BALLOT_HIGHEST), 599),
+    (SINGLE_PAXOS, wrong_yes(paxos::PROMISE_QUORUM), 8),
+    (SINGLE_PAXOS, wrong_yes(paxos::NO_VALUE_REPORTED), 22),
+    (SINGLE_PAXOS, wrong_yes(paxos::ACCEPT_NOT_OUTDATED), 111),
+    (SINGLE_PAXOS, wrong_yes(paxos::ACCEPT_QUORUM), 0),
+    (MULTI_PAXOS, wrong_yes(paxos::REPORTED_BALLOT_HIGHEST), 787),
+    (MULTI_PAXOS, wrong_no(paxos::REPORTED_BALLOT_HIGHEST), 547),
+    (MULTI_PAXOS, wrong_yes(paxos::NO_VALUE_REPORTED), 26),
+    (MULTI_PAXOS, wrong_yes(paxos::ACCEPT_NOT_OUTDATED), 131),
+    (MULTI_PAXOS, wrong_yes(paxos::ACCEPT_QUORUM), 0),
+    (COORDINATOR, wrong_yes(vote::PROPOSAL_TERM_CURRENT), 144),
+    (COORDINATOR, wrong_yes(vote::COMMIT_QUORUM), 0),
+    (COORDINATOR, wrong_yes(vote::NOT_VOTED_YET), 49),
+    (COORDINATOR, wrong_yes(vote::NO_VALUE_REPORTED), 23),
+    (LARGE_COORDINATOR, wrong_yes(vote::ELECTION_QUORUM), 39),
+    (LEADERLESS, wrong_yes(vote::SLOT_UNUSED), 7),
+    (LEADERLESS, wrong_yes(vote::COMMIT_QUORUM), 0),
+    (REGISTER, wrong_yes(register::VERSION_NEWER), 238),
+    (REGISTER, wrong_no(register::VERSION_NEWER), 0),
+    (REGISTER, wrong_yes(register::READ_QUORUM), 7),
+    (REGISTER, wrong_yes(register::OWN_VALUE_NEWEST), 3),
+    (REGISTER, wrong_no(register::OWN_VALUE_NEWEST), 0),
+    (REGISTER, wrong_yes(register::VALUE_ON_WRITE_QUORUM), 634),
+    (REGISTER, wrong_yes(register::WRITE_QUORUM), 83),
 ];
 
 /// The number of seeds that are tried if a pinned seed no longer does harm.

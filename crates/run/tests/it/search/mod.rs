@@ -1,19 +1,20 @@
 //! Tests of the counterexample search: its results must replay as a branch of the run, and it must
 //! report its coverage accurately.
 
-use quorate_check::cluster::budgets::{BudgetKind, Budgets};
+use quorate_check::cluster::budgets::Budgets;
 use quorate_core::ids::{ClientId, EndpointSet, Micros, NodeId};
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::params::ParamValue;
 use quorate_run::search::{
     Counterexample, CounterexampleSearch, Coverage, PassStrategy, PropertyGroup, SearchJob,
     StopReason, TraceStep, Workload,
 };
 use quorate_run::view_model::{BranchId, PropertyStatus};
-use quorate_run::{Run, open};
+use quorate_run::{Run, catalog, open};
 use quorate_sim::action::{Action, TimedAction};
-use quorate_sim::scenario::{Scenario, catalog, permalink};
+use quorate_sim::scenario::{Scenario, permalink};
 use quorate_test_support::millis;
 
 /// Returns a scenario in which two clients write at 500 ms, one at the first node and one at the

@@ -12,7 +12,8 @@ use quorate_core::localized::LocalizedString;
 use quorate_course::lecture::{MAX_SLIDES, SlideContent};
 use quorate_course::lesson::QuizOption;
 use quorate_course::real_systems::SYSTEMS;
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
+use quorate_run::catalog;
 use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};
 use quorate_session::files::FilesIntent;
 use quorate_session::share::ShareIntent;
@@ -20,8 +21,8 @@ use quorate_session::{
     BrowserEffect, Intent, LearnIntent, Modal, PendingTool, Selection, Session, Tool, View,
 };
 use quorate_sim::action::Action;
+use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::file::LayoutName;
-use quorate_sim::scenario::{Scenario, catalog};
 
 use super::user::{Launch, MemoryStorage, TestUser, open_example_run, open_with_query};
 use crate::sample;

@@ -4,9 +4,9 @@ use std::rc::Rc;
 
 use quorate_core::ids::Micros;
 use quorate_core::key;
+use quorate_run::catalog;
 use quorate_session::files::FilesIntent;
 use quorate_session::{BrowserEffect, Intent, LearnIntent, View};
-use quorate_sim::scenario::catalog;
 
 use crate::flows::user::{Launch, TestUser, open_example_run, open_with_query};
 

@@ -6,9 +6,9 @@ use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::NodeId;
 use quorate_core::key;
 use quorate_protocol_api::params::ParamValue;
+use quorate_run::catalog;
 use quorate_session::intersection::{IntersectionIntent, TutorialStep};
 use quorate_session::{Intent, Session};
-use quorate_sim::scenario::catalog;
 
 use super::user::{TestUser, open_with_query};
 

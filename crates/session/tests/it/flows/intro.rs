@@ -5,7 +5,7 @@ use std::rc::Rc;
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::Micros;
 use quorate_course::lesson::StepIndex;
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_render::stage::intro;
 use quorate_session::intersection::IntersectionIntent;
 use quorate_session::{Intent, LearnIntent, Session, View};

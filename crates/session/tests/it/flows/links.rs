@@ -3,7 +3,7 @@
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::{Micros, NodeId};
 use quorate_course::lesson::StepIndex;
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_run::view_model::BranchId;
 use quorate_session::share::embed::{EmbedCommand, EmbedConfig};
 use quorate_session::share::url::UrlFragment;

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_course::lecture;
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_session::files::FilesIntent;
 use quorate_session::intersection::IntersectionIntent;
 use quorate_session::jobs::{JobError, JobId};

@@ -3,7 +3,7 @@
 use quorate_core::ids::{ClientId, NodeId};
 use quorate_course::lesson::{self, StepIndex};
 use quorate_homework::task;
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
 use quorate_session::course::lecture_store::LectureIntent;
 use quorate_session::course::task::TaskIntent;
 use quorate_session::files::FilesIntent;

@@ -5,12 +5,12 @@ use std::rc::Rc;
 use quorate_core::key;
 use quorate_core::localized::LocalizedMsg;
 use quorate_protocol_api::PropertyId;
+use quorate_run::catalog;
 use quorate_run::view_model::PropertyStatus;
 use quorate_session::Intent;
 use quorate_session::files::FilesIntent;
 use quorate_session::program::missing_handler_warning;
 use quorate_session::search::SearchIntent;
-use quorate_sim::scenario::catalog;
 
 use crate::flows::search::SearchWorker;
 use crate::flows::user::{Launch, MemoryStorage, TestUser, open_with_query};

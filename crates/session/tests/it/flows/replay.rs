@@ -5,13 +5,13 @@ use std::rc::Rc;
 
 use quorate_core::ids::{Micros, NodeId};
 use quorate_core::key;
+use quorate_run::catalog;
 use quorate_run::view_model::RunPosition;
 use quorate_session::files::FilesIntent;
 use quorate_session::share::embed::EmbedCommand;
 use quorate_session::share::url::UrlFragment;
 use quorate_session::{Intent, LearnIntent, Session, Theme, Tool};
 use quorate_sim::action::Action;
-use quorate_sim::scenario::catalog;
 
 use super::user::{Launch, MS_PER_CLOCK_READING, TestUser, open_with_query, parse_fragment};
 

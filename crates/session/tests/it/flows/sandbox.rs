@@ -3,7 +3,8 @@
 use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key, Response};
 use quorate_course::lesson::StepIndex;
-use quorate_protocol_api::view_model::{NodeStatus, StatusKind};
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::view_model::StatusKind;
 use quorate_run::PROTOCOLS;
 use quorate_run::search::{CounterexampleSearch, SearchJob};
 use quorate_run::view_model::ClusterView;
@@ -77,7 +78,7 @@ fn explore_keeps_lesson_run_until_reset() {
 
 #[test]
 fn every_sandbox_is_ready_and_accepts_a_write_at_two_sizes() {
-    for &(protocol, ..) in PROTOCOLS {
+    for protocol in PROTOCOLS.iter().map(|protocol| protocol.id) {
         let mut user = open_explore();
         user.dispatch(Intent::OpenSandbox(protocol));
         assert_eq!(user.session.active_run().panels.protocol.id, protocol);

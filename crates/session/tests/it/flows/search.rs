@@ -4,13 +4,12 @@ use std::rc::Rc;
 
 use quorate_core::i18n::TextKey;
 use quorate_core::key;
-use quorate_run::Deadline;
 use quorate_run::search::StopReason;
+use quorate_run::{Deadline, catalog};
 use quorate_session::jobs::{Job, JobError, JobId, JobResult, JobRunner};
 use quorate_session::search::SearchIntent;
 use quorate_session::search::state::{SearchState, SearchStatus};
 use quorate_session::{BrowserEffect, Intent};
-use quorate_sim::scenario::catalog;
 
 use crate::flows::user::{TestUser, open_with_query, transmit};
 

@@ -6,7 +6,8 @@ use std::rc::Rc;
 
 use quorate_core::i18n::{Lang, TextKey};
 use quorate_core::ids::{Micros, NodeId};
-use quorate_protocol_api::view_model::NodeStatus;
+use quorate_protocol_api::host::NodeStatus;
+use quorate_run::catalog;
 use quorate_run::worker_protocol::{from_bytes, to_bytes};
 use quorate_session::jobs::{Job, JobId, JobOutput, JobResult, JobRunner};
 use quorate_session::navigation::parse_query;
@@ -16,7 +17,7 @@ use quorate_session::startup::StartupParams;
 use quorate_session::{
     BrowserEffect, Intent, LearnIntent, SavedState, Selection, Session, Storage, Theme,
 };
-use quorate_sim::scenario::{catalog, permalink};
+use quorate_sim::scenario::permalink;
 
 use super::browser_history::BrowserHistory;
 

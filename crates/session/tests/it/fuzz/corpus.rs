@@ -3,8 +3,8 @@
 use std::path::Path;
 
 use quorate_homework::task;
-use quorate_run::PROTOCOLS;
-use quorate_sim::scenario::{Scenario, catalog};
+use quorate_run::{PROTOCOLS, catalog};
+use quorate_sim::scenario::Scenario;
 use quorate_test_support::{list_repo_dir, read_repo_file, task_solution};
 
 use super::driver::Step;
@@ -33,7 +33,7 @@ impl Corpus {
         ];
         let defaults = PROTOCOLS
             .iter()
-            .map(|(id, ..)| catalog::default_for_protocol(id));
+            .map(|protocol| catalog::default_for_protocol(protocol.id));
         let scripted = catalog::BUILT_IN_SCENARIOS
             .iter()
             .map(catalog::BuiltInScenario::scenario);

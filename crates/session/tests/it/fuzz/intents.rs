@@ -3,7 +3,6 @@
 //! A new variant does not compile until it is listed here. Variants that open a new run have low
 //! weights, so that state can build up between them.
 
-use quorate_check::cluster::budgets::BudgetKind;
 use quorate_core::i18n::Lang;
 use quorate_core::ids::NodeId;
 use quorate_core::msg;
@@ -11,6 +10,7 @@ use quorate_course::experiments::EXPERIMENTS;
 use quorate_course::practice::Topic;
 use quorate_course::real_systems::SYSTEMS;
 use quorate_homework::task;
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_render::export::options::ExportKind;
 use quorate_session::course::grading::{GradeTable, GradingIntent};
 use quorate_session::course::lecture_store::{LectureEdit, LectureIntent};
@@ -106,7 +106,7 @@ impl Generator<'_> {
             2 => OpenScenario(self.scenario(session)),
             1 => OpenRealSystem(self.pick(&SYSTEMS)),
             1 => DisableRule(self.rule(session), self.bool()),
-            1 => OpenSandbox(self.pick(quorate_run::PROTOCOLS).0),
+            1 => OpenSandbox(self.pick(quorate_run::PROTOCOLS).id),
             1 => SetParam(*self.pick(&["nodes", "read", "write", "f"]), self.below(9) as u32),
             1 => ResetRun,
             2 => RestorePreviousRun,

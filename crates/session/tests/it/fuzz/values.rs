@@ -7,7 +7,8 @@ use quorate_core::localized::LocalizedString;
 use quorate_core::op::{AdminCommand, Command, Key};
 use quorate_course::lecture::{self, Slide, SlideContent};
 use quorate_protocol_api::params::{ParamKind, ParamValue};
-use quorate_protocol_api::rules::Rule;
+use quorate_protocol_api::rules::RuleName;
+use quorate_run::registry;
 use quorate_run::view_model::{BranchId, MessageId};
 use quorate_session::{Selection, Session};
 use quorate_sim::action::{Action, LinkOverride, MessageKey};
@@ -99,6 +100,13 @@ impl<'a> Generator<'a> {
         self.pick(in_flight).message
     }
 
+    fn rule_name(&mut self) -> RuleName {
+        let rules: Vec<_> = registry::decision_points()
+            .flat_map(|point| point.rules)
+            .collect();
+        RuleName::from(**self.pick(&rules))
+    }
+
     fn message_key(&mut self, session: &Session) -> MessageKey {
         let message = session.active_run().run().message(self.message(session));
         let unknown = || MessageKey {
@@ -138,7 +146,7 @@ impl<'a> Generator<'a> {
             1 => Duplicate(self.message_key(session)),
             1 => Delay { message: self.message_key(session), by: Micros::from_millis(100) },
             1 => DeliverNow(self.message_key(session)),
-            1 => OverrideRule { message: self.message_key(session), rule: *self.pick(Rule::ALL), holds: self.bool() },
+            1 => OverrideRule { message: self.message_key(session), rule: self.rule_name(), holds: self.bool() },
             3 => Request {
                 client: self.client(session),
                 node: self.bool().then(|| self.node(session)),

@@ -100,7 +100,6 @@ mod tests {
     use quorate_core::i18n::{Lang, render};
 
     use super::*;
-    use crate::scenario::catalog::BUILT_IN_SCENARIOS;
 
     #[test]
     fn warns_about_missing_unit_and_translation() {
@@ -122,13 +121,5 @@ mod tests {
         let file = br#"{"command": {"swap": {"key": "x", "from": 4, "to": 7}}}"#;
         assert_eq!(lint(file), []);
         assert_eq!(lint(br#"{"from": 4}"#).len(), 1);
-    }
-
-    #[test]
-    fn bundled_scenarios_have_no_warnings() {
-        for entry in BUILT_IN_SCENARIOS {
-            let file = serde_json::to_vec(&entry.file()).expect("a scenario file is serializable");
-            assert_eq!(lint(&file), [], "{}", entry.id);
-        }
     }
 }

@@ -30,8 +30,7 @@ pub fn scenario_file(bytes: &[u8]) -> Result<ScenarioFile, LocalizedMsg> {
     let file: ScenarioFile = deserialize(bytes)?;
     file.validate()?;
     for (index, timed_action) in file.schedule.iter().enumerate() {
-        validate_timed_action(timed_action, &file.protocol)
-            .map_err(|error| with_action_index(error, index))?;
+        validate_timed_action(timed_action).map_err(|error| with_action_index(error, index))?;
     }
     file.scenario().validate()?;
     Ok(file)

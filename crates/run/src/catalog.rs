@@ -6,16 +6,19 @@
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Micros};
 use quorate_core::op::{Command, Key};
 use quorate_core::{InvalidDownloadError, key};
-use quorate_protocol_api::params::{ParamValue, Params};
+use quorate_protocol_api::definition::{ProtocolDefinition, ProtocolPreset, parse_params};
+use quorate_protocol_api::params::ParamValue;
+use quorate_sim::action::{Action, TimedAction};
+use quorate_sim::scenario::Scenario;
+use quorate_sim::scenario::file::ScenarioFile;
+use quorate_sim::scenario::parse::parse_bundled;
 
-use super::file::ScenarioFile;
-use super::parse::parse_bundled;
-use super::{ClientSettings, NetworkSettings, Scenario, VERSION};
-use crate::action::{Action, TimedAction};
+use crate::registry;
+
+const DEFAULT_SEED: u64 = 7;
 
 /// Returns the scenario shown at startup: five nodes, one client and one write.
 pub fn default_scenario() -> Scenario {
@@ -37,86 +40,53 @@ pub fn vote(mode: &str, nodes: u32) -> Scenario {
         ("nodes".to_owned(), ParamValue::Number(nodes)),
     ];
     Scenario {
-        version: VERSION,
-        protocol: "vote".to_owned(),
-        params: params.into_iter().collect(),
-        disabled_rules: Vec::new(),
-        seed: 7,
-        network: NetworkSettings::default(),
-        clients: ClientSettings::default(),
-        schedule: Vec::new(),
+        params: params.into(),
+        seed: DEFAULT_SEED,
+        ..Scenario::new("vote")
     }
 }
 
 /// Returns a fault-free scenario with the protocol's default parameters and one write.
 pub fn default_for_protocol(protocol: &str) -> Scenario {
-    if protocol == "scripted" {
-        return default_scripted_scenario();
-    }
-    Scenario {
-        protocol: protocol.to_owned(),
-        params: Params::new(),
-        ..default_scenario()
-    }
-}
-
-/// Returns the default scenario for a user-written Python protocol: one client writes a value and a
-/// second client reads it.
-fn default_scripted_scenario() -> Scenario {
-    let read = Action::Request {
-        client: ClientId(1),
-        node: None,
-        command: Command::Read { key: Key(0) },
+    let mut scenario = Scenario {
+        seed: DEFAULT_SEED,
+        schedule: vec![first_write()],
+        ..Scenario::new(protocol)
     };
-    let read = TimedAction {
-        at: Micros::from_millis(400),
-        action: read,
-    };
-    Scenario {
-        protocol: "scripted".to_owned(),
-        params: Params::new(),
-        clients: ClientSettings {
-            count: 2,
-            ..ClientSettings::default()
-        },
-        schedule: vec![first_write(), read],
-        ..default_scenario()
-    }
-}
-
-/// Returns the fault-free preset scenarios of a protocol, each as
-/// `(id, [name key, description key], scenario)`. The vote protocol has one preset for each of its
-/// three modes.
-pub fn default_presets(protocol: &'static str) -> Vec<(&'static str, [TextKey; 2], Scenario)> {
-    if protocol != "vote" {
-        let text_keys = [key!("suggestion.plain.name"), key!("suggestion.plain")];
-        return vec![(protocol, text_keys, default_for_protocol(protocol))];
-    }
-    let vote = |mode, text_keys| {
-        let schedule = default_scenario().schedule;
-        (
-            mode,
-            text_keys,
-            Scenario {
-                schedule,
-                ..vote(mode, 5)
+    if registry::definition(protocol).is_some_and(|protocol| protocol.default_scenario_reads) {
+        scenario.clients.count = 2;
+        scenario.schedule.push(TimedAction {
+            at: Micros::from_millis(400),
+            action: Action::Request {
+                client: ClientId(1),
+                node: None,
+                command: Command::Read { key: Key(0) },
             },
-        )
+        });
+    }
+    scenario
+}
+
+/// Returns each of a protocol's presets with its fault-free scenario. A protocol without presets
+/// has one with its own name and its default parameters.
+pub fn default_presets(protocol: &ProtocolDefinition) -> Vec<(ProtocolPreset, Scenario)> {
+    let only = [ProtocolPreset {
+        id: protocol.id,
+        name: protocol.name,
+        description: key!("suggestion.plain"),
+        params: &[],
+    }];
+    let presets = if protocol.presets.is_empty() {
+        &only
+    } else {
+        protocol.presets
     };
-    vec![
-        vote(
-            "coordinator",
-            [
-                key!("vote.mode.coordinator"),
-                key!("suggestion.coordinator"),
-            ],
-        ),
-        vote("peer", [key!("vote.mode.peer"), key!("suggestion.peer")]),
-        vote(
-            "leaderless",
-            [key!("vote.mode.leaderless"), key!("suggestion.leaderless")],
-        ),
-    ]
+    let with_scenario = |&preset: &ProtocolPreset| {
+        let mut scenario = default_for_protocol(protocol.id);
+        scenario.params.extend(parse_params(preset.params));
+        (preset, scenario)
+    };
+    presets.iter().map(with_scenario).collect()
 }
 
 /// Returns an action in which the first client writes `x = value` at the given time.

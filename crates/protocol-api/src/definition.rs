@@ -1,0 +1,69 @@
+//! What the app knows about a protocol before a scenario configures it.
+
+use quorate_core::i18n::TextKey;
+use quorate_core::ids::Micros;
+
+use crate::params::{ParamValue, Params};
+use crate::rules::DecisionPoint;
+
+/// Parameters as pairs of an id and a value, written as a user would type it.
+pub type ParamList = &'static [(&'static str, &'static str)];
+
+/// Converts a list of parameters to the form that a scenario stores.
+pub fn parse_params(list: &[(&str, &str)]) -> Params {
+    let params = list.iter();
+    params
+        .map(|&(id, value)| (id.to_owned(), ParamValue::from_input(value)))
+        .collect()
+}
+
+/// The description of a protocol that the registry lists.
+pub struct ProtocolDefinition {
+    /// The name used in scenario files.
+    pub id: &'static str,
+    pub name: TextKey,
+    /// Search terms in both languages: the names of the protocol's messages, mechanisms and
+    /// options, as found in the literature.
+    pub keywords: &'static str,
+    /// The decision points of each of the protocol's modes.
+    pub decision_points: &'static [&'static [DecisionPoint]],
+    /// The configurations that the library lists separately. If there are none, it lists the
+    /// defaults.
+    pub presets: &'static [ProtocolPreset],
+    /// The parameters in which a sandbox differs from the defaults.
+    pub sandbox_params: ParamList,
+    /// How long the clients of a sandbox wait for a response, if the default does not suit.
+    pub sandbox_client_timeout: Option<Micros>,
+    /// Whether the default scenario has a second client that reads what the first has written.
+    pub default_scenario_reads: bool,
+}
+
+/// A named configuration of a protocol.
+#[derive(Clone, Copy)]
+pub struct ProtocolPreset {
+    pub id: &'static str,
+    pub name: TextKey,
+    pub description: TextKey,
+    pub params: ParamList,
+}
+
+impl ProtocolDefinition {
+    /// Creates the definition of a protocol without rules, whose defaults make a good sandbox.
+    pub const fn new(id: &'static str, name: TextKey) -> ProtocolDefinition {
+        ProtocolDefinition {
+            id,
+            name,
+            keywords: "",
+            decision_points: &[],
+            presets: &[],
+            sandbox_params: &[],
+            sandbox_client_timeout: None,
+            default_scenario_reads: false,
+        }
+    }
+
+    /// Returns the decision points of all modes. One that several modes share is repeated.
+    pub fn all_decision_points(&self) -> impl Iterator<Item = DecisionPoint> {
+        self.decision_points.iter().copied().flatten().copied()
+    }
+}
