@@ -39,7 +39,7 @@ fn active_mutant() -> usize {
 const NO_MUTANT: usize = 0;
 
 /// A test target added to the copy, so that the crate's other tests need not be compiled.
-const TEST_TARGET: &str = "crates/run/tests/mutants.rs";
+const TEST_TARGET: &str = "crates/protocols/tests/mutants.rs";
 const TEST_TARGET_SOURCE: &str = r#"#[path = "it/known_bugs/mod.rs"] mod known_bugs;"#;
 
 /// The module of the tests that the mutant list names.
@@ -230,7 +230,7 @@ mod tests {
         let sh = crate::shell().unwrap();
         let module = TEST_MODULE.replace("::", "/");
         let tests = sh
-            .read_file(format!("crates/run/tests/it/{module}.rs"))
+            .read_file(format!("crates/protocols/tests/it/{module}.rs"))
             .unwrap();
         for mutant in read_mutants(&sh).unwrap() {
             let source = sh.read_file(&mutant.file).unwrap();

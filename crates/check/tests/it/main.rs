@@ -1,5 +1,3 @@
 //! Integration tests of `quorate-check`.
 
 mod consistency_monitor;
-mod paxos_exhaustive;
-mod register_exhaustive;

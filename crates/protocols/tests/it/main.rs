@@ -1,6 +1,14 @@
 //! Integration tests of `quorate-protocols`.
 
+mod byzantine;
+mod fault_injection;
+mod known_bugs;
+mod paper_names;
 mod paxos;
+mod paxos_exhaustive;
 mod raft;
+mod register_exhaustive;
+mod register_options;
 mod single_node;
 mod vote_coordinator;
+mod vote_sizes;

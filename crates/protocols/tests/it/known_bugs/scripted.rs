@@ -53,13 +53,13 @@ fn check_student_programs(dir: &str, has_bug: bool) {
 #[test]
 #[ignore = "soak"]
 fn buggy_student_programs_have_counterexamples() {
-    check_student_programs("crates/run/tests/fixtures/programs/wrong", true);
+    check_student_programs("crates/protocols/tests/fixtures/programs/wrong", true);
 }
 
 #[test]
 #[ignore = "soak"]
 fn correct_student_programs_have_no_counterexamples() {
-    check_student_programs("crates/run/tests/fixtures/programs/right", false);
+    check_student_programs("crates/protocols/tests/fixtures/programs/right", false);
 }
 
 const CORRECT_EXAMPLES: [&str; 3] = ["python-abd", "python-leader-election", "python-paxos"];
