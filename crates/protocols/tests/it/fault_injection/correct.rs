@@ -217,7 +217,15 @@ fn targets() -> Vec<Target> {
             },
         ),
     ];
-    for &(protocol, params) in VARIANTS {
+    // Every other built-in protocol is tested at least with its default parameters.
+    let is_listed = |id| {
+        targets.iter().any(|target| target.protocol == id)
+            || VARIANTS.iter().any(|(listed, _)| *listed == id)
+    };
+    let ids = PROTOCOLS.iter().map(|protocol| protocol.id);
+    let unlisted = ids.filter(|&id| id != "python" && !is_listed(id));
+    let defaults: Vec<_> = unlisted.map(|id| (id, &[][..])).collect();
+    for &(protocol, params) in VARIANTS.iter().chain(&defaults) {
         let scenario = scenario_with(protocol, params);
         targets.push(Target::new(
             protocol,
@@ -247,19 +255,4 @@ fn targets() -> Vec<Target> {
 fn correct_protocols_survive_random_faults() {
     let base_seed = tier::base_seed();
     par_map(targets(), |target| target.check(base_seed));
-}
-
-#[test]
-fn every_built_in_protocol_has_a_target_that_requires_liveness() {
-    let targets = targets();
-    for protocol in PROTOCOLS
-        .iter()
-        .map(|protocol| protocol.id)
-        .filter(|&id| id != "python")
-    {
-        let is_covered = targets.iter().any(|target| {
-            target.protocol == protocol && matches!(target.liveness, Liveness::Required)
-        });
-        assert!(is_covered, "add {protocol} to VARIANTS");
-    }
 }

@@ -52,9 +52,16 @@ fn disk_loss_violates_properties_without_panicking() {
                         .is_some();
             }
         }
-        // Lock holders and queue workers are stateless, and their store never fails.
-        let is_stateless = matches!(id, "lock" | "queue");
-        assert_eq!(violated, !is_stateless, "{id}");
+        // Other protocols, such as the lock, keep their data in a service that never fails.
+        let stores_data = info.properties.iter().any(|property| {
+            matches!(
+                property.id,
+                PropertyId::DecisionDurability
+                    | PropertyId::Linearizable
+                    | PropertyId::PaymentFinality
+            )
+        });
+        assert_eq!(violated, stores_data, "{id}");
     });
 }
 
