@@ -9,7 +9,6 @@ use quorate_render::geometry::{Point, Rect};
 use quorate_render::interaction::hit::HitTarget;
 use quorate_render::layout::StageLayout;
 use quorate_render::picture::{ColorToken, Paint};
-
 use quorate_render::stage::{DrawContext, MESSAGE_RADIUS, MovingLayers};
 use quorate_run::Run;
 use quorate_run::view_model::{MessageId, QuorumVoteCount};

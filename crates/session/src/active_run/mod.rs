@@ -5,7 +5,6 @@
 pub(crate) mod branches;
 pub mod compare;
 pub(crate) mod history;
-
 mod panel_data;
 pub(crate) mod pointer;
 pub mod presets;
@@ -33,7 +32,6 @@ use crate::course::position::CoursePosition;
 use crate::course::task::TaskAttempt;
 use crate::files::OpenedScenario;
 use crate::intersection::IntersectionOverlay;
-
 use crate::playback::narration::CaptionCache;
 use crate::playback::pacing::Pacing;
 use crate::playback::probe_driver::ProbeDriver;

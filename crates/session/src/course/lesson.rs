@@ -14,10 +14,9 @@ use quorate_run::view_model::RunPosition;
 use quorate_sim::scenario::Scenario;
 
 use super::position::CoursePosition;
+use crate::ActiveRun;
 use crate::active_run::presets::Presets;
 use crate::intersection::IntersectionOverlay;
-
-use crate::ActiveRun;
 use crate::practice::Practice;
 
 /// A step starts playing this much simulated time before its question.

@@ -7,7 +7,6 @@ use quorate_sim::action::Action;
 
 use super::commands;
 use crate::course::lecture_store::LectureIntent;
-
 use crate::intersection::IntersectionIntent;
 use crate::playback::speed::SpeedControl;
 use crate::{ActiveRun, Intent, LearnIntent, PendingTool, PointerMode, Selection, Tool, View};

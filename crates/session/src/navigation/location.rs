@@ -12,9 +12,8 @@ use quorate_homework::task::Task;
 use serde::{Deserialize, Serialize};
 
 use super::{param_name, parse_query, query_parts};
-
 use crate::course::position::CoursePosition;
-use crate::practice::{Practice, Round};
+use crate::practice::Round;
 use crate::{ActiveRun, Activity, View, startup};
 
 /// The query parameters that select what is shown.
@@ -47,30 +46,22 @@ pub(crate) struct Location {
 impl Location {
     pub(crate) fn of(active: &ActiveRun, view: View, names: &ContentNames) -> Location {
         let position = &active.position;
-        if active.activity.is_intro() {
-            return Location::default();
-        }
-        let round = active.activity.practice().and_then(Practice::round);
-        let round_query = round.map(Round::query);
-        let (content, step) = match (view, &position.lecture_position) {
-            (View::Explore, _) => (
-                round_query.or_else(|| names.task_or_challenge(active)),
-                None,
-            ),
-            (View::Present, Some(presented)) => {
+        let present = |query: Option<String>| query.map(|query| query + "&view=present");
+        let (content, step) = match (&active.activity, view, &position.lecture_position) {
+            (Activity::Intro(_), ..) => return Location::default(),
+            (_, View::Learn, _) => return Location::of_lesson_step(position, names),
+            (activity, View::Explore, _) => (names.activity(activity, position), None),
+            (_, View::Present, Some(presented)) => {
                 (names.lecture(&presented.lecture), Some(presented.slide))
             }
-            (View::Present, None) if !active.activity.is_lesson() => {
-                (round_query.map(|query| query + "&view=present"), None)
+            (Activity::Lesson, View::Present, None) => (
+                present(names.lesson(&position.lesson)),
+                Some(position.step_index),
+            ),
+            (Activity::Practice(practice), View::Present, None) => {
+                (present(practice.round().map(Round::query)), None)
             }
-            (View::Present, None) => {
-                let name = names.lesson(&position.lesson);
-                (
-                    name.map(|name| name + "&view=present"),
-                    Some(position.step_index),
-                )
-            }
-            (View::Learn, _) => return Location::of_lesson_step(position, names),
+            (_, View::Present, None) => (None, None),
         };
         Location {
             view: Some(view),
@@ -158,18 +149,19 @@ impl ContentNames {
         find(&self.lectures, lecture)
     }
 
-    fn task_or_challenge(&self, active: &ActiveRun) -> Option<String> {
-        match &active.activity {
+    fn activity(&self, activity: &Activity, position: &CoursePosition) -> Option<String> {
+        match activity {
+            Activity::Practice(practice) => practice.round().map(Round::query),
             Activity::Task(attempt) => match &attempt.task {
                 task @ Content::BuiltIn(..) => Some(format!("task={}", task.id)),
                 task => find(&self.tasks, task),
             },
             Activity::Challenge(attempt) => {
-                let (lesson, number) = (&active.position.lesson, attempt.index() + 1);
+                let (lesson, number) = (&position.lesson, attempt.index() + 1);
                 lesson.built_in_index()?;
                 Some(format!("lesson={}&challenge={number}", lesson.id))
             }
-            _ => None,
+            Activity::Sandbox | Activity::Intro(_) | Activity::Lesson => None,
         }
     }
 }

@@ -17,7 +17,6 @@ use crate::course::lesson::open_step;
 use crate::course::position::{Answer, CoursePosition};
 use crate::course::{lecture, progress};
 use crate::intersection::IntersectionOverlay;
-
 use crate::playback::narration::ClickerStop;
 use crate::search::SearchIntent;
 use crate::{BrowserEffect, Intent, LearnIntent, Modal, Selection, ToastKind, View};

@@ -5,7 +5,6 @@ use quorate_core::{key, msg};
 use super::Session;
 use crate::intersection::IntersectionOverlay;
 use crate::playback;
-
 use crate::{Activity, Intent, ToastKind};
 
 impl Session {

@@ -31,7 +31,6 @@ use crate::active_run::history::RunHistory;
 use crate::active_run::presets::Presets;
 use crate::course::grading::ClassGrading;
 use crate::course::lecture_store::LectureStore;
-
 use crate::course::progress::CompletedSet;
 use crate::download::ContentDownload;
 use crate::files::FileState;

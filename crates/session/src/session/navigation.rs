@@ -5,7 +5,6 @@ use quorate_core::i18n::t;
 use quorate_core::key;
 
 use super::Session;
-
 use crate::intersection::IntersectionIntent;
 use crate::navigation::history::{Arrival, Dialog, History, Visit};
 use crate::navigation::location::Location;
@@ -14,7 +13,7 @@ use crate::share::ShareState;
 use crate::share::links::{self, PageUrls};
 use crate::share::url::UrlFragment;
 use crate::startup::QueryRequest;
-use crate::{ActiveRun, BrowserEffect, Intent, Modal, SavedState, View};
+use crate::{ActiveRun, Activity, BrowserEffect, Intent, Modal, SavedState, View};
 
 const APP_NAME: &str = "Quorate";
 
@@ -92,18 +91,16 @@ impl Session {
     /// Returns the title of the browser tab and of its history entry.
     pub fn document_title(&self) -> String {
         let (active, lang) = (&self.active_run, self.lang());
-        let (position, attempt) = (&active.position, active.activity.task());
-        let title = match (self.view, position.lecture(), attempt) {
-            _ if active.activity.is_intro() => return APP_NAME.to_owned(),
-            (View::Learn, ..) => position.lesson.title.in_lang(lang).to_owned(),
-            (View::Present, Some(lecture), _) => lecture.title.in_lang(lang).to_owned(),
-            (View::Present, None, _) => {
-                format!("{} · {}", self.run_name(), t(lang, key!("bar.present")))
+        let in_view = |view| format!("{} · {}", self.run_name(), t(lang, view));
+        let title = match (&active.activity, self.view, active.position.lecture()) {
+            (Activity::Intro(_), ..) => return APP_NAME.to_owned(),
+            (_, View::Learn, _) => active.position.lesson.title.in_lang(lang).to_owned(),
+            (_, View::Present, Some(lecture)) => lecture.title.in_lang(lang).to_owned(),
+            (_, View::Present, None) => in_view(key!("bar.present")),
+            (Activity::Task(attempt), View::Explore, _) => {
+                attempt.task.title.in_lang(lang).to_owned()
             }
-            (View::Explore, _, Some(attempt)) => attempt.task.title.in_lang(lang).to_owned(),
-            (View::Explore, _, None) => {
-                format!("{} · {}", self.run_name(), t(lang, key!("bar.explore")))
-            }
+            (_, View::Explore, _) => in_view(key!("bar.explore")),
         };
         format!("{title} · {APP_NAME}")
     }

@@ -128,10 +128,10 @@ impl Session {
 
     /// Ends "Be a node" if the Learn view has been entered, where the lesson card takes its place.
     pub(super) fn leave_practice_for_lesson(&mut self) {
-        let Some(practice) = self.practice().filter(|_| self.view == View::Learn) else {
+        if self.view != View::Learn || self.practice().is_none() {
             return;
-        };
-        if practice.round().is_none() {
+        }
+        if self.is_playing_node() {
             return self.active_run.end_activity(self.view);
         }
         // Leave the round's own run untouched, so that Back resumes the round.
@@ -147,12 +147,15 @@ impl Session {
     /// Moves on from an answered question once the user has acted on the run of their played node,
     /// so that the action can lead to the next decision.
     pub(super) fn resume_playing_node(&mut self) {
-        if self
-            .practice()
-            .is_some_and(|practice| practice.round().is_none())
-        {
+        if self.is_playing_node() {
             self.update_practice(Practice::move_on);
         }
+    }
+
+    /// Returns `true` if the user plays a node of their own run, as opposed to a round.
+    fn is_playing_node(&self) -> bool {
+        self.practice()
+            .is_some_and(|practice| practice.round().is_none())
     }
 
     pub(super) fn on_practice_job_ended(&mut self, job: &PracticeJob, result: JobResult) {
@@ -251,9 +254,7 @@ impl Session {
     fn go_to_next_decision(&mut self) -> Result<(), LocalizedMsg> {
         self.skip_feedback();
         self.update_practice(Practice::move_on);
-        self.active_run.playing = self
-            .practice()
-            .is_some_and(|practice| practice.round().is_none());
+        self.active_run.playing = self.is_playing_node();
         self.ask_prepared_question()
     }
 
@@ -264,7 +265,8 @@ impl Session {
         Ok(())
     }
 
-    /// Pauses at the current decision, if any, and closes everything that shows more than the node knows.
+    /// Pauses at the current decision, if there is one, and closes everything that shows more than
+    /// the node knows.
     pub(super) fn show_decision(&mut self) -> Result<(), LocalizedMsg> {
         let Some(turn) = self.current_turn() else {
             return Ok(());
@@ -273,7 +275,12 @@ impl Session {
         let scenario = decision.scenario()?;
         match find_branch(&self.active_run.run, &scenario) {
             Some(branch) => self.active_run.run.switch_branch(branch),
-            None => self.replace_practice_run(scenario)?,
+            None => {
+                // A whole round is one undo step and one entry of the browser's history.
+                let run = quorate_run::open(&scenario)?;
+                self.active_run.continue_with(scenario, run);
+                self.effects.push(BrowserEffect::RunReplaced);
+            }
         }
         self.seek(|run| run.seek_or_simulate(decision.at));
         let active = &mut self.active_run;
@@ -290,15 +297,6 @@ impl Session {
         self.is_diagram_open = false;
         self.timeline_expanded = false;
         self.toasts.dismiss_transient();
-        Ok(())
-    }
-
-    /// Replaces the run with that of a decision. A whole round is one undo step and one entry of
-    /// the browser's history.
-    fn replace_practice_run(&mut self, scenario: Scenario) -> Result<(), LocalizedMsg> {
-        let run = quorate_run::open(&scenario)?;
-        self.active_run.continue_with(scenario, run);
-        self.effects.push(BrowserEffect::RunReplaced);
         Ok(())
     }
 }

@@ -18,17 +18,18 @@ use crate::files::OpenedScenario;
 use crate::jobs::JobResult;
 use crate::search::state::SearchTarget;
 use crate::search::{CounterexampleReplay, SearchEvent, SearchIntent};
-use crate::{ActiveRun, Announcement, BrowserEffect, Intent, Modal, Panel, Selection, Side, View};
+use crate::{
+    ActiveRun, Activity, Announcement, BrowserEffect, Intent, Modal, Panel, Selection, Side, View,
+};
 
 impl Session {
     /// Replaces the run. Undo returns to the old one.
     pub(super) fn load(&mut self, next: ActiveRun) {
-        // Undo can bring back the intro, which exists only in the Learn view.
-        if next.activity.is_intro() && self.view != View::Learn {
-            self.return_to_view(View::Learn);
-        }
-        if next.activity.practice().is_some() && self.view == View::Learn {
-            self.enter_view(View::Explore);
+        // Undo can bring back an activity that the current view cannot show.
+        match (&next.activity, self.view) {
+            (Activity::Intro(_), View::Explore | View::Present) => self.return_to_view(View::Learn),
+            (Activity::Practice(_), View::Learn) => self.enter_view(View::Explore),
+            _ => {}
         }
         if let Some(attempt) = self.active_run.activity.task_mut() {
             attempt.cancel_check(&mut self.effects);

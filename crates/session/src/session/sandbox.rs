@@ -12,15 +12,13 @@ impl Session {
     /// Returns `true` if the run started as an idle cluster, without prepared actions or captions.
     pub(super) fn is_idle_sandbox(&self) -> bool {
         let active = &self.active_run;
-        self.is_sandbox_scenario(&active.initial_scenario)
-            && active.source_file.is_none()
-            && !active.activity.has_fixed_scenario()
-    }
-
-    fn is_sandbox_scenario(&self, scenario: &Scenario) -> bool {
+        let scenario = &active.initial_scenario;
         let preset = self.presets.find_by_scenario(scenario);
-        let is_scripted = preset.is_some_and(|preset| preset.narration_end.is_some());
-        sandbox::is_idle(scenario) && !is_scripted && !self.is_lesson_scenario(scenario)
+        let is_prepared = preset.is_some_and(|preset| preset.narration_end.is_some())
+            || active.source_file.is_some()
+            || active.activity.has_fixed_scenario()
+            || self.is_lesson_scenario(scenario);
+        sandbox::is_idle(scenario) && !is_prepared
     }
 
     fn is_lesson_scenario(&self, scenario: &Scenario) -> bool {

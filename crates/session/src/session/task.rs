@@ -11,7 +11,6 @@ use crate::activity::Stop;
 use crate::course::task::{TaskAttempt, TaskIntent};
 use crate::course::task_check::{CheckOutcome, TaskCheck};
 use crate::jobs::{JobId, JobResult};
-
 use crate::playback::pacing::Pacing;
 
 impl Session {

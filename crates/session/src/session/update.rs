@@ -11,7 +11,6 @@ use super::{Session, replay};
 use crate::activity::Interpretation;
 use crate::input::{clients, commands, keyboard_selection};
 use crate::intersection::{self, IntersectionIntent, IntersectionOverlay};
-
 use crate::playback::presentation::Presentation;
 use crate::search::SearchIntent;
 use crate::share::embed::{self, EmbedCommand};

@@ -7,7 +7,6 @@ use quorate_sim::scenario::permalink;
 
 use super::is_reachable_url;
 use super::url::UrlFragment;
-
 use crate::navigation::location::LOCATION_PARAMS;
 use crate::navigation::{param_name, query_parts};
 use crate::{ActiveRun, Storage, storage};

@@ -9,7 +9,6 @@ use quorate_course::lecture::Slide;
 use quorate_sim::scenario::permalink::{self, MAX_LINK_BYTES};
 
 use crate::active_run::presets::Presets;
-
 use crate::playback::narration::Narration;
 use crate::{ActiveRun, BrowserEffect};
 use url::UrlFragment;
