@@ -120,8 +120,14 @@ test.describe("with a touch screen", () => {
     await playScenario(page);
     const { x, y } = await list.boundingBox();
     const devTools = await page.context().newCDPSession(page);
-    const swipe = (yDistance) =>
-      devTools.send("Input.synthesizeScrollGesture", { x: x + 50, y: y + 150, yDistance, gestureSourceType: "touch" });
+    const touch = (type, ...touchPoints) => devTools.send("Input.dispatchTouchEvent", { type, touchPoints });
+    const swipe = async (distance) => {
+      await touch("touchStart", { x: x + 50, y: y + 150 });
+      for (const fraction of [0.5, 1]) await touch("touchMove", { x: x + 50, y: y + 150 + fraction * distance });
+      // A finger that rests before it lifts leaves no momentum.
+      await waitForFrames(page, 20);
+      await touch("touchEnd");
+    };
     const inputs = [
       () => scrollToTop(page),
       () => swipe(100),
