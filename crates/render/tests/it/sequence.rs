@@ -360,7 +360,8 @@ fn late_scroll_report_does_not_hide_the_focused_row() {
     let end = viewport.frame(&run).scroll_to.expect("the view follows");
     viewport.move_focus(FocusMove::First);
     viewport.on_scroll(end);
-    assert_eq!(viewport.frame(&run).scroll_to, Some(0.0));
+    let first_row = viewport.diagram().top_of(0);
+    assert_eq!(viewport.frame(&run).scroll_to, Some(first_row));
 }
 
 #[test]
