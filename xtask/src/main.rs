@@ -11,6 +11,8 @@ mod bench_targets;
 mod bindgen_wrapper;
 mod build;
 #[cfg(test)]
+mod dependency_rules;
+#[cfg(test)]
 mod doc_links;
 mod e2e;
 mod external_content;
