@@ -1,5 +1,5 @@
 // Reduced motion, tab order and focus indicators. The axe checks of each view are in
-// responsive.spec.mjs. The stage is the drawing of the cluster.
+// responsive.spec.mjs.
 
 import { expectPaused, openApp, openSettings, pause, press, waitForRun, waitForStableLayout } from "../support/app.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";

@@ -1,4 +1,4 @@
-// The editor for user-defined protocols. The stage is the drawing of the cluster.
+// The editor for user-defined protocols.
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import { expectPlaying, expectText, openApp, openEditor, press, repeat, shareLink } from "../support/app.mjs";

@@ -1,5 +1,5 @@
 // Every export format is checked with an independent reader: Mermaid, an XML parser or an image
-// decoder. The stage is the drawing of the cluster.
+// decoder.
 
 import { createRequire } from "node:module";
 import { expectAccessible } from "../support/accessibility.mjs";

@@ -1,4 +1,4 @@
-// Programming tasks: checking, handing in, and working in two tabs. The stage is the drawing of the cluster.
+// Programming tasks: checking, handing in, and working in two tabs.
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import { EXPLORE, clickMenuItem, download, expectText, openApp, press } from "../support/app.mjs";

@@ -1,6 +1,4 @@
-// The sandbox: the top bar's controls, the buttons on clients and the side panel. The stage is the
-// drawing of the cluster. A sandbox is a run that starts as an idle cluster, for free
-// experimentation.
+// The sandbox: the top bar's controls, the buttons on clients and the side panel.
 
 import { EXPLORE, expectNodeState, expectPartitions, expectText, expectVerdict, openApp, press } from "../support/app.mjs";
 import { LAPTOP, PHONE } from "../support/data.mjs";

@@ -1,5 +1,4 @@
-// Actions and assertions on the app's UI. URLs are relative to the context's `baseURL`. The stage
-// is the drawing of the cluster.
+// Actions and assertions on the app's UI. URLs are relative to the context's `baseURL`.
 
 import { expect as baseExpect } from "@playwright/test";
 import { readFile } from "node:fs/promises";

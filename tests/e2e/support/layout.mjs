@@ -1,5 +1,4 @@
 // Layout checks based on rendered bounding boxes. Each `find…` function returns a list of defects.
-// The stage is the drawing of the cluster.
 
 import { expect } from "./app.mjs";
 
