@@ -165,15 +165,14 @@ async fn majority_commits_minority_blocks_and_nodes_converge() {
     }
     click("partition-confirm").await;
     write('A', 2, ": ok").await;
-    write('B', 3, "outcome unknown").await;
-    expect_text("status-headline", "Outcome unknown").await;
+    write('B', 3, ": failed").await;
 
     click("heal").await;
     for node in 1..=7 {
         let label = format!("[data-testid=node-{node}][aria-label*='x = 2']");
         select(&label).await;
     }
-    expect_text("status-headline", "Discarded").await;
+    write('B', 4, ": ok").await;
 }
 
 #[wasm_bindgen_test]
@@ -188,8 +187,12 @@ async fn write_blocks_once_a_majority_is_killed() {
 
     click_node(3).await;
     select("[data-testid=node-3][data-status=down]").await;
-    write('A', 2, "outcome unknown").await;
+    write('A', 2, ": failed").await;
 
+    // A restart rescues a write that its proposer has not given up on yet.
+    click("write-A").await;
+    expect_text("client-A", "x = 3").await;
+    select("[data-testid=status-line][data-kind=blocked]").await;
     click_node(3).await;
-    expect_text("status-body", "x = 2 took effect").await;
+    expect_text("client-A", ": ok").await;
 }

@@ -30,7 +30,8 @@ pub struct ProtocolDefinition {
     /// The configurations that the library lists separately. If there are none, it lists the
     /// defaults.
     pub presets: &'static [ProtocolPreset],
-    /// The parameters in which a sandbox differs from the defaults.
+    /// The parameters in which a sandbox differs from the defaults. A preset that gives one of them
+    /// another value uses neither them nor the sandbox's client timeout.
     pub sandbox_params: ParamList,
     /// How long the clients of a sandbox wait for a response, if the default does not suit.
     pub sandbox_client_timeout: Option<Micros>,

@@ -267,6 +267,8 @@ pub enum ProtocolEvent {
     },
     /// The node abandoned a proposal because it cannot reach a quorum, or not in time.
     Abandoned { slot: Slot },
+    /// The node stopped waiting for a quorum and failed the request, which can no longer take effect.
+    GaveUp { log_command: LogCommand },
 }
 
 /// The outputs of one step, in the order in which the node produced them.

@@ -24,6 +24,8 @@ pub struct Forecast {
     pub results: Vec<Micros>,
     /// The time of the last result or client timeout, if there is any.
     pub end: Option<Micros>,
+    /// Whether a node gives up on a request that a repair could still rescue.
+    pub gives_up: bool,
 }
 
 /// Collects what happened during one event.
@@ -31,6 +33,7 @@ pub struct Forecast {
 struct ResultObserver {
     response: Option<Response>,
     has_new_leader: bool,
+    has_given_up: bool,
 }
 
 impl Observer<AnyProtocol> for ResultObserver {
@@ -40,6 +43,7 @@ impl Observer<AnyProtocol> for ResultObserver {
 
     fn on_protocol_event(&mut self, _: NodeId, event: ProtocolEvent) {
         self.has_new_leader |= matches!(event, ProtocolEvent::BecameLeader { .. });
+        self.has_given_up |= matches!(event, ProtocolEvent::GaveUp { .. });
     }
 }
 
@@ -62,6 +66,7 @@ impl Run {
             world.step(&mut observer);
             let now = world.now();
             if awaits_responses {
+                forecast.gives_up |= observer.has_given_up;
                 let Some(response) = observer.response else {
                     continue;
                 };
@@ -87,6 +92,7 @@ impl Run {
                 return Forecast {
                     results: vec![now],
                     end: Some(now),
+                    gives_up: false,
                 };
             }
         }

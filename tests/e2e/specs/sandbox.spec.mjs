@@ -29,7 +29,7 @@ test.describe("on a phone", () => {
       await tap("write-A", "write-B");
       await tap("properties-open");
       const operations = (status) => page.locator(`[data-testid=history-row][data-status=${status}]`);
-      await expect(operations("indeterminate")).toHaveCount(1);
+      await expect(operations(protocol === "vote" ? "failed" : "indeterminate")).toHaveCount(1);
       await expect(operations("committed")).toHaveCount(2);
 
       await tap("heal");
@@ -79,15 +79,15 @@ for (const [protocol, typed] of [["vote", "Maj"], ["raft", "Raft"], ["paxos", "P
     await press(page, "5", "6", "7", "Enter");
     await expectPartitions(page, "1 2 3 4|5 6 7");
     await write("A", /x\s=\s2.*ok/);
-    await write("B", /outcome\sunknown/);
+    await write("B", protocol === "vote" ? /failed/ : /outcome\sunknown/);
 
     await activate(page.getByTestId("heal"));
     const values = async () => {
       const labels = await page.locator("[data-testid^=node-][aria-label]").evaluateAll((nodes) => nodes.map((node) => node.ariaLabel));
       return labels.map((label) => label.match(/x\s=\s(\d)/)?.[1]).join("");
     };
-    // The blocked write may or may not have taken effect.
-    await expect.poll(values).toMatch(/^(2{7}|3{7})$/);
+    // A write whose outcome is unknown may have taken effect, but a failed one has not.
+    await expect.poll(values).toMatch(protocol === "vote" ? /^2{7}$/ : /^(2{7}|3{7})$/);
   });
 }
 

@@ -121,7 +121,9 @@ impl Monitor {
                 }
                 MonitorEvent::Protocol(
                     _,
-                    ProtocolEvent::Discarded { .. } | ProtocolEvent::Abandoned { .. },
+                    ProtocolEvent::Discarded { .. }
+                    | ProtocolEvent::Abandoned { .. }
+                    | ProtocolEvent::GaveUp { .. },
                 ) => {}
                 MonitorEvent::Restarted(node) => self.rescan_durable_state(world, node),
                 MonitorEvent::DiskLost(node) => {

@@ -1,6 +1,6 @@
 //! Parameters, phase charts and introspection shared by the three voting modes.
 
-use quorate_core::ids::{MAX_NODES, NodeSet};
+use quorate_core::ids::{MAX_NODES, Micros, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::LogCommand;
 use quorate_core::{key, msg};
@@ -46,6 +46,11 @@ pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
             params: &[("mode", "leaderless"), ("nodes", "5")],
         },
     ],
+    // The first demo has no elections, and a write on the minority side of a partition fails. The
+    // votes for the last retransmission arrive before the proposer gives up, and the client waits
+    // for its answer.
+    sandbox_params: &[("mode", "leaderless"), ("give_up_ms", "10000")],
+    sandbox_client_timeout: Some(Micros::from_millis(12_000)),
     ..ProtocolDefinition::new("vote", key!("vote.name"))
 };
 
@@ -60,6 +65,11 @@ where
     let nodes = reader.node_count(param!(vote, nodes), 1..=MAX_NODES, 5)?;
     let threshold = read_threshold(reader, nodes)?;
     let timeout = reader.duration(param!(vote, timeout_ms), 20..=10_000, 250)?;
+    let give_up_timeout = reader.duration(param!(vote, give_up_ms), 0..=60_000, 0)?;
+    if mode != Mode::Leaderless {
+        reader.hide_last();
+    }
+    let gives_up = mode == Mode::Leaderless && give_up_timeout > Micros::ZERO;
     let has_leader = mode == Mode::Coordinator;
     let defects = Defects {
         count_replies_only: reader
@@ -80,6 +90,7 @@ where
         threshold,
         defects,
         timeout,
+        give_up_timeout: gives_up.then_some(give_up_timeout),
     };
     Ok(match mode {
         Mode::Coordinator => CoordinatorVote(config).into(),

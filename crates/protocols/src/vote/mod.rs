@@ -10,7 +10,7 @@
 //!   broadcasts its value, every node broadcasts its vote, and each node counts the votes itself.
 //! - **Leaderless** (`ballotless`), from the untitled article on leaderless clusters and
 //!   "Quorum机制在实际系统中的应用" (Quorums in Real Systems). The node that receives a request coordinates
-//!   it.
+//!   it. It keeps retrying without a quorum, or gives up like `quorum_vote` in "Quorums in Clusters".
 //!
 //! # Quorum rule
 //!
@@ -68,8 +68,11 @@ pub struct Config {
     pub nodes: u8,
     pub threshold: Threshold,
     pub defects: Defects,
-    /// The retransmission timeout. All other timeouts are multiples of it.
+    /// The retransmission timeout. Election and anti-entropy timeouts are multiples of it.
     pub timeout: Micros,
+    /// How long a proposer tries to reach a quorum before it answers "failed". Must be `None` except
+    /// in leaderless mode, because in the other modes another node can still commit the write.
+    pub give_up_timeout: Option<Micros>,
 }
 
 /// The minimum election timeout. This and the following constants are percentages of the base

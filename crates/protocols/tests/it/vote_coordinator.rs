@@ -17,6 +17,7 @@ fn node(me: u8) -> TestNode<CoordinatorVote> {
         threshold: Threshold::Majority,
         defects: Defects::default(),
         timeout: Micros::from_millis(250),
+        give_up_timeout: None,
     };
     TestNode::new(me, CoordinatorVote(config))
 }

@@ -223,6 +223,15 @@ pub(crate) fn timeline_marker(
                 command = log_command.command
             ),
         ),
+        MarkerEvent::Protocol(node, ProtocolEvent::GaveUp { log_command }) => (
+            at_node(node),
+            MarkerKind::GaveUp,
+            msg!(
+                "marker.gave_up_write",
+                node = node,
+                command = log_command.command
+            ),
+        ),
         MarkerEvent::Protocol(node, ProtocolEvent::Abandoned { slot }) => (
             at_node(node),
             MarkerKind::GaveUp,

@@ -1,7 +1,7 @@
 //! Sandboxes: idle clusters that are ready for the user's first write.
 //!
-//! A sandbox is an ordinary run with an empty schedule. It opens just after its first election,
-//! which the user can see by rewinding.
+//! A sandbox is an ordinary run with an empty schedule. If its protocol has a leader, it opens just
+//! after the first election, which the user can see by rewinding.
 
 use std::rc::Rc;
 
@@ -33,10 +33,15 @@ pub(crate) fn scenario(protocol: &str) -> Scenario {
 /// Turns one of a protocol's default scenarios into a sandbox.
 pub(crate) fn from_preset(mut scenario: Scenario) -> Scenario {
     scenario.schedule.clear();
-    if let Some(protocol) = registry::definition(&scenario.protocol) {
-        scenario
-            .params
-            .extend(parse_params(protocol.sandbox_params));
+    let Some(protocol) = registry::definition(&scenario.protocol) else {
+        return scenario;
+    };
+    let params = parse_params(protocol.sandbox_params);
+    let is_other_configuration = params
+        .iter()
+        .any(|(id, value)| scenario.params.get(id).is_some_and(|own| own != value));
+    if !is_other_configuration {
+        scenario.params.extend(params);
         if let Some(timeout) = protocol.sandbox_client_timeout {
             scenario.clients.timeout = timeout;
         }

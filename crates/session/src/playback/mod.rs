@@ -67,6 +67,9 @@ impl Playback {
         let has_traffic = !active.in_flight.is_empty();
         let paced_ms = self.speed_control.paced_frame_ms(frame_ms);
         let paced_time = active.pacing.min_time(active.now(), paced_ms);
+        let is_pace_exact = self.speed_control.automatic
+            && self.speed_control.speed != Speed::Max
+            && active.pacing.is_exact(active.now());
         let run = &mut active.run;
         for _ in 0..MAX_SPEED_STEPS {
             let activity = NetworkActivity {
@@ -78,7 +81,11 @@ impl Playback {
             };
             let target = self.speed_control.next_time(frame_ms * factor, activity);
             let target = target.max(run.position().at.saturating_add(min_step));
-            let target = target.max(paced_time);
+            let target = if is_pace_exact {
+                paced_time
+            } else {
+                target.max(paced_time)
+            };
             let target = stop.map_or(target, |stop| target.min(stop));
             let is_reached = run.advance_until(target, deadline);
             if !is_reached || self.speed_control.speed != Speed::Max || deadline.has_passed() {

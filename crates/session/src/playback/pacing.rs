@@ -1,7 +1,9 @@
 //! Paces playback after an action, so that its result appears within a few seconds.
 //!
 //! The messages right after the action and right before each result are played slowly enough to
-//! follow. The time in between is spent waiting for timeouts, and is played fast.
+//! follow. The time in between is spent waiting for timeouts, and is played fast. The exception is
+//! the wait before a node gives up on a write. It passes in real time, so that the user can repair
+//! the cluster before the deadline.
 
 use quorate_core::ids::Micros;
 use quorate_run::Forecast;
@@ -15,6 +17,8 @@ const LEAD_UP: Micros = Micros::from_millis(300);
 const WATCH_MS: f64 = 2_900.0;
 /// The total real time that the intervals in between take at normal speed.
 const WAIT_MS: f64 = 1_600.0;
+/// The rate at which simulated time passes in real time.
+const REAL_TIME_RATE: f64 = 1_000.0;
 
 /// Lower bounds on the playback speed, for consecutive intervals of simulated time.
 #[derive(Default)]
@@ -27,6 +31,8 @@ struct PacedInterval {
     to: Micros,
     /// Simulated microseconds per real millisecond.
     rate: f64,
+    /// Whether `rate` is also an upper bound.
+    is_exact: bool,
 }
 
 impl Pacing {
@@ -44,16 +50,26 @@ impl Pacing {
         }
         let length = |from: Micros, to: Micros| to.saturating_sub(from).0 as f64;
         let watched_length: f64 = watched.iter().map(|&(from, to)| length(from, to)).sum();
-        let wait_rate = (length(now, end) - watched_length) / WAIT_MS;
+        let wait_rate = if forecast.gives_up {
+            REAL_TIME_RATE
+        } else {
+            (length(now, end) - watched_length) / WAIT_MS
+        };
         let mut intervals = Vec::new();
         for (index, &(from, to)) in watched.iter().enumerate() {
             let rate = length(from, to) / WATCH_MS;
             let next = watched.get(index + 1).map_or(end, |(next, _)| *next);
-            intervals.push(PacedInterval { from, to, rate });
+            intervals.push(PacedInterval {
+                from,
+                to,
+                rate,
+                is_exact: false,
+            });
             intervals.push(PacedInterval {
                 from: to,
                 to: next,
                 rate: wait_rate,
+                is_exact: forecast.gives_up,
             });
         }
         Pacing { intervals }
@@ -61,12 +77,21 @@ impl Pacing {
 
     /// Returns the time that playback must at least reach after `frame_ms` real milliseconds.
     pub(crate) fn min_time(&self, now: Micros, frame_ms: f64) -> Micros {
-        let mut intervals = self.intervals.iter();
-        let current = intervals.find(|interval| (interval.from..interval.to).contains(&now));
-        current.map_or(now, |interval| {
+        self.interval_at(now).map_or(now, |interval| {
             let step = Micros((interval.rate * frame_ms).ceil() as u64);
             now.saturating_add(step).min(interval.to)
         })
+    }
+
+    /// Returns whether playback must not pass [`Self::min_time`] either.
+    pub(crate) fn is_exact(&self, now: Micros) -> bool {
+        self.interval_at(now)
+            .is_some_and(|interval| interval.is_exact)
+    }
+
+    fn interval_at(&self, now: Micros) -> Option<&PacedInterval> {
+        let mut intervals = self.intervals.iter();
+        intervals.find(|interval| (interval.from..interval.to).contains(&now))
     }
 }
 
@@ -90,6 +115,7 @@ mod tests {
             let forecast = Forecast {
                 results: Vec::new(),
                 end: Some(timeout),
+                gives_up: false,
             };
             let elapsed_ms = playback_ms(&Pacing::new(Micros::ZERO, &forecast), timeout);
             assert!((4_400..4_600).contains(&elapsed_ms), "{elapsed_ms}");
@@ -102,6 +128,7 @@ mod tests {
         let forecast = Forecast {
             results: vec![result],
             end: Some(result),
+            gives_up: false,
         };
         let pacing = Pacing::new(Micros::ZERO, &forecast);
         let lead_up_ms =

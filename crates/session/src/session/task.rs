@@ -89,6 +89,7 @@ impl Session {
             let forecast = Forecast {
                 results: vec![replay.at],
                 end: Some(replay.at),
+                gives_up: false,
             };
             self.active_run.pacing = Pacing::new(Micros::ZERO, &forecast);
             self.active_run.requested_stop = Some(Stop::at(replay.at));

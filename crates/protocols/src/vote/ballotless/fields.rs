@@ -37,6 +37,7 @@ impl ListFields for BallotlessVote {
             Message::Join => Vec::new(),
             Message::Propose { slot, log_command }
             | Message::Vote { slot, log_command }
+            | Message::VotedOtherwise { slot, log_command }
             | Message::Decided { slot, log_command } => fields! {
                 "value": "field.proposed_value" => log_command.command,
                 "slot": "field.slot" => slot + 1,

@@ -96,6 +96,12 @@ impl Inspect for BallotlessVote {
                 "vote.message.propose",
                 command = log_command.command
             ),
+            Message::Vote { .. } if !self.broadcasts_votes() => {
+                message_report!(Success, vote_phase, "vote.message.yes")
+            }
+            Message::VotedOtherwise { .. } => {
+                message_report!(Danger, vote_phase, "vote.message.voted_otherwise")
+            }
             Message::Vote { log_command, .. } => message_report!(
                 Success,
                 vote_phase,
@@ -121,7 +127,9 @@ impl Inspect for BallotlessVote {
     fn vote_in(&self, message: &Message, subject: &(Slot, LogCommand)) -> Option<bool> {
         match message {
             // A proposal implies the proposer's own vote.
-            Message::Propose { slot, log_command } | Message::Vote { slot, log_command } => {
+            Message::Propose { slot, log_command }
+            | Message::Vote { slot, log_command }
+            | Message::VotedOtherwise { slot, log_command } => {
                 (*slot == subject.0).then_some(*log_command == subject.1)
             }
             _ => None,
@@ -133,6 +141,7 @@ impl Inspect for BallotlessVote {
             Timer::Retransmit => msg!("timer.votes"),
             Timer::Repropose => msg!("timer.retry"),
             Timer::Sync => msg!("timer.anti_entropy"),
+            Timer::GiveUp(_) => msg!("timer.give_up"),
         }
     }
 }

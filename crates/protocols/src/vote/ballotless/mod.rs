@@ -10,7 +10,7 @@
 //! - In **all-to-all** mode, every vote is broadcast and each node counts for itself. A decision
 //!   takes about N² messages.
 //! - In **leaderless** mode, votes go to the proposer, which broadcasts the decision. A decision
-//!   takes about 3N messages.
+//!   takes about 3N messages. The proposer can be configured to give up; see `give_up`.
 //!
 //! Missed decisions spread by anti-entropy: each node synchronizes with its successor in a ring.
 //!
@@ -20,12 +20,13 @@
 //! Paxos. A request sent to two nodes may be decided in two slots, but takes effect once.
 
 mod fields;
+mod give_up;
 mod inspect;
 mod steps;
 mod vote_log;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
-use quorate_core::op::{Key, LogCommand};
+use quorate_core::op::{Command, Key, LogCommand, RequestId};
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::{Input, Outbox, Property, Protocol, Slot, SlotContent, State};
 
@@ -40,7 +41,8 @@ const RESTART_SYNC_PERCENT: u64 = 10;
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct BallotlessVote(pub Config);
 
-/// The state that survives a restart: the node's votes and the decisions it knows.
+/// The state that survives a restart: the node's votes, the decisions it knows and the requests that
+/// it has given up on.
 pub type Durable = VoteLog;
 
 /// The state that is lost on a restart.
@@ -89,6 +91,11 @@ pub enum Message {
         slot: Slot,
         log_command: LogCommand,
     },
+    /// The sender's earlier vote for another value. Used in leaderless mode only.
+    VotedOtherwise {
+        slot: Slot,
+        log_command: LogCommand,
+    },
     /// The sender has compacted the slot and can no longer vote on it.
     SlotCompacted {
         slot: Slot,
@@ -112,12 +119,19 @@ pub enum Timer {
     Repropose,
     /// Starts a round of anti-entropy.
     Sync,
+    /// Fails a request that has not reached a quorum.
+    GiveUp(RequestId),
 }
 
 impl BallotlessVote {
     /// Returns whether votes are broadcast rather than sent to the proposer.
     pub(super) fn broadcasts_votes(&self) -> bool {
         self.0.mode == Mode::AllToAll
+    }
+
+    /// Returns whether a proposer without a quorum eventually answers "failed".
+    fn gives_up(&self) -> bool {
+        self.0.give_up_timeout.is_some()
     }
 }
 
@@ -175,12 +189,17 @@ impl Protocol for BallotlessVote {
             Input::Timeout(Timer::Retransmit) => cx.on_retransmit_timeout(),
             Input::Timeout(Timer::Repropose) => cx.on_repropose_timeout(),
             Input::Timeout(Timer::Sync) => cx.on_sync_timeout(),
+            Input::Timeout(Timer::GiveUp(id)) => cx.on_give_up_timeout(id),
             Input::Admin(_) => {} // no membership changes and no leader
         }
     }
 
     fn default_node(&self, client: ClientId) -> NodeId {
         NodeId(client.0 % self.0.nodes)
+    }
+
+    fn is_retryable(&self, _: Command) -> bool {
+        !self.gives_up()
     }
 
     fn slot_content(&self, durable: &Durable, slot: Slot) -> SlotContent {
@@ -206,7 +225,9 @@ impl StepContext<'_, BallotlessVote> {
         match message {
             Message::Join => {} // membership is static
             Message::Propose { slot, log_command } => self.on_propose(from, slot, log_command),
-            Message::Vote { slot, log_command } => self.on_vote(from, slot, log_command),
+            Message::Vote { slot, log_command } | Message::VotedOtherwise { slot, log_command } => {
+                self.on_vote(from, slot, log_command);
+            }
             Message::SlotCompacted { slot } => self.on_slot_compacted(from, slot),
             Message::Decided { slot, log_command } => self.decide(slot, log_command),
             Message::SyncRequest(decisions) => self.on_sync_request(from, &decisions),

@@ -32,6 +32,9 @@ impl Proposal {
 
 impl StepContext<'_, BallotlessVote> {
     pub(super) fn on_request(&mut self, id: RequestId, command: Command) {
+        if self.refuse_if_given_up(id) {
+            return;
+        }
         if self.durable.has_served(id) {
             return self.out.respond(id, Response::Done { value: None });
         }
@@ -44,7 +47,13 @@ impl StepContext<'_, BallotlessVote> {
         {
             return; // a retry of a pending request
         }
+        self.start_give_up_timer(id);
         self.propose(LogCommand { request, command });
+    }
+
+    fn acknowledge(&mut self, id: RequestId) {
+        self.cancel_give_up_timer(id);
+        self.out.respond(id, Response::Done { value: None });
     }
 
     /// Votes for `log_command` in the next free slot and broadcasts the proposal.
@@ -85,9 +94,8 @@ impl StepContext<'_, BallotlessVote> {
         let is_open = self.durable.is_open(slot);
         let is_new_proposal = is_open && own_vote != Some(log_command);
         if !is_new_proposal || !rules::is_slot_unused(self.out, slot, own_vote, log_command) {
-            if let Some(log_command) = own_vote {
-                // Votes never change. Repeating this one covers a lost `Vote` message.
-                self.out.send(from, Message::Vote { slot, log_command });
+            if let Some(own_vote) = own_vote {
+                self.repeat_vote(from, slot, own_vote, log_command);
             } else if !is_open {
                 self.sync_with(from); // the slot is beyond this node's window
             }
@@ -102,6 +110,23 @@ impl StepContext<'_, BallotlessVote> {
         } else {
             self.out.send(from, vote);
         }
+    }
+
+    /// Answers a proposal for a slot in which this node has voted. Votes never change, and repeating
+    /// one covers a lost message.
+    fn repeat_vote(
+        &mut self,
+        to: NodeId,
+        slot: Slot,
+        log_command: LogCommand,
+        proposed: LogCommand,
+    ) {
+        let vote = if log_command == proposed || self.config.broadcasts_votes() {
+            Message::Vote { slot, log_command }
+        } else {
+            Message::VotedOtherwise { slot, log_command }
+        };
+        self.out.send(to, vote);
     }
 
     pub(super) fn on_vote(&mut self, from: NodeId, slot: Slot, log_command: LogCommand) {
@@ -162,6 +187,11 @@ impl StepContext<'_, BallotlessVote> {
         else {
             return;
         };
+        // If the slot was compacted or decided meanwhile, `decide` leaves the proposal pending. It
+        // must not be announced if it can still fail.
+        if self.config.gives_up() && self.durable.is_decided(slot) {
+            return;
+        }
         if !rules::has_commit_quorum(self.out, &self.config.0, votes_for, quorum_size) {
             return;
         }
@@ -208,12 +238,12 @@ impl StepContext<'_, BallotlessVote> {
         }
         self.volatile.proposals.remove(index);
         if let Some(id) = log_command.request {
-            self.out.respond(id, Response::Done { value: None });
+            self.acknowledge(id);
         }
         self.cancel_retransmit_if_idle();
     }
 
-    fn cancel_retransmit_if_idle(&mut self) {
+    pub(super) fn cancel_retransmit_if_idle(&mut self) {
         if self.volatile.proposals.is_empty() {
             self.out.cancel_timer(Timer::Retransmit);
         }
@@ -266,9 +296,7 @@ impl StepContext<'_, BallotlessVote> {
         self.volatile.proposals = kept;
         for proposal in losing {
             match proposal.log_command.request {
-                Some(id) if self.durable.has_served(id) => {
-                    self.out.respond(id, Response::Done { value: None });
-                }
+                Some(id) if self.durable.has_served(id) => self.acknowledge(id),
                 _ => self.propose(proposal.log_command),
             }
         }

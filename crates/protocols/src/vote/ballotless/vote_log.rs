@@ -62,6 +62,8 @@ pub struct VoteLog {
     entries: VecDeque<Option<Entry>>,
     /// The result of all known decisions, compacted or not.
     current: MergedState,
+    /// The highest request number of each client that this node has given up on.
+    given_up: BTreeMap<ClientId, u32>,
 }
 
 impl VoteLog {
@@ -178,6 +180,16 @@ impl VoteLog {
     pub(crate) fn has_served(&self, id: RequestId) -> bool {
         let latest = self.current.last_request.get(&id.client);
         latest.is_some_and(|number| *number >= id.number)
+    }
+
+    pub(crate) fn record_give_up(&mut self, id: RequestId) {
+        let latest = self.given_up.entry(id.client).or_insert(id.number);
+        *latest = id.number.max(*latest);
+    }
+
+    /// Returns the number of the client's latest request that this node has given up on.
+    pub(crate) fn last_given_up(&self, client: ClientId) -> Option<u32> {
+        self.given_up.get(&client).copied()
     }
 
     /// Returns the value of `key` after all known decisions.

@@ -28,6 +28,7 @@ pub const VOTE_MODES: [vote::Mode; 3] = [
 /// guarantees.
 #[rustfmt::skip]
 pub const VARIANTS: &[(&str, &[(&str, &str)])] = &[
+    ("vote", &[("mode", "leaderless"), ("give_up_ms", "1000")]),
     ("kafka_isr", &[]),
     ("primary_backup", &[]),
     ("primary_backup", &[("required_acks", "1")]),
@@ -56,6 +57,7 @@ pub fn vote_config(mode: vote::Mode, nodes: u8) -> vote::Config {
         threshold: Threshold::Majority,
         defects: vote::Defects::default(),
         timeout: TIMEOUT,
+        give_up_timeout: None,
     }
 }
 

@@ -19,6 +19,9 @@ const MAX_INPUTS: u32 = 14;
 const MAX_DEMO_MS: f64 = 40_000.0;
 const MAX_OUTCOME_MS: f64 = 5_000.0;
 const MAX_OUTCOME_WITH_ELECTION_MS: f64 = 8_000.0;
+/// The majority vote gives up on a write, but only after the presenter has had time to rescue it.
+const MAX_GIVE_UP_MS: f64 = 16_000.0;
+const RESCUE_AFTER_MS: f64 = 10_000.0;
 const OK: Response = Response::Done { value: None };
 
 /// A simulated user whose inputs and time spent watching are counted.
@@ -111,6 +114,19 @@ impl Presenter {
         value
     }
 
+    /// Returns what a client without a majority sees, and within how many milliseconds.
+    fn blocked_outcome(&self) -> (Response, f64) {
+        match self.user.session.active_run().panels.protocol.id {
+            "vote" => (Response::Failed, MAX_GIVE_UP_MS),
+            _ => (Response::Indeterminate, MAX_OUTCOME_MS),
+        }
+    }
+
+    fn write_without_majority(&mut self, client: ClientId) -> u32 {
+        let (response, limit_ms) = self.blocked_outcome();
+        self.write(client, response, limit_ms)
+    }
+
     fn heal(&mut self) {
         self.click(Intent::ApplyActions(heal_all(self.cluster())));
     }
@@ -189,14 +205,10 @@ fn run_demo(protocol: &'static str, leader_side: Side, write_order: [Side; 2]) {
                 presenter.context()
             );
         } else {
-            blocked = presenter.write(
-                presenter.client_on(minority),
-                Response::Indeterminate,
-                MAX_OUTCOME_MS,
-            );
+            blocked = presenter.write_without_majority(presenter.client_on(minority));
             let status = status_text(&presenter.user.session);
             assert!(
-                status.starts_with("Outcome unknown."),
+                status.starts_with("Outcome unknown.") == (protocol != "vote"),
                 "{protocol}: {status}"
             );
         }
@@ -210,6 +222,8 @@ fn run_demo(protocol: &'static str, leader_side: Side, write_order: [Side; 2]) {
     // new leader's log is lost.
     if protocol == "register" && presenter.cluster().summary.status.kind == StatusKind::Committed {
         presenter.watch_convergence(blocked, "Committed. Client");
+    } else if protocol == "vote" {
+        presenter.watch_convergence(committed, "");
     } else {
         presenter.watch_convergence(committed, "Discarded.");
     }
@@ -251,17 +265,14 @@ fn concurrent_writes_stay_on_their_sides() {
         let elapsed_ms = presenter.watch("both outcomes", |session| {
             cluster(session).clients.iter().all(is_idle)
         });
+        let (blocked, limit_ms) = presenter.blocked_outcome();
         assert!(
-            elapsed_ms <= MAX_OUTCOME_WITH_ELECTION_MS,
+            elapsed_ms <= limit_ms.max(MAX_OUTCOME_WITH_ELECTION_MS),
             "{protocol}: {elapsed_ms} ms"
         );
         let responses =
             clients.map(|client| Some(presenter.cluster().clients[client.index()].last_result?.1));
-        assert_eq!(
-            responses,
-            [Some(Response::Indeterminate), Some(OK)],
-            "{protocol}"
-        );
+        assert_eq!(responses, [Some(blocked), Some(OK)], "{protocol}");
     }
 }
 
@@ -269,11 +280,7 @@ fn concurrent_writes_stay_on_their_sides() {
 fn partition_with_its_clients_is_one_undo_step_and_survives_a_link() {
     let mut presenter = Presenter::open("raft");
     let minority = presenter.partition_seven(Side::Minority);
-    presenter.write(
-        presenter.client_on(minority),
-        Response::Indeterminate,
-        MAX_OUTCOME_MS,
-    );
+    presenter.write_without_majority(presenter.client_on(minority));
 
     let link = presenter.user.link();
     let mut recipient = Launch {
@@ -305,11 +312,11 @@ fn write_blocks_once_a_majority_is_killed() {
             presenter.write(ClientId(0), OK, MAX_OUTCOME_MS);
         }
         presenter.click(Intent::Select(Selection::Node(followers[2])));
-        let blocked = presenter.write(ClientId(0), Response::Indeterminate, MAX_OUTCOME_MS);
+        let blocked = presenter.write_without_majority(ClientId(0));
         assert_eq!(presenter.cluster().running_nodes().len(), 2);
         assert_eq!(
-            presenter.cluster().summary.status.kind,
-            StatusKind::TimedOut
+            presenter.cluster().summary.status.kind == StatusKind::TimedOut,
+            protocol != "vote"
         );
 
         // A leader keeps the write and commits it as soon as it has a quorum again.
@@ -319,6 +326,44 @@ fn write_blocks_once_a_majority_is_killed() {
             presenter.write(ClientId(0), OK, MAX_OUTCOME_MS);
             assert!(!status_text(&presenter.user.session).contains("timed out"));
         }
+    }
+}
+
+#[test]
+fn presenter_has_time_to_rescue_a_blocked_vote() {
+    let mut presenter = Presenter::open("vote");
+    for node in [2, 3, 4].map(NodeId) {
+        presenter.click(Intent::ApplyAction(Action::Kill(node)));
+    }
+    presenter.click(Intent::Write(ClientId(0)));
+    presenter.user.wait_ms(RESCUE_AFTER_MS);
+    presenter.click(Intent::ApplyAction(Action::Restart(NodeId(2))));
+    let result = |session: &Session| cluster(session).clients[0].last_result;
+    presenter.watch("the outcome", |session| result(session).is_some());
+    let response = result(&presenter.user.session).map(|(_, response)| response);
+    assert_eq!(response, Some(OK), "{}", presenter.context());
+}
+
+/// The minority's votes for its failed writes occupy the slots that the next writes try first.
+#[test]
+fn failed_votes_neither_take_effect_nor_block_later_writes() {
+    for writer in [ClientId(0), ClientId(1)] {
+        let mut presenter = Presenter::open("vote");
+        let minority = presenter.partition_seven(Side::Majority);
+        let majority = NodeSet::all(NODE_COUNT).difference(minority);
+        let committed = presenter.write(presenter.client_on(majority), OK, MAX_OUTCOME_MS);
+        for _ in 0..3 {
+            presenter.write_without_majority(presenter.client_on(minority));
+        }
+        presenter.heal();
+        presenter.watch_convergence(committed, "");
+
+        // The rest of the former majority now needs a vote from the former minority.
+        let last = NodeId(NODE_COUNT - 1);
+        presenter.click(Intent::ApplyAction(Action::Kill(last)));
+        let later = presenter.write(writer, OK, MAX_OUTCOME_WITH_ELECTION_MS);
+        presenter.heal();
+        presenter.watch_convergence(later, "");
     }
 }
 

@@ -4,12 +4,14 @@ use quorate_core::ids::{ClientId, Micros, NodeId};
 use quorate_core::op::{Command, Key, Response};
 use quorate_course::lesson::StepIndex;
 use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::params::ParamValue;
 use quorate_protocol_api::view_model::StatusKind;
 use quorate_run::PROTOCOLS;
 use quorate_run::search::{CounterexampleSearch, SearchJob};
 use quorate_run::view_model::ClusterView;
 use quorate_session::{Intent, LearnIntent, PendingTool, PointerMode, Selection, View};
 use quorate_sim::action::Action;
+use quorate_sim::scenario::Scenario;
 
 use super::user::{TestUser, open_with_query};
 
@@ -61,7 +63,24 @@ fn explore_opens_idle_majority_vote_from_intro_and_url() {
         assert_eq!(user.session.view(), View::Explore);
         assert_eq!(user.session.active_run().panels.protocol.id, "vote");
         assert_eq!(cluster(&user).nodes.len(), 5);
+        assert!(!cluster(&user).has_leader);
         assert_ready(&user, "vote");
+    }
+}
+
+#[test]
+fn sandbox_settings_apply_only_to_the_preset_of_the_same_mode() {
+    let user = open_explore();
+    let mut groups = user.session.presets().groups.iter();
+    let vote = groups.find(|group| group.protocol == "vote");
+    for preset in &vote.expect("the vote is registered").defaults {
+        let Scenario {
+            params, clients, ..
+        } = &*preset.scenario;
+        let is_leaderless = preset.id == "leaderless";
+        assert_eq!(params["mode"], ParamValue::from_input(preset.id));
+        assert_eq!(params.contains_key("give_up_ms"), is_leaderless);
+        assert_eq!(*clients != Scenario::new("vote").clients, is_leaderless);
     }
 }
 

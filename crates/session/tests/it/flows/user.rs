@@ -300,10 +300,21 @@ impl TestUser {
             if condition(&self.session) {
                 return f64::from(frame) * FRAME_MS;
             }
-            NOW_MS.set(NOW_MS.get() + FRAME_MS);
-            self.session.tick(FRAME_MS);
+            self.advance_frame();
         }
         panic!("timed out waiting for {description}");
+    }
+
+    /// Advances frames for this much real time.
+    pub fn wait_ms(&mut self, duration_ms: f64) {
+        for _ in 0..(duration_ms / FRAME_MS) as u32 {
+            self.advance_frame();
+        }
+    }
+
+    fn advance_frame(&mut self) {
+        NOW_MS.set(NOW_MS.get() + FRAME_MS);
+        self.session.tick(FRAME_MS);
     }
 
     pub fn now(&self) -> Micros {
