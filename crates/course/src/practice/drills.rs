@@ -145,7 +145,7 @@ const RIVAL_PROPOSERS: Script = &[Cut(A, C), Write(A), WaitMs(50), Write(C), SET
 
 #[rustfmt::skip]
 pub(super) const PAXOS: &[Drill] = &[
-    drill(paxos::PREPARE_NOT_OUTDATED, EARLIER_READS, RIVAL_PROPOSERS),
+    Drill { is_harmful: false, ..drill(paxos::PREPARE_NOT_OUTDATED, EARLIER_READS, RIVAL_PROPOSERS) },
     drill(paxos::ACCEPT_NOT_OUTDATED, EARLIER_READS, RIVAL_PROPOSERS),
     drill(paxos::PROMISE_QUORUM, EARLIER_READS, &[UNANNOUNCED_COMMIT, Write(C), SETTLE]),
     drill(paxos::NO_VALUE_REPORTED, EARLIER_READS, &[UNANNOUNCED_COMMIT, Write(C), SETTLE]),

@@ -1,6 +1,7 @@
 //! A harness that runs one node in isolation, to test how it handles individual inputs.
 
 use quorate_core::ids::{Micros, NodeId};
+use quorate_protocol_api::rules::{Rule, RuleOverride};
 use quorate_protocol_api::{Input, Outbox, Output, Protocol, State};
 
 /// A node and the outputs of its most recent step.
@@ -28,7 +29,22 @@ impl<P: Protocol> TestNode<P> {
     }
 
     pub fn step(&mut self, input: Input<P>) -> &mut TestNode<P> {
-        let mut out = Outbox::default();
+        self.step_with(input, Outbox::default())
+    }
+
+    /// Handles a message as if `rule` held.
+    pub fn receive_despite(
+        &mut self,
+        rule: Rule,
+        from: u8,
+        message: P::Message,
+    ) -> &mut TestNode<P> {
+        let out = Outbox::recording(&self.protocol, &[RuleOverride { rule, holds: true }]);
+        let from = NodeId(from);
+        self.step_with(Input::Message { from, message }, out)
+    }
+
+    fn step_with(&mut self, input: Input<P>, mut out: Outbox<P>) -> &mut TestNode<P> {
         let state = State {
             durable: &mut self.durable,
             volatile: &mut self.volatile,

@@ -50,8 +50,9 @@ impl StepContext<'_, MultiPaxos> {
         if !rules::may_promise(self.out, ballot, self.durable.promised) {
             return self.reject(from, ballot);
         }
-        let is_new_promise = ballot != self.durable.promised;
-        self.promise(ballot);
+        let is_new_promise = ballot > self.durable.promised;
+        // An override can answer a lower ballot. That is safe as long as the higher promise stays.
+        self.promise(ballot.max(self.durable.promised));
         let was_proposer = !matches!(self.volatile, Volatile::Follower { .. });
         if is_new_promise {
             // The new promise deposes any leader with another ballot.

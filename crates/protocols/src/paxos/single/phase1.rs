@@ -42,7 +42,8 @@ impl StepContext<'_, SinglePaxos> {
         if !rules::may_promise(self.out, ballot, promised) {
             return self.reject(from, key, ballot);
         }
-        self.promise(key, ballot);
+        // An override can answer a lower ballot. That is safe as long as the higher promise stays.
+        self.promise(key, ballot.max(promised));
         let accepted = self.instance(key).accepted;
         let promise = Message::Promise {
             key,

@@ -9,6 +9,7 @@ use quorate_protocol_api::{Input, Outbox, Output, Protocol, ProtocolEvent};
 use quorate_protocols::common::slots::Entry;
 use quorate_protocols::paxos::multi::{self, MultiPaxos};
 use quorate_protocols::paxos::quorums::{QuorumSystem, Quorums};
+use quorate_protocols::paxos::rules::PREPARE_NOT_OUTDATED;
 use quorate_protocols::paxos::single::{self, SinglePaxos};
 use quorate_protocols::paxos::{Ballot, Config, Defects};
 

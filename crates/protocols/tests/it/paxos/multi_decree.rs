@@ -159,3 +159,17 @@ fn candidate_ignores_rejections_of_earlier_ballot() {
         .receive(2, promise(second, Vec::new()));
     assert!(matches!(node.volatile, multi::Volatile::Leader { .. }));
 }
+
+#[test]
+fn answering_a_lower_prepare_keeps_the_higher_promise() {
+    let prepare = |ballot| multi::Message::Prepare {
+        ballot,
+        from_slot: 0,
+    };
+    let (low, high) = (ballot(1, 2), ballot(2, 3));
+    let mut node = TestNode::new(4, MultiPaxos(config()));
+    node.receive(2, prepare(high));
+    node.receive_despite(PREPARE_NOT_OUTDATED, 1, prepare(low));
+    assert_eq!(node.reply(), &promise(low, Vec::new()));
+    assert_eq!(node.durable.promised, high);
+}

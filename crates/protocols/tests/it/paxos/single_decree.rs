@@ -304,3 +304,14 @@ fn promise_survives_restart_unless_rule_is_disabled() {
         );
     }
 }
+
+#[test]
+fn answering_a_lower_prepare_keeps_the_higher_promise() {
+    let (low, high) = (ballot(1, 2), ballot(2, 3));
+    let mut node = single_node(0);
+    node.receive(2, prepare(high));
+    node.receive_despite(PREPARE_NOT_OUTDATED, 1, prepare(low));
+    assert_eq!(node.reply(), &promise(low, None));
+    node.receive(1, accept(low, other_write(4)));
+    assert_eq!(node.reply(), &rejected(low, high));
+}
