@@ -8,8 +8,8 @@
 //! - *Normal case*. The primary of a view assigns a slot to a request (**pre-prepare**). Each
 //!   backup broadcasts what it received (**prepare**). A quorum of matching messages is a prepared
 //!   certificate, which shows that no other request can be prepared for that slot in that view. A
-//!   replica with such a certificate broadcasts **commit**, and a quorum of commits decides the
-//!   slot.
+//!   replica with such a certificate broadcasts **commit**, and decides the slot once it also has a
+//!   quorum of commits.
 //! - *View change*. A replica that waits too long moves to the next view, whose primary is the next
 //!   replica, and broadcasts its certificates. The new primary broadcasts a quorum of these
 //!   messages, from which every replica derives the same requests to propose again. See

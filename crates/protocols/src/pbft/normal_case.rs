@@ -232,8 +232,14 @@ impl StepContext<'_, Pbft> {
             log_command,
             signers,
         };
-        if self.has_commit_quorum(slot, signers) {
+        let is_prepared = self.is_prepared(slot, view, log_command);
+        if !self.has_commit_quorum(slot, signers) {
+            return;
+        }
+        if is_prepared {
             self.decide(slot, certificate);
+        } else {
+            self.schedule_status(); // the others have committed, and can send what is missing
         }
     }
 

@@ -5,6 +5,7 @@
 //! decision would show nothing.
 
 use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::op::LogCommand;
 use quorate_protocol_api::rules::{DecisionPoint, nodes_label, quorum_label};
 use quorate_protocol_api::{Protocol as _, Slot, check, decision_point, define_rules};
 
@@ -17,6 +18,7 @@ define_rules! {
     SEQUENCE_NUMBER_UNUSED = pbft_sequence_number_unused: "paper.pbft" "4.2";
     BELOW_HIGH_WATER_MARK = pbft_below_high_water_mark: "paper.pbft" "4.2";
     PREPARE_QUORUM = pbft_prepare_quorum: "paper.pbft" "4.2";
+    IS_PREPARED = pbft_is_prepared: "paper.pbft" "4.2";
     COMMIT_QUORUM = pbft_commit_quorum: "paper.pbft" "4.2";
     HONEST_REPLICA_AHEAD = pbft_honest_replica_ahead: "paper.pbft" "4.5.2";
     VIEW_NOT_ENTERED = pbft_view_not_entered: "paper.pbft" "4.4";
@@ -36,7 +38,7 @@ pub const ACCEPT_PRE_PREPARE: DecisionPoint = decision_point!(
 .then(&[PREPARED, COMMITTED]);
 pub const PREPARED: DecisionPoint =
     decision_point!(pbft_prepared, [PREPARE_QUORUM]).then(&[COMMITTED]);
-pub const COMMITTED: DecisionPoint = decision_point!(pbft_committed, [COMMIT_QUORUM]);
+pub const COMMITTED: DecisionPoint = decision_point!(pbft_committed, [IS_PREPARED, COMMIT_QUORUM]);
 pub const JOIN_VIEW_CHANGE: DecisionPoint =
     decision_point!(pbft_join_view_change, [HONEST_REPLICA_AHEAD]);
 pub const ENTER_VIEW: DecisionPoint = decision_point!(
@@ -95,6 +97,16 @@ impl StepContext<'_, Pbft> {
         let (quorum, size) = (self.config.quorum(), self.config.size());
         check!(self.out, PREPARE_QUORUM, signers.len() >= quorum,
             state { "n" => slot + 1, "prepares" => nodes_label(signers), "quorum" => quorum_label(quorum, size) },
+        )
+    }
+
+    pub(super) fn is_prepared(&mut self, slot: Slot, view: u32, log_command: LogCommand) -> bool {
+        let votes = self.durable.slot_votes.get(&slot);
+        let certificate = votes.and_then(|votes| votes.certificate);
+        let is_prepared = certificate
+            .is_some_and(|prepared| (prepared.view, prepared.log_command) == (view, log_command));
+        check!(self.out, IS_PREPARED, is_prepared,
+            state { "v" => view, "prepared(m, v, n)" => is_prepared },
         )
     }
 

@@ -6,6 +6,7 @@ mod known_bugs;
 mod paper_names;
 mod paxos;
 mod paxos_exhaustive;
+mod pbft;
 mod raft;
 mod register_exhaustive;
 mod register_options;
