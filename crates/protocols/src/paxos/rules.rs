@@ -13,7 +13,7 @@ use super::inspect::accepted_label;
 use super::{AcceptedValue, Ballot, Config};
 
 define_rules! {
-    ALREADY_CHOSEN = paxos_already_chosen: "paper.paxos" "2.3";
+    ALREADY_CHOSEN = paxos_already_chosen: "paper.after_paxos" "2.3";
     PREPARE_NOT_OUTDATED = paxos_prepare_not_outdated: "paper.paxos" "2.2",
         refusal "practice.reason.promised_higher";
     PROMISE_FOR_BALLOT = paxos_promise_for_ballot: "paper.paxos" "2.2",
@@ -30,7 +30,7 @@ define_rules! {
         refusal "practice.reason.other_ballot";
     ACCEPT_QUORUM = paxos_accept_quorum: "paper.paxos" "2.3",
         refusal "practice.reason.too_few_acceptances";
-    LEADER_NOT_OUTDATED = paxos_leader_not_outdated: "paper.paxos" "3";
+    LEADER_NOT_OUTDATED = paxos_leader_not_outdated: "paper.after_paxos" "3";
 }
 
 pub const REPORT_CHOSEN: DecisionPoint = decision_point!(paxos_report_chosen, [ALREADY_CHOSEN]);

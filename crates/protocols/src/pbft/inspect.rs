@@ -93,6 +93,8 @@ impl Inspect for Pbft {
             simplifications: &[
                 key!("pbft.simplified.signatures"),
                 key!("pbft.simplified.checkpoints"),
+                key!("pbft.simplified.new_view"),
+                key!("pbft.simplified.backoff"),
                 key!("pbft.simplified.numbering"),
                 key!("pbft.simplified.reply"),
                 key!("pbft.simplified.recovery"),

@@ -238,7 +238,7 @@ impl StepContext<'_, Raft> {
             let timeout = self.config.0.fixed_timeout(MIN_ELECTION_PERCENT);
             self.out.set_timer(Timer::CheckQuorum, timeout);
         }
-        // Append a no-op so that entries of earlier terms can be committed (§5.4.2).
+        // Append a no-op (§8), so that entries of earlier terms can be committed.
         if !self.config.0.defects.commit_old_terms {
             self.append_as_leader(LogCommand::NOOP, None);
         }

@@ -11,7 +11,7 @@
 //!   prefix, backing up until the consistency check passes. Conflicting entries are overwritten.
 //! - **Commitment** (§5.4.2). An entry of the leader's current term is committed once a quorum
 //!   stores it. Entries of earlier terms are only committed indirectly (Figure 8), so a new leader
-//!   starts by appending a no-op.
+//!   starts by appending a no-op (§8).
 //!
 //! The handlers follow Figure 2, and `rules` has the conditions that they check.
 //!

@@ -24,13 +24,13 @@ define_rules! {
         refusal "practice.reason.log_behind";
     NO_LIVE_LEADER = raft_no_live_leader: "paper.raft" "6",
         refusal "practice.reason.live_leader";
-    VOTE_TERM_CURRENT = raft_vote_term_current: "paper.raft" "5.1",
+    VOTE_TERM_CURRENT = raft_vote_term_current: "paper.raft" "5.2",
         refusal "practice.reason.other_term";
     VOTE_GRANTED = raft_vote_granted: "paper.raft" "5.2",
         refusal "practice.reason.refused";
     VOTE_QUORUM = raft_vote_quorum: "paper.raft" "5.2",
         refusal "practice.reason.too_few_votes";
-    IS_LEADER = raft_is_leader: "paper.raft" "8";
+    IS_LEADER = raft_is_leader: "paper.raft" "5.1";
     LEADER_TERM_CURRENT = raft_leader_term_current: "paper.raft" "5.1",
         refusal "practice.reason.stale_term";
     PREV_LOG_MATCHES = raft_prev_log_matches: "paper.raft" "5.3",
@@ -38,9 +38,9 @@ define_rules! {
     ENTRY_CONFLICTS = raft_entry_conflicts: "paper.raft" "5.3",
         refusal "practice.reason.no_conflict";
     LEADER_COMMIT_AHEAD = raft_leader_commit_ahead: "paper.raft" "5.3";
-    ACK_TERM_CURRENT = raft_ack_term_current: "paper.raft" "5.1",
+    ACK_TERM_CURRENT = raft_ack_term_current: "paper.after_raft" "5.1",
         refusal "practice.reason.other_term";
-    ACK_COVERS_LOG = raft_ack_covers_log: "paper.raft" "5.3",
+    ACK_COVERS_LOG = raft_ack_covers_log: "paper.after_raft" "5.3",
         refusal "practice.reason.partial_ack";
     STORED_ON_QUORUM = raft_stored_on_quorum: "paper.raft" "5.3",
         refusal "practice.reason.too_few_copies";

@@ -25,7 +25,7 @@ pub struct Register {
     /// W, the write quorum.
     pub write_quorum: u8,
     pub versioning: Versioning,
-    /// A write first queries R replicas for the newest version, as in ABD.
+    /// A write first queries R replicas for the newest version, as in multi-writer ABD.
     pub query_before_write: bool,
     /// A coordinator remembers the versions it has read and gives its writes higher ones.
     pub read_ahead: bool,
@@ -192,8 +192,8 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<Register, ParamError> {
 }
 
 impl Register {
-    /// Returns the ABD configuration: majority quorums, a query phase before writes, and write-back
-    /// on reads.
+    /// Returns the multi-writer ABD configuration: majority quorums, a query phase before writes,
+    /// and write-back on reads.
     pub fn atomic(nodes: u8) -> Register {
         Register {
             nodes,

@@ -4,11 +4,12 @@
 //! acknowledgments; a read waits for R replies and returns the newest version. With R + W > N,
 //! every read quorum intersects every write quorum (Gifford, 1979; Thomas, 1979).
 //!
-//! Attiya, Bar-Noy and Dolev (ABD, 1990) make the register *atomic*, that is, linearizable, with
-//! two more rules: a write first queries R replicas and picks a higher version, and a read writes
-//! its result back to W replicas *before* it returns. Dynamo (2007) omits both in favor of
-//! availability and latency, and adds sloppy quorums with hinted handoff, read repair and
-//! anti-entropy. Each of these is an option of [`Register`].
+//! Attiya, Bar-Noy and Dolev (ABD, 1990) make a single-writer register *atomic*, that is,
+//! linearizable: a read writes its result back to W replicas *before* it returns. In the
+//! multi-writer variant (Lynch and Shvartsman, 1997), a write also first queries R replicas and
+//! picks a higher version. Dynamo (2007) omits both rules in favor of availability and latency, and
+//! adds sloppy quorums with hinted handoff, read repair and anti-entropy. Each of these is an option
+//! of [`Register`].
 //!
 //! - **Versions** are a counter or the coordinator's clock, with the coordinator's id as a
 //!   tie-breaker. The higher version wins. Equal timestamps from different coordinators indicate

@@ -13,7 +13,7 @@ use super::{Operation, Register, StepContext, key_index};
 define_rules! {
     VERSION_NEWER = register_version_newer: "paper.abd" "4",
         refusal "practice.reason.not_newer";
-    REPLY_FOR_REQUEST = register_reply_for_request: "paper.abd" "3",
+    REPLY_FOR_REQUEST = register_reply_for_request: "paper.after_abd" "3",
         refusal "practice.reason.other_request";
     READ_QUORUM = register_read_quorum: "paper.dynamo" "4.5",
         refusal "practice.reason.too_few_replies";

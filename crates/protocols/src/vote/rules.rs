@@ -23,13 +23,13 @@ define_rules! {
     COMMIT_QUORUM = vote_commit_quorum: "paper.viewstamped" "4.1",
         refusal "practice.reason.too_few_votes";
     COORDINATOR_TERM_CURRENT = vote_coordinator_term_current: "paper.viewstamped" "4.1";
-    CANDIDATE_TERM_CURRENT = vote_candidate_term_current: "paper.viewstamped" "4.2",
+    CANDIDATE_TERM_CURRENT = vote_candidate_term_current: "paper.after_raft" "5.1",
         refusal "practice.reason.stale_term";
-    NOT_VOTED_YET = vote_not_voted_yet: "paper.raft" "5.2",
+    NOT_VOTED_YET = vote_not_voted_yet: "paper.after_raft" "5.2",
         refusal "practice.reason.already_voted";
-    SUPPORT_TERM_CURRENT = vote_support_term_current: "paper.viewstamped" "4.2",
+    SUPPORT_TERM_CURRENT = vote_support_term_current: "paper.after_raft" "5.2",
         refusal "practice.reason.other_term";
-    ELECTION_QUORUM = vote_election_quorum: "paper.viewstamped" "4.2",
+    ELECTION_QUORUM = vote_election_quorum: "paper.after_raft" "5.2",
         refusal "practice.reason.too_few_votes";
     NO_VALUE_REPORTED = vote_no_value_reported: "paper.viewstamped" "4.2",
         refusal "practice.reason.value_reported";

@@ -89,6 +89,8 @@ impl Inspect for Zab {
         ProtocolInfo {
             simplifications: &[
                 key!("zab.simplified.election"),
+                key!("zab.simplified.yield"),
+                key!("zab.simplified.no_op"),
                 key!("zab.simplified.counter"),
                 key!("zab.simplified.history"),
                 key!("zab.simplified.sessions"),

@@ -25,7 +25,7 @@ const MAX_STATES: i64 = 1_000_000_000;
 Built-in models, with their default parameters:
   2pc             Two-phase commit: rms=3, symmetry=0 (1 enables symmetry reduction)
   single-copy     Unreplicated register: servers=1, clients=2
-  abd             ABD register: servers=2, clients=2
+  abd             Multi-writer ABD register: servers=2, clients=2
   paxos-register  Single-decree Paxos: servers=3, clients=2
   broadcast       Bracha's broadcast with one Byzantine node: nodes=4, faulty=1 (the sender)
 

@@ -1,8 +1,8 @@
 //! Coordinator voting: one node orders the requests, collects votes and announces commits.
 //!
 //! This is a minimal form of the normal case and view change of Viewstamped Replication (Oki and
-//! Liskov, 1988) and Multi-Paxos (Lamport, 1998). See the [parent module](super) for the source
-//! article and assumptions.
+//! Liskov, 1988) and Multi-Paxos (Lamport, 1998), with elections as in Raft (§5.1 and §5.2). See
+//! the [parent module](super) for the source article and assumptions.
 //!
 //! - **Normal case.** The coordinator assigns a request to the next slot and broadcasts it. A
 //!   backup that knows of no later term persists its vote and replies. The slot is committed once

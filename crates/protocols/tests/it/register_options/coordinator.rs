@@ -2,7 +2,7 @@
 
 use super::*;
 
-/// As in ABD, a write takes two round trips. An uncontended read takes one, because its value is
+/// A write takes two round trips, as in multi-writer ABD. An uncontended read takes one, because its value is
 /// already on a quorum and needs no write-back.
 #[test]
 fn latency_matches_round_trip_count() {
