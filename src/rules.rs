@@ -43,7 +43,7 @@ fn decision_point(record: &DecisionRecord, lang: Lang) -> Html {
     }
 }
 
-/// Renders each rule with its outcome, the values that it read and its source.
+/// Renders what each rule found to be the case, with the values that it read and its source.
 pub(crate) fn rule_list(record: &DecisionRecord, lang: Lang) -> Html {
     html! { <ul class="rule-list">{ for record.checks.iter().map(|check| rule(check, lang)) }</ul> }
 }
@@ -51,7 +51,7 @@ pub(crate) fn rule_list(record: &DecisionRecord, lang: Lang) -> Html {
 fn rule(check: &RuleCheck, lang: Lang) -> Html {
     let (status, mark) = match check.status {
         RuleStatus::Passed => ("passed", "✓"),
-        RuleStatus::Failed => ("failed", "✗"),
+        RuleStatus::Failed => ("failed", "•"),
         RuleStatus::Overridden => ("overridden", "!"),
         RuleStatus::Disabled => ("disabled", "!"),
         RuleStatus::NotReached => ("not-reached", "–"),
@@ -61,7 +61,7 @@ fn rule(check: &RuleCheck, lang: Lang) -> Html {
         <li data-testid="rule" data-status={status}>
             <i aria-hidden="true">{ mark }</i>
             <div>
-                <span class="rule-statement">{ t(lang, check.rule.statement) }</span>{ " " }
+                <span class="rule-statement">{ t(lang, check.fact()) }</span>{ " " }
                 <b class={if is_broken { "rule-status" } else { "sr-only" }}>{ t(lang, check.status.label()) }</b>{ " " }
                 <cite>{ render(&(check.rule.source)(), lang) }</cite>
                 <div class="operands">

@@ -44,7 +44,7 @@ pub(super) fn summary(round: &Round, context: &AppContext) -> Html {
 fn result_item(result: &DecisionResult, context: &AppContext) -> Html {
     let (status, mark, label) = match result.is_correct {
         Some(true) => ("passed", "✓", key!("play.result.correct")),
-        Some(false) => ("failed", "✗", key!("play.result.wrong")),
+        Some(false) => ("wrong", "✗", key!("play.result.wrong")),
         None => ("not-reached", "–", key!("play.result.revealed")),
     };
     let missed = result
@@ -58,7 +58,7 @@ fn result_item(result: &DecisionResult, context: &AppContext) -> Html {
                 <span class="rule-statement">{ context.t(result.point.title) }</span>
                 <span class="sr-only">{ context.t(label) }</span>
                 for rule in missed {
-                    <div>{ context.t(rule.statement) }{ " " }<cite>{ render(&(rule.source)(), context.lang) }</cite></div>
+                    <div>{ render(&msg!("play.missed_rule", rule = rule.statement), context.lang) }{ " " }<cite>{ render(&(rule.source)(), context.lang) }</cite></div>
                 }
             </div>
         </li>

@@ -73,7 +73,7 @@ fn rule_keys() -> Vec<TextKey> {
     for point in quorate_run::registry::decision_points() {
         keys.push(point.title);
         for rule in point.rules {
-            keys.push(rule.statement);
+            keys.extend([rule.statement, rule.negation]);
             keys.extend(rule.refusal.map(|refusal| refusal.purpose));
         }
     }

@@ -118,6 +118,15 @@ fn distinct<'a>(operands: impl Iterator<Item = &'a Operand>) -> Vec<Operand> {
 }
 
 impl RuleCheck {
+    /// Returns the text key of what was really the case, regardless of how the node acted.
+    pub fn fact(&self) -> TextKey {
+        if self.holds {
+            self.rule.statement
+        } else {
+            self.rule.negation
+        }
+    }
+
     /// Returns whether the node treated the rule as holding, or `None` if it did not reach it.
     pub fn outcome(&self) -> Option<bool> {
         match self.status {

@@ -19,6 +19,8 @@ pub struct Rule {
     pub name: &'static str,
     /// Text key of the condition in plain language.
     pub statement: TextKey,
+    /// Text key of what is the case if the condition is false.
+    pub negation: TextKey,
     /// Returns the paper and section that the rule comes from.
     pub source: fn() -> LocalizedMsg,
     /// `None` if the rule is only shown, because the handler does not define what happens when its
@@ -36,14 +38,15 @@ pub struct Refusal {
 }
 
 /// Defines [`Rule`] constants from rows of the form `CONSTANT = name: paper key "section";`, with
-/// the text key `rules.name`. A rule that can be overridden adds `, refusal` and the key of its
-/// reason, and also has the text key `rules.name.purpose`.
+/// the text keys `rules.name` and `rules.name.negation`. A rule that can be overridden adds
+/// `, refusal` and the key of its reason, and also has the text key `rules.name.purpose`.
 #[macro_export]
 macro_rules! define_rules {
     ($($constant:ident = $name:ident: $paper:literal $section:literal $(, refusal $reason:literal)?;)*) => {
         $(pub const $constant: $crate::rules::Rule = $crate::rules::Rule {
             name: stringify!($name),
             statement: quorate_core::key!(concat!("rules.", stringify!($name))),
+            negation: quorate_core::key!(concat!("rules.", stringify!($name), ".negation")),
             source: || quorate_core::msg!($paper, section = $section),
             refusal: $crate::define_rules!(@refusal $name $($reason)?),
         };)*

@@ -75,6 +75,11 @@ fn step_lists_rules_with_values_from_before_the_step() {
         statuses(vote),
         [RuleStatus::Passed, RuleStatus::Passed, RuleStatus::Failed]
     );
+    let facts: Vec<_> = vote.checks.iter().map(|check| check.fact()).collect();
+    assert_eq!(
+        facts[1..],
+        [raft::NOT_VOTED_YET.statement, raft::LOG_UP_TO_DATE.negation]
+    );
     assert_eq!(
         (vote.answer(), vote.failed_rules()),
         (Some(false), vec![raft::LOG_UP_TO_DATE])
