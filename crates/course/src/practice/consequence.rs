@@ -104,6 +104,17 @@ impl Consequence {
         }
     }
 
+    /// Returns whether the outcome is the loss of a write that the last frame does not show.
+    pub(super) fn hides_lost_write(&self) -> bool {
+        matches!(
+            self.harm(),
+            Some(Harm::LostWrite {
+                is_on_stage: false,
+                ..
+            })
+        )
+    }
+
     /// Names the outcome in a few words.
     pub fn headline(&self) -> LocalizedMsg {
         self.harm()
@@ -172,6 +183,7 @@ impl<'a> HarmSearch<'a> {
     }
 
     /// Returns the harmful continuation with the fewest actions, and among those the earliest harm.
+    /// One that hides its lost write is the last resort.
     pub fn run(&mut self, mut max_continuations: u32) -> Option<Consequence> {
         let mut found = Vec::new();
         while self.continuations < max_continuations && self.events < MAX_EVENTS {
@@ -183,14 +195,18 @@ impl<'a> HarmSearch<'a> {
                 continue;
             }
             let consequence = self.shrink(consequence);
-            if consequence.actions.len() == self.overrides.len() {
-                return Some(consequence);
+            if !consequence.hides_lost_write() {
+                if consequence.actions.len() == self.overrides.len() {
+                    return Some(consequence);
+                }
+                max_continuations = max_continuations.min(self.continuations + EXTRA_CONTINUATIONS);
             }
-            max_continuations = max_continuations.min(self.continuations + EXTRA_CONTINUATIONS);
             found.push(consequence);
         }
-        let length = |consequence: &Consequence| (consequence.actions.len(), consequence.until);
-        found.into_iter().min_by_key(length)
+        found.into_iter().min_by_key(|consequence| {
+            let length = (consequence.actions.len(), consequence.until);
+            (consequence.hides_lost_write(), length)
+        })
     }
 
     /// Simulates the next random continuation.

@@ -28,6 +28,8 @@ pub enum Harm {
         client: ClientId,
         write: Command,
         leader: NodeId,
+        /// The write is its client's latest request, so the stage still shows it as acknowledged.
+        is_on_stage: bool,
     },
     /// Two nodes committed different commands in one slot of the log.
     ConflictingCommits {
@@ -83,6 +85,7 @@ impl Harm {
                 client,
                 write,
                 leader,
+                ..
             } => msg!(
                 "practice.harm.lost_write.detail",
                 client = client,
@@ -182,6 +185,7 @@ impl Simulation {
                 client: op.id.client,
                 write: op.command,
                 leader: second.node,
+                is_on_stage: self.is_latest_of_its_client(op),
             },
             _ => Harm::ConflictingCommits {
                 slot,
@@ -189,6 +193,12 @@ impl Simulation {
                 second,
             },
         })
+    }
+
+    fn is_latest_of_its_client(&self, operation: &ClientOperation) -> bool {
+        let mut operations = self.operations.iter();
+        let latest = operations.rfind(|other| other.id.client == operation.id.client);
+        latest.is_some_and(|latest| latest.id == operation.id)
     }
 
     /// Returns the harm in the response to an operation, if it is a stale read.

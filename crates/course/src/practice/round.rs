@@ -242,7 +242,8 @@ fn find_no_question(
         let overrides = delivery.record(point)?.overrides_for_yes();
         let overrides = delivery.step.override_actions(&overrides);
         let mut search = HarmSearch::new(&start, &overrides, delivery.step.at);
-        consequences.push((YES, search.run(SIMPLE_CONTINUATIONS)?));
+        let consequence = search.run(SIMPLE_CONTINUATIONS);
+        consequences.push((YES, consequence.filter(|found| !found.hides_lost_write())?));
     }
     Some(PreparedQuestion {
         decision: run.decision(&delivery, drill),

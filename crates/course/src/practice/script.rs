@@ -189,13 +189,19 @@ impl Simulation {
         }
     }
 
-    /// Sends a request from an idle client that can reach `node`, adding a client if necessary.
+    /// Sends a request from an idle client that can reach `node`, adding a client if necessary. The
+    /// client with the latest acknowledged write keeps showing it, in case that write is lost.
     fn request(&mut self, node: Option<NodeId>, command: Command) {
         let Some(node) = node else { return };
         let world = &self.world;
         let count = world.clients.len();
+        let mut operations = self.operations.iter();
+        let acknowledged =
+            operations.rfind(|op| op.command.is_write() && op.acknowledged_at().is_some());
+        let reserved = acknowledged.map(|op| op.id.client);
         let idle = (0..count as u8).map(ClientId).find(|client| {
-            world.clients[client.index()].client.pending.is_none()
+            Some(*client) != reserved
+                && world.clients[client.index()].client.pending.is_none()
                 && world.network.is_connected((*client).into(), node.into())
         });
         let client = match idle {

@@ -94,6 +94,12 @@ impl DiagramPainter<'_> {
                 ];
                 strokes(picture, color(ColorToken::Danger), &bolt);
             }
+            // A flag.
+            MarkerKind::RuleOverridden => {
+                let color = color(ColorToken::Danger);
+                strokes(picture, color, &[[0.0, 1.4, 0.0, -1.6]]);
+                picture.regular_polygon(position + point(r * 0.5, -r * 0.6), r, 3, RIGHT, color);
+            }
             MarkerKind::Healed => {
                 strokes(
                     picture,

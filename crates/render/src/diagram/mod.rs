@@ -280,8 +280,11 @@ fn nearest(distances: impl Iterator<Item = f64>, tolerance: f64) -> Option<usize
 
 /// Returns whether this kind of marker is shown on the single-line timeline.
 fn is_key_marker(kind: MarkerKind) -> bool {
-    use MarkerKind::{Decided, Elected, Requested, Violation};
-    matches!(kind, Requested | Decided | Violation | Elected)
+    use MarkerKind::{Decided, Elected, Requested, RuleOverridden, Violation};
+    matches!(
+        kind,
+        Requested | Decided | Violation | Elected | RuleOverridden
+    )
 }
 
 impl MessageArrow {

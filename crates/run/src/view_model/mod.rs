@@ -376,6 +376,8 @@ pub enum MarkerKind {
     GaveUp,
     /// A node received an admin command.
     AdminCommand,
+    /// The user made a node's decision for it.
+    RuleOverridden,
 }
 
 /// An interval on the timeline during which a fault was active.

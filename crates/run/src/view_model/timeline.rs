@@ -173,7 +173,9 @@ pub(crate) fn timeline_marker(
                 Action::PlaceClient { .. } => return None,
                 Action::FireTimer { node, .. } => (at_node(node), MarkerKind::Fault),
                 Action::Admin { node, .. } => (at_node(node), MarkerKind::AdminCommand),
-                Action::OverrideRule { message, .. } => (Some(message.to), MarkerKind::Fault),
+                Action::OverrideRule { message, .. } => {
+                    (Some(message.to), MarkerKind::RuleOverridden)
+                }
                 _ => (None, MarkerKind::Fault),
             };
             (endpoint, kind, describe_action(&action))

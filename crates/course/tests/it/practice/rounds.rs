@@ -4,14 +4,16 @@ use std::collections::BTreeMap;
 
 use quorate_core::i18n::{Lang, render};
 use quorate_core::ids::Micros;
+use quorate_core::op::Response;
 use quorate_course::lesson;
 use quorate_course::practice::{
-    PreparedQuestion, Question, QuestionRequest, ROUND_LENGTH, Topic, Verdict, find_consequence,
-    generate,
+    Consequence, Decision, Harm, PreparedQuestion, Question, QuestionRequest, ROUND_LENGTH, Topic,
+    Verdict, find_consequence, generate,
 };
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::rules::Operand;
 use quorate_protocols::raft::rules as raft;
+use quorate_run::view_model::MarkerKind;
 use quorate_run::worker_protocol::{from_bytes, to_bytes};
 use quorate_test_support::tier;
 
@@ -108,6 +110,29 @@ fn assert_key_matches_real_step(question: &Question) {
     );
 }
 
+/// Checks that the timeline marks the wrong choice, and that a client still shows a lost write.
+fn assert_last_frame_explains_harm(decision: &Decision, consequence: &Consequence) {
+    let mut run = open_at_question(decision);
+    consequence
+        .add_as_branch(&mut run, "wrong choice".to_owned())
+        .expect("there is room for a branch");
+    run.advance_to(consequence.until);
+    let markers = run.timeline(decision.at, consequence.until).markers;
+    assert!(
+        markers
+            .iter()
+            .any(|marker| marker.kind == MarkerKind::RuleOverridden)
+    );
+    if let Some(Harm::LostWrite { client, write, .. }) = consequence.harm() {
+        let client = &run.cluster_view().clients[client.index()];
+        let acknowledged = (write, Response::Done { value: None });
+        assert_eq!(
+            (client.pending, client.last_result),
+            (None, Some(acknowledged))
+        );
+    }
+}
+
 /// Checks a round, and records the answer key of everything shown in `keys`. Returns the number
 /// of questions whose answer is no.
 fn check_round(request: &QuestionRequest, keys: &mut BTreeMap<String, Vec<Verdict>>) -> usize {
@@ -122,6 +147,7 @@ fn check_round(request: &QuestionRequest, keys: &mut BTreeMap<String, Vec<Verdic
             assert_eq!(key[*choice], Verdict::Wrong);
             assert!(consequence.harm().is_some());
             assert_replays(&prepared.decision, consequence);
+            assert_last_frame_explains_harm(&prepared.decision, consequence);
         }
         harmful += usize::from(!prepared.consequences.is_empty());
     }

@@ -174,9 +174,11 @@ fn marker_note(context: EventContext<'_>, marker: &TraceMarker) -> Option<Note> 
     let marker = timeline::timeline_marker(marker, protocol)?;
     let kind = match marker.kind {
         MarkerKind::Requested | MarkerKind::Answered | MarkerKind::Decided => return None,
-        MarkerKind::Killed | MarkerKind::Fault | MarkerKind::GaveUp | MarkerKind::Violation => {
-            NoteKind::Fault
-        }
+        MarkerKind::Killed
+        | MarkerKind::Fault
+        | MarkerKind::RuleOverridden
+        | MarkerKind::GaveUp
+        | MarkerKind::Violation => NoteKind::Fault,
         MarkerKind::Healed => NoteKind::Heal,
         MarkerKind::Elected => NoteKind::Election,
         MarkerKind::Restarted
