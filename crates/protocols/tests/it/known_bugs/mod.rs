@@ -45,8 +45,9 @@ fn every_rule_has_a_counterexample_test() {
                 && scenario.disabled_rules.iter().any(|id| id == rule)
                 && sources.iter().any(|source| source.contains(&quoted_id))
         });
+        // The id of a bundled scenario also starts with its protocol.
         let by_name = sources.iter().any(|source| {
-            source.contains(&format!("\"{protocol}\"")) && source.contains(&format!("(\"{rule}\")"))
+            source.contains(&format!("\"{protocol}")) && source.contains(&format!("(\"{rule}\")"))
         });
         assert!(
             by_name || by_scenario,
