@@ -22,9 +22,6 @@ pub fn open(scenario: &Scenario) -> Result<Run, LocalizedMsg> {
 /// Validates a scenario and builds its protocol.
 pub fn build_protocol(scenario: &Scenario) -> Result<AnyProtocol, LocalizedMsg> {
     scenario.validate()?;
-    let mut reader = param_reader(scenario);
-    let protocol =
-        registry::build(&scenario.protocol, &mut reader).map_err(ParamError::into_message)?;
     for (index, timed_action) in scenario.schedule.iter().enumerate() {
         if let Action::OverrideRule { rule, .. } = timed_action.action {
             validate_override(rule.as_str(), &scenario.protocol).map_err(|reason| {
@@ -33,7 +30,8 @@ pub fn build_protocol(scenario: &Scenario) -> Result<AnyProtocol, LocalizedMsg> 
             })?;
         }
     }
-    Ok(protocol)
+    let mut reader = param_reader(scenario);
+    registry::build(&scenario.protocol, &mut reader).map_err(ParamError::into_message)
 }
 
 /// Checks that the protocol has a rule with this name, and that the rule can be overridden.
@@ -73,4 +71,52 @@ pub(crate) fn is_program(protocol: &AnyProtocol) -> bool {
 
 fn param_reader(scenario: &Scenario) -> ParamReader<'_> {
     ParamReader::new(&scenario.params, &scenario.disabled_rules, scenario.seed)
+}
+
+#[cfg(test)]
+mod tests {
+    use quorate_core::i18n::{Lang, render};
+    use quorate_sim::scenario::parse::scenario_file;
+
+    use super::*;
+
+    fn error_text(json: &str) -> String {
+        let built =
+            scenario_file(json.as_bytes()).and_then(|file| build_protocol(&file.scenario()));
+        render(&built.expect_err("the file is invalid"), Lang::En)
+    }
+
+    #[test]
+    fn invalid_override_is_rejected_with_its_path() {
+        let error = |protocol: &str, to: &str, rule: &str| {
+            error_text(&format!(
+                r#"{{"version": 2, "protocol": "{protocol}", "plan": [{{"at": 5, "action": {{"override_rule":
+                {{"message": {{"from": {{"node": 1}}, "to": {to}, "number": 0}}, "rule": "{rule}", "holds": true}}}}}}]}}"#
+            ))
+        };
+        let (to_node, to_client) = (r#"{"node": 2}"#, r#"{"client": "A"}"#);
+        for (text, expected) in [
+            (
+                error("paxos", to_node, "raft_log_up_to_date"),
+                "belongs to the protocol “raft”",
+            ),
+            (
+                error("pbft", to_node, "pbft_in_view"),
+                "can't be overridden",
+            ),
+            (
+                error("raft", to_client, "raft_log_up_to_date"),
+                "addressed to a node",
+            ),
+            (
+                error("raft", to_node, "raft_no_such_rule"),
+                "raft_no_such_rule",
+            ),
+        ] {
+            assert!(
+                text.contains("/plan/0/action/override_rule") && text.contains(expected),
+                "{text}"
+            );
+        }
+    }
 }

@@ -96,40 +96,6 @@ mod tests {
     }
 
     #[test]
-    fn invalid_override_is_rejected_with_its_path() {
-        let error = |protocol: &str, to: &str, rule: &str| {
-            error_text(&format!(
-                r#"{{"version": 2, "protocol": "{protocol}", "plan": [{{"at": 5, "action": {{"override_rule":
-                {{"message": {{"from": {{"node": 1}}, "to": {to}, "number": 0}}, "rule": "{rule}", "holds": true}}}}}}]}}"#
-            ))
-        };
-        let (to_node, to_client) = (r#"{"node": 2}"#, r#"{"client": "A"}"#);
-        for (text, expected) in [
-            (
-                error("paxos", to_node, "raft_log_up_to_date"),
-                "belongs to the protocol “raft”",
-            ),
-            (
-                error("pbft", to_node, "pbft_in_view"),
-                "can't be overridden",
-            ),
-            (
-                error("raft", to_client, "raft_log_up_to_date"),
-                "addressed to a node",
-            ),
-            (
-                error("raft", to_node, "raft_no_such_rule"),
-                "raft_no_such_rule",
-            ),
-        ] {
-            assert!(
-                text.contains("/plan/0/action/override_rule") && text.contains(expected),
-                "{text}"
-            );
-        }
-    }
-
-    #[test]
     fn errors_do_not_quote_long_or_unsafe_text() {
         let text = "\u{202e}".to_owned() + &"x".repeat(1_000);
         for field in [
