@@ -282,12 +282,6 @@ impl Program {
         function.is_some_and(|function| self.consts.contains(&function))
     }
 
-    /// Returns whether the program refers to `random` or to a function of the `random` module.
-    pub fn uses_randomness(&self) -> bool {
-        let is_random = |val: &Val| matches!(val, Val::Builtin(function) if function.name().starts_with("random"));
-        self.consts.iter().any(is_random)
-    }
-
     /// Returns the 1-based line and column of a byte offset.
     pub fn line_column(&self, offset: u32) -> (usize, usize) {
         line_column(&self.source, offset)
