@@ -2,7 +2,7 @@
 //!
 //! `monitor` checks safety invariants such as agreement while a simulation runs, and
 //! `consistency` checks the clients' history for linearizability. Both observe a single
-//! execution. `history` defines stale reads.
+//! execution. `fate` tracks what became of each write, and `history` defines stale reads.
 //!
 //! `model_checker` is an explicit-state model checker that searches all executions within given
 //! bounds for a counterexample. `cluster` turns any protocol into a model for it, and `models`
@@ -29,6 +29,7 @@
 mod bounded_map;
 pub mod cluster;
 pub mod consistency;
+pub mod fate;
 pub mod history;
 pub mod model_checker;
 pub mod models;

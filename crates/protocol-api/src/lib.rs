@@ -9,6 +9,7 @@
 //! - `params` and `param_reader` construct a protocol from the `params` of a scenario.
 //! - `definition` has what the registry lists about a protocol, such as its search terms.
 //! - `rules` names the conditions that handlers check, so that a run can show and override them.
+//! - `writes` tells a run where a client's write is.
 //! - `inspect`, `fields` and `view_model` describe protocol state for the UI.
 //!
 //! # Terms
@@ -31,6 +32,7 @@ mod property;
 pub mod quorum;
 pub mod rules;
 pub mod view_model;
+pub mod writes;
 
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -41,6 +43,7 @@ use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId, Respon
 pub use capabilities::Capabilities;
 pub use property::{InvariantViolation, Property, PropertyId, PropertyKind, UnknownPropertyError};
 use rules::{DecisionPoint, RuleRecorder};
+use writes::WriteVersion;
 
 /// A protocol together with its configuration. All nodes of a cluster run the same value.
 pub trait Protocol: Clone + Eq + Hash + Debug + 'static {
@@ -240,6 +243,8 @@ pub enum ProtocolEvent {
     Stored { slot: Slot, log_command: LogCommand },
     /// The node has compacted all slots below `below`, which are decided.
     Compacted { below: Slot },
+    /// The node has adopted another node's snapshot of all slots below `below`.
+    SnapshotInstalled { from: NodeId, below: Slot },
     /// The node's durable state no longer stores any slot at or after `from`.
     Truncated { from: Slot },
     /// The node discarded a client's entry because the current leader does not have it.
@@ -255,6 +260,13 @@ pub enum ProtocolEvent {
     Decided { slot: Slot, log_command: LogCommand },
     /// The node became the leader of a term.
     BecameLeader { term: u32 },
+    /// The node, as coordinator, gave a write its version.
+    VersionAssigned {
+        request: RequestId,
+        version: WriteVersion,
+    },
+    /// The version of `key` that the node stores may have changed.
+    VersionStored { key: Key },
     /// Enough nodes store this write for its coordinator to acknowledge it. Used by protocols whose
     /// writes have no slot.
     WriteCommitted { command: Command },

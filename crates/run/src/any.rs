@@ -4,12 +4,13 @@
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
-use quorate_core::op::{AdminCommand, Command, Key, RequestId};
+use quorate_core::op::{AdminCommand, Command, Key, LogCommand, RequestId};
 use quorate_protocol_api::extensions::{ChainView, DecisionLabels, SourceView};
 use quorate_protocol_api::fields::{InspectorField, ListFields};
 use quorate_protocol_api::inspect::{Inspect, LogView, MessageReport, NodeReport};
 use quorate_protocol_api::rules::DecisionPoint;
 use quorate_protocol_api::view_model::ProtocolInfo;
+use quorate_protocol_api::writes::{LocateWrites, WriteForm, WriteStorage, WriteVersion};
 use quorate_protocol_api::{
     Capabilities, Input, InvariantViolation, Outbox, Output, Property, PropertyId, Protocol, Slot,
     SlotContent, State,
@@ -198,6 +199,57 @@ macro_rules! any_protocol {
 
             fn is_replica(&self, node: NodeId, key: Key) -> bool {
                 match self { $(Self::$name(protocol) => protocol.is_replica(node, key)),* }
+            }
+        }
+
+        // A method that is not forwarded would silently use the trait's default.
+        #[deny(clippy::missing_trait_methods)]
+        impl LocateWrites for AnyProtocol {
+            fn write_storage(&self) -> WriteStorage {
+                match self { $(Self::$name(protocol) => protocol.write_storage()),* }
+            }
+
+            fn skips_superseded_requests(&self) -> bool {
+                match self { $(Self::$name(protocol) => protocol.skips_superseded_requests()),* }
+            }
+
+            fn find_in_node(
+                &self,
+                me: NodeId,
+                durable: &AnyDurable,
+                volatile: &AnyVolatile,
+                write: LogCommand,
+            ) -> Option<WriteForm> {
+                match (self, durable, volatile) {
+                    $((
+                        Self::$name(protocol),
+                        AnyDurable::$name(durable),
+                        AnyVolatile::$name(volatile),
+                    ) => protocol.find_in_node(me, durable, volatile, write),)*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
+            }
+
+            fn find_in_message(&self, message: &AnyMessage, write: LogCommand) -> Option<WriteForm> {
+                match (self, message) {
+                    $((Self::$name(protocol), AnyMessage::$name(message)) => {
+                        protocol.find_in_message(message, write)
+                    })*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
+            }
+
+            fn can_recover(&self, slot: Slot, holders: NodeSet) -> bool {
+                match self { $(Self::$name(protocol) => protocol.can_recover(slot, holders)),* }
+            }
+
+            fn stored_version(&self, durable: &AnyDurable, key: Key) -> Option<WriteVersion> {
+                match (self, durable) {
+                    $((Self::$name(protocol), AnyDurable::$name(durable)) => {
+                        protocol.stored_version(durable, key)
+                    })*
+                    _ => unreachable!("{SAME_PROTOCOL}"),
+                }
             }
         }
 

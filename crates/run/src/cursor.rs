@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use quorate_check::fate::FateTracker;
 use quorate_check::monitor::{Monitor, MonitorEvent};
 use quorate_core::ids::Micros;
 use quorate_sim::action::TimedAction;
@@ -13,7 +14,7 @@ use crate::any::AnyProtocol;
 use crate::record::{Recorder, Trace};
 use crate::view_model::RunPosition;
 
-/// The simulator and property monitor at one position in a run.
+/// The simulator and its observers at one position in a run.
 ///
 /// A clone is a snapshot: execution is deterministic, so resuming from it reproduces the same
 /// events.
@@ -21,6 +22,7 @@ use crate::view_model::RunPosition;
 pub struct Cursor {
     pub world: World<AnyProtocol>,
     pub monitor: Monitor,
+    pub fates: FateTracker,
     /// The number of scheduled actions already executed.
     pub next_action_index: usize,
     /// The displayed time, which may lie between two events.
@@ -39,9 +41,12 @@ impl Cursor {
         trace.blocks.update(&world);
         let mut monitor = Monitor::default();
         monitor.observe(&world, &monitor_events);
+        let mut fates = FateTracker::new(&*world.protocol, scenario);
+        fates.observe(&world, &monitor, &monitor_events);
         Cursor {
             world,
             monitor,
+            fates,
             next_action_index: 0,
             at: Micros::ZERO,
         }
@@ -102,6 +107,8 @@ impl Cursor {
         }
         if !monitor_events.is_empty() {
             self.monitor.observe(&self.world, monitor_events);
+            self.fates
+                .observe(&self.world, &self.monitor, monitor_events);
         }
         self.at = self.at.max(self.world.now());
         advanced

@@ -5,9 +5,9 @@
 //! expires.
 
 use quorate_core::ids::{ClientId, Endpoint, NodeId, NodeSet};
-use quorate_core::op::{Command, Response};
-use quorate_protocol_api::Protocol;
+use quorate_core::op::{Command, RequestId, Response};
 use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::{MessageBody, Protocol};
 
 use crate::client::{Client, ClientAction, RetryPolicy};
 use crate::observer::{LossReason, Observer};
@@ -25,6 +25,27 @@ impl<P: Protocol> World<P> {
             .iter()
             .filter(is_reachable)
             .collect()
+    }
+
+    /// Returns whether a node may yet receive a request from its client, because a copy is in flight
+    /// or the client may send it again.
+    pub fn may_deliver_request(&self, request: RequestId) -> bool {
+        let pending = self.clients[request.client.index()].client.pending;
+        let pending = pending.filter(|pending| pending.id == request);
+        let may_resend = pending.is_some_and(|pending| {
+            pending.should_ask_again()
+                || pending.retry_policy == RetryPolicy::UntilAnswered
+                    && self.protocol.is_retryable(pending.command)
+        });
+        may_resend
+            || self.in_flight().any(|message| match message.body {
+                MessageBody::Request { id, .. } => id == request,
+                MessageBody::Response {
+                    id,
+                    response: Response::Redirect(_) | Response::Busy,
+                } => id == request && pending.is_some(),
+                _ => false,
+            })
     }
 
     /// Adds a client with healthy links.

@@ -88,7 +88,10 @@ impl Monitor {
                 ) => {
                     self.on_revoked(node, slot, log_command, lost);
                 }
-                MonitorEvent::Protocol(node, ProtocolEvent::Compacted { .. }) => {
+                MonitorEvent::Protocol(
+                    node,
+                    ProtocolEvent::Compacted { .. } | ProtocolEvent::SnapshotInstalled { .. },
+                ) => {
                     self.rescan_durable_state(world, node);
                     self.check_invariants(world, node);
                 }
@@ -121,7 +124,9 @@ impl Monitor {
                 }
                 MonitorEvent::Protocol(
                     _,
-                    ProtocolEvent::Discarded { .. }
+                    ProtocolEvent::VersionAssigned { .. }
+                    | ProtocolEvent::VersionStored { .. }
+                    | ProtocolEvent::Discarded { .. }
                     | ProtocolEvent::Abandoned { .. }
                     | ProtocolEvent::GaveUp { .. },
                 ) => {}
@@ -306,6 +311,17 @@ impl Monitor {
         }
     }
 
+    /// Returns the value decided for a recent slot.
+    pub(crate) fn decided_value(&self, slot: Slot) -> Option<LogCommand> {
+        self.decided.get(slot).map(|decision| decision.value)
+    }
+
+    /// Returns the recently decided slots with their values.
+    pub(crate) fn decided_values(&self) -> impl Iterator<Item = (Slot, LogCommand)> {
+        let slots = self.decided.keys_from(0).into_iter();
+        slots.zip(self.decided.iter().map(|decision| decision.value))
+    }
+
     /// Returns the most recently decided client command and the nodes that store it.
     pub fn last_decision<P: Protocol>(&self, world: &World<P>) -> Option<LastDecision> {
         if let Some(Command::Write { key, value }) = self.last_write {
@@ -380,7 +396,11 @@ impl Monitor {
     }
 }
 
-fn durable_content<P: Protocol>(world: &World<P>, node: NodeId, slot: Slot) -> SlotContent {
+pub(crate) fn durable_content<P: Protocol>(
+    world: &World<P>,
+    node: NodeId,
+    slot: Slot,
+) -> SlotContent {
     world
         .protocol
         .slot_content(&world.nodes[node.index()].durable, slot)

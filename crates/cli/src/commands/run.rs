@@ -5,11 +5,12 @@ use std::io::{self, Write};
 use anyhow::{Context, Result};
 use quorate_core::i18n::{Lang, render, with_fallback};
 use quorate_core::localized::LocalizedMsg;
+use quorate_core::op::RequestId;
 use quorate_render::status_line::merge_status;
 use quorate_run::Run;
 use quorate_run::expect::check_expectations;
 use quorate_run::probe::diagnose;
-use quorate_run::view_model::PropertyStatus;
+use quorate_run::view_model::{Fate, PropertyStatus};
 use quorate_sim::scenario::file::Caption;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -116,6 +117,15 @@ struct Operation {
     returned_at_us: Option<u64>,
     outcome: &'static str,
     value: Option<u32>,
+    /// Absent for a read.
+    #[serde(flatten)]
+    write: Option<WriteResult>,
+}
+
+#[derive(Serialize)]
+struct WriteResult {
+    /// Null for a Python program.
+    fate: Option<Fate>,
 }
 
 #[derive(Serialize)]
@@ -140,6 +150,11 @@ impl Report {
         });
         let history = run.history(MAX_OPERATIONS).into_iter().map(|operation| {
             let (outcome, value) = operation.outcome();
+            let id = RequestId {
+                client: operation.client,
+                number: operation.number,
+            };
+            let fate = run.fate(id).map(|write| write.fate);
             Operation {
                 client: operation.client.letter(),
                 number: operation.number,
@@ -148,6 +163,7 @@ impl Report {
                 returned_at_us: operation.answered.map(|(at, _)| at.0),
                 outcome,
                 value,
+                write: operation.command.is_write().then_some(WriteResult { fate }),
             }
         });
         let reached_captions = captions

@@ -25,6 +25,21 @@ fn availability_diagnosis_is_reported_as_text_and_data() {
 }
 
 #[test]
+fn each_write_has_a_fate_unless_a_program_handles_it() {
+    for (name, has_fates) in [("register-last-write-wins", true), ("python-abd", false)] {
+        let report = quorate(&["run", &scenario(name), "--json"]).assert().json();
+        let history = report["history"].as_array().unwrap();
+        for operation in history {
+            let is_write = operation["command"].get("write").is_some();
+            let has_fate = operation.get("fate").map(|fate| !fate.is_null());
+            assert_eq!(has_fate, is_write.then_some(has_fates), "{operation}");
+        }
+        let has_lost = history.iter().any(|operation| operation["fate"] == "lost");
+        assert_eq!(has_lost, has_fates);
+    }
+}
+
+#[test]
 fn check_flag_compares_run_with_expectations() {
     let check = |text: String| {
         let mut command = quorate(&["run", "-", "--check"]);

@@ -23,6 +23,7 @@
 
 mod fields;
 mod inspect;
+mod writes;
 
 use std::collections::BTreeMap;
 

@@ -9,6 +9,7 @@ use quorate_core::msg;
 use quorate_core::op::{LogCommand, RequestId};
 use quorate_protocol_api::fields::entry_item;
 use quorate_protocol_api::inspect::LogView;
+use quorate_protocol_api::writes::WriteForm;
 use quorate_protocol_api::{Outbox, Protocol, ProtocolEvent, Slot, SlotContent};
 
 use super::state_machine::KvStateMachine;
@@ -189,10 +190,17 @@ impl<Extra: Clone + PartialEq + Default> Log<Extra> {
         }
     }
 
-    /// Replaces the whole log, and reports client requests missing from the new log as discarded.
-    pub(crate) fn replace<P: Protocol>(&mut self, new_log: Log<Extra>, out: &mut Outbox<P>) {
+    /// Replaces the whole log with that of node `from`, and reports client requests missing from
+    /// the new log as discarded.
+    pub(crate) fn replace<P: Protocol>(
+        &mut self,
+        from: NodeId,
+        new_log: Log<Extra>,
+        out: &mut Outbox<P>,
+    ) {
         let snapshot_end = new_log.snapshot.end;
-        out.emit(ProtocolEvent::Compacted {
+        out.emit(ProtocolEvent::SnapshotInstalled {
+            from,
             below: snapshot_end,
         });
         for (slot, entry) in (snapshot_end..).zip(&new_log.entries) {
@@ -248,6 +256,15 @@ fn report_discarded<'a, P: Protocol, Extra: 'a>(
         .map(|entry| entry.log_command)
         .filter(|log_command| log_command.request.is_some());
     requests.for_each(|log_command| out.emit(ProtocolEvent::Discarded { log_command }));
+}
+
+/// Returns [`WriteForm::Entry`] if one of `entries` holds `write`.
+pub(crate) fn find_write<'a, Extra: 'a>(
+    entries: impl IntoIterator<Item = &'a Entry<Extra>>,
+    write: LogCommand,
+) -> Option<WriteForm> {
+    let is_found = entries.into_iter().any(|entry| entry.log_command == write);
+    is_found.then_some(WriteForm::Entry)
 }
 
 /// Returns the label of an entry's command.

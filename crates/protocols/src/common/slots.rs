@@ -9,6 +9,7 @@ use std::collections::VecDeque;
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, LogCommand, Response};
 use quorate_protocol_api::inspect::LogView;
+use quorate_protocol_api::writes::WriteForm;
 use quorate_protocol_api::{Slot, SlotContent};
 
 use super::state_machine::KvStateMachine;
@@ -204,6 +205,15 @@ impl<Ballot: Copy + Ord> SlotLog<Ballot> {
     pub(crate) fn snapshot_for(&self, from: Slot) -> Option<Box<Snapshot>> {
         (from < self.first_slot()).then(|| Box::new(self.snapshot.clone()))
     }
+}
+
+/// Returns [`WriteForm::Entry`] if one of `entries` holds `write`.
+pub(crate) fn find_write<Ballot>(
+    entries: &[(Slot, Entry<Ballot>)],
+    write: LogCommand,
+) -> Option<WriteForm> {
+    let is_found = entries.iter().any(|(_, entry)| entry.log_command == write);
+    is_found.then_some(WriteForm::Entry)
 }
 
 #[cfg(test)]

@@ -12,6 +12,7 @@
 
 mod fields;
 mod inspect;
+mod writes;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};

@@ -24,6 +24,7 @@ mod controller;
 mod fields;
 mod inspect;
 mod replication;
+mod writes;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
@@ -354,7 +355,7 @@ impl StepContext<'_, KafkaIsr> {
             Message::InstallSnapshot {
                 leader_epoch,
                 snapshot,
-            } => self.on_install_snapshot(leader_epoch, &snapshot),
+            } => self.on_install_snapshot(from, leader_epoch, &snapshot),
             Message::Heartbeat {
                 version,
                 restarted,

@@ -292,7 +292,7 @@ impl StepContext<'_, KafkaIsr> {
         }
     }
 
-    pub(super) fn on_install_snapshot(&mut self, epoch: u32, snapshot: &Snapshot) {
+    pub(super) fn on_install_snapshot(&mut self, from: NodeId, epoch: u32, snapshot: &Snapshot) {
         if epoch != self.durable.leader_and_isr.leader_epoch
             || snapshot.end <= self.durable.log.snapshot().end
         {
@@ -300,7 +300,8 @@ impl StepContext<'_, KafkaIsr> {
         }
         self.durable.log.install_snapshot(snapshot);
         self.out.persist();
-        self.out.emit(ProtocolEvent::Compacted {
+        self.out.emit(ProtocolEvent::SnapshotInstalled {
+            from,
             below: snapshot.end,
         });
         self.out.emit(ProtocolEvent::Truncated {

@@ -19,6 +19,7 @@ pub mod block;
 mod fields;
 pub mod finality;
 mod inspect;
+mod writes;
 
 use std::collections::BTreeMap;
 use std::rc::Rc;

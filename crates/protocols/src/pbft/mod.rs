@@ -25,6 +25,7 @@ mod inspect;
 mod normal_case;
 pub mod rules;
 mod view_change;
+mod writes;
 
 use std::collections::BTreeMap;
 

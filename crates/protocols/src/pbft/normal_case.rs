@@ -60,7 +60,7 @@ impl StepContext<'_, Pbft> {
             Message::StateTransfer {
                 snapshot,
                 certificates,
-            } => self.on_state_transfer(snapshot.as_deref(), &certificates),
+            } => self.on_state_transfer(from, snapshot.as_deref(), &certificates),
         }
     }
 

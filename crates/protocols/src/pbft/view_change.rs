@@ -309,6 +309,7 @@ impl StepContext<'_, Pbft> {
 
     pub(super) fn on_state_transfer(
         &mut self,
+        from: NodeId,
         snapshot: Option<&Snapshot>,
         certificates: &[(Slot, Certificate)],
     ) {
@@ -316,7 +317,8 @@ impl StepContext<'_, Pbft> {
             let below = self.durable.log.first_slot();
             self.durable.slot_votes = self.durable.slot_votes.split_off(&below);
             self.out.persist();
-            self.out.emit(ProtocolEvent::Compacted { below });
+            self.out
+                .emit(ProtocolEvent::SnapshotInstalled { from, below });
             let state_machine = self.durable.log.state_machine();
             self.volatile.pending.retain(|client, (number, _)| {
                 let (client, number) = (*client, *number);

@@ -50,7 +50,7 @@ impl StepContext<'_, PrimaryBackup> {
                 entries,
                 commit_index,
             } => self.on_entries(first_slot, entries, commit_index),
-            MessageBody::FullResync(position, log) => self.on_full_resync(position, *log),
+            MessageBody::FullResync(position, log) => self.on_full_resync(from, position, *log),
         }
     }
 

@@ -167,12 +167,17 @@ impl StepContext<'_, PrimaryBackup> {
     }
 
     /// Replaces a diverged log with the primary's, discarding any entries that only this node had.
-    pub(super) fn on_full_resync(&mut self, fetch_position: LogPosition, primary_log: Log) {
+    pub(super) fn on_full_resync(
+        &mut self,
+        from: NodeId,
+        fetch_position: LogPosition,
+        primary_log: Log,
+    ) {
         if fetch_position != self.last_position() {
             return; // Stale or duplicate message: the log has changed since that fetch.
         }
         self.durable.disk_lost = false;
-        self.durable.log.replace(primary_log, self.out);
+        self.durable.log.replace(from, primary_log, self.out);
         let base = self.durable.log.snapshot();
         (self.volatile.commit_index, self.volatile.state_machine) =
             (base.end, base.state_machine.clone());

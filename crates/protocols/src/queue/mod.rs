@@ -17,6 +17,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId, Response};
+use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_protocol_api::{
     Input, InvariantViolation, Outbox, Property, PropertyId, Protocol, ProtocolEvent, Slot,
     SlotContent, State, TimerDuration,
@@ -192,6 +193,13 @@ impl Protocol for WorkQueue {
         let services = [self.broker(), self.store()];
         let services_present = services.iter().all(|service| group.contains(*service));
         services_present && group.len() > services.len() as u8
+    }
+}
+
+/// The broker decides a job in the step in which it receives it.
+impl LocateWrites for WorkQueue {
+    fn write_storage(&self) -> WriteStorage {
+        WriteStorage::Slots
     }
 }
 

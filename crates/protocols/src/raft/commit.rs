@@ -109,7 +109,8 @@ impl StepContext<'_, Raft> {
             self.volatile.commit_index = snapshot.end;
             self.volatile.state_machine = snapshot.state_machine.clone();
             self.out.persist();
-            self.out.emit(ProtocolEvent::Compacted {
+            self.out.emit(ProtocolEvent::SnapshotInstalled {
+                from: leader,
                 below: snapshot.end,
             });
             self.out.emit(ProtocolEvent::Truncated { from: end });

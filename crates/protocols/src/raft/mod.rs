@@ -52,6 +52,7 @@ pub mod reads;
 mod replication;
 pub mod rules;
 pub mod state;
+mod writes;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{AdminCommand, Command, Key, RequestId};

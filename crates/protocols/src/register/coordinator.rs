@@ -80,7 +80,7 @@ impl StepContext<'_, Register> {
         let (id, key) = (op.id, op.key);
         op.contacted.insert(to);
         match op.phase {
-            OpPhase::Query if to == self.me => op.record_reply(to, self.newest(key)),
+            OpPhase::Query if to == self.me => op.record_reply(to, self.durable.newest(key)),
             OpPhase::Query => self.out.send(to, Message::Query { id, key }),
             OpPhase::Store(versioned) if to == self.me => {
                 self.store_or_hint(key, versioned, intended_for);
@@ -211,7 +211,12 @@ impl StepContext<'_, Register> {
             node: self.me,
         };
         self.out.persist();
-        self.start_store_phase(op, VersionedValue { version, value }, NodeSet::EMPTY);
+        let versioned = VersionedValue { version, value };
+        self.out.emit(ProtocolEvent::VersionAssigned {
+            request: op.id,
+            version: versioned.into(),
+        });
+        self.start_store_phase(op, versioned, NodeSet::EMPTY);
     }
 
     /// Picks the newest of a read's replies, and writes it back first if too few replicas have it.

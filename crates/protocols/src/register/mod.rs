@@ -33,6 +33,7 @@ mod replica;
 mod replica_selection;
 pub mod rules;
 pub mod version;
+mod writes;
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -67,6 +68,15 @@ pub struct Durable {
     /// The number of each client's latest write started here, so that a duplicated request is not
     /// executed twice.
     started_writes: BTreeMap<ClientId, u32>,
+}
+
+impl Durable {
+    /// Returns the newest value for a key, including hints held for other replicas.
+    fn newest(&self, key: Key) -> Option<VersionedValue> {
+        let hints = self.hints.iter().filter(|hint| hint.key == key);
+        let hinted = hints.map(|hint| hint.versioned).max();
+        hinted.max(self.values[key_index(key)].newest())
+    }
 }
 
 /// A value held on behalf of a replica that did not respond.

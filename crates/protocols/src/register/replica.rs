@@ -2,6 +2,7 @@
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Key, RequestId};
+use quorate_protocol_api::ProtocolEvent;
 
 use super::version::{Version, VersionedValue};
 use super::{
@@ -10,15 +11,8 @@ use super::{
 
 impl StepContext<'_, Register> {
     pub(super) fn on_query(&mut self, from: NodeId, id: RequestId, key: Key) {
-        let versioned = self.newest(key);
+        let versioned = self.durable.newest(key);
         self.out.send(from, Message::QueryReply { id, versioned });
-    }
-
-    /// Returns this node's newest value for a key, including hints held for other replicas.
-    pub(super) fn newest(&self, key: Key) -> Option<VersionedValue> {
-        let hints = self.durable.hints.iter().filter(|hint| hint.key == key);
-        let hinted = hints.map(|hint| hint.versioned).max();
-        hinted.max(self.durable.values[key_index(key)].newest())
     }
 
     pub(super) fn on_store(
@@ -41,7 +35,7 @@ impl StepContext<'_, Register> {
             } else {
                 siblings.replace_newest(versioned);
             }
-            self.out.persist();
+            self.persist_key(key);
         }
         let version = versioned.version;
         self.out.send(from, Message::StoreAck { id, version });
@@ -55,7 +49,7 @@ impl StepContext<'_, Register> {
         } else {
             siblings.merge(versioned);
         }
-        self.out.persist();
+        self.persist_key(key);
     }
 
     /// Persists a value locally or, if `intended_for` is set, as a hint for that replica.
@@ -77,8 +71,14 @@ impl StepContext<'_, Register> {
                 versioned,
             }),
         }
-        self.out.persist();
+        self.persist_key(key);
         self.schedule_handoff();
+    }
+
+    /// Persists a change to the values or hints for `key`.
+    fn persist_key(&mut self, key: Key) {
+        self.out.persist();
+        self.out.emit(ProtocolEvent::VersionStored { key });
     }
 
     fn schedule_handoff(&mut self) {
@@ -109,7 +109,7 @@ impl StepContext<'_, Register> {
             (hint.intended_for, hint.key) != (from, key) || hint.versioned.version > version
         };
         self.durable.hints.retain(is_undelivered);
-        self.out.persist();
+        self.persist_key(key);
     }
 
     /// Starts an anti-entropy exchange with the next peer in round-robin order.

@@ -161,7 +161,7 @@ impl StepContext<'_, Zab> {
     /// a longer one.
     pub(super) fn on_new_leader(&mut self, from: NodeId, history: Log) {
         if (history.last_term(), history.end()) > self.last_zxid() {
-            self.durable.log.replace(history, self.out);
+            self.durable.log.replace(from, history, self.out);
             let (log, commit_index) = (&self.durable.log, self.volatile.commit_index);
             if commit_index < log.snapshot().end || commit_index > log.end() {
                 self.volatile.commit_index = log.snapshot().end;

@@ -27,6 +27,7 @@ mod activation;
 mod broadcast;
 mod fields;
 mod inspect;
+mod writes;
 
 use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId, Response};

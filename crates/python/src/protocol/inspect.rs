@@ -10,6 +10,7 @@ use quorate_protocol_api::inspect::{Inspect, MessageReport, NodeReport, VoteCoun
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
+use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
 use quorate_protocol_api::{Protocol, Slot, param, phase, protocol_info};
 
 use super::{Message, PROTOCOL_ID, ScriptedProtocol, SharedProgram, Volatile};
@@ -98,6 +99,12 @@ fn reply_count(
         quorum_size: u8::try_from(quorum).ok()?,
         weighted_voter: None,
     })
+}
+
+impl LocateWrites for ScriptedProtocol {
+    fn write_storage(&self) -> WriteStorage {
+        WriteStorage::Opaque
+    }
 }
 
 impl Inspect for ScriptedProtocol {

@@ -141,10 +141,13 @@ impl Observer<AnyProtocol> for Recorder<'_> {
     fn on_protocol_event(&mut self, node: NodeId, event: ProtocolEvent) {
         self.monitor_events
             .push(MonitorEvent::Protocol(node, event));
-        if let (Some(trace), false) = (
-            &mut self.trace,
-            matches!(event, ProtocolEvent::Stored { .. }),
-        ) {
+        let is_routine = matches!(
+            event,
+            ProtocolEvent::Stored { .. }
+                | ProtocolEvent::VersionAssigned { .. }
+                | ProtocolEvent::VersionStored { .. }
+        );
+        if let (Some(trace), false) = (&mut self.trace, is_routine) {
             trace.push_marker(MarkerEvent::Protocol(node, event));
         }
     }
@@ -158,6 +161,7 @@ impl Observer<AnyProtocol> for Recorder<'_> {
     }
 
     fn on_request(&mut self, id: RequestId, command: Command) {
+        self.monitor_events.push(MonitorEvent::Invoked(id, command));
         let Some(trace) = &mut self.trace else {
             return;
         };
@@ -182,6 +186,8 @@ impl Observer<AnyProtocol> for Recorder<'_> {
     }
 
     fn on_response(&mut self, id: RequestId, response: Response) {
+        self.monitor_events
+            .push(MonitorEvent::Completed(id, response));
         let Some(trace) = &mut self.trace else {
             return;
         };

@@ -13,6 +13,7 @@ mod fault_intervals;
 mod history;
 pub(crate) mod property_status;
 mod received_values;
+mod requests;
 pub mod rules;
 pub mod sequence;
 pub mod spacetime;
@@ -22,6 +23,7 @@ pub(crate) mod timeline;
 pub mod violations;
 mod vote_count;
 
+pub use quorate_check::fate::{Fate, WriteFate};
 use quorate_core::i18n::TextKey;
 use quorate_core::ids::{ClientId, Endpoint, EndpointSet, Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
@@ -39,6 +41,7 @@ pub use quorate_sim::scenario::tree::RunPosition;
 use serde::{Deserialize, Serialize};
 
 use blocktree::Blocktree;
+pub use requests::RequestState;
 
 /// The index of a branch. Branch 0 is the root, which follows the scenario's schedule.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]

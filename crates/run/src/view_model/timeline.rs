@@ -247,6 +247,9 @@ pub(crate) fn timeline_marker(
             _,
             ProtocolEvent::Stored { .. }
             | ProtocolEvent::Compacted { .. }
+            | ProtocolEvent::SnapshotInstalled { .. }
+            | ProtocolEvent::VersionAssigned { .. }
+            | ProtocolEvent::VersionStored { .. }
             | ProtocolEvent::Truncated { .. }
             | ProtocolEvent::Reverted { .. }
             | ProtocolEvent::VotersCommitted { .. },

@@ -4,6 +4,7 @@ mod asymmetric_partitions;
 mod availability_status;
 mod branches;
 mod catalog;
+mod claims;
 mod fuzz;
 mod golden_links;
 mod golden_traces;

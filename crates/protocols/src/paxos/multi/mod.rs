@@ -20,6 +20,7 @@ mod fields;
 mod inspect;
 mod phase1;
 mod phase2;
+mod writes;
 
 use std::collections::BTreeMap;
 
@@ -239,7 +240,9 @@ impl StepContext<'_, MultiPaxos> {
                 applied_end,
             } => self.on_heartbeat(from, ballot, applied_end),
             Message::CatchUp { from_slot } => self.on_catch_up(from, from_slot),
-            Message::Decided { snapshot, entries } => self.learn(snapshot.as_deref(), &entries),
+            Message::Decided { snapshot, entries } => {
+                self.learn(from, snapshot.as_deref(), &entries)
+            }
         }
     }
 }

@@ -102,7 +102,7 @@ impl StepContext<'_, MultiPaxos> {
                 reported.insert(slot, value);
             }
         }
-        self.learn(snapshot, entries);
+        self.learn(from, snapshot, entries);
         self.maybe_become_leader();
     }
 

@@ -271,11 +271,17 @@ impl StepContext<'_, MultiPaxos> {
     }
 
     /// Stores decisions reported by another node. Decisions are valid regardless of the ballot.
-    pub(super) fn learn(&mut self, snapshot: Option<&Snapshot>, entries: &[(Slot, Entry<Ballot>)]) {
+    pub(super) fn learn(
+        &mut self,
+        from: NodeId,
+        snapshot: Option<&Snapshot>,
+        entries: &[(Slot, Entry<Ballot>)],
+    ) {
         if snapshot.is_some_and(|snapshot| self.durable.log.install_snapshot(snapshot)) {
             self.out.persist();
             let below = self.durable.log.first_slot();
-            self.out.emit(ProtocolEvent::Compacted { below });
+            self.out
+                .emit(ProtocolEvent::SnapshotInstalled { from, below });
         }
         for &(slot, entry) in entries.iter().filter(|(_, entry)| entry.decided) {
             if self.durable.log.is_open(slot) {

@@ -15,6 +15,7 @@ mod fields;
 mod inspect;
 mod phase1;
 mod phase2;
+mod writes;
 
 use std::collections::BTreeMap;
 

@@ -24,6 +24,7 @@ mod give_up;
 mod inspect;
 mod steps;
 mod vote_log;
+mod writes;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Command, Key, LogCommand, RequestId};

@@ -395,24 +395,25 @@ impl StepContext<'_, BallotlessVote> {
     }
 
     pub(super) fn on_sync_request(&mut self, from: NodeId, decisions: &DecisionSet) {
-        self.learn(decisions);
+        self.learn(from, decisions);
         let decisions = Box::new(self.durable.decisions());
         self.out.send(from, Message::SyncResponse(decisions));
     }
 
     pub(super) fn on_sync_response(&mut self, from: NodeId, decisions: &DecisionSet) {
-        self.learn(decisions);
+        self.learn(from, decisions);
         if from == self.successor_of(self.me) && *decisions == self.durable.decisions() {
             self.volatile.successor_in_sync = true;
             self.out.cancel_timer(Timer::Sync);
         }
     }
 
-    fn learn(&mut self, decisions: &DecisionSet) {
+    fn learn(&mut self, from: NodeId, decisions: &DecisionSet) {
         if self.durable.merge_compacted(decisions) {
             let below = self.durable.first_slot();
             self.out.persist();
-            self.out.emit(ProtocolEvent::Compacted { below });
+            self.out
+                .emit(ProtocolEvent::SnapshotInstalled { from, below });
             self.volatile.tallies.retain(|tally| tally.slot >= below);
             if self
                 .volatile

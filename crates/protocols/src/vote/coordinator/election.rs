@@ -125,7 +125,7 @@ impl StepContext<'_, CoordinatorVote> {
             return;
         }
         reported.extend(entries.iter().filter(|(_, entry)| !entry.decided));
-        self.learn(snapshot, entries);
+        self.learn(from, snapshot, entries);
         self.maybe_become_coordinator();
     }
 

@@ -22,6 +22,7 @@ mod election;
 pub(super) mod fields;
 mod inspect;
 mod normal;
+mod writes;
 
 use quorate_core::ids::{ClientId, NodeId, NodeSet};
 use quorate_core::op::{Key, LogCommand};
@@ -236,7 +237,9 @@ impl StepContext<'_, CoordinatorVote> {
             Message::Commit { term, slot } => self.on_commit(from, term, slot),
             Message::Heartbeat { term, applied_end } => self.on_heartbeat(from, term, applied_end),
             Message::CatchUp { from_slot } => self.on_catch_up(from, from_slot),
-            Message::Decided { snapshot, entries } => self.learn(snapshot.as_deref(), &entries),
+            Message::Decided { snapshot, entries } => {
+                self.learn(from, snapshot.as_deref(), &entries)
+            }
             Message::RequestVote { term, from_slot } => {
                 self.on_request_vote(from, term, from_slot);
             }

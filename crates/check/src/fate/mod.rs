@@ -1,0 +1,222 @@
+//! Tracks what became of each write, independently of what its client was told.
+//!
+//! While a simulation runs, the tracker only collects facts from the protocol's events: who stores
+//! a write, who decided it, and what the client heard. `slots` does so for logs and `versions` for
+//! registers. A [`Fate`] is judged on demand, from those facts and the state of the world, so an
+//! ordinary step never searches nodes or messages for a write.
+
+mod placement;
+mod slots;
+mod verdict;
+mod versions;
+mod write_list;
+
+use quorate_core::ids::{Micros, NodeId, NodeSet};
+use quorate_core::op::{Command, LogCommand, RequestId, Response};
+use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
+use quorate_protocol_api::{PropertyId, Protocol};
+use quorate_sim::scenario::Scenario;
+use quorate_sim::world::World;
+use serde::Serialize;
+use smallvec::SmallVec;
+
+use self::placement::Placement;
+use self::slots::LatestLeader;
+use self::versions::VersionState;
+use self::write_list::WriteList;
+use crate::monitor::{Monitor, MonitorEvent};
+
+/// What became of a write.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Fate {
+    /// It is not committed, but can still take effect.
+    Pending,
+    /// It is committed by the protocol's own rule. A later write to the key does not change this.
+    Committed,
+    /// It was never acknowledged, and can no longer take effect.
+    Discarded,
+    /// It was acknowledged, and then destroyed.
+    Lost,
+}
+
+/// A write's [`Fate`] and the circumstances.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct WriteFate {
+    pub fate: Fate,
+    /// When a pending write was issued, or a committed one was committed. Otherwise, the last time
+    /// that the write lost a copy or its slot, or that its client was answered.
+    pub since: Micros,
+    /// The number of events simulated by `since`.
+    pub since_step: u64,
+    /// The nodes, running or not, whose stored copy of the write still counts. Empty if the write
+    /// is discarded or lost.
+    pub holders: NodeSet,
+    /// The largest set of nodes that stored the write at the same time.
+    pub peak_holders: NodeSet,
+    /// The command that took the slot of a discarded or lost write, or won its key in a register.
+    pub replaced_by: Option<Command>,
+}
+
+/// A position in a simulation.
+#[derive(Clone, Copy, Debug)]
+struct Moment {
+    at: Micros,
+    step: u64,
+}
+
+impl Moment {
+    fn now<P: Protocol>(world: &World<P>) -> Moment {
+        Moment {
+            at: world.now(),
+            step: world.steps(),
+        }
+    }
+}
+
+/// The facts about one write.
+#[derive(Clone, Debug)]
+struct TrackedWrite {
+    id: RequestId,
+    command: Command,
+    invoked: Moment,
+    /// The step in which the client stopped waiting, and what it concluded.
+    answer: Option<(u64, Response)>,
+    /// When the write was first committed, even if it has been destroyed since.
+    committed: Option<Moment>,
+    /// When the write last lost a copy or its slot, or its client was answered.
+    changed: Moment,
+    peak_holders: NodeSet,
+    replaced_by: Option<Command>,
+    /// The slots in which nodes have stored the write. A retry can add a second one.
+    placements: SmallVec<[Placement; 1]>,
+    /// Present once the write has a version, in a protocol without slots.
+    version: Option<VersionState>,
+}
+
+impl TrackedWrite {
+    fn log_command(&self) -> LogCommand {
+        LogCommand {
+            request: Some(self.id),
+            command: self.command,
+        }
+    }
+
+    fn response(&self) -> Option<Response> {
+        self.answer.map(|(_, response)| response)
+    }
+
+    fn is_acknowledged(&self) -> bool {
+        matches!(
+            self.response(),
+            Some(Response::Done { .. } | Response::Swapped { .. })
+        )
+    }
+
+    fn record_holders(&mut self, holders: NodeSet) {
+        if holders.len() > self.peak_holders.len() {
+            self.peak_holders = holders;
+        }
+    }
+}
+
+/// The facts about the most recent writes of one simulation. It is cloned with every snapshot.
+#[derive(Clone, Debug)]
+pub struct FateTracker {
+    storage: WriteStorage,
+    writes: WriteList,
+    /// A decided slot cannot be decided again: the protocol guarantees agreement, and no rule is
+    /// disabled or has been seen to fail.
+    are_decisions_final: bool,
+    /// Present if the protocol has a leader's log.
+    leader: Option<LatestLeader>,
+    /// The indices of the writes whose versions a read may still return.
+    contenders: Vec<usize>,
+}
+
+impl FateTracker {
+    pub fn new<P: LocateWrites>(protocol: &P, scenario: &Scenario) -> FateTracker {
+        let guarantees_agreement = protocol
+            .properties()
+            .contains(&PropertyId::Agreement.guaranteed());
+        FateTracker {
+            storage: protocol.write_storage(),
+            writes: WriteList::default(),
+            are_decisions_final: guarantees_agreement && scenario.disabled_rules.is_empty(),
+            leader: None,
+            contenders: Vec::new(),
+        }
+    }
+
+    /// Processes the events of the simulation step that produced `world`. `monitor` must have
+    /// observed them already.
+    pub fn observe<P: LocateWrites>(
+        &mut self,
+        world: &World<P>,
+        monitor: &Monitor,
+        events: &[MonitorEvent],
+    ) {
+        match self.storage {
+            WriteStorage::Log | WriteStorage::Slots => self.observe_slots(world, monitor, events),
+            WriteStorage::Versions { .. } => self.observe_versions(world, events),
+            WriteStorage::Opaque => return,
+        }
+        let now = Moment::now(world);
+        for event in events {
+            match *event {
+                MonitorEvent::Invoked(id, command) => self.on_invoked(id, command, now),
+                MonitorEvent::Completed(id, response) => self.on_completed(id, response, now),
+                _ => {}
+            }
+        }
+        self.are_decisions_final &= monitor.violation(PropertyId::Agreement).is_none()
+            && monitor.violation(PropertyId::DecisionDurability).is_none();
+    }
+
+    /// Returns the fate of a write in `world`, the state that was observed last. Returns `None` for
+    /// a read, for a write that is too old, and if the protocol's storage is opaque.
+    pub fn fate<P: LocateWrites>(&self, world: &World<P>, id: RequestId) -> Option<WriteFate> {
+        Some(self.judge(world, self.writes.find(id)?))
+    }
+
+    /// Returns the write that was lost most recently, among those that are lost in `world`.
+    pub fn last_lost<P: LocateWrites>(&self, world: &World<P>) -> Option<RequestId> {
+        let indices = self.writes.indices();
+        let acknowledged = indices.filter(|&index| self.writes[index].is_acknowledged());
+        let lost = acknowledged.filter(|&index| self.judge(world, index).fate == Fate::Lost);
+        let last = lost.max_by_key(|&index| self.writes[index].changed.step)?;
+        Some(self.writes[last].id)
+    }
+
+    fn on_invoked(&mut self, id: RequestId, command: Command, now: Moment) {
+        if !command.is_write() {
+            return;
+        }
+        self.writes.push(TrackedWrite {
+            id,
+            command,
+            invoked: now,
+            answer: None,
+            committed: None,
+            changed: now,
+            peak_holders: NodeSet::EMPTY,
+            replaced_by: None,
+            placements: SmallVec::new(),
+            version: None,
+        });
+        let oldest = self.writes.indices().start;
+        self.contenders.retain(|&index| index >= oldest);
+    }
+
+    fn on_completed(&mut self, id: RequestId, response: Response, now: Moment) {
+        if let Some(index) = self.writes.find(id) {
+            let write = &mut self.writes[index];
+            write.answer = Some((now.step, response));
+            write.changed = now;
+        }
+    }
+}
+
+fn all_nodes<P: Protocol>(world: &World<P>) -> impl Iterator<Item = NodeId> + use<P> {
+    (0..world.protocol.size()).map(NodeId)
+}

@@ -1,0 +1,186 @@
+//! Judges a write's fate from the tracked facts and the state of the world.
+
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::op::{Command, LogCommand, Response};
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::writes::{LocateWrites, WriteForm};
+use quorate_protocol_api::{MessageBody, SlotContent};
+use quorate_sim::world::World;
+
+use super::placement::Placement;
+use super::versions::{Standing, VersionState};
+use super::{Fate, FateTracker, TrackedWrite, WriteFate, all_nodes};
+use crate::monitor::durable_content;
+
+/// What the stored copies of a write amount to.
+enum Copies {
+    /// These nodes store the write, and it is committed.
+    Committed(NodeSet),
+    /// These nodes store the write, and could get it committed.
+    Viable(NodeSet),
+    /// No stored copy is of any use.
+    Gone {
+        /// Whether a copy that is on its way to a node could be.
+        is_restorable: bool,
+    },
+}
+
+impl FateTracker {
+    pub(super) fn judge<P: LocateWrites>(&self, world: &World<P>, index: usize) -> WriteFate {
+        let write = &self.writes[index];
+        let copies = match write.version {
+            Some(state) => self.version_copies(world, index, state),
+            None => self.slot_copies(world, write),
+        };
+        // An append that would overflow its key is decided, and then refused.
+        let is_refused = write.response() == Some(Response::Failed)
+            && matches!(write.command, Command::Append { .. });
+        let (fate, holders) = match copies {
+            _ if is_refused => (Fate::Discarded, NodeSet::EMPTY),
+            Copies::Committed(holders) => (Fate::Committed, holders),
+            Copies::Viable(holders) => (Fate::Pending, holders),
+            Copies::Gone { is_restorable } => (
+                fate_without_copies(world, write, is_restorable),
+                NodeSet::EMPTY,
+            ),
+        };
+        let (since, replaced_by) = match fate {
+            Fate::Pending => (write.invoked, None),
+            Fate::Committed => (write.committed.unwrap_or(write.changed), None),
+            Fate::Discarded | Fate::Lost => (write.changed, write.replaced_by),
+        };
+        WriteFate {
+            fate,
+            since: since.at,
+            since_step: since.step,
+            holders,
+            peak_holders: write.peak_holders,
+            replaced_by,
+        }
+    }
+
+    fn slot_copies<P: LocateWrites>(&self, world: &World<P>, write: &TrackedWrite) -> Copies {
+        let (protocol, value) = (&world.protocol, write.log_command());
+        let is_usable = |placement: &&Placement| {
+            let is_beaten = placement.is_passed_over && self.are_decisions_final;
+            !placement.is_superseded
+                && !placement.is_stranded
+                && (placement.is_decided || !is_beaten)
+        };
+        let usable = || write.placements.iter().filter(is_usable);
+        let is_recoverable =
+            |slot, holders: NodeSet| !holders.is_empty() && protocol.can_recover(slot, holders);
+
+        let decided = || usable().filter(|placement| placement.is_decided);
+        let surviving = decided().filter(|placement| {
+            !placement.deciders.is_empty() || is_recoverable(placement.slot, placement.holders)
+        });
+        let holders = surviving.map(|placement| placement.holders);
+        if let Some(holders) = holders.reduce(NodeSet::union) {
+            return Copies::Committed(holders);
+        }
+        if decided().next().is_some() && is_found_as(world, value, WriteForm::Entry) {
+            return Copies::Committed(NodeSet::EMPTY);
+        }
+
+        // Compaction drops undecided values without reporting them.
+        let holders_of = |placement: &Placement| -> NodeSet {
+            let stores_write = |node: &NodeId| {
+                durable_content(world, *node, placement.slot) == SlotContent::Value(value)
+            };
+            placement.holders.iter().filter(stores_write).collect()
+        };
+        let is_viable =
+            usable().any(|placement| is_recoverable(placement.slot, holders_of(placement)));
+        let holders = usable().map(holders_of).reduce(NodeSet::union);
+        match holders {
+            Some(holders) if is_viable || !holders.is_empty() && is_underway(world, value) => {
+                Copies::Viable(holders)
+            }
+            _ => Copies::Gone {
+                is_restorable: holders.is_some() || write.placements.is_empty(),
+            },
+        }
+    }
+
+    fn version_copies<P: LocateWrites>(
+        &self,
+        world: &World<P>,
+        index: usize,
+        state: VersionState,
+    ) -> Copies {
+        let write = &self.writes[index];
+        let value = write.log_command();
+        // A write quorum may store the write before its coordinator knows. That commits it only
+        // once the coordinator is gone, since until then the acknowledgments decide.
+        let is_committed = state.is_confirmed
+            || write.committed.is_some() && !is_found_as(world, value, WriteForm::Request);
+        let is_restorable = || {
+            state.holders.is_empty()
+                && self.contenders.contains(&index)
+                && is_found_as(world, value, WriteForm::Entry)
+        };
+        match (state.standing, is_committed) {
+            (Standing::Readable, true) => Copies::Committed(state.holders),
+            (Standing::Readable, false) => Copies::Viable(state.holders),
+            (Standing::Overwritten, true) => Copies::Committed(NodeSet::EMPTY),
+            (_, true) if is_restorable() => Copies::Committed(NodeSet::EMPTY),
+            _ => Copies::Gone {
+                is_restorable: is_restorable(),
+            },
+        }
+    }
+}
+
+/// Returns the fate of a write of which no node stores a useful copy.
+fn fate_without_copies<P: LocateWrites>(
+    world: &World<P>,
+    write: &TrackedWrite,
+    is_restorable: bool,
+) -> Fate {
+    // A node that proposes such a write again does not undo its loss until it has stored it.
+    if write.is_acknowledged() && write.committed.is_some() {
+        return Fate::Lost;
+    }
+    let value = write.log_command();
+    let is_rejected = write.response() == Some(Response::Failed)
+        && world.protocol.capabilities().rejection_is_final;
+    let can_be_proposed =
+        world.may_deliver_request(write.id) || is_found_as(world, value, WriteForm::Request);
+    let can_be_restored = is_restorable && is_found_as(world, value, WriteForm::Entry);
+    if !is_rejected && (can_be_proposed || can_be_restored) {
+        Fate::Pending
+    } else if write.is_acknowledged() {
+        Fate::Lost
+    } else {
+        Fate::Discarded
+    }
+}
+
+/// Returns whether a node's memory or a message in flight has the write in any form.
+pub(super) fn is_underway<P: LocateWrites>(world: &World<P>, write: LogCommand) -> bool {
+    forms(world, write).next().is_some()
+}
+
+fn is_found_as<P: LocateWrites>(world: &World<P>, write: LogCommand, form: WriteForm) -> bool {
+    forms(world, write).any(|found| found == form)
+}
+
+/// Returns the forms in which nodes that have not crashed, and messages between nodes, have a write.
+fn forms<P: LocateWrites>(world: &World<P>, write: LogCommand) -> impl Iterator<Item = WriteForm> {
+    let protocol = &*world.protocol;
+    let nodes = all_nodes(world).zip(&world.nodes);
+    let alive = nodes.filter(|(_, node)| node.status != NodeStatus::Down);
+    let in_nodes = alive.flat_map(move |(id, node)| {
+        let twins = (0..node.twin_count()).map(|index| node.twin(index));
+        twins
+            .filter_map(move |twin| protocol.find_in_node(id, &twin.durable, &twin.volatile, write))
+    });
+    let in_messages = world
+        .in_flight()
+        .filter_map(move |message| match &message.body {
+            MessageBody::Protocol(message) => protocol.find_in_message(message, write),
+            MessageBody::Request { .. } | MessageBody::Response { .. } => None,
+        });
+    in_nodes.chain(in_messages)
+}

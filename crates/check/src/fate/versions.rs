@@ -1,0 +1,184 @@
+//! Follows writes in a register, where each replica keeps the highest version of a key.
+//!
+//! A write that loses to a concurrent or a later one was simply overwritten. It is destroyed if it
+//! loses to an *earlier* one, which had been committed and had ended before it was issued.
+
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::op::{Command, Key, RequestId};
+use quorate_protocol_api::ProtocolEvent;
+use quorate_protocol_api::writes::{LocateWrites, WriteStorage, WriteVersion};
+use quorate_sim::world::World;
+
+use super::verdict::is_underway;
+use super::{FateTracker, Moment, all_nodes};
+use crate::monitor::MonitorEvent;
+
+/// A write's version and its copies.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct VersionState {
+    version: WriteVersion,
+    pub holders: NodeSet,
+    pub standing: Standing,
+    /// The coordinator has received its acknowledgments.
+    pub is_confirmed: bool,
+}
+
+/// How a version compares with what the replicas store.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(super) enum Standing {
+    /// No node has stored it or anything that beats it.
+    Unstored,
+    /// Some read quorum would return it.
+    Readable,
+    /// It has lost to a concurrent or a later write.
+    Overwritten,
+    /// It has lost to an earlier write, or its copies were erased.
+    Destroyed,
+}
+
+impl FateTracker {
+    pub(super) fn observe_versions<P: LocateWrites>(
+        &mut self,
+        world: &World<P>,
+        events: &[MonitorEvent],
+    ) {
+        for event in events {
+            match *event {
+                MonitorEvent::Protocol(_, ProtocolEvent::VersionAssigned { request, version }) => {
+                    self.on_version_assigned(world, request, version);
+                }
+                MonitorEvent::Protocol(_, ProtocolEvent::VersionStored { key }) => {
+                    self.review_key(world, key);
+                }
+                MonitorEvent::Protocol(node, ProtocolEvent::WriteCommitted { command }) => {
+                    self.on_confirmed(node, command, Moment::now(world));
+                }
+                MonitorEvent::DiskLost(_) => {
+                    (0..Key::COUNT).for_each(|key| self.review_key(world, Key(key)));
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn on_version_assigned<P: LocateWrites>(
+        &mut self,
+        world: &World<P>,
+        request: RequestId,
+        version: WriteVersion,
+    ) {
+        let Some(index) = self.writes.find(request) else {
+            return;
+        };
+        let write = &mut self.writes[index];
+        write.version = Some(VersionState {
+            version,
+            holders: NodeSet::EMPTY,
+            standing: Standing::Unstored,
+            is_confirmed: false,
+        });
+        let key = write.command.key();
+        if !self.contenders.contains(&index) {
+            self.contenders.push(index);
+        }
+        self.review_key(world, key.expect("a write has a key"));
+    }
+
+    fn on_confirmed(&mut self, coordinator: NodeId, command: Command, now: Moment) {
+        let confirmed = self.writes.indices().rfind(|&index| {
+            let write = &self.writes[index];
+            let is_awaited =
+                |state: VersionState| state.version.node == coordinator && !state.is_confirmed;
+            write.command == command && write.version.is_some_and(is_awaited)
+        });
+        if let Some(write) = confirmed.map(|index| &mut self.writes[index])
+            && let Some(state) = &mut write.version
+        {
+            state.is_confirmed = true;
+            write.committed = Some(now);
+        }
+    }
+
+    /// Reviews the contenders for `key`, and drops those that no read can ever return.
+    fn review_key<P: LocateWrites>(&mut self, world: &World<P>, key: Key) {
+        let mut contenders = std::mem::take(&mut self.contenders);
+        contenders.retain(|&index| {
+            self.writes[index].command.key() != Some(key) || self.review(world, key, index)
+        });
+        self.contenders = contenders;
+    }
+
+    /// Updates a write's holders and standing. Returns whether a read may yet return it.
+    fn review<P: LocateWrites>(&mut self, world: &World<P>, key: Key, index: usize) -> bool {
+        let (
+            Some(mut state),
+            WriteStorage::Versions {
+                read_quorum,
+                write_quorum,
+            },
+        ) = (self.writes[index].version, self.storage)
+        else {
+            unreachable!("only writes with versions contend")
+        };
+        let (mut holders, mut not_newer, mut highest) = (NodeSet::EMPTY, 0, None);
+        for node in all_nodes(world) {
+            let durable = &world.nodes[node.index()].durable;
+            let stored = world.protocol.stored_version(durable, key);
+            let is_holder = stored == Some(state.version);
+            if is_holder {
+                holders.insert(node);
+            }
+            if is_holder || stored < Some(state.version) && world.protocol.is_replica(node, key) {
+                not_newer += 1;
+            }
+            highest = highest.max(stored);
+        }
+        let is_hidden = not_newer < read_quorum;
+        let standing = match state.standing {
+            _ if !holders.is_empty() && !is_hidden => Standing::Readable,
+            Standing::Unstored if highest < Some(state.version) => Standing::Unstored,
+            Standing::Unstored | Standing::Readable => self.defeat(key, index, highest),
+            standing => standing,
+        };
+        let now = Moment::now(world);
+        if (holders, standing) != (state.holders, state.standing) {
+            let write = &mut self.writes[index];
+            if standing != state.standing {
+                write.changed = now;
+            }
+            if holders.len() >= write_quorum {
+                write.committed.get_or_insert(now);
+            }
+            write.record_holders(holders);
+            (state.holders, state.standing) = (holders, standing);
+            write.version = Some(state);
+        }
+        !holders.is_empty() || !is_hidden && is_underway(world, self.writes[index].log_command())
+    }
+
+    /// Returns the standing of a write that no read returns, given the highest stored version, and
+    /// records the winner.
+    fn defeat(&mut self, key: Key, index: usize, highest: Option<WriteVersion>) -> Standing {
+        let version_of = |index: usize| self.writes[index].version.map(|state| state.version);
+        let is_winner = |&other: &usize| {
+            version_of(other) == highest && self.writes[other].command.key() == Some(key)
+        };
+        let winner = highest.and_then(|_| self.writes.indices().rfind(is_winner));
+        let is_outranked = highest > version_of(index);
+        let is_overwritten = winner.is_some_and(|winner| {
+            let (invoked, other) = (self.writes[index].invoked.step, &self.writes[winner]);
+            let is_earlier = other.committed.is_some_and(|at| at.step <= invoked)
+                && other.answer.is_some_and(|(step, _)| step <= invoked);
+            !is_earlier && (is_outranked || winner > index)
+        });
+        if let Some(WriteVersion { value, .. }) = highest.filter(|_| is_outranked || is_overwritten)
+        {
+            self.writes[index].replaced_by = Some(Command::Write { key, value });
+        }
+        if is_overwritten {
+            Standing::Overwritten
+        } else {
+            Standing::Destroyed
+        }
+    }
+}

@@ -1,0 +1,87 @@
+//! What a protocol reports so that a run can tell what became of each write.
+//!
+//! [`ProtocolEvent`](crate::ProtocolEvent)s say what nodes store and decide. [`LocateWrites`] names
+//! the other places from which a write could still take effect: a node's memory and the messages in
+//! flight.
+
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::op::{Key, LogCommand};
+
+use crate::{Protocol, Slot};
+
+/// A protocol that can tell where a client's write is.
+pub trait LocateWrites: Protocol {
+    /// Returns how nodes store writes.
+    fn write_storage(&self) -> WriteStorage;
+
+    /// Returns whether a decided request has no effect if an earlier slot holds a later request of
+    /// the same client.
+    fn skips_superseded_requests(&self) -> bool {
+        false
+    }
+
+    /// Returns the form in which a running node has `write`, not counting the slots and versions
+    /// that it stores.
+    fn find_in_node(
+        &self,
+        _me: NodeId,
+        _durable: &Self::Durable,
+        _volatile: &Self::Volatile,
+        _write: LogCommand,
+    ) -> Option<WriteForm> {
+        None
+    }
+
+    /// Returns the form in which `message` carries `write`, if that could make it take effect.
+    fn find_in_message(&self, _message: &Self::Message, _write: LogCommand) -> Option<WriteForm> {
+        None
+    }
+
+    /// Returns whether a value that `holders` store in `slot` can be decided after its proposer has
+    /// forgotten it. `holders` is not empty.
+    fn can_recover(&self, _slot: Slot, _holders: NodeSet) -> bool {
+        true
+    }
+
+    /// With [`WriteStorage::Versions`], returns the version of `key` that the node reports to a
+    /// read.
+    fn stored_version(&self, _durable: &Self::Durable, _key: Key) -> Option<WriteVersion> {
+        None
+    }
+}
+
+/// How a protocol's nodes store writes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum WriteStorage {
+    /// In a log that followers copy from a leader. A new leader never adopts an entry that it lacks.
+    Log,
+    /// In slots that are decided one by one.
+    Slots,
+    /// As one value per key, of which the highest version wins.
+    Versions {
+        /// The number of a key's replicas that every read consults.
+        read_quorum: u8,
+        /// The number of nodes that must store a write.
+        write_quorum: u8,
+    },
+    /// In the variables of a user-written program.
+    Opaque,
+}
+
+/// The form in which a node or a message has a write.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum WriteForm {
+    /// As a request that can still be given a new slot or version.
+    Request,
+    /// As a copy of what was proposed for one slot or version.
+    Entry,
+}
+
+/// A value of a key together with its version. The greater one wins.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub struct WriteVersion {
+    pub timestamp: u64,
+    /// The coordinator of the write.
+    pub node: NodeId,
+    pub value: u32,
+}

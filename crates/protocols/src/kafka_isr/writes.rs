@@ -1,0 +1,24 @@
+//! Where a write can be in a Kafka partition, apart from the logs.
+
+use quorate_core::op::LogCommand;
+use quorate_protocol_api::writes::{LocateWrites, WriteForm, WriteStorage};
+
+use super::{KafkaIsr, Message};
+use crate::common::log::find_write;
+
+impl LocateWrites for KafkaIsr {
+    fn write_storage(&self) -> WriteStorage {
+        WriteStorage::Log
+    }
+
+    fn skips_superseded_requests(&self) -> bool {
+        self.sessions
+    }
+
+    fn find_in_message(&self, message: &Message, write: LogCommand) -> Option<WriteForm> {
+        match message {
+            Message::FetchResponse { entries, .. } => find_write(entries, write),
+            _ => None,
+        }
+    }
+}

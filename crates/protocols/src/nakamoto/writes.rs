@@ -1,0 +1,51 @@
+//! Where a payment can be, apart from the nodes' chains.
+
+use quorate_core::ids::NodeId;
+use quorate_core::op::LogCommand;
+use quorate_protocol_api::writes::{LocateWrites, WriteForm, WriteStorage};
+
+use super::{Durable, MAX_MEMPOOL, Message, Nakamoto, Payment, Volatile};
+
+impl LocateWrites for Nakamoto {
+    fn write_storage(&self) -> WriteStorage {
+        WriteStorage::Slots
+    }
+
+    fn find_in_node(
+        &self,
+        _: NodeId,
+        durable: &Durable,
+        volatile: &Volatile,
+        write: LogCommand,
+    ) -> Option<WriteForm> {
+        let id = write.request?;
+        let fork = volatile.private_fork.as_ref();
+        let is_mined_privately = fork.is_some_and(|fork| fork.tip.height_of(id).is_some());
+        let pooled = |id| volatile.mempool.iter().find(|payment| payment.id == id);
+        let is_minable = pooled(id).is_some_and(|payment| {
+            // A payment is void if it, or a pooled payment that it builds on, is.
+            let lineage = std::iter::successors(Some(payment), |payment| pooled(payment.spends?));
+            let mut lineage = lineage.take(MAX_MEMPOOL);
+            self.skip_validation || !lineage.any(|payment| is_coin_taken(durable, payment))
+        });
+        (is_minable || is_mined_privately).then_some(WriteForm::Request)
+    }
+
+    fn find_in_message(&self, message: &Message, write: LogCommand) -> Option<WriteForm> {
+        let id = write.request?;
+        match message {
+            Message::Payment(payment) if payment.id == id => Some(WriteForm::Request),
+            Message::Chain(tip) => tip.height_of(id).map(|_| WriteForm::Entry),
+            _ => None,
+        }
+    }
+}
+
+/// Returns whether another payment that the node has confirmed spends the same coin as `payment`.
+fn is_coin_taken(durable: &Durable, payment: &Payment) -> bool {
+    let blocks = durable.tip.ancestors();
+    let confirmed = blocks.filter(|block| block.height <= durable.confirmed_height);
+    confirmed.filter_map(|block| block.payment).any(|other| {
+        other.id != payment.id && (other.key, other.spends) == (payment.key, payment.spends)
+    })
+}

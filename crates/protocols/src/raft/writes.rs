@@ -1,0 +1,24 @@
+//! Where a write can be in Raft, apart from the logs.
+
+use quorate_core::op::LogCommand;
+use quorate_protocol_api::writes::{LocateWrites, WriteForm, WriteStorage};
+
+use super::{Message, Raft};
+use crate::common::log::find_write;
+
+impl LocateWrites for Raft {
+    fn write_storage(&self) -> WriteStorage {
+        WriteStorage::Log
+    }
+
+    fn skips_superseded_requests(&self) -> bool {
+        self.0.sessions
+    }
+
+    fn find_in_message(&self, message: &Message, write: LogCommand) -> Option<WriteForm> {
+        match message {
+            Message::AppendEntries { entries, .. } => find_write(entries, write),
+            _ => None,
+        }
+    }
+}

@@ -1,0 +1,47 @@
+//! Where a write can be in all-to-all and leaderless voting, apart from the votes.
+
+use quorate_core::ids::{NodeId, NodeSet};
+use quorate_core::op::LogCommand;
+use quorate_protocol_api::writes::{LocateWrites, WriteForm, WriteStorage};
+use quorate_protocol_api::{Protocol, Slot};
+
+use super::{BallotlessVote, Durable, Message, Volatile};
+
+impl LocateWrites for BallotlessVote {
+    fn write_storage(&self) -> WriteStorage {
+        WriteStorage::Slots
+    }
+
+    fn find_in_node(
+        &self,
+        _: NodeId,
+        _: &Durable,
+        volatile: &Volatile,
+        write: LogCommand,
+    ) -> Option<WriteForm> {
+        let mut proposals = volatile.proposals.iter();
+        let is_proposed = proposals.any(|proposal| proposal.log_command == write);
+        is_proposed.then_some(WriteForm::Request)
+    }
+
+    fn find_in_message(&self, message: &Message, write: LogCommand) -> Option<WriteForm> {
+        let is_carried = match message {
+            // In leaderless mode, only the proposer counts votes.
+            Message::Propose { log_command, .. } | Message::Vote { log_command, .. } => {
+                self.broadcasts_votes() && *log_command == write
+            }
+            Message::Decided { log_command, .. } => *log_command == write,
+            Message::SyncRequest(decisions) | Message::SyncResponse(decisions) => {
+                decisions.decided.iter().any(|(_, value)| *value == write)
+            }
+            _ => false,
+        };
+        is_carried.then_some(WriteForm::Entry)
+    }
+
+    /// No node takes over another's proposal. In all-to-all mode, however, a node that proposes for
+    /// the same slot is told the existing votes, and counts them.
+    fn can_recover(&self, _: Slot, holders: NodeSet) -> bool {
+        self.broadcasts_votes() && self.can_serve(holders)
+    }
+}

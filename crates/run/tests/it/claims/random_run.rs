@@ -1,0 +1,168 @@
+//! Random runs of the built-in protocols, with faults and requests.
+
+use quorate_core::ids::{ClientId, Micros, NodeId, NodeSet};
+use quorate_core::op::Command;
+use quorate_protocol_api::Protocol;
+use quorate_protocol_api::host::NodeStatus;
+use quorate_protocol_api::writes::{LocateWrites, WriteStorage};
+use quorate_run::{PROTOCOLS, Run, build_protocol, catalog};
+use quorate_sim::action::Action;
+use quorate_sim::rng::{KeyedRng, RngPurpose};
+use quorate_sim::scenario::Scenario;
+use quorate_test_support::{millis, open_scenario, par_map};
+
+const CLIENT_COUNT: u8 = 3;
+
+/// Returns the ids of the protocols whose writes have a fate.
+pub fn built_in_protocols() -> Vec<&'static str> {
+    let has_fates = |id: &&str| {
+        let protocol = build_protocol(&catalog::default_for_protocol(id));
+        protocol.expect("the defaults are valid").write_storage() != WriteStorage::Opaque
+    };
+    let ids = PROTOCOLS.iter().map(|protocol| protocol.id);
+    ids.filter(has_fates).collect()
+}
+
+/// Calls `check` for each protocol and seed, and returns the results. Panics with all the errors,
+/// if there are any.
+pub fn check_all<T: Send>(
+    seeds: std::ops::Range<u64>,
+    check: impl Fn(&str, u64) -> Result<T, String> + Send + Sync,
+) -> Vec<T> {
+    let protocols = built_in_protocols().into_iter();
+    let cases = protocols.flat_map(|protocol| seeds.clone().map(move |seed| (protocol, seed)));
+    let results = par_map(cases, |(protocol, seed)| {
+        check(protocol, seed).map_err(|error| format!("{protocol}, seed {seed}: {error}"))
+    });
+    let errors = results.iter().filter_map(|result| result.as_ref().err());
+    let errors: Vec<&str> = errors.map(String::as_str).collect();
+    assert!(errors.is_empty(), "{}", errors.join("\n"));
+    results.into_iter().flatten().collect()
+}
+
+/// A run and the source of its random actions.
+pub struct RandomRun {
+    pub run: Run,
+    pub rng: KeyedRng,
+    /// Whether faults may erase a disk.
+    pub loses_disks: bool,
+}
+
+impl RandomRun {
+    pub fn new(mut scenario: Scenario) -> RandomRun {
+        scenario.clients.count = CLIENT_COUNT;
+        RandomRun {
+            run: open_scenario(&scenario),
+            rng: KeyedRng::new(scenario.seed, RngPurpose::Command, 7, 0),
+            loses_disks: false,
+        }
+    }
+
+    pub fn random_node(&mut self) -> NodeId {
+        let last = all_nodes(&self.run).len() - 1;
+        NodeId(self.rng.between(0, last.into()) as u8)
+    }
+
+    /// Waits long enough for either a message or an election.
+    pub fn wait_randomly(&mut self) {
+        let longest = [60, 300, 2_500][self.rng.between(0, 2) as usize];
+        wait(&mut self.run, millis(self.rng.between(0, longest)));
+    }
+
+    /// Lets a random client issue `command`. Most requests are not retried, as in a sandbox, and some
+    /// clients first move next to a node.
+    pub fn request(&mut self, command: Command) {
+        let client = ClientId(self.rng.between(0, u64::from(CLIENT_COUNT) - 1) as u8);
+        let (target, leader) = (self.random_node(), self.run.cursor().monitor.last_leader());
+        let target = leader
+            .filter(|_| self.rng.bernoulli_permille(500))
+            .unwrap_or(target);
+        let accepts_requests = self.run.cursor().world.protocol.accepts_requests(target);
+        let node = accepts_requests.then_some(target);
+        if let Some(node) = node.filter(|_| self.rng.bernoulli_permille(500)) {
+            self.try_act(Action::PlaceClient { client, node });
+        }
+        let request = if self.rng.bernoulli_permille(700) {
+            Action::RequestOnce {
+                client,
+                node,
+                command,
+            }
+        } else {
+            Action::Request {
+                client,
+                node,
+                command,
+            }
+        };
+        self.try_act(request);
+    }
+
+    /// Injects or repairs a fault, unless the chosen one does not apply.
+    pub fn random_fault(&mut self) {
+        let (node, other) = (self.random_node(), self.random_node());
+        let cursor = self.run.cursor();
+        let leader = cursor.monitor.last_leader().unwrap_or(node);
+        let messages: Vec<_> = cursor.world.in_flight().map(|sent| sent.key).collect();
+        let message = messages.get(self.rng.between(0, messages.len() as u64) as usize);
+        let action = match (self.rng.between(0, 17), message) {
+            (0 | 1, _) => Action::Kill(node),
+            (2, _) => Action::Kill(leader),
+            (3 | 4, _) => Action::Restart(node),
+            (5, _) => Action::Pause(node),
+            (6, _) => Action::Resume(node),
+            (7 | 8, _) => Action::Isolate(leader),
+            (9 | 10, _) => Action::Partition([leader, other].into_iter().collect()),
+            (11, _) => Action::Cut {
+                from: node.into(),
+                to: other.into(),
+                both: self.rng.bernoulli_permille(500),
+            },
+            (12, _) if self.loses_disks => Action::LoseDisk(leader),
+            (13, Some(&message)) => Action::Duplicate(message),
+            (14, Some(&message)) => Action::Drop(message),
+            (15, Some(&message)) => Action::Delay {
+                message,
+                by: millis(self.rng.between(1, 4_000)),
+            },
+            _ => Action::HealAll,
+        };
+        self.try_act(action);
+    }
+
+    /// Performs an action if it applies in the current state.
+    pub fn try_act(&mut self, action: Action) {
+        let _ = self.run.act(action);
+    }
+}
+
+pub fn all_nodes(run: &Run) -> NodeSet {
+    NodeSet::all(run.cursor().world.protocol.size())
+}
+
+pub fn wait(run: &mut Run, duration: Micros) {
+    run.advance_to(run.position().at.saturating_add(duration));
+}
+
+/// Restarts or resumes those of `nodes` that are not running.
+pub fn revive(run: &mut Run, nodes: NodeSet) {
+    for node in nodes.iter() {
+        let action = match run.cursor().world.nodes[node.index()].status {
+            NodeStatus::Up => continue,
+            NodeStatus::Paused => Action::Resume(node),
+            NodeStatus::Down => Action::Restart(node),
+        };
+        run.act(action).expect("the node can be revived");
+    }
+}
+
+pub fn heal(run: &mut Run) {
+    if !run.cursor().world.network.is_healthy() {
+        run.act(Action::HealAll).expect("a link is faulty");
+    }
+}
+
+pub fn repair_everything(run: &mut Run) {
+    heal(run);
+    revive(run, all_nodes(run));
+}
