@@ -221,7 +221,7 @@ impl Pool {
             pool.workers.retain(|_, worker| worker.assignment.is_some());
         });
         self.idle_timer = Some(Timeout::new(IDLE_TIMEOUT_MS, move || {
-            terminate_idle.emit(())
+            terminate_idle.emit(());
         }));
     }
 }

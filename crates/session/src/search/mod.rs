@@ -171,7 +171,7 @@ impl SearchController {
                 state.edit_bounds(|job| job.check_liveness = check_liveness);
             }
             (SearchIntent::SetMaxStates(states), _) => {
-                state.edit_bounds(|job| job.max_states = states)
+                state.edit_bounds(|job| job.max_states = states);
             }
             (SearchIntent::SetMaxMegabytes(max), _) => {
                 state.edit_bounds(|job| job.max_bytes = u64::from(max) * MEGABYTE);

@@ -102,7 +102,7 @@ impl<'a> Generator<'a> {
                 BrowserEffect::Fetch(path) => self.pending_fetch = Some(path),
                 BrowserEffect::CopyToClipboard { link, .. } => self.last_link = Some(link),
                 BrowserEffect::StartJob(id, job) if !job.is_resumable() => {
-                    self.pending_jobs.push((id, *job))
+                    self.pending_jobs.push((id, *job));
                 }
                 // The result of a canceled job may already be on its way.
                 BrowserEffect::CancelJob(id) if !self.one_in(10) => {
