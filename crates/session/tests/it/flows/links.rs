@@ -11,7 +11,7 @@ use quorate_session::{BrowserEffect, Intent, LearnIntent, Session, View};
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 
-use super::user::{Launch, TestUser, open_with_query, parse_fragment};
+use super::user::{Launch, TestUser, open_example_run, open_with_query, parse_fragment};
 
 #[test]
 fn link_restores_position_branches_and_question() {
@@ -98,7 +98,7 @@ fn pre_release_link_is_reported() {
 #[test]
 fn embedding_page_controls_run_and_receives_clicker_keys() {
     let link = {
-        let mut author = open_with_query(&[("view", "explore")]);
+        let mut author = open_example_run();
         author.wait_for("the run to pass step 30", |session| {
             session.active_run().panels.position.step > 30
         });

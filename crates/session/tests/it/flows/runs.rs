@@ -12,11 +12,11 @@ use quorate_session::{
 use quorate_sim::action::Action;
 use quorate_sim::scenario::file::LayoutName;
 
-use super::user::{Launch, open_with_query};
+use super::user::{Launch, open_example_run, open_with_query};
 
 #[test]
 fn per_run_state_does_not_leak_into_next_run() {
-    let mut user = open_with_query(&[("view", "explore")]);
+    let mut user = open_example_run();
     user.wait_for("the run to pass step 40", |session| {
         session.active_run().panels.position.step > 40
     });
@@ -83,7 +83,7 @@ fn escape_leaves_innermost_mode() {
 
 #[test]
 fn compared_runs_share_faults() {
-    let mut user = open_with_query(&[("view", "explore")]);
+    let mut user = open_example_run();
     user.dispatch(Intent::OpenTool(Tool::Compare));
     assert_eq!(user.session.active_run().comparison.side(), Side::Second);
     let mut second_setup = (*user.session.active_run().focused().initial_scenario.clone()).clone();
