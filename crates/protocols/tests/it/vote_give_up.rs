@@ -13,7 +13,6 @@ use quorate_protocol_api::{
 use quorate_protocols::vote::ballotless::{BallotlessVote, Durable, Message, Timer, Volatile};
 use quorate_protocols::vote::{Config, Defects, Mode};
 use quorate_run::catalog;
-use quorate_test_support::tier;
 
 /// The vote, with the outcome of each request reported as a decision in a slot of its own: the write
 /// if any node commits it, and a no-op if any node answers "failed". Agreement then means that no
@@ -108,7 +107,7 @@ impl Protocol for Outcomes {
 fn can_failed_write_take_effect(defects: Defects) -> bool {
     let config = Config {
         mode: Mode::Leaderless,
-        nodes: tier::quick_or_soak(2, 3),
+        nodes: 3,
         threshold: Threshold::Majority,
         defects,
         timeout: Micros::from_millis(250),
