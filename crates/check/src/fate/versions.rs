@@ -1,7 +1,8 @@
 //! Follows writes in a register, where each replica keeps the highest version of a key.
 //!
 //! A write that loses to a concurrent or a later one was simply overwritten. It is destroyed if it
-//! loses to an *earlier* one, which had been committed and had ended before it was issued.
+//! loses to an *earlier* one, which had ended before it was issued, or began before it and was
+//! never acknowledged.
 
 use quorate_core::ids::{NodeId, NodeSet};
 use quorate_core::op::{Command, Key, RequestId};
@@ -167,8 +168,9 @@ impl FateTracker {
         let is_outranked = highest > version_of(index);
         let is_overwritten = winner.is_some_and(|winner| {
             let (invoked, other) = (self.writes[index].invoked.step, &self.writes[winner]);
-            let is_earlier = other.committed.is_some_and(|at| at.step <= invoked)
-                && other.answer.is_some_and(|(step, _)| step <= invoked);
+            let is_earlier = other.answer.is_some_and(|(ended, _)| {
+                ended <= invoked || winner < index && !other.is_acknowledged()
+            });
             !is_earlier && (is_outranked || winner > index)
         });
         if let Some(WriteVersion { value, .. }) = highest.filter(|_| is_outranked || is_overwritten)
