@@ -5,7 +5,7 @@
 use quorate_core::i18n::{Lang, format_duration, render, t};
 use quorate_core::{key, msg};
 use quorate_protocol_api::budget::BudgetKind;
-use quorate_run::search::{MEGABYTE, Workload};
+use quorate_run::search::{LIVENESS_FAULTS, MEGABYTE, SearchJob, Workload};
 use quorate_session::Intent;
 use quorate_session::search::state::{SearchState, SearchTarget};
 use quorate_session::search::{SearchIntent, labels};
@@ -16,7 +16,7 @@ use crate::widgets::number_field::NumberField;
 use crate::widgets::{Switch, inline_markup};
 
 /// The upper bound of every fault budget.
-const MAX_BUDGET: u32 = 9;
+const MAX_BUDGET: u32 = 99;
 const MAX_REQUESTS: u32 = 4;
 /// Minimum and maximum state limit, in thousands.
 const KILOSTATE_RANGE: (u32, u32) = (1, 20_000);
@@ -33,34 +33,55 @@ pub(crate) fn bounds_form(context: &AppContext, state: &SearchState) -> Html {
     let applicable_of =
         |kinds: &'static [BudgetKind]| kinds.iter().filter(|kind| applicable.contains(kind));
     let budget = |kind: &BudgetKind| budget(context, *kind, job.budgets.get(*kind).into());
-    let start_time = format_duration(job.start_time, lang);
     html! {
         <div class="search-bounds">
-            <p>{ inline_markup(&render(&msg!("search.intro", time = &*start_time), lang)) }</p>
-            <h3 class="eyebrow">{ t(lang, key!("search.budgets")) }</h3>
-            { for applicable_of(&labels::PRIMARY_BUDGETS).map(budget) }
-            if let Workload::Planned { extra_requests } = job.workload {
-                <NumberField id="search-requests" label={t(lang, key!("search.requests"))} min={0} max={MAX_REQUESTS}
-                    value={u32::from(extra_requests)}
-                    on_change={change(context, |count| SearchIntent::SetRequests(count as u8))} />
-            }
-            <details class="search-advanced">
-                <summary>{ t(lang, key!("search.advanced")) }</summary>
-                <p class="muted small-text">{ t(lang, key!("search.advanced.hint")) }</p>
-                { for applicable_of(&labels::LIVENESS_BUDGETS).map(budget) }
+            { introduction(job, lang) }
+            { warnings(target, lang) }
+            <details class="search-options" data-testid="search-options">
+                <summary>{ t(lang, key!("search.options")) }</summary>
+                <h3 class="eyebrow">{ t(lang, key!("search.budgets")) }</h3>
+                { for applicable_of(&labels::PRIMARY_BUDGETS).map(budget) }
+                if let Workload::Planned { extra_requests } = job.workload {
+                    <NumberField id="search-requests" label={t(lang, key!("search.requests"))} min={0} max={MAX_REQUESTS}
+                        value={u32::from(extra_requests)}
+                        on_change={change(context, |count| SearchIntent::SetRequests(count as u8))} />
+                }
                 <NumberField id="search-max-states" label={t(lang, key!("search.states"))} min={KILOSTATE_RANGE.0}
                     max={KILOSTATE_RANGE.1} step={100} value={job.max_states / 1_000}
                     on_change={change(context, |count| SearchIntent::SetMaxStates(count * 1_000))} />
                 <NumberField id="search-max-memory" label={t(lang, key!("search.memory"))} min={MEGABYTE_RANGE.0}
                     max={MEGABYTE_RANGE.1} step={100} value={(job.max_bytes / MEGABYTE) as u32}
                     on_change={change(context, SearchIntent::SetMaxMegabytes)} />
+                <Switch id="search-liveness" on={job.check_liveness}
+                    onchange={context.callback(Intent::Search(SearchIntent::CheckLiveness(!job.check_liveness)))}>
+                    { t(lang, key!("search.check_liveness")) }
+                </Switch>
+                <p class="muted small-text">{ t(lang, key!("search.liveness_faults")) }</p>
+                { for applicable_of(&LIVENESS_FAULTS).map(budget) }
             </details>
-            <Switch id="search-liveness" on={job.check_liveness}
-                onchange={context.callback(Intent::Search(SearchIntent::CheckLiveness(!job.check_liveness)))}>
-                { t(lang, key!("search.check_liveness")) }
-            </Switch>
-            { warnings(target, lang) }
         </div>
+    }
+}
+
+/// Says where the search starts, and which requests and faults it tries.
+fn introduction(job: &SearchJob, lang: Lang) -> Html {
+    let start_time = format_duration(job.start_time, lang);
+    let workload = match job.workload {
+        Workload::Planned { .. } => key!("search.workload.planned"),
+        Workload::Default => key!("search.workload.default"),
+    };
+    let fallback = |start| {
+        let title = labels::library_title(start, lang);
+        render(&msg!("search.library_fallback", title = &*title), lang)
+    };
+    html! {
+        <>
+            <p>{ inline_markup(&render(&msg!("search.intro", time = &*start_time), lang)) }</p>
+            <p>{ t(lang, workload) }</p>
+            for start in &job.library_starts {
+                <p key={start.id.clone()}>{ fallback(start) }</p>
+            }
+        </>
     }
 }
 
@@ -99,7 +120,7 @@ fn warnings(target: &SearchTarget, lang: Lang) -> Html {
             notes.push(render(&note, lang));
         }
     }
-    if target.scenario.clients.count == 1 {
+    if target.job.workload != Workload::Default && target.scenario.clients.count == 1 {
         notes.push(t(lang, key!("search.one_client")).to_owned());
     }
     html! {

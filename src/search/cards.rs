@@ -3,7 +3,7 @@
 use quorate_core::i18n::{Lang, render, render_capitalized, t};
 use quorate_core::{key, msg};
 use quorate_protocol_api::budget::BudgetKind;
-use quorate_run::search::{Counterexample, Coverage};
+use quorate_run::search::{Counterexample, Coverage, LibraryStart, Workload};
 use quorate_session::Intent;
 use quorate_session::search::state::{SearchState, SearchStatus, SearchTarget, WorkerFailure};
 use quorate_session::search::{SearchIntent, labels};
@@ -38,6 +38,9 @@ fn card(target: &SearchTarget, index: usize, counterexample: &Counterexample, la
             data-property={counterexample.property.as_str()}>
             <h3><span class="search-icon" aria-hidden="true">{ "✕" }</span>{ t(lang, key!("search.found")) }</h3>
             <p class="search-property">{ render_capitalized(&msg!("bar.violated", property = property), lang) }</p>
+            if let Some(start) = &counterexample.library_start {
+                <p data-testid="search-library-start">{ library_note(start, lang) }</p>
+            }
             <p class="muted">
                 { render(&msg!("search.found.steps", count = count), lang) }
                 if counterexample.is_liveness {
@@ -66,6 +69,16 @@ fn card(target: &SearchTarget, index: usize, counterexample: &Counterexample, la
     }
 }
 
+fn library_note(start: &LibraryStart, lang: Lang) -> String {
+    let title = labels::library_title(start, lang);
+    let note = msg!(
+        "search.found.in_library",
+        title = &*title,
+        time = start.start_time
+    );
+    render(&note, lang)
+}
+
 /// Reports what a finished search did and did not cover.
 pub(crate) fn coverage(state: &SearchState, lang: Lang) -> Html {
     let result = state.coverage.as_ref().zip(state.target.as_ref());
@@ -79,7 +92,7 @@ pub(crate) fn coverage(state: &SearchState, lang: Lang) -> Html {
     };
     // Passes that never started are summarized by their group alone, so list each group once.
     let mut summaries = Vec::new();
-    for pass in &coverage.passes {
+    for pass in &coverage.totals() {
         let summary = labels::coverage_summary(pass, lang);
         if !summaries.contains(&summary) {
             summaries.push(summary);
@@ -130,8 +143,13 @@ fn not_covered(
             lang,
         ));
     }
-    if coverage.decided == Some(false) && state.counterexamples.is_empty() {
-        notes.push(t(lang, key!("search.gap.undecided")).to_owned());
+    if target.job.workload == Workload::Default {
+        let count = coverage.cases.len() as u32;
+        notes.push(render(&msg!("search.gap.requests", count = count), lang));
+    }
+    if !coverage.unexercised.is_empty() {
+        let list = labels::format_properties(&target.protocol, &coverage.unexercised, lang);
+        notes.push(render(&msg!("search.gap.unexercised", list = &*list), lang));
     }
     if coverage.ignored_actions > 0 {
         let count = coverage.ignored_actions;

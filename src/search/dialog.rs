@@ -91,8 +91,8 @@ fn progress_panel(state: &SearchState, lang: Lang) -> Html {
     let percent = u64::from(progress.states) * 100 / u64::from(progress.max_states.max(1));
     let searching = msg!(
         "search.searching",
-        pass = u32::from(progress.pass),
-        passes = u32::from(progress.pass_count),
+        pass = progress.pass,
+        passes = progress.pass_count,
         topic = t(lang, labels::property_group_label(progress.group)),
         strategy = t(lang, labels::strategy_label(progress.strategy))
     );

@@ -1,7 +1,7 @@
 //! Budgets that bound the faults and timeouts along one trace, which keeps the state space finite.
 //! Message deliveries are not budgeted.
 
-use std::fmt;
+use std::{array, fmt};
 
 use quorate_core::ids::{Endpoint, NodeId};
 use quorate_protocol_api::budget::BudgetKind;
@@ -22,6 +22,16 @@ impl Budgets {
 
     pub fn get(&self, kind: BudgetKind) -> u8 {
         self.0[kind as usize]
+    }
+
+    /// Returns the smaller limit of each kind.
+    pub fn capped_by(self, other: Budgets) -> Budgets {
+        Budgets(array::from_fn(|kind| self.0[kind].min(other.0[kind])))
+    }
+
+    /// Returns the larger limit of each kind.
+    pub fn raised_to(self, other: Budgets) -> Budgets {
+        Budgets(array::from_fn(|kind| self.0[kind].max(other.0[kind])))
     }
 
     /// Returns these amounts with one more of the given kind spent, or `None` if that exceeds the

@@ -85,7 +85,7 @@ pub(crate) struct HistoryVars {
     /// A write completed, in a protocol without log slots.
     pub write_completed: bool,
     /// The first leader of each term, sorted by term.
-    leaders: Vec<(u32, NodeId)>,
+    pub leaders: Vec<(u32, NodeId)>,
     /// Two nodes were leader in the same term.
     pub election_safety_violated: bool,
     pub membership: Option<Membership>,
@@ -113,6 +113,10 @@ impl HistoryVars {
             client_ops: vec![Vec::new(); clients.into()],
             ..HistoryVars::default()
         }
+    }
+
+    pub(crate) fn has_commit(&self) -> bool {
+        self.write_completed || !self.decided.is_empty()
     }
 
     pub(crate) fn apply(&mut self, event: HistoryEvent) {

@@ -6,6 +6,7 @@ use quorate_protocol_api::{PropertyId, Protocol};
 
 use super::Cluster;
 use super::clients::ClientModel;
+use super::history_vars::HistoryVars;
 use super::local::LocalState;
 use crate::model_checker::PropertyBits;
 use crate::predicates::{durability_violation, preserves};
@@ -75,6 +76,24 @@ pub(super) struct HistoryResults {
 }
 
 impl<P: Protocol, C: ClientModel> Cluster<P, C> {
+    /// Returns the properties that hold trivially in the states generated so far, because the events
+    /// that they constrain never happened.
+    pub fn unexercised_properties(&self) -> Vec<PropertyId> {
+        let histories = self.histories.values();
+        let has_commit = histories.iter().any(HistoryVars::has_commit);
+        let is_exercised = |property: &PropertyId| match property {
+            PropertyId::Agreement | PropertyId::DecisionDurability => has_commit,
+            PropertyId::NoStaleTokenWrite | PropertyId::AtMostOnceEffect => {
+                has_commit || !self.cache.tracked.decisions
+            }
+            PropertyId::ElectionSafety => histories.iter().any(|vars| !vars.leaders.is_empty()),
+            PropertyId::Linearizable => self.cache.carries_value.contains(&true),
+            _ => true,
+        };
+        let properties = self.properties.iter().copied();
+        properties.filter(|id| !is_exercised(id)).collect()
+    }
+
     /// Evaluates the safety and reachability properties.
     pub(super) fn evaluate_safety(&mut self) -> PropertyBits {
         let results = self.history_results(self.current.history);
@@ -149,7 +168,7 @@ impl<P: Protocol, C: ClientModel> Cluster<P, C> {
             agreement: !history_vars.agreement_violated,
             election_safety: !history_vars.election_safety_violated,
             linearizable: history_vars.is_linearizable(),
-            commits: history_vars.write_completed || !history_vars.decided.is_empty(),
+            commits: history_vars.has_commit(),
         };
         self.history_results
             .resize(self.history_results.len().max(index + 1), None);

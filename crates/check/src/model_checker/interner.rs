@@ -58,6 +58,10 @@ impl<T: Eq + Hash> Interner<T> {
         &self.values[id as usize]
     }
 
+    pub(crate) fn values(&self) -> &[T] {
+        &self.values
+    }
+
     pub(crate) fn fingerprint(&self, id: u32) -> Fingerprint {
         self.fingerprints[id as usize]
     }

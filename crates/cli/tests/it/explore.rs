@@ -104,6 +104,51 @@ fn saved_counterexample_replays_the_violation() {
     quorate(&["run", &saved, "--check"]).assert().success();
 }
 
+fn explore_unplanned(protocol: &str, args: &[&str]) -> Assert {
+    let scenario = json!({ "version": 2, "protocol": protocol });
+    let mut command = quorate(&["explore", "-"]);
+    command
+        .args(args)
+        .write_stdin(scenario.to_string())
+        .assert()
+}
+
+#[test]
+fn without_a_plan_stale_reads_are_found_in_the_given_cluster() {
+    let directory = directory_with(&[]);
+    let saved = directory.path().join("bug.json").display().to_string();
+    let quorums = ["--set", "nodes=5", "--set", "read=2", "--set", "write=3"];
+    let args = [&quorums[..], &["--json", "--save", &saved]].concat();
+    let report = explore_unplanned("register", &args).code(1).json();
+    assert_eq!(report["findings"][0]["property"], "linearizable");
+    assert_eq!(report["complete"], false);
+    assert_eq!(report["workload"][0]["budgets"], json!({}));
+    let file: serde_json::Value = serde_json::from_str(&read(&saved)).unwrap();
+    assert_eq!(file["params"]["nodes"], 5);
+    quorate(&["run", &saved, "--check"]).assert().success();
+}
+
+#[test]
+fn without_a_plan_the_report_states_requests_and_faults() {
+    explore_unplanned("register", &["--states", "5000"])
+        .success()
+        .stdout(contains("B: read x at node 3"))
+        .stdout(contains("no faults: "))
+        .stdout(contains("timeouts=2, kills=1, restarts=1: "))
+        .stdout(contains(
+            "not checked by the model checker: sequentially_consistent",
+        ));
+}
+
+/// With `--property`, the clients only write.
+#[test]
+fn property_that_the_workload_cannot_violate_is_named() {
+    let args = ["--json", "--set", "nodes=1", "--property", "linearizable"];
+    let report = explore_unplanned("register", &args).success().json();
+    assert_eq!(report["complete"], true);
+    assert_eq!(report["unexercised"], json!(["linearizable"]));
+}
+
 /// The scenario sends a request to node 4.
 #[test]
 fn requests_to_missing_nodes_are_ignored() {

@@ -206,18 +206,14 @@ fn impossible_challenges_have_no_counterexample() {
         {
             let job = SearchJob {
                 max_states: 60_000,
-                ..SearchJob::for_scenario(&challenge.scenario, challenge.start_time)
+                ..SearchJob::automatic(&challenge.scenario, challenge.start_time)
                     .expect("the scenario is valid")
             };
             let mut search = CounterexampleSearch::new(job).expect("the job is valid");
             while !search.is_done() {
                 assert_eq!(search.run_for(10_000), [], "{name}");
             }
-            assert_eq!(
-                search.coverage().decided,
-                Some(true),
-                "{name}: the search never reached a decision"
-            );
+            assert_eq!(search.coverage().unexercised, [], "{name}");
             searched += 1;
         }
     }

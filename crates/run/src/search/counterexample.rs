@@ -5,17 +5,19 @@ use quorate_check::cluster::retime::retime_deliveries;
 use quorate_check::cluster::schedule::schedule_trace_with;
 use quorate_check::cluster::scripted_clients::ScriptedClients;
 use quorate_check::cluster::{Cluster, Step};
-use quorate_check::model_checker::search::{self, ModelChecker};
 use quorate_core::ids::{Micros, NodeId, NodeSet};
 use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::{MessageBody, PropertyId, PropertyKind};
 use quorate_sim::action::{Action, TimedAction};
-use quorate_sim::scenario::Scenario;
+use quorate_sim::scenario::{Scenario, permalink};
 use serde::{Deserialize, Serialize};
 
+use super::job::SearchJob;
+use super::library_start::LibraryStart;
 use super::trace::TraceStep;
+use super::workload::Case;
 use crate::any::AnyProtocol;
 use crate::view_model::{PropertyState, PropertyStatus};
 use crate::{Run, open};
@@ -38,6 +40,19 @@ pub struct Counterexample {
     /// The scenario to play the schedule in, as a permalink, if the workload changed a parameter of
     /// the job's scenario.
     pub link: Option<String>,
+    /// Where the steps begin, if that is in a library scenario instead of the job's.
+    pub library_start: Option<LibraryStart>,
+}
+
+impl Counterexample {
+    /// Returns the scenario and the time at which the steps begin. `job` found this counterexample.
+    pub fn origin(&self, job: &SearchJob) -> Result<(Scenario, Micros), LocalizedMsg> {
+        let (link, start_time) = match &self.library_start {
+            Some(start) => (&start.link, start.start_time),
+            None => (self.link.as_ref().unwrap_or(&job.link), job.start_time),
+        };
+        Ok((permalink::decode(link)?, start_time))
+    }
 }
 
 /// A timed version of a counterexample, to be played from the search's starting point.
@@ -116,36 +131,34 @@ fn describe_divergence(run: &Run) -> Option<(LocalizedMsg, LocalizedMsg)> {
     has_two_values.then(|| (describe(first_side), describe(second_side)))
 }
 
-/// Minimizes and schedules a violation found by the model checker.
+/// Schedules the steps with which the model of a case violates a property.
 pub(super) fn build_counterexample(
-    checker: &mut ModelChecker<Cluster<AnyProtocol, ScriptedClients>>,
-    violation: search::PropertyViolation,
-    scenario: &Scenario,
-    from: Micros,
-) -> Option<Counterexample> {
-    let path = checker.counterexample(violation)?;
-    let model = checker.model();
-    let steps: Vec<_> = path
-        .into_iter()
-        .map(|transition| model.step(transition))
-        .collect();
+    model: &Cluster<AnyProtocol, ScriptedClients>,
+    case: &Case,
+    property: PropertyId,
+    steps: &[Step<AnyProtocol>],
+) -> Counterexample {
     let context = ReplayContext {
         protocol: model.protocol(),
         clients: model.clients(),
-        scenario,
-        from,
-        property: violation.property,
-        is_liveness: violation.property.kind() == PropertyKind::Eventually,
+        scenario: &case.scenario,
+        from: case.start_time,
+        property,
+        is_liveness: property.kind() == PropertyKind::Eventually,
     };
-    let (setup, schedule) = context.schedule(&steps).unzip();
+    let (setup, mut schedule) = context.schedule(steps).unzip();
+    if let Some(schedule) = &mut schedule {
+        schedule.actions.splice(..0, case.added_client);
+    }
     let setup = setup.unwrap_or_default().into_iter();
-    Some(Counterexample {
-        property: violation.property,
+    Counterexample {
+        property,
         is_liveness: context.is_liveness,
         steps: setup.chain(steps.iter().map(TraceStep::from)).collect(),
         schedule,
         link: None,
-    })
+        library_start: None,
+    }
 }
 
 /// The inputs needed to schedule and replay a trace.
@@ -264,6 +277,8 @@ impl ReplayContext<'_> {
             self.from,
             executed_count,
         );
+        // A branch needs an action of its own.
+        let retimed = retimed.filter(|retimed| retimed.schedule.len() > executed_count);
         let retimed =
             retimed.and_then(|retimed| Some((self.find_violation(&retimed, last)?, retimed)));
         let (outcome, chosen) = match retimed {

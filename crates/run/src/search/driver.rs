@@ -1,26 +1,25 @@
 //! Runs the passes of a counterexample search in time slices.
 
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 
 use quorate_check::cluster::scripted_clients::ScriptedClients;
-use quorate_check::cluster::{Cluster, scenario};
+use quorate_check::cluster::{Cluster, Step, scenario};
 use quorate_check::model_checker::search::{
     Limits, ModelChecker, PropertyViolation, SearchCoverage,
 };
 use quorate_core::localized::LocalizedMsg;
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_sim::action::Action;
 use quorate_sim::scenario::{Scenario, permalink};
 use serde::{Deserialize, Serialize};
 
 use super::counterexample::{Counterexample, build_counterexample};
-use super::coverage::{Coverage, PassReport, StopReason};
-use super::job::{SearchJob, actions_after};
+use super::coverage::{CaseReport, Coverage, PassReport, StopReason};
+use super::job::{SearchJob, actions_after, is_workload};
 use super::passes::{
     Pass, PassStrategy, PropertyGroup, is_falsifiable, passes, unchecked_properties,
 };
-use super::workload::{Case, cases};
+use super::workload::{Case, Goal, cases, library_cases};
 use crate::any::AnyProtocol;
 use crate::build_protocol;
 
@@ -30,8 +29,8 @@ pub struct SearchProgress {
     pub group: PropertyGroup,
     pub strategy: PassStrategy,
     /// The one-based number of the current pass.
-    pub pass: u8,
-    pub pass_count: u8,
+    pub pass: u32,
+    pub pass_count: u32,
     /// Distinct states visited in this pass.
     pub states: u32,
     pub max_states: u32,
@@ -58,14 +57,14 @@ pub struct CounterexampleSearch {
     /// The scenario of the job.
     scenario: Scenario,
     cases: Vec<Case>,
-    /// The total number of passes, excluding skipped ones.
-    pass_count: usize,
     pending_passes: VecDeque<Pass>,
     active: Option<ActivePass>,
     /// The coverage of the finished passes.
     coverage: Coverage,
-    /// The properties for which a counterexample has been found.
-    violated: Vec<PropertyId>,
+    /// The steps of each counterexample in the job's scenario, by property.
+    traces: BTreeMap<PropertyId, Vec<Step<AnyProtocol>>>,
+    /// The properties that some pass has checked in states in which they could have failed.
+    exercised: Vec<PropertyId>,
 }
 
 impl CounterexampleSearch {
@@ -74,27 +73,25 @@ impl CounterexampleSearch {
         let scenario = job.scenario()?;
         let protocol = build_protocol(&scenario)?;
         let info = protocol.info();
-        let cases = cases(&job, &scenario, &protocol);
+        let mut cases = cases(&job, &scenario, &protocol);
+        let case_reports = cases.iter().map(case_report).collect();
+        cases.extend(library_cases(&job)?);
         let pending = passes(&job, &info, &cases);
-        let ignored = actions_after(&scenario, job.start_time).filter(|entry| {
-            !matches!(
-                entry.action,
-                Action::Request { .. } | Action::RequestOnce { .. } | Action::Admin { .. }
-            )
-        });
+        let ignored = actions_after(&scenario, job.start_time).filter(|entry| !is_workload(entry));
         Ok(CounterexampleSearch {
             coverage: Coverage {
                 passes: Vec::new(),
+                cases: case_reports,
                 budgets: job.budgets,
                 exhausted_budgets: Vec::new(),
                 unchecked: unchecked_properties(&info, &pending),
+                unexercised: Vec::new(),
                 ignored_actions: ignored.count() as u32,
-                decided: None,
             },
-            pass_count: pending.len(),
             pending_passes: pending.into(),
             active: None,
-            violated: Vec::new(),
+            traces: BTreeMap::new(),
+            exercised: Vec::new(),
             job,
             scenario,
             cases,
@@ -115,11 +112,10 @@ impl CounterexampleSearch {
         let mut counterexamples = Vec::new();
         while let Some(violation) = active.checker.violations().get(active.reported).copied() {
             active.reported += 1;
-            let known = self.violated.contains(&violation.property);
+            let known = self.traces.contains_key(&violation.property);
             if known || !is_falsifiable(violation.property.kind()) {
                 continue;
             }
-            self.violated.push(violation.property);
             counterexamples.extend(self.counterexample(&mut active, violation));
         }
         match self.stop_reason(&active) {
@@ -129,17 +125,40 @@ impl CounterexampleSearch {
         counterexamples
     }
 
+    /// Minimizes and schedules a violation.
     fn counterexample(
-        &self,
+        &mut self,
         active: &mut ActivePass,
         violation: PropertyViolation,
     ) -> Option<Counterexample> {
-        let scenario = &self.cases[active.pass.case].scenario;
-        let start_time = self.job.start_time;
-        let mut found = build_counterexample(&mut active.checker, violation, scenario, start_time)?;
-        let has_other_params = scenario.params != self.scenario.params;
-        found.link = has_other_params.then(|| permalink::encode(scenario));
+        let path = active.checker.counterexample(violation)?;
+        let model = active.checker.model();
+        let steps: Vec<_> = path.into_iter().map(|step| model.step(step)).collect();
+        let case = &self.cases[active.pass.case];
+        let mut found = build_counterexample(model, case, violation.property, &steps);
+        // The library is only a fallback, so one counterexample makes it unnecessary.
+        self.pending_passes.retain(|pass| !pass.is_in_library);
+        if let Goal::Library(index) = case.goal {
+            // The job's own scenario may still have a counterexample to the same property.
+            found.library_start = Some(self.job.library_starts[index].clone());
+            return Some(found);
+        }
+        if case.scenario.params != self.scenario.params {
+            found.link = Some(permalink::encode(&Scenario {
+                params: case.scenario.params.clone(),
+                ..self.scenario.clone()
+            }));
+        }
+        self.traces.insert(violation.property, steps);
+        let is_open = |id: &PropertyId| is_falsifiable(id.kind()) && !self.traces.contains_key(id);
+        self.pending_passes
+            .retain(|pass| pass.properties.iter().any(is_open));
         Some(found)
+    }
+
+    /// Returns the steps of the counterexample to a property, with their messages and timers.
+    pub fn trace(&self, property: PropertyId) -> Option<&[Step<AnyProtocol>]> {
+        self.traces.get(&property).map(Vec::as_slice)
     }
 
     /// Returns the progress of the current pass, or `None` if no pass is active.
@@ -149,8 +168,8 @@ impl CounterexampleSearch {
         Some(SearchProgress {
             group: active.pass.group,
             strategy: active.pass.strategy,
-            pass: self.coverage.passes.len() as u8 + 1,
-            pass_count: self.pass_count as u8,
+            pass: self.coverage.passes.len() as u32 + 1,
+            pass_count: (self.coverage.passes.len() + 1 + self.pending_passes.len()) as u32,
             states: stats.unique,
             max_states: active.pass.max_states,
             frontier: active.checker.frontier_len() as u32,
@@ -181,14 +200,17 @@ impl CounterexampleSearch {
         if let Some(active) = &self.active {
             active.add_to(&mut coverage, stop_reason);
         }
-        let unstarted = self.pending_passes.iter().map(|pass| PassReport {
-            group: pass.group,
-            strategy: pass.strategy,
-            states: 0,
-            depth: 0,
-            stop_reason,
+        let unstarted = self.pending_passes.iter();
+        coverage
+            .passes
+            .extend(unstarted.map(|pass| unstarted_report(pass, stop_reason)));
+        let active = self.active.as_ref();
+        let exercised_now = active.map_or_else(Vec::new, ActivePass::exercised_properties);
+        coverage.unexercised.retain(|id| {
+            !self.exercised.contains(id)
+                && !exercised_now.contains(id)
+                && !self.traces.contains_key(id)
         });
-        coverage.passes.extend(unstarted);
         coverage
     }
 
@@ -199,7 +221,7 @@ impl CounterexampleSearch {
         let model = scenario::model_from(
             build_protocol(&case.scenario).expect("the cases of a valid scenario are valid"),
             &case.scenario,
-            self.job.start_time,
+            case.start_time,
             case.budgets,
             Some(&pass.properties),
         );
@@ -226,7 +248,11 @@ impl CounterexampleSearch {
             .properties
             .iter()
             .filter(|id| is_falsifiable(id.kind()));
-        if falsifiable.all(|id| self.violated.contains(id)) {
+        let is_violated = |id: &PropertyId| {
+            let mut violations = active.checker.violations().iter();
+            self.traces.contains_key(id) || violations.any(|found| found.property == *id)
+        };
+        if falsifiable.all(is_violated) {
             return Some(StopReason::AllPropertiesViolated);
         }
         if !stats.done {
@@ -242,44 +268,68 @@ impl CounterexampleSearch {
 
     fn finish_pass(&mut self, active: &ActivePass, reason: StopReason) {
         active.add_to(&mut self.coverage, reason);
-        // If this pass visited every state or found every counterexample, the remaining passes for
-        // the same case and properties are redundant.
-        if matches!(
-            reason,
-            StopReason::AllStatesVisited | StopReason::AllPropertiesViolated
-        ) {
-            let before = self.pending_passes.len();
+        self.exercised.extend(active.exercised_properties());
+        // The remaining passes for the same case and properties are then redundant.
+        if reason.is_conclusive() {
             self.pending_passes
                 .retain(|pass| (pass.case, pass.group) != (active.pass.case, active.pass.group));
-            self.pass_count -= before - self.pending_passes.len();
         }
+    }
+}
+
+fn case_report(case: &Case) -> CaseReport {
+    let later = actions_after(&case.scenario, case.start_time);
+    CaseReport {
+        requests: later
+            .filter_map(|entry| entry.action.as_request())
+            .collect(),
+        budgets: case.budgets,
+    }
+}
+
+fn unstarted_report(pass: &Pass, stop_reason: StopReason) -> PassReport {
+    PassReport {
+        case: (!pass.is_in_library).then_some(pass.case),
+        group: pass.group,
+        strategy: pass.strategy,
+        states: 0,
+        generated: 0,
+        depth: 0,
+        stop_reason,
     }
 }
 
 impl ActivePass {
     /// Adds what this pass has explored to `coverage`.
     fn add_to(&self, coverage: &mut Coverage, stop_reason: StopReason) {
-        let stats = self.checker.stats();
+        let (stats, model) = (self.checker.stats(), self.checker.model());
         coverage.passes.push(PassReport {
-            group: self.pass.group,
-            strategy: self.pass.strategy,
             states: stats.unique,
+            generated: stats.generated,
             depth: stats.depth,
-            stop_reason,
+            ..unstarted_report(&self.pass, stop_reason)
         });
-        for budget in self.checker.model().exhausted_budgets() {
-            if !coverage.exhausted_budgets.contains(&budget) {
-                coverage.exhausted_budgets.push(budget);
+        if self.pass.is_in_library {
+            return;
+        }
+        // A case with fewer faults than the job allows says nothing about the job's budgets.
+        for kind in model.exhausted_budgets() {
+            let is_job_limit = model.budgets().get(kind) == coverage.budgets.get(kind);
+            if is_job_limit && !coverage.exhausted_budgets.contains(&kind) {
+                coverage.exhausted_budgets.push(kind);
             }
         }
-        if self
-            .pass
-            .properties
-            .contains(&PropertyId::SomeValueCommitted)
-        {
-            let unreached = self.checker.unreached_properties();
-            let decided = !unreached.contains(&PropertyId::SomeValueCommitted);
-            coverage.decided = Some(decided || coverage.decided == Some(true));
+        for id in model.unexercised_properties() {
+            if !coverage.unexercised.contains(&id) {
+                coverage.unexercised.push(id);
+            }
         }
+    }
+
+    fn exercised_properties(&self) -> Vec<PropertyId> {
+        let unexercised = self.checker.model().unexercised_properties();
+        let mut properties = self.pass.properties.clone();
+        properties.retain(|id| !self.pass.is_in_library && !unexercised.contains(id));
+        properties
     }
 }

@@ -7,11 +7,13 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::Protocol;
 use quorate_protocol_api::budget::BudgetKind;
+use quorate_protocol_api::view_model::SafetyRule;
 use quorate_sim::action::{Action, TimedAction};
 use quorate_sim::scenario::Scenario;
 use quorate_sim::scenario::permalink::{self, MAX_LINK_BYTES};
 use serde::{Deserialize, Serialize};
 
+use super::library_start::LibraryStart;
 use super::workload::{Workload, default_workload_budgets};
 use crate::any::AnyProtocol;
 use crate::{build_protocol, protocol_info};
@@ -27,6 +29,9 @@ const DEFAULT_MAX_BYTES: u64 = 600 * MEGABYTE;
 /// State limit per pass of the default workload, which has many passes.
 const DEFAULT_WORKLOAD_MAX_STATES: u32 = 200_000;
 
+/// A state of a larger cluster takes longer to expand, so the default workload visits fewer.
+const MAX_NODES_AT_FULL_LIMIT: u32 = 5;
+
 /// A request for a counterexample search.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct SearchJob {
@@ -36,6 +41,8 @@ pub struct SearchJob {
     pub start_time: Micros,
     pub budgets: Budgets,
     pub workload: Workload,
+    /// Where the default workload continues if a short search of the scenario finds nothing.
+    pub library_starts: Vec<LibraryStart>,
     /// Whether to also check liveness once faults stop.
     pub check_liveness: bool,
     /// Limit on distinct states per pass.
@@ -45,8 +52,23 @@ pub struct SearchJob {
 }
 
 impl SearchJob {
-    /// Creates the default job for `start_time`. Its budgets cover the faults of one node, plus
-    /// whatever is needed to expose the scenario's disabled rules.
+    /// Creates the job that needs no options. It uses the requests that are planned after
+    /// `start_time`, or else the default workload and the library's scenario for each disabled rule.
+    pub fn automatic(scenario: &Scenario, start_time: Micros) -> Result<SearchJob, LocalizedMsg> {
+        let planned = SearchJob::for_scenario(scenario, start_time)?;
+        if actions_after(scenario, start_time).any(is_workload) {
+            return Ok(planned);
+        }
+        let library_starts = disabled_rules(scenario)
+            .filter_map(|rule| LibraryStart::for_rule(&scenario.protocol, &rule));
+        Ok(SearchJob {
+            library_starts: library_starts.collect(),
+            ..planned.into_default_workload(scenario)?
+        })
+    }
+
+    /// Creates a job for the requests that are planned after `start_time`. Its budgets cover the
+    /// faults of one node, plus whatever is needed to expose the scenario's disabled rules.
     pub fn for_scenario(
         scenario: &Scenario,
         start_time: Micros,
@@ -61,6 +83,7 @@ impl SearchJob {
             start_time,
             budgets: Budgets::NONE,
             workload: Workload::padded(scenario, start_time),
+            library_starts: Vec::new(),
             check_liveness: true,
             max_states: DEFAULT_MAX_STATES,
             max_bytes: DEFAULT_MAX_BYTES,
@@ -74,10 +97,7 @@ impl SearchJob {
         job.budgets = job
             .budgets
             .with(BudgetKind::Byzantine, protocol.capabilities().max_byzantine);
-        for (_, kind, minimum) in required_budgets(scenario) {
-            let limit = job.budgets.get(kind).max(minimum);
-            job.budgets = job.budgets.with(kind, limit);
-        }
+        job.budgets = job.budgets.raised_to(rule_budgets(scenario));
         Ok(job)
     }
 
@@ -88,11 +108,16 @@ impl SearchJob {
             schedule: Vec::new(),
             ..scenario.clone()
         };
+        SearchJob::for_scenario(&unscheduled, Micros::ZERO)?.into_default_workload(&unscheduled)
+    }
+
+    fn into_default_workload(self, scenario: &Scenario) -> Result<SearchJob, LocalizedMsg> {
+        let nodes = u32::from(build_protocol(scenario)?.size()).max(MAX_NODES_AT_FULL_LIMIT);
         Ok(SearchJob {
             workload: Workload::Default,
-            budgets: default_workload_budgets(),
-            max_states: DEFAULT_WORKLOAD_MAX_STATES,
-            ..SearchJob::for_scenario(&unscheduled, Micros::ZERO)?
+            budgets: self.budgets.raised_to(default_workload_budgets()),
+            max_states: DEFAULT_WORKLOAD_MAX_STATES * MAX_NODES_AT_FULL_LIMIT.pow(2) / nodes.pow(2),
+            ..self
         })
     }
 
@@ -137,15 +162,31 @@ pub(super) fn actions_after(
         .filter(move |entry| entry.at > start_time)
 }
 
-/// Returns the minimum budgets needed to expose each of the scenario's disabled rules.
-fn required_budgets(scenario: &Scenario) -> impl Iterator<Item = (&'static str, BudgetKind, u8)> {
+/// Returns `true` for a request or an admin command, which a search takes from the schedule. It
+/// chooses all other actions itself.
+pub fn is_workload(entry: &TimedAction) -> bool {
+    entry.action.as_request().is_some() || matches!(entry.action, Action::Admin { .. })
+}
+
+fn disabled_rules(scenario: &Scenario) -> impl Iterator<Item = SafetyRule> {
     let rules = protocol_info(scenario)
         .into_iter()
         .flat_map(|info| info.rules);
-    let disabled = rules.filter(|rule| scenario.disabled_rules.iter().any(|id| id == rule.id));
-    disabled.flat_map(|rule| {
+    rules.filter(|rule| scenario.disabled_rules.iter().any(|id| id == rule.id))
+}
+
+/// Returns the minimum budgets needed to expose each of the scenario's disabled rules.
+fn required_budgets(scenario: &Scenario) -> impl Iterator<Item = (&'static str, BudgetKind, u8)> {
+    disabled_rules(scenario).flat_map(|rule| {
         let budgets = rule.min_budgets.iter();
         budgets.map(move |&(kind, minimum)| (rule.id, kind, minimum))
+    })
+}
+
+/// Returns the smallest budgets that expose all of the scenario's disabled rules.
+pub(super) fn rule_budgets(scenario: &Scenario) -> Budgets {
+    required_budgets(scenario).fold(Budgets::NONE, |budgets, (_, kind, minimum)| {
+        budgets.raised_to(Budgets::NONE.with(kind, minimum))
     })
 }
 

@@ -39,37 +39,43 @@ const BEAM_DEPTH: u32 = 200;
 /// One fair execution for a liveness check costs about as much as expanding this many states.
 const LIVENESS_COST_FACTOR: u32 = 60;
 
-/// With several cases, a first round of passes divides the state limit by this. A bug that is easy
-/// to find in the last case then does not wait for the others to reach the full limit.
-const FIRST_ROUND_DIVISOR: u32 = 5;
+/// With several cases, the passes run in rounds that divide the state limit by these numbers. A bug
+/// that is easy to find in the last case then does not wait for the others to reach the full limit.
+const ROUND_DIVISORS: [u32; 3] = [25, 5, 1];
+
+/// The passes that start in a library scenario run once, and divide the state limit by this.
+const LIBRARY_DIVISOR: u32 = 2;
 
 impl PropertyGroup {
+    /// Returns the group of a property, or `None` if a search does not check it.
+    pub(super) fn of(property: PropertyId) -> Option<PropertyGroup> {
+        match property {
+            PropertyId::Agreement
+            | PropertyId::DecisionDurability
+            | PropertyId::ElectionSafety
+            | PropertyId::NoDoubleSpend
+            | PropertyId::NoStaleTokenWrite
+            | PropertyId::AtMostOnceEffect
+            | PropertyId::NoProgramFailure
+            // If no value can be committed, the others hold trivially.
+            | PropertyId::SomeValueCommitted => Some(PropertyGroup::Safety),
+            PropertyId::Linearizable => Some(PropertyGroup::Linearizability),
+            PropertyId::RequestsAnswered | PropertyId::ReplicasConverge => {
+                Some(PropertyGroup::Liveness)
+            }
+            _ => None,
+        }
+    }
+
     /// Returns the properties of this group that the protocol guarantees.
     fn properties(self, info: &ProtocolInfo) -> Vec<PropertyId> {
-        let members: &[PropertyId] = match self {
-            PropertyGroup::Safety => &[
-                PropertyId::Agreement,
-                PropertyId::DecisionDurability,
-                PropertyId::ElectionSafety,
-                PropertyId::NoDoubleSpend,
-                PropertyId::NoStaleTokenWrite,
-                PropertyId::AtMostOnceEffect,
-                PropertyId::NoProgramFailure,
-                // If no value can be committed, the others hold trivially.
-                PropertyId::SomeValueCommitted,
-            ],
-            PropertyGroup::Linearizability => &[PropertyId::Linearizable],
-            PropertyGroup::Liveness => {
-                &[PropertyId::RequestsAnswered, PropertyId::ReplicasConverge]
-            }
-        };
         let guaranteed = info
             .properties
             .iter()
             .filter(|property| property.guaranteed);
         guaranteed
             .map(|property| property.id)
-            .filter(|id| members.contains(id))
+            .filter(|id| PropertyGroup::of(*id) == Some(self))
             .collect()
     }
 }
@@ -79,6 +85,8 @@ impl PropertyGroup {
 pub(super) struct Pass {
     /// The index of the workload's case.
     pub case: usize,
+    /// The case starts in a library scenario instead of the job's.
+    pub is_in_library: bool,
     pub group: PropertyGroup,
     pub strategy: PassStrategy,
     pub properties: Vec<PropertyId>,
@@ -100,11 +108,18 @@ impl Pass {
 /// Returns the passes of a job in order. A pass is skipped if an earlier one for the same case and
 /// group is conclusive.
 pub(super) fn passes(job: &SearchJob, info: &ProtocolInfo, cases: &[Case]) -> Vec<Pass> {
-    let first_round = (cases.len() > 1).then_some(job.max_states / FIRST_ROUND_DIVISOR);
+    let (library, own): (Vec<_>, Vec<_>) =
+        (0..cases.len()).partition(|&index| matches!(cases[index].goal, Goal::Library(_)));
+    let mut rounds = match own.len() {
+        1 => vec![(&own, 1)],
+        _ => ROUND_DIVISORS.map(|divisor| (&own, divisor)).to_vec(),
+    };
+    rounds.insert(1, (&library, LIBRARY_DIVISOR));
     let mut passes = Vec::new();
-    for max_states in first_round.into_iter().chain([job.max_states]) {
-        for (index, case) in cases.iter().enumerate() {
-            passes.extend(case_passes(info, index, case.goal, max_states));
+    for (indices, divisor) in rounds {
+        for &index in indices {
+            let max_states = job.max_states / divisor;
+            passes.extend(case_passes(job, info, index, cases[index].goal, max_states));
         }
     }
     passes.retain(|pass| job.check_liveness || pass.group != PropertyGroup::Liveness);
@@ -112,7 +127,13 @@ pub(super) fn passes(job: &SearchJob, info: &ProtocolInfo, cases: &[Case]) -> Ve
 }
 
 /// Returns the passes of one case, with the beam passes last.
-fn case_passes(info: &ProtocolInfo, case: usize, goal: Goal, max_states: u32) -> Vec<Pass> {
+fn case_passes(
+    job: &SearchJob,
+    info: &ProtocolInfo,
+    case: usize,
+    goal: Goal,
+    max_states: u32,
+) -> Vec<Pass> {
     use PassStrategy::{Beam, BreadthFirst};
     use PropertyGroup::{Linearizability, Liveness, Safety};
 
@@ -124,6 +145,7 @@ fn case_passes(info: &ProtocolInfo, case: usize, goal: Goal, max_states: u32) ->
         };
         Pass {
             case,
+            is_in_library: matches!(goal, Goal::Library(_)),
             group,
             strategy,
             properties: group.properties(info),
@@ -148,6 +170,16 @@ fn case_passes(info: &ProtocolInfo, case: usize, goal: Goal, max_states: u32) ->
         }
         Goal::DeepSafety => vec![pass(Safety, Beam)],
         Goal::Liveness => vec![pass(Liveness, BreadthFirst)],
+        Goal::Library(index) => {
+            let property = job.library_starts[index].property;
+            let passes = PropertyGroup::of(property).into_iter().flat_map(|group| {
+                [BreadthFirst, Beam].map(|strategy| Pass {
+                    properties: vec![property],
+                    ..pass(group, strategy)
+                })
+            });
+            passes.collect()
+        }
     };
     passes.retain(|pass| pass.properties.iter().any(|id| is_falsifiable(id.kind())));
     passes

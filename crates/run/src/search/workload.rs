@@ -1,22 +1,24 @@
 //! The client requests with which a protocol is model checked.
 //!
 //! A workload consists of one or more *cases*, each with its own requests and faults, because a bug
-//! is often visible only to a client that contacts a particular node.
+//! is often visible only to a client that contacts a particular node. The cases of the default
+//! workload begin without faults, and each later one allows more or other faults.
 
 use quorate_check::cluster::budgets::Budgets;
 use quorate_core::ids::{ClientId, Micros, NodeId};
+use quorate_core::localized::LocalizedMsg;
 use quorate_core::op::{Command, Key};
 use quorate_protocol_api::Protocol as _;
 use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::inspect::Inspect;
 use quorate_protocol_api::params::ParamValue;
 use quorate_sim::action::{Action, TimedAction};
-use quorate_sim::scenario::Scenario;
+use quorate_sim::scenario::{Scenario, permalink};
 use serde::{Deserialize, Serialize};
 
-use super::job::{SearchJob, actions_after};
+use super::job::{SearchJob, actions_after, rule_budgets};
 use crate::any::AnyProtocol;
-use crate::protocol_info;
+use crate::{build_protocol, protocol_info};
 
 /// A planned workload is padded to this many requests, because most bugs need two requests that
 /// interact.
@@ -24,6 +26,17 @@ const MIN_REQUESTS: usize = 2;
 
 /// Enough timeouts for a protocol that waits a fixed number of times to give up waiting.
 const MANY_TIMEOUTS: u8 = 50;
+
+/// The faults that matter only for liveness. For safety, an undelivered message has the same effect.
+pub const LIVENESS_FAULTS: [BudgetKind; 4] = [
+    BudgetKind::Drop,
+    BudgetKind::Cut,
+    BudgetKind::Pause,
+    BudgetKind::Retry,
+];
+
+/// The timeouts allowed in the successive cases that start in a library scenario.
+const LIBRARY_TIMEOUTS: [u8; 3] = [0, 2, 4];
 
 const KEY: Key = Key(0);
 const READ: Command = Command::Read { key: KEY };
@@ -45,8 +58,11 @@ pub enum Workload {
 
 /// The requests and faults that some of a search's passes explore.
 pub(super) struct Case {
-    /// The job's scenario with the case's requests.
+    /// The scenario with the case's requests.
     pub scenario: Scenario,
+    pub start_time: Micros,
+    /// The action at `start_time` that adds a second client, if the job's scenario has only one.
+    pub added_client: Option<TimedAction>,
     pub budgets: Budgets,
     pub goal: Goal,
 }
@@ -59,6 +75,8 @@ pub(super) enum Goal {
     /// A safety violation that takes too many steps for breadth-first search.
     DeepSafety,
     Liveness,
+    /// The violation in the job's library start with this index.
+    Library(usize),
 }
 
 /// A client, the node that it contacts, and its command.
@@ -83,15 +101,31 @@ pub(super) fn cases(job: &SearchJob, scenario: &Scenario, protocol: &AnyProtocol
             vec![planned_case(job, scenario, protocol, extra_requests)]
         }
         Workload::Default => {
-            let params = protocol_info(scenario).map_or_else(|_| Vec::new(), |info| info.params);
-            let has_retry_param = params.iter().any(|param| param.id == RETRY_PARAM);
-            let instantiate = |case: DefaultCase| case.instantiate(job, scenario, has_retry_param);
-            default_cases(protocol)
-                .into_iter()
-                .map(instantiate)
-                .collect()
+            let instantiate = |case: DefaultCase| case.instantiate(job, scenario, protocol);
+            let cases = default_cases(protocol, job.budgets).into_iter();
+            cases.map(instantiate).collect()
         }
     }
+}
+
+/// Returns the cases that start in the job's library scenarios, with the requests planned there.
+pub(super) fn library_cases(job: &SearchJob) -> Result<Vec<Case>, LocalizedMsg> {
+    let mut cases = Vec::new();
+    for (index, start) in job.library_starts.iter().enumerate() {
+        let scenario = permalink::decode(&start.link)?;
+        build_protocol(&scenario)?;
+        cases.extend(LIBRARY_TIMEOUTS.map(|timeouts| {
+            let budgets = rule_budgets(&scenario).with(BudgetKind::Timeout, timeouts);
+            Case {
+                scenario: scenario.clone(),
+                start_time: start.start_time,
+                added_client: None,
+                budgets: budgets.capped_by(job.budgets),
+                goal: Goal::Library(index),
+            }
+        }));
+    }
+    Ok(cases)
 }
 
 /// Returns budgets that allow all faults of the default workload.
@@ -142,6 +176,8 @@ fn planned_case(
     }
     Case {
         scenario,
+        start_time: job.start_time,
+        added_client: None,
         budgets: job.budgets,
         goal: Goal::Any,
     }
@@ -165,8 +201,9 @@ struct DefaultCase {
     requests: Vec<Request>,
 }
 
-/// Returns the cases that apply to the protocol, fastest first.
-fn default_cases(protocol: &AnyProtocol) -> Vec<DefaultCase> {
+/// Returns the cases that apply to the protocol, with the fewest faults first. The last one allows
+/// `all_faults`.
+fn default_cases(protocol: &AnyProtocol, all_faults: Budgets) -> Vec<DefaultCase> {
     let info = protocol.info();
     let (first, last) = (0, protocol.size() - 1);
     // A node other than the first, if there is one.
@@ -184,29 +221,11 @@ fn default_cases(protocol: &AnyProtocol) -> Vec<DefaultCase> {
         });
     };
 
-    let swap = |to| Command::CompareAndSwap {
-        key: KEY,
-        from: None,
-        to,
-    };
-    let append = |digit| Command::Append { key: KEY, digit };
-    let competing = |a, b| {
-        [
-            (CLIENT_A, first, a),
-            (CLIENT_B, last, b),
-            (CLIENT_A, first, READ),
-        ]
-    };
-    if info.supports_swap {
-        add(Goal::Safety, timeouts(1), &competing(swap(4), swap(7)));
-    }
-    if info.supports_append {
-        add(Goal::Safety, timeouts(1), &competing(append(4), append(7)));
-    }
     if !protocol.capabilities().accepts_writes {
         // Elections need timeouts, and fail when a restarted node forgets its state.
         add(Goal::Safety, restart_and_timeouts(4), &[]);
         add(Goal::DeepSafety, timeouts(MANY_TIMEOUTS), &[]);
+        add(Goal::DeepSafety, all_faults, &[]);
         return cases;
     }
 
@@ -214,28 +233,49 @@ fn default_cases(protocol: &AnyProtocol) -> Vec<DefaultCase> {
     let b_writes = |node, value| (CLIENT_B, node, write(value));
     let a_reads = |node| (CLIENT_A, node, READ);
     let b_reads = |node| (CLIENT_B, node, READ);
+    // A read misses a completed write.
+    add(Goal::Safety, Budgets::NONE, &[a_writes(4), b_reads(last)]);
+    // Two concurrent writers, each of which then reads.
+    let requests = [
+        a_writes(7),
+        b_writes(second, 4),
+        a_reads(first),
+        b_reads(last),
+    ];
+    add(Goal::Safety, Budgets::NONE, &requests);
+
+    let swap = |to| Command::CompareAndSwap {
+        key: KEY,
+        from: None,
+        to,
+    };
+    let append = |digit| Command::Append { key: KEY, digit };
+    let competing = |a, b| [(CLIENT_A, first, a), (CLIENT_B, last, b), a_reads(first)];
+    if info.supports_swap {
+        add(Goal::Safety, timeouts(1), &competing(swap(4), swap(7)));
+    }
+    if info.supports_append {
+        add(Goal::Safety, timeouts(1), &competing(append(4), append(7)));
+    }
     if info.supports_read {
         // A read returns the new value, and a later read the old one.
         let requests = [a_writes(4), b_reads(second), b_reads(last)];
         add(Goal::Safety, timeouts(1), &requests);
-        // Two concurrent writers, each of which then reads.
-        let requests = [
-            a_writes(7),
-            b_writes(second, 4),
-            a_reads(first),
-            b_reads(last),
-        ];
-        add(Goal::Safety, Budgets::NONE, &requests);
         // A node misses a write or forgets it on restart.
         let requests = [a_writes(4), a_writes(7), b_reads(second)];
         add(Goal::Safety, one_restart(), &requests);
     }
-    let requests = [a_writes(4), b_writes(last, 7), b_reads(second)];
-    add(Goal::Safety, restart_and_timeouts(2), &requests[..2]);
+    let two_writers = [a_writes(4), b_writes(last, 7), b_reads(second)];
+    add(Goal::Safety, restart_and_timeouts(2), &two_writers[..2]);
     // Clients are answered while one node is down.
-    add(Goal::Liveness, one_crash(), &[a_writes(4), b_reads(second)]);
+    let outage = LIVENESS_FAULTS
+        .into_iter()
+        .fold(one_crash(), |budgets, kind| {
+            budgets.with(kind, all_faults.get(kind))
+        });
+    add(Goal::Liveness, outage, &[a_writes(4), b_reads(second)]);
     // A node waits for a fixed number of timeouts, and then assumes that all messages have arrived.
-    add(Goal::DeepSafety, timeouts(MANY_TIMEOUTS), &requests);
+    add(Goal::DeepSafety, timeouts(MANY_TIMEOUTS), &two_writers);
     // Concurrent requests at one node, whose handlers interleave.
     let requests = [
         a_writes(4),
@@ -251,18 +291,36 @@ fn default_cases(protocol: &AnyProtocol) -> Vec<DefaultCase> {
         add(Goal::DeepSafety, failover, &requests[..2]);
         add(Goal::DeepSafety, timeouts(MANY_TIMEOUTS), &requests);
     }
+    add(Goal::DeepSafety, all_faults, &two_writers);
     cases
 }
 
 impl DefaultCase {
-    fn instantiate(self, job: &SearchJob, scenario: &Scenario, has_retry_param: bool) -> Case {
+    fn instantiate(self, job: &SearchJob, scenario: &Scenario, protocol: &AnyProtocol) -> Case {
         let mut scenario = scenario.clone();
         scenario.schedule.retain(|entry| entry.at <= job.start_time);
+        let needs_client = scenario.client_count_at(job.start_time, protocol.size()) <= CLIENT_B
+            && self.requests.iter().any(|(client, ..)| *client == CLIENT_B);
+        let added_client = needs_client.then_some(TimedAction {
+            at: job.start_time,
+            action: Action::PlaceClient {
+                client: ClientId(CLIENT_B),
+                node: NodeId(protocol.size() - 1),
+            },
+        });
+        scenario.schedule.extend(added_client);
+        // Writing a value again would hide a stale read.
+        let written = scenario.schedule.iter().filter_map(written_value);
+        let offset = written.max().unwrap_or(0);
         for ((client, node, command), millis) in self.requests.into_iter().zip(1..) {
+            let command = match command {
+                Command::Write { value, .. } => write(value.wrapping_add(offset)),
+                command => command,
+            };
             scenario.schedule.push(TimedAction {
                 at: job.start_time.saturating_add(Micros::from_millis(millis)),
                 action: Action::Request {
-                    client: ClientId(client % scenario.clients.count),
+                    client: ClientId(client),
                     node: Some(NodeId(node)),
                     command,
                 },
@@ -271,24 +329,28 @@ impl DefaultCase {
         // Liveness needs clients that retry. For safety they must not, because a retried write
         // counts as two writes.
         scenario.params.remove(RETRY_PARAM);
-        if self.goal == Goal::Liveness && has_retry_param {
+        if self.goal == Goal::Liveness && has_retry_param(&scenario) {
             scenario.set_param(RETRY_PARAM, ParamValue::switch(true));
         }
-        let allowed = |budgets: Budgets, kind| {
-            budgets.with(kind, self.budgets.get(kind).min(job.budgets.get(kind)))
-        };
         Case {
             scenario,
-            budgets: BudgetKind::ALL.into_iter().fold(Budgets::NONE, allowed),
+            start_time: job.start_time,
+            added_client,
+            budgets: self.budgets.capped_by(job.budgets),
             goal: self.goal,
         }
     }
 }
 
+fn has_retry_param(scenario: &Scenario) -> bool {
+    protocol_info(scenario)
+        .is_ok_and(|info| info.params.iter().any(|param| param.id == RETRY_PARAM))
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{build_protocol, catalog};
+    use crate::catalog;
 
     #[test]
     fn planned_workload_is_padded_to_two_requests() {

@@ -7,7 +7,10 @@ use quorate_core::{key, msg};
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::view_model::ProtocolInfo;
-use quorate_run::search::{PassReport, PassStrategy, PropertyGroup, StopReason};
+use quorate_run::catalog;
+use quorate_run::search::{
+    LIVENESS_FAULTS, LibraryStart, PassReport, PassStrategy, PropertyGroup, StopReason,
+};
 
 /// Returns the label of a fault budget, the limit on how many faults of one kind a search injects.
 pub fn budget_label(kind: BudgetKind) -> TextKey {
@@ -40,14 +43,6 @@ pub const PRIMARY_BUDGETS: [BudgetKind; 9] = [
     BudgetKind::Admin,
     BudgetKind::Tick,
     BudgetKind::Skew,
-];
-
-/// Fault budgets that affect only liveness properties.
-pub const LIVENESS_BUDGETS: [BudgetKind; 4] = [
-    BudgetKind::Drop,
-    BudgetKind::Cut,
-    BudgetKind::Pause,
-    BudgetKind::Retry,
 ];
 
 pub fn property_group_label(group: PropertyGroup) -> TextKey {
@@ -96,7 +91,7 @@ pub fn coverage_summary(pass: &PassReport, lang: Lang) -> String {
 
 /// Formats the applicable budgets as a list of items such as "nodes killed: 1".
 pub fn format_budgets(budgets: &Budgets, applicable: &[BudgetKind], lang: Lang) -> String {
-    let kinds = PRIMARY_BUDGETS.iter().chain(&LIVENESS_BUDGETS);
+    let kinds = PRIMARY_BUDGETS.iter().chain(&LIVENESS_FAULTS);
     let items = kinds.filter(|kind| applicable.contains(kind)).map(|kind| {
         let label = t(lang, budget_label(*kind));
         let count = u32::from(budgets.get(*kind));
@@ -107,7 +102,7 @@ pub fn format_budgets(budgets: &Budgets, applicable: &[BudgetKind], lang: Lang) 
 
 /// Formats the names of these budgets as a list, in display order.
 pub fn format_budget_kinds(selected: &[BudgetKind], lang: Lang) -> String {
-    let kinds = PRIMARY_BUDGETS.iter().chain(&LIVENESS_BUDGETS);
+    let kinds = PRIMARY_BUDGETS.iter().chain(&LIVENESS_FAULTS);
     let items = kinds
         .filter(|kind| selected.contains(kind))
         .map(|kind| t(lang, budget_label(*kind)).to_owned());
@@ -128,6 +123,13 @@ pub fn format_properties(protocol: &ProtocolInfo, ids: &[PropertyId], lang: Lang
         .iter()
         .map(|id| render(&property_name(protocol, *id), lang));
     join_list(&items.collect::<Vec<_>>(), lang)
+}
+
+/// Returns the title of the scenario in which a search continues.
+pub fn library_title(start: &LibraryStart, lang: Lang) -> String {
+    let entry = catalog::available().find(|entry| entry.id == start.id);
+    let title = entry.and_then(|entry| entry.file().title);
+    title.map_or_else(|| start.id.clone(), |title| title.in_lang(lang).to_owned())
 }
 
 pub(crate) fn join_list(items: &[String], lang: Lang) -> String {

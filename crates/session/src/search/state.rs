@@ -1,5 +1,6 @@
 //! The state of a counterexample search as the UI shows it: its bounds, progress and results.
 
+use std::mem::discriminant;
 use std::rc::Rc;
 
 use quorate_core::ids::Micros;
@@ -10,7 +11,7 @@ use quorate_protocol_api::view_model::ProtocolInfo;
 use quorate_run::search::{Counterexample, Coverage, MEGABYTE, SearchJob, SearchProgress};
 use quorate_run::view_model::BranchId;
 use quorate_run::{Run, protocol_info};
-use quorate_sim::scenario::{Scenario, permalink};
+use quorate_sim::scenario::Scenario;
 
 use super::labels;
 use crate::jobs::SearchReport;
@@ -63,9 +64,8 @@ impl SearchTarget {
         counterexample: &Counterexample,
     ) -> Result<SearchTarget, LocalizedMsg> {
         let mut target = self.clone();
-        if let Some(link) = &counterexample.link {
-            target.scenario = Rc::new(permalink::decode(link)?);
-        }
+        let (scenario, start_time) = counterexample.origin(&self.job)?;
+        (target.scenario, target.job.start_time) = (Rc::new(scenario), start_time);
         Ok(target)
     }
 
@@ -121,7 +121,7 @@ impl Default for SearchState {
 
 impl SearchState {
     /// Prepares a search that starts at time `from`. Bounds that the user edited are kept if the
-    /// protocol is the same.
+    /// protocol and the kind of workload are the same.
     pub(crate) fn configure(
         &mut self,
         scenario: Scenario,
@@ -129,11 +129,16 @@ impl SearchState {
         branch: BranchId,
     ) -> Result<(), LocalizedMsg> {
         let protocol = protocol_info(&scenario).map_err(|error| error.into_message())?;
-        let mut job = SearchJob::for_scenario(&scenario, from)?;
+        let mut job = SearchJob::automatic(&scenario, from)?;
         let previous = self.target.take().filter(|_| self.has_custom_bounds);
-        if let Some(previous) = previous.filter(|previous| previous.protocol.id == protocol.id) {
+        let is_similar = |previous: &SearchTarget| {
+            previous.protocol.id == protocol.id
+                && discriminant(&previous.job.workload) == discriminant(&job.workload)
+        };
+        if let Some(previous) = previous.filter(is_similar) {
             job = SearchJob {
                 link: job.link,
+                library_starts: job.library_starts,
                 start_time: from,
                 ..previous.job
             };
@@ -294,9 +299,11 @@ mod tests {
 
     fn report(states: u32) -> SearchReport {
         let pass = PassReport {
+            case: Some(0),
             group: PropertyGroup::Safety,
             strategy: PassStrategy::BreadthFirst,
             states,
+            generated: states.into(),
             depth: 3,
             stop_reason: StopReason::Cancelled,
         };
@@ -306,11 +313,12 @@ mod tests {
             counterexamples: Vec::new(),
             coverage: Coverage {
                 passes: vec![pass],
+                cases: Vec::new(),
                 budgets: Budgets::NONE,
                 exhausted_budgets: Vec::new(),
                 unchecked: Vec::new(),
+                unexercised: Vec::new(),
                 ignored_actions: 0,
-                decided: None,
             },
             is_done: false,
         }
@@ -365,7 +373,7 @@ mod tests {
             .expect("the search is configured")
             .job
             .clone();
-        state.edit_bounds(|job| job.workload = Workload::Default);
+        state.edit_bounds(|job| job.workload = Workload::Planned { extra_requests: 1 });
         assert_eq!(
             state.target.as_ref().expect("the search is configured").job,
             before

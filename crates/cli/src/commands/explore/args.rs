@@ -10,6 +10,7 @@ use quorate_check::model_checker::search::{Limits, SearchStrategy};
 use quorate_core::ids::Micros;
 use quorate_protocol_api::budget::BudgetKind;
 
+use super::memory;
 use crate::args::{key_value, millis, unknown_name};
 use crate::input::Input;
 
@@ -19,7 +20,8 @@ const MAX_STATES: i64 = 1_000_000_000;
 ///
 /// Searches every interleaving of messages, timers and faults for property violations, and prints
 /// a counterexample for each. In a scenario, the clients issue the planned requests, and the model
-/// checker chooses the faults within the budgets.
+/// checker chooses the faults within the budgets. If no requests are planned, it tries short
+/// sequences of reads and writes from two clients, first without faults and then with more and more.
 #[derive(clap::Args)]
 #[command(after_long_help = "\
 Built-in models, with their default parameters:
@@ -55,10 +57,11 @@ pub struct Args {
     #[arg(long)]
     pub json: bool,
 
-    /// Maximum number of distinct states [default: 1000000 for a scenario, 20000000 for a model]
+    /// Maximum number of distinct states [default: 1000000 for a plan, 20000000 for a model, and up
+    /// to 200000 per pass without a plan]
     #[arg(long, value_name = "N", help_heading = "Limits")]
     #[arg(value_parser = value_parser!(u32).range(1..=MAX_STATES))]
-    states: Option<u32>,
+    pub states: Option<u32>,
     /// Maximum depth; an initial state has depth 1
     #[arg(long, value_name = "N", help_heading = "Limits")]
     #[arg(value_parser = value_parser!(u32).range(1..))]
@@ -66,10 +69,10 @@ pub struct Args {
     /// Stop and report the coverage before using this much memory, such as 500MB or 8GiB [default:
     /// 75% of the available memory]
     #[arg(long, value_name = "SIZE", help_heading = "Limits")]
-    pub max_memory: Option<ByteSize>,
+    max_memory: Option<ByteSize>,
     /// Stop at the first violation
     #[arg(long, help_heading = "Limits")]
-    first: bool,
+    pub first: bool,
 
     /// Search strategy
     #[arg(long, default_value = "breadth", help_heading = "Search")]
@@ -141,6 +144,21 @@ impl Args {
             .fold(defaults, |budgets, &(kind, limit)| {
                 budgets.with(kind, limit)
             })
+    }
+
+    pub fn memory_limit(&self) -> u64 {
+        self.max_memory
+            .map_or_else(memory::default_limit, |size| size.as_u64())
+    }
+
+    /// Returns `true` if an option configures a single run of the model checker, and so rules out
+    /// the default workload.
+    pub fn configures_single_pass(&self) -> bool {
+        self.depth.is_some()
+            || self.strategy() != SearchStrategy::BreadthFirst
+            || !self.properties.is_empty()
+            || self.from.is_some()
+            || self.livelocks
     }
 
     pub fn has_scenario_options(&self) -> bool {

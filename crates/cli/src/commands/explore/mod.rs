@@ -7,6 +7,7 @@ mod report;
 mod save;
 mod search;
 mod trace;
+mod workload;
 
 use std::io::Write;
 use std::path::Path;
@@ -16,7 +17,10 @@ use quorate_check::cluster::scenario;
 use quorate_core::i18n::Lang;
 use quorate_protocol_api::PropertyId;
 use quorate_protocol_api::params::ParamValue;
+use quorate_run::any::AnyProtocol;
 use quorate_run::build_protocol;
+use quorate_run::search::{SearchJob, is_workload};
+use quorate_sim::scenario::Scenario;
 
 pub use self::args::Args;
 use self::report::Report;
@@ -47,6 +51,9 @@ fn check_scenario(args: &Args, out: &mut dyn Write) -> Result<Status> {
     }
     let protocol =
         build_protocol(&scenario).map_err(|message| args.target.error(&message, Lang::En))?;
+    if !scenario.schedule.iter().any(is_workload) && !args.configures_single_pass() {
+        return check_default_workload(&scenario, &protocol, args, out);
+    }
 
     let available = scenario::checkable_properties(&protocol);
     let parse_property = |name: &String| {
@@ -76,6 +83,24 @@ fn check_scenario(args: &Args, out: &mut dyn Write) -> Result<Status> {
     let status = print(&report, args, out)?;
     if let Some(path) = &args.save {
         save::save_counterexample(path, &mut checker, &scenario, args.from)?;
+    }
+    Ok(status)
+}
+
+fn check_default_workload(
+    scenario: &Scenario,
+    protocol: &AnyProtocol,
+    args: &Args,
+    out: &mut dyn Write,
+) -> Result<Status> {
+    let mut job = SearchJob::with_default_workload(scenario)
+        .map_err(|message| args.target.error(&message, Lang::En))?;
+    job.budgets = args.budgets(job.budgets);
+    job.max_states = args.states.unwrap_or(job.max_states);
+    let (report, counterexamples) = workload::check(&job, protocol, args)?;
+    let status = print(&report, args, out)?;
+    if let Some(path) = &args.save {
+        save::save_scheduled(path, &counterexamples, &job)?;
     }
     Ok(status)
 }

@@ -5,7 +5,12 @@ use std::io::{self, Write};
 
 use indicatif::HumanBytes;
 use quorate_check::model_checker::search::SearchStats;
+use quorate_core::i18n::{Lang, format_command};
+use quorate_core::ids::{ClientId, NodeId};
+use quorate_core::op::Command;
+use quorate_protocol_api::budget::BudgetKind;
 use quorate_protocol_api::{PropertyId, PropertyKind};
+use quorate_run::search::CaseReport;
 use serde_json::{Value, json};
 
 use super::trace::Trace;
@@ -21,16 +26,25 @@ pub struct Report {
     pub violations: Vec<Violation>,
     /// Reachability properties that no visited state satisfies.
     pub unreached: Vec<PropertyId>,
+    /// Properties that hold trivially, such as linearizability without reads.
+    pub unexercised: Vec<PropertyId>,
+    /// Guarantees of the protocol that the default workload's search cannot check.
+    pub unchecked: Vec<PropertyId>,
     pub budgets: Option<BudgetUsage>,
+    /// The cases of the default workload. Empty for any other search.
+    pub cases: Vec<CaseBounds>,
     /// The duration of the search.
     pub seconds: f64,
-    pub memory: MemoryUsage,
+    /// `None` if it can be neither measured nor estimated.
+    pub memory: Option<MemoryUsage>,
 }
 
 /// Why a search did not cover the whole state space.
 #[derive(Clone, Copy)]
 pub enum StopReason {
     FirstViolation,
+    /// Part of the search ended because it had a counterexample to each of its properties.
+    AllViolated,
     StateLimit,
     DepthLimit,
     /// The memory limit, given in bytes, was reached.
@@ -52,6 +66,13 @@ pub struct BudgetUsage {
     pub exhausted: Vec<&'static str>,
 }
 
+/// One case of the default workload, and how far it was searched.
+pub struct CaseBounds {
+    pub case: CaseReport,
+    pub states: u64,
+    pub is_exhaustive: bool,
+}
+
 /// The memory that the search used, in bytes.
 #[derive(Clone, Copy)]
 pub enum MemoryUsage {
@@ -71,13 +92,14 @@ impl Report {
             "exhaustive_depth": self.exhaustive_depth,
             "findings": Value::from_iter(self.violations.iter().map(Violation::to_json)),
             "unreached": self.unreached_ids(),
+            "unexercised": self.unexercised,
             "seconds": self.seconds,
             "states_per_second": self.states_per_second(),
             "bytes_per_state": self.bytes_per_state(),
-            "bytes_are": match self.memory {
+            "bytes_are": self.memory.map(|memory| match memory {
                 MemoryUsage::Measured(_) => "growth of the peak resident set size",
                 MemoryUsage::Estimated(_) => "estimated size of the state tables",
-            },
+            }),
         });
         if let Some(budgets) = &self.budgets {
             let limits = budgets.limits.split(' ').filter_map(|pair| {
@@ -86,6 +108,10 @@ impl Report {
             });
             report["budgets"] = limits.collect();
             report["exhausted_budgets"] = json!(budgets.exhausted);
+        }
+        if !self.cases.is_empty() {
+            report["unchecked"] = json!(self.unchecked);
+            report["workload"] = self.cases.iter().map(CaseBounds::to_json).collect();
         }
         report
     }
@@ -98,6 +124,19 @@ impl Report {
             writeln!(out, "no violation found within these bounds\n")?;
         }
         self.write_coverage(out)?;
+        for (label, properties) in [
+            ("not exercised by this workload", &self.unexercised),
+            ("not checked by the model checker", &self.unchecked),
+        ] {
+            let ids: Vec<_> = properties.iter().map(|id| id.as_str()).collect();
+            if !ids.is_empty() {
+                writeln!(out, "          {label}: {}", ids.join(", "))?;
+            }
+        }
+        for (index, case) in self.cases.iter().enumerate() {
+            let heading = if index == 0 { "workload:" } else { "" };
+            case.write_text(heading, out)?;
+        }
         if let Some(budgets) = &self.budgets {
             writeln!(out, "budgets:  {}", budgets.limits)?;
             if !budgets.exhausted.is_empty() {
@@ -105,13 +144,12 @@ impl Report {
                 writeln!(out, "          raising these reaches more states: {names}")?;
             }
         }
-        writeln!(
-            out,
-            "cost:     {:.3} s, {} states/s, {} bytes/state",
-            self.seconds,
-            self.states_per_second(),
-            self.bytes_per_state()
-        )
+        let speed = self.states_per_second();
+        write!(out, "cost:     {:.3} s, {speed} states/s", self.seconds)?;
+        if let Some(bytes) = self.bytes_per_state() {
+            write!(out, ", {bytes} bytes/state")?;
+        }
+        writeln!(out)
     }
 
     fn write_coverage(&self, out: &mut dyn Write) -> io::Result<()> {
@@ -147,10 +185,66 @@ impl Report {
         (f64::from(self.stats.unique) / self.seconds.max(1e-9)).round()
     }
 
-    fn bytes_per_state(&self) -> f64 {
-        let (MemoryUsage::Measured(bytes) | MemoryUsage::Estimated(bytes)) = self.memory;
+    fn bytes_per_state(&self) -> Option<f64> {
+        let (MemoryUsage::Measured(bytes) | MemoryUsage::Estimated(bytes)) = self.memory?;
         let per_state = bytes as f64 / f64::from(self.stats.unique.max(1));
-        (per_state * 10.0).round() / 10.0
+        Some((per_state * 10.0).round() / 10.0)
+    }
+}
+
+impl CaseBounds {
+    fn to_json(&self) -> Value {
+        let budgets = self.budgets().map(|(kind, limit)| (kind.name(), limit));
+        json!({
+            "requests": self.requests(),
+            "budgets": Value::from_iter(budgets),
+            "unique": self.states,
+            "complete": self.is_exhaustive,
+        })
+    }
+
+    fn write_text(&self, heading: &str, out: &mut dyn Write) -> io::Result<()> {
+        let list = |items: Vec<String>, none: &str| {
+            if items.is_empty() {
+                none.to_owned()
+            } else {
+                items.join(", ")
+            }
+        };
+        let budgets = self
+            .budgets()
+            .map(|(kind, limit)| format!("{}={limit}", kind.name()));
+        let coverage = if self.is_exhaustive {
+            "complete"
+        } else {
+            "incomplete"
+        };
+        writeln!(out, "{heading:9} {}", list(self.requests(), "no requests"))?;
+        let faults = list(budgets.collect(), "no faults");
+        writeln!(
+            out,
+            "            {faults}: {} states, {coverage}",
+            self.states
+        )
+    }
+
+    fn requests(&self) -> Vec<String> {
+        let describe = |&(client, node, command): &(ClientId, Option<NodeId>, Command)| {
+            let target = node.map(|node| format!(" at node {}", node.display_number()));
+            let command = format_command(command, Lang::En);
+            format!(
+                "{}: {command}{}",
+                client.letter(),
+                target.unwrap_or_default()
+            )
+        };
+        self.case.requests.iter().map(describe).collect()
+    }
+
+    /// Returns the budgets that are not zero.
+    fn budgets(&self) -> impl Iterator<Item = (BudgetKind, u8)> {
+        let limits = BudgetKind::ALL.map(|kind| (kind, self.case.budgets.get(kind)));
+        limits.into_iter().filter(|(_, limit)| *limit > 0)
     }
 }
 
@@ -191,6 +285,7 @@ impl StopReason {
     fn name(self) -> &'static str {
         match self {
             StopReason::FirstViolation => "first",
+            StopReason::AllViolated => "violations",
             StopReason::StateLimit => "states",
             StopReason::DepthLimit => "depth",
             StopReason::MemoryLimit(_) => "memory",
@@ -204,6 +299,7 @@ impl fmt::Display for StopReason {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             StopReason::FirstViolation => f.write_str("stopped at the first violation (--first)"),
+            StopReason::AllViolated => f.write_str("stopped checking the violated properties"),
             StopReason::StateLimit => f.write_str("reached the state limit (--states)"),
             StopReason::DepthLimit => f.write_str("reached the depth limit (--depth)"),
             StopReason::MemoryLimit(bytes) => {

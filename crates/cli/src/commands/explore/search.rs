@@ -19,7 +19,7 @@ use crate::{interrupt, progress};
 const STATES_PER_SLICE: u64 = 128;
 
 /// Time between two measurements of the memory in use.
-const SAMPLE_INTERVAL: Duration = Duration::from_millis(5);
+pub const SAMPLE_INTERVAL: Duration = Duration::from_millis(5);
 
 /// Checks a model of a cluster, and adds its fault budgets to the report.
 pub fn check_cluster<P: Protocol, C: ClientModel>(
@@ -39,6 +39,9 @@ pub fn check_cluster<P: Protocol, C: ClientModel>(
         limits: model.budgets().to_string(),
         exhausted: model.exhausted_budgets().map(|kind| kind.name()).collect(),
     });
+    report.unexercised = model.unexercised_properties();
+    let is_violated = |id: &_| report.violations.iter().any(|found| found.property == *id);
+    report.unexercised.retain(|id| !is_violated(id));
     Ok((report, checker))
 }
 
@@ -49,9 +52,7 @@ pub fn check<M: Model>(
     default_states: u32,
     describe: impl Fn(&M, Vec<M::Transition>) -> Trace,
 ) -> Result<(Report, ModelChecker<M>)> {
-    let memory_limit = args
-        .max_memory
-        .map_or_else(memory::default_limit, |size| size.as_u64());
+    let memory_limit = args.memory_limit();
     interrupt::install_handler()?;
     let resident_before = memory::resident();
     let started = Instant::now();
@@ -81,18 +82,25 @@ pub fn check<M: Model>(
         exhaustive_depth: is_partial_bfs.then(|| stats.depth.saturating_sub(1)),
         violations,
         unreached: checker.unreached_properties(),
+        unexercised: Vec::new(),
+        unchecked: Vec::new(),
         budgets: None,
+        cases: Vec::new(),
         seconds,
-        memory,
+        memory: Some(memory),
     };
     Ok((report, checker))
 }
 
+/// Returns the memory use at which a search stops. The hash tables grow by doubling, so the last
+/// quarter of the limit is headroom for one more jump.
+pub fn memory_threshold(memory_limit: u64) -> u64 {
+    memory_limit / 4 * 3
+}
+
 /// Runs the search, and returns why it stopped unless it covered the whole state space.
 fn search<M: Model>(checker: &mut ModelChecker<M>, memory_limit: u64) -> Option<StopReason> {
-    // The hash tables grow by doubling, so memory use rises in jumps. The last quarter of the limit
-    // is headroom for one more jump.
-    let stop_threshold = memory_limit / 4 * 3;
+    let stop_threshold = memory_threshold(memory_limit);
     let spinner = progress::spinner();
     let mut next_sample = Instant::now();
     loop {

@@ -262,7 +262,7 @@ fn coverage_reports_whether_search_was_exhaustive() {
         coverage.ignored_actions, 1,
         "the scheduled crash is ignored"
     );
-    assert_eq!(coverage.decided, Some(true));
+    assert_eq!(coverage.unexercised, []);
     assert!(coverage.exhausted_budgets.contains(&BudgetKind::Restart));
 
     let (_, coverage) = run_search(&SearchJob {
@@ -319,6 +319,26 @@ fn coverage_lists_unchecked_properties() {
         ..job(&scenario, Micros::ZERO)
     });
     assert_eq!(coverage.unchecked, [PropertyId::SequentiallyConsistent]);
+}
+
+#[test]
+fn coverage_lists_properties_that_the_workload_does_not_exercise() {
+    let unexercised = |scenario: &Scenario, extra_requests| {
+        let (_, coverage) = run_search(&SearchJob {
+            budgets: Budgets::NONE,
+            workload: Workload::Planned { extra_requests },
+            max_states: 5_000,
+            ..job(scenario, Micros::ZERO)
+        });
+        coverage.unexercised
+    };
+    let only_writes = two_writers("register", 1, &[], &[]);
+    assert_eq!(unexercised(&only_writes, 0), [PropertyId::Linearizable]);
+    assert_eq!(unexercised(&only_writes, 1), []);
+    // Without a timeout, there is no election.
+    let without_leader = unexercised(&two_writers("raft", 3, &[], &[]), 0);
+    assert!(without_leader.contains(&PropertyId::ElectionSafety));
+    assert!(without_leader.contains(&PropertyId::Agreement));
 }
 
 #[test]

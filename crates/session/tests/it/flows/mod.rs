@@ -17,6 +17,7 @@ mod links;
 mod migration;
 mod modes;
 mod navigation;
+mod one_click_search;
 mod practice;
 mod program_files;
 mod programs;

@@ -1,0 +1,159 @@
+//! A search from a sandbox, without any options, must find each known bug quickly and play it.
+
+use std::rc::Rc;
+
+use quorate_protocol_api::PropertyId;
+use quorate_protocol_api::view_model::SafetyRule;
+use quorate_run::search::{Counterexample, CounterexampleSearch, LibraryStart, STATES_PER_BATCH};
+use quorate_run::view_model::PropertyStatus;
+use quorate_run::{PROTOCOLS, catalog, protocol_info};
+use quorate_session::jobs::{Job, JobOutput, SearchReport};
+use quorate_session::search::SearchIntent;
+use quorate_session::{Intent, View};
+use quorate_sim::scenario::Scenario;
+use quorate_test_support::{par_map, tier};
+
+use crate::flows::user::{TestUser, open_with_query};
+
+/// The most states that a search may visit before its first counterexample. The browser benchmark
+/// measures how long that takes.
+const MAX_STATES: u64 = 400_000;
+
+/// Opens a sandbox as the protocol picker does, which keeps five nodes where that is possible.
+fn open_sandbox(protocol: &'static str) -> TestUser {
+    let mut user = open_with_query(&[]);
+    user.dispatch(Intent::View(View::Explore));
+    user.dispatch(Intent::OpenSandbox(protocol));
+    user
+}
+
+/// Clicks Search, and returns the first counterexample, unless there is none in `max_states`.
+fn search(user: &mut TestUser, max_states: u64) -> Option<Counterexample> {
+    user.dispatch(Intent::Search(SearchIntent::Open));
+    user.dispatch(Intent::Search(SearchIntent::Start));
+    let Some((id, Job::Search(job))) = user.take_jobs().pop() else {
+        panic!("no search was started");
+    };
+    let mut search = CounterexampleSearch::new(job).expect("the job is valid");
+    let mut counterexamples = Vec::new();
+    while counterexamples.is_empty() && !search.is_done() {
+        if search.coverage().states() > max_states {
+            return None;
+        }
+        counterexamples = search.run_for(64 * STATES_PER_BATCH);
+    }
+    let first = counterexamples.first().cloned();
+    let report = SearchReport {
+        progress: search.progress(),
+        memory_bytes: 0,
+        counterexamples,
+        coverage: search.coverage(),
+        is_done: search.is_done(),
+    };
+    let output = JobOutput::Search(Box::new(report));
+    user.dispatch(Intent::JobEnded(id, Box::new(Ok(output))));
+    first
+}
+
+/// Searches, plays the counterexample and checks that the run then shows the violation.
+fn find_and_play(user: &mut TestUser, name: &str) -> Counterexample {
+    let found = search(user, MAX_STATES).unwrap_or_else(|| panic!("{name}: no counterexample"));
+    let schedule = found.schedule.as_ref();
+    let schedule = schedule.unwrap_or_else(|| panic!("{name}: cannot play {:?}", found.steps));
+    user.dispatch(Intent::Search(SearchIntent::Replay(0)));
+    user.dispatch(Intent::GoToTime(schedule.until));
+    user.wait_for("the end of the counterexample", |session| {
+        session.active_run().run().position().at >= schedule.until
+    });
+    let mut properties = user.session.active_run().run().properties().into_iter();
+    let state = properties.find(|state| state.property.id == found.property);
+    let status = state.map(|state| state.status);
+    assert_eq!(status, Some(PropertyStatus::Violated), "{name}");
+    found
+}
+
+/// Returns each rule that can be broken, with the built-in scenario in whose settings it is offered,
+/// unless the protocol's sandbox offers it.
+fn breakable_rules() -> Vec<(&'static str, SafetyRule, Option<Scenario>)> {
+    let mut rules = Vec::new();
+    for protocol in PROTOCOLS {
+        let user = open_sandbox(protocol.id);
+        let offered = user.session.active_run().panels.protocol.rules.iter();
+        rules.extend(offered.map(|rule| (protocol.id, *rule, None)));
+    }
+    for entry in catalog::BUILT_IN_SCENARIOS {
+        let scenario = entry.scenario();
+        let info = protocol_info(&scenario).expect("the scenario is valid");
+        for rule in info.rules {
+            let mut known = rules.iter();
+            if !known.any(|(protocol, other, _)| (*protocol, other.id) == (info.id, rule.id)) {
+                let idle = Scenario {
+                    schedule: Vec::new(),
+                    disabled_rules: Vec::new(),
+                    ..scenario.clone()
+                };
+                rules.push((info.id, rule, Some(idle)));
+            }
+        }
+    }
+    rules
+}
+
+#[test]
+fn each_broken_rule_has_a_counterexample() {
+    let mut rules = breakable_rules();
+    if !tier::is_soak() {
+        rules.dedup_by_key(|(protocol, ..)| *protocol);
+    }
+    par_map(rules, |(protocol, rule, settings)| {
+        let name = format!("{protocol} without {}", rule.id);
+        let mut user = open_sandbox(protocol);
+        if let Some(scenario) = settings {
+            user.dispatch(Intent::OpenScenario(Rc::new(scenario)));
+        }
+        user.dispatch(Intent::DisableRule(rule.id, true));
+        let found = find_and_play(&mut user, &name);
+        assert!(
+            rule.violates.contains(&found.property),
+            "{name}: {}",
+            found.property
+        );
+    });
+}
+
+#[test]
+fn register_whose_quorums_need_not_intersect_has_a_stale_read() {
+    let sizes = (2..=5).flat_map(|n| (1..n).flat_map(move |r| (1..=n - r).map(move |w| (n, r, w))));
+    let sizes = sizes.filter(|&(n, r, w)| tier::is_soak() || r + w == n && n % 2 == 1);
+    par_map(sizes, |(n, r, w)| {
+        let name = format!("N = {n}, R = {r}, W = {w}");
+        let mut user = open_sandbox("register");
+        for (param, value) in [("nodes", n), ("read", r), ("write", w)] {
+            user.dispatch(Intent::SetParam(param, value));
+        }
+        let found = find_and_play(&mut user, &name);
+        assert_eq!(found.property, PropertyId::Linearizable, "{name}");
+        let active = user.session.active_run();
+        assert_eq!(active.panels.cluster.nodes.len(), n as usize, "{name}");
+        assert_eq!(active.run().branch_summaries().len(), 2, "{name}");
+    });
+}
+
+#[test]
+#[ignore = "soak"]
+fn sandboxes_with_all_rules_have_no_counterexample() {
+    // The editor's example program is not meant to be correct.
+    let built_in = PROTOCOLS.iter().filter(|protocol| protocol.id != "python");
+    par_map(built_in, |protocol| {
+        let found = search(&mut open_sandbox(protocol.id), u64::MAX);
+        assert_eq!(found, None, "{}", protocol.id);
+    });
+}
+
+#[test]
+fn library_has_a_starting_point_for_each_rule() {
+    for (protocol, rule, _) in breakable_rules() {
+        let start = LibraryStart::for_rule(protocol, &rule);
+        assert!(start.is_some(), "{protocol} without {}", rule.id);
+    }
+}
