@@ -80,6 +80,8 @@ pub const PAGE: &[Metric] = &[
     metric("stall_files", "Longest main-thread stall, files, ms", STALL_MS),
     metric("stall_programs", "Longest main-thread stall, programs, ms", STALL_MS),
     metric("slowest_check", "Slowest check of a task's reference solution, s", Some(AtMost(10.0))),
+    metric("slowest_rule_search", "Slowest search for a broken rule's counterexample, s", Some(AtMost(10.0))),
+    metric("slowest_register_search", "Slowest search for a stale read with R + W ≤ N, s", Some(AtMost(10.0))),
     metric("fps_31", "Frame rate, 31 nodes, frames/s", Some(AtLeast(55.0))),
     metric("frame_ms_31", "Main-thread time per frame, 31 nodes, ms", None),
     metric("frame_ms_5", "Main-thread time per frame, 5 nodes, ms", None),
