@@ -4,6 +4,7 @@ use quorate_core::i18n::t;
 use quorate_core::key;
 use quorate_run::view_model::MessageId;
 use quorate_session::active_run::presets::localized_text;
+use quorate_session::badge::Badge;
 use quorate_session::cluster_controls::ClusterSizes;
 use quorate_session::input::commands::heal_all;
 use quorate_session::practice::Practice;
@@ -113,7 +114,7 @@ impl App {
                 } else {
                     <header hidden={true} />
                 }
-                <TopBar {view} theme={session.theme()} properties={session.active_run().panels.properties.clone()} {hidden}
+                <TopBar {view} theme={session.theme()} badge={Badge::new(&session.active_run().panels)}
                     is_menu_open={session.menu() == Some(Menu::Main)} shows_properties={session.panel() == Some(Panel::Properties)} is_intro={intro_prompt.is_some()}>
                     { self.cluster_controls() }
                 </TopBar>

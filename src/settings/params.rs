@@ -3,11 +3,13 @@
 use quorate_core::i18n::{render, t};
 use quorate_core::{key, msg};
 use quorate_protocol_api::params::{ParamKind, ParamSpec, ParamValue};
+use quorate_protocol_api::view_model::UnsafeSetting;
 use quorate_run::PROTOCOLS;
 use yew::prelude::*;
 
 use super::SettingsForm;
 use crate::intersection::intersection_summary;
+use crate::widgets::icons::{Icon, outline_icon};
 use crate::widgets::number_field::NumberField;
 use crate::widgets::selected_index;
 
@@ -18,7 +20,7 @@ pub fn params(form: &SettingsForm) -> Html {
             <h2 class="eyebrow">{ t(lang, key!("settings.cluster")) }</h2>
             { protocol_picker(form) }
             for param in form.protocol.params.iter().filter(|param| !param.hidden) {
-                <div key={param.id}>{ field(form, param) }</div>
+                <div key={param.id}>{ field(form, param) }{ warnings(form, param.id) }</div>
             }
             { intersection_summary(&form.protocol, lang) }
         </>
@@ -107,6 +109,23 @@ fn field(form: &SettingsForm, param: &ParamSpec) -> Html {
                     </p>
                 </div>
             }
+        }
+    }
+}
+
+/// Explains each unsafe setting below the last of its fields.
+fn warnings(form: &SettingsForm, id: &str) -> Html {
+    let protocol = &form.protocol;
+    let belongs_here = |setting: &&UnsafeSetting| {
+        let mut visible = protocol.params.iter().filter(|param| !param.hidden);
+        let last = visible.rfind(|param| setting.params.contains(&param.id));
+        last.is_some_and(|param| param.id == id)
+    };
+    html! {
+        for setting in protocol.unsafe_settings.iter().filter(belongs_here) {
+            <p key={setting.name.name()} class="unsafe-setting" data-testid="settings-unsafe">
+                { outline_icon(Icon::Warning) }<span>{ t(form.context.lang, setting.hint) }</span>
+            </p>
         }
     }
 }

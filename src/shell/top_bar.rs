@@ -1,11 +1,9 @@
 //! The top bar: library, cluster controls, property status, view switcher and menu.
 
-use std::rc::Rc;
-
 use quorate_core::i18n::{TextKey, render};
-use quorate_core::{key, msg};
-use quorate_run::view_model::{PropertyState, PropertyStatus};
-use quorate_session::{Hidden, Intent, Panel, Theme, Tool, View};
+use quorate_core::key;
+use quorate_session::badge::Badge;
+use quorate_session::{Intent, Panel, Theme, Tool, View};
 use yew::prelude::*;
 
 use super::logo::logo;
@@ -17,8 +15,7 @@ use crate::widgets::icons::{Icon, outline_icon};
 pub(crate) struct TopBarProps {
     pub view: View,
     pub theme: Theme,
-    pub properties: Rc<Vec<PropertyState>>,
-    pub hidden: Hidden,
+    pub badge: Option<Badge>,
     pub is_menu_open: bool,
     /// Whether the properties panel is open.
     pub shows_properties: bool,
@@ -51,8 +48,8 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
             </Button>
             { props.children.clone() }
             <span class="spacer" />
-            if !props.is_intro {
-                { property_badge(props, &context) }
+            if let Some(badge) = props.badge.filter(|_| !props.is_intro) {
+                { property_badge(badge, props.shows_properties, &context) }
             }
             <div class="segmented-control" role="group" aria-label={context.t(key!("bar.views"))}>
                 { view_button(View::Learn, key!("bar.learn")) }
@@ -66,54 +63,16 @@ pub(crate) fn TopBar(props: &TopBarProps) -> Html {
     }
 }
 
-/// Renders the property badge: the first violated invariant, or else how many properties hold.
-/// Pending properties count as holding, and those that the settings do not guarantee are counted
-/// separately.
-fn property_badge(props: &TopBarProps, context: &AppContext) -> Html {
-    let (properties, open) = (&props.properties, props.shows_properties);
-    let mut violated = properties
-        .iter()
-        .filter(|state| state.status == PropertyStatus::Violated && state.property.is_invariant());
-    let (class, icon, label, short) = match violated.next() {
-        Some(_) if props.hidden.includes_outcome() => return Html::default(),
-        None if props.hidden == Hidden::Success => return Html::default(),
-        Some(state) => {
-            let name = msg!("bar.violated", property = context.t(state.property.name));
-            (
-                "violated",
-                Icon::BrokenShield,
-                name,
-                Some(msg!("bar.violated.short")),
-            )
-        }
-        None => {
-            let states = properties.iter();
-            let not_guaranteed = states
-                .filter(|state| state.status == PropertyStatus::NotGuaranteed)
-                .count() as u32;
-            let count = properties.len() as u32 - not_guaranteed;
-            let (label, short) = match not_guaranteed {
-                0 => (msg!("bar.properties_hold", count = count), None),
-                _ => {
-                    let label = msg!(
-                        "bar.properties_partly_hold",
-                        count = count,
-                        not_guaranteed = not_guaranteed
-                    );
-                    let total = count + not_guaranteed;
-                    (
-                        label,
-                        Some(msg!(
-                            "bar.properties_partly_hold.short",
-                            count = count,
-                            total = total
-                        )),
-                    )
-                }
-            };
-            ("holds", Icon::Shield, label, short)
-        }
+/// Renders the summary of the guarantees, which opens their panel.
+fn property_badge(badge: Badge, open: bool, context: &AppContext) -> Html {
+    let (class, icon) = match badge {
+        Badge::Violated(_) | Badge::WriteLost => ("violated", Icon::BrokenShield),
+        Badge::Holds {
+            is_unsafe: true, ..
+        } => ("at-risk", Icon::Warning),
+        Badge::Holds { .. } => ("holds", Icon::Shield),
     };
+    let (label, short) = badge.labels();
     let intent = Intent::Panel((!open).then_some(Panel::Properties));
     html! {
         <Button id="properties-open" class={classes!("chip", class)} {intent} pressed={open} hint={context.t(key!("properties.title"))}>

@@ -248,6 +248,7 @@ macro_rules! protocol_info {
             simplifications: &[],
             params: Vec::new(),
             rules: Vec::new(),
+            unsafe_settings: Vec::new(),
             phases: Vec::new(),
             properties: $crate::view_model::PropertyInfo::list($self),
             supports_read: true,
@@ -263,6 +264,21 @@ macro_rules! protocol_info {
             has_opaque_storage: false,
         }
     };
+}
+
+/// `unsafe_setting!(register, quorums, ["read", "write"], PROPERTIES)` creates an unsafe setting with
+/// the text keys `register.unsafe.quorums` and `register.unsafe.quorums.hint`.
+#[macro_export]
+macro_rules! unsafe_setting {
+    ($protocol:ident, $id:ident, $params:expr, $violates:expr) => {{
+        let text = $crate::param_key!($protocol, unsafe, $id);
+        $crate::view_model::UnsafeSetting {
+            params: &$params,
+            name: text.name,
+            hint: text.hint,
+            violates: $violates,
+        }
+    }};
 }
 
 /// `phase!(raft, elect)` creates a phase with the text keys `raft.phase.elect` and

@@ -53,8 +53,10 @@ impl InvariantViolation {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Property {
     pub id: PropertyId,
-    /// Whether the protocol guarantees the property with its current parameters. If not, a
-    /// violation is shown but does not count as a failure.
+    /// Whether the protocol is meant to provide the property in its current mode. If not, a
+    /// violation is shown but does not count as a failure. A disabled rule or an
+    /// [`UnsafeSetting`](crate::view_model::UnsafeSetting) leaves this set, because breaking the
+    /// property is then a failure to be found.
     pub guaranteed: bool,
 }
 

@@ -148,10 +148,10 @@ impl Run {
 
     /// Returns the status of each of the protocol's properties at the cursor.
     pub fn properties(&self) -> Vec<PropertyState> {
-        let properties = self.protocol.info().properties;
-        properties
-            .into_iter()
-            .map(|property| self.property_state(property))
+        let info = self.protocol.info();
+        info.properties
+            .iter()
+            .map(|property| self.property_state(*property, &info.unsafe_settings))
             .collect()
     }
 

@@ -14,6 +14,7 @@
 
 pub mod active_run;
 mod activity;
+pub mod badge;
 pub mod cluster_controls;
 pub mod course;
 pub mod download;

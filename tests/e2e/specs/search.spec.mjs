@@ -2,10 +2,11 @@
 
 import { expectAccessible } from "../support/accessibility.mjs";
 import {
-  clickMenuItem, closeDialog, expectPaused, expectRun, expectSearchStatus, expectText, expectVerdict, openApp,
-  openLibraryRun, openPaused, openProperties, pause, press, readRun, readText, shareLink, submitField, waitForFrames,
+  EXPLORE, clickMenuItem, closeDialog, expectPaused, expectRun, expectSearchStatus, expectText, expectVerdict, openApp,
+  openLibraryRun, openPaused, openProperties, openSettings, pause, press, readRun, readText, shareLink, submitField,
+  waitForFrames,
 } from "../support/app.mjs";
-import { CHINESE_PHONE } from "../support/data.mjs";
+import { CHINESE_PHONE, LAPTOP } from "../support/data.mjs";
 import { SOAK, expect, test } from "../support/fixtures.mjs";
 import { expectNoHorizontalScroll } from "../support/layout.mjs";
 
@@ -46,6 +47,26 @@ test("a counterexample is found, played, shared and undone", async ({ page, newU
   await clickMenuItem(page, "menu-undo");
   await expectRun(page, { at: 0, hash: start.hash });
   await expect(caption).toHaveCount(0);
+});
+
+test("an unsafe register is flagged, and one click finds its stale read", async ({ page }) => {
+  await page.setViewportSize(LAPTOP);
+  await openApp(page, EXPLORE);
+  await page.getByTestId("cluster-protocol").selectOption("register");
+  await expect(page.getByTestId("properties-open")).toHaveClass(/holds/);
+  await submitField(page, "cluster-read", "2");
+  await expectText(page.getByTestId("cluster-unsafe"), "R + W ≤ N");
+  await expect(page.getByTestId("properties-open")).toHaveClass(/at-risk/);
+  await expectNoHorizontalScroll(page);
+  await openSettings(page);
+  await expectText(page.getByTestId("settings-unsafe"), "a read can miss an acknowledged write");
+
+  await page.getByTestId("search-open").click();
+  await expect(page.getByTestId("search-start")).toBeInViewport({ ratio: 1 });
+  await page.getByTestId("search-start").click();
+  await expectSearchStatus(page, "found");
+  await page.getByTestId("search-replay").click();
+  await expectViolated(page, "linearizable");
 });
 
 test("a search can be paused, resumed, and retried with lower limits after a crash", SOAK, async ({ page, pageErrors }) => {
@@ -105,6 +126,7 @@ test.describe("on a phone in Chinese", () => {
     await expectSearchStatus(page, "configuring");
     await expectNoHorizontalScroll(page);
     await expectAccessible(page);
+    await page.getByTestId("search-options").locator("summary").click();
     // Without faults the state space is tiny.
     for (const limit of ["kills", "restarts", "timeouts", "requests"]) await submitField(page, `search-${limit}`, "0");
     await page.getByTestId("search-start").press("Enter");

@@ -187,6 +187,21 @@ pub struct SafetyRule {
     pub min_budgets: &'static [(BudgetKind, u8)],
 }
 
+/// A choice of parameters that gives up some of the protocol's guarantees.
+///
+/// These properties are not shown as holding, but a violation still counts as a failure, and the
+/// model checker still looks for one.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct UnsafeSetting {
+    /// The ids of the parameters that are involved.
+    pub params: &'static [&'static str],
+    /// Text key of a short label, such as "R + W ≤ N".
+    pub name: TextKey,
+    /// Text key of a sentence that says what can go wrong.
+    pub hint: TextKey,
+    pub violates: &'static [PropertyId],
+}
+
 /// The metadata of a configured protocol, for menus, forms and explanatory text.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ProtocolInfo {
@@ -200,6 +215,7 @@ pub struct ProtocolInfo {
     pub params: Vec<ParamSpec>,
     /// The rules that can be disabled with the current parameters.
     pub rules: Vec<SafetyRule>,
+    pub unsafe_settings: Vec<UnsafeSetting>,
     /// The phase chart for the current parameters.
     pub phases: Vec<Phase>,
     pub properties: Vec<PropertyInfo>,

@@ -9,7 +9,8 @@ use quorate_protocol_api::definition::ProtocolDefinition;
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
 use quorate_protocol_api::quorum::{majority, must_intersect};
-use quorate_protocol_api::{PropertyId, TimerDuration, choices, param, rule};
+use quorate_protocol_api::view_model::UnsafeSetting;
+use quorate_protocol_api::{PropertyId, TimerDuration, choices, param, rule, unsafe_setting};
 
 use super::replica_selection::mix;
 use super::rules;
@@ -85,6 +86,8 @@ pub struct Defects {
     pub skip_version_check: bool,
 }
 
+const CONSISTENCY: &[PropertyId] = &[PropertyId::Linearizable, PropertyId::SequentiallyConsistent];
+
 pub const DEFINITION: ProtocolDefinition = ProtocolDefinition {
     keywords: "Dynamo, ABD, read quorum, write quorum, R + W > N, read repair, anti-entropy, \
         sloppy quorum, hinted handoff, last write wins, eventual consistency, \
@@ -139,13 +142,8 @@ pub fn build(reader: &mut ParamReader<'_>) -> Result<Register, ParamError> {
 
     // Disabling a rule shrinks a quorum. That puts no property at risk if the smaller quorums still
     // intersect.
-    let affected_if = |is_unsafe: bool| -> &[PropertyId] {
-        if is_unsafe {
-            &[PropertyId::Linearizable, PropertyId::SequentiallyConsistent]
-        } else {
-            &[]
-        }
-    };
+    let affected_if =
+        |is_unsafe: bool| -> &[PropertyId] { if is_unsafe { CONSISTENCY } else { &[] } };
     let affected_by_single_reply =
         affected_if(read_quorum > 1 && !must_intersect(replicas, 1, write_quorum));
     let affected_by_short_write =
@@ -214,6 +212,31 @@ impl Register {
             timeout: Micros::from_millis(250),
             defects: Defects::default(),
         }
+    }
+
+    /// Returns the departures from ABD that allow a stale read or a lost write.
+    pub(super) fn unsafe_settings(&self) -> Vec<UnsafeSetting> {
+        let candidates = [
+            (
+                !must_intersect(self.replicas, self.read_quorum, self.write_quorum),
+                unsafe_setting!(register, quorums, ["read", "write"], CONSISTENCY),
+            ),
+            (
+                !self.query_before_write && self.nodes > 1,
+                unsafe_setting!(register, blind_write, ["read_before_write"], CONSISTENCY),
+            ),
+            // A read of all replicas sees whatever an earlier read has seen.
+            (
+                !self.write_back && self.read_quorum < self.replicas,
+                unsafe_setting!(register, no_write_back, ["write_back"], CONSISTENCY),
+            ),
+            (
+                self.sloppy && self.replicas < self.nodes,
+                unsafe_setting!(register, sloppy, ["sloppy"], CONSISTENCY),
+            ),
+        ];
+        let applicable = candidates.into_iter().filter(|(applies, _)| *applies);
+        applicable.map(|(_, setting)| setting).collect()
     }
 
     /// Returns a key's preference list: all nodes in ring order, of which the first N are its

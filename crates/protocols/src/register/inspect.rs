@@ -47,6 +47,7 @@ impl Inspect for Register {
                 key!("register.simplified.coordinator"),
                 key!("register.simplified.compare"),
             ],
+            unsafe_settings: self.unsafe_settings(),
             phases: PHASES.to_vec(),
             intersections: vec![overlap(write, read), overlap(write, write)],
             response_deadline: response_deadline(self.timeout),

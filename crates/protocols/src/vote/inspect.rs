@@ -9,7 +9,10 @@ use quorate_protocol_api::inspect::{Inspect, NodeReport, VoteCount, response_dea
 use quorate_protocol_api::intersection::QuorumIntersection;
 use quorate_protocol_api::param_reader::ParamReader;
 use quorate_protocol_api::params::ParamError;
+use quorate_protocol_api::quorum::must_intersect;
 use quorate_protocol_api::quorum::{Threshold, majority};
+use quorate_protocol_api::unsafe_setting;
+use quorate_protocol_api::view_model::UnsafeSetting;
 use quorate_protocol_api::view_model::{Phase, ProtocolInfo, SemanticColor};
 use quorate_protocol_api::{PropertyId, choices, param, phase, protocol_info, rule};
 
@@ -76,7 +79,7 @@ where
             .rule_disabled(rule!(vote, count_replies_only), SAFETY_PROPERTIES),
         trust_coordinator_claims: reader.conditional_rule_disabled(
             rule!(vote, unelected_leader, Timeout = 1),
-            &[PropertyId::Agreement],
+            SAFETY_PROPERTIES,
             has_leader,
         ),
         forget_on_restart: reader.rule_disabled(
@@ -182,6 +185,7 @@ pub(super) fn shared_info(protocol: &impl Inspect, config: &Config) -> ProtocolI
             Mode::Coordinator | Mode::Leaderless => PHASES.to_vec(),
             Mode::AllToAll => ALL_TO_ALL_PHASES.to_vec(),
         },
+        unsafe_settings: unsafe_settings(config),
         supports_read: false,
         has_leader,
         intersections: vec![QuorumIntersection::for_votes(
@@ -193,6 +197,20 @@ pub(super) fn shared_info(protocol: &impl Inspect, config: &Config) -> ProtocolI
         leader_name: key!("role.coordinator"),
         ..protocol_info!(protocol, vote, description)
     }
+}
+
+fn unsafe_settings(config: &Config) -> Vec<UnsafeSetting> {
+    let size = config.quorum_size();
+    if must_intersect(config.nodes, size, size) {
+        return Vec::new();
+    }
+    let setting = unsafe_setting!(
+        vote,
+        quorums,
+        ["nodes", "threshold", "t", "votes"],
+        SAFETY_PROPERTIES
+    );
+    vec![setting]
 }
 
 /// Describes a voter. `undecided` is its latest vote, if that slot is not known to be decided.

@@ -9,7 +9,7 @@ use quorate_core::localized::LocalizedMsg;
 use quorate_core::msg;
 use quorate_protocol_api::host::NodeStatus;
 use quorate_protocol_api::inspect::Inspect;
-use quorate_protocol_api::view_model::PropertyInfo;
+use quorate_protocol_api::view_model::{PropertyInfo, UnsafeSetting};
 use quorate_protocol_api::{PropertyId, Protocol};
 
 use super::violations::{describe_anomaly, describe_value, describe_violation};
@@ -22,7 +22,11 @@ use crate::tree::Run;
 type Evaluation = (PropertyStatus, LocalizedMsg, Option<RunPosition>);
 
 impl Run {
-    pub(crate) fn property_state(&self, property: PropertyInfo) -> PropertyState {
+    pub(crate) fn property_state(
+        &self,
+        property: PropertyInfo,
+        unsafe_settings: &[UnsafeSetting],
+    ) -> PropertyState {
         let monitor = &self.cursor.monitor;
         let (status, reason, violated_at) = match property.id {
             PropertyId::Agreement
@@ -93,6 +97,13 @@ impl Run {
                 PropertyStatus::NotGuaranteed,
                 msg!("property.not_guaranteed"),
             ),
+            (true, PropertyStatus::Holds) => match self.risk(property.id, unsafe_settings) {
+                Some(risk) => (
+                    PropertyStatus::NotGuaranteed,
+                    msg!("property.at_risk", reason = risk),
+                ),
+                None => (status, reason),
+            },
             _ => (status, reason),
         };
         PropertyState {
@@ -101,6 +112,22 @@ impl Run {
             reason,
             violated_at,
         }
+    }
+
+    /// Names the unsafe setting or disabled rule that allows a violation of the property, if any.
+    fn risk(&self, id: PropertyId, unsafe_settings: &[UnsafeSetting]) -> Option<LocalizedMsg> {
+        let mut settings = unsafe_settings.iter();
+        if let Some(setting) = settings.find(|setting| setting.violates.contains(&id)) {
+            return Some(setting.hint.into());
+        }
+        let rule = self.scenario.disabled_rules.iter().find_map(|disabled| {
+            let mut rules = self.protocol_info().rules.into_iter();
+            rules.find(|rule| rule.id == disabled && rule.violates.contains(&id))
+        })?;
+        Some(msg!(
+            "property.rule_broken",
+            rule = LocalizedMsg::from(rule.name)
+        ))
     }
 
     fn invariant_status(&self, property: PropertyId, holds_message: LocalizedMsg) -> Evaluation {
@@ -138,7 +165,9 @@ impl Run {
             ),
             _ => (
                 PropertyStatus::Holds,
-                self.consistent_responses_message(),
+                self.consistent_history_message(|count| {
+                    msg!("property.linearizable_count", count = count)
+                }),
                 None,
             ),
         }
@@ -164,13 +193,16 @@ impl Run {
             ),
             _ => (
                 PropertyStatus::Holds,
-                self.consistent_responses_message(),
+                self.consistent_history_message(|count| {
+                    msg!("property.sequential_count", count = count)
+                }),
                 None,
             ),
         }
     }
 
-    fn consistent_responses_message(&self) -> LocalizedMsg {
+    /// `describe` words the result for a number of completed operations that is not zero.
+    fn consistent_history_message(&self, describe: fn(u64) -> LocalizedMsg) -> LocalizedMsg {
         let trace = &self.branch().trace;
         let count = match &trace.consistency {
             Some(monitor) if self.is_at_tip() => monitor.response_count(),
@@ -184,7 +216,7 @@ impl Run {
         };
         match count {
             0 => msg!("property.no_operations"),
-            _ => msg!("property.linearizable_count", count = count),
+            _ => describe(count),
         }
     }
 

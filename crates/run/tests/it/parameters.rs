@@ -68,6 +68,8 @@ These are the names allowed in `properties`. The possible statuses depend on the
 
 A protocol in parentheses provides the property only in some configurations. In the others, its status is
 `not_guaranteed`. A Python protocol provides `agreement` if it calls `decide`, and `election_safety` if it calls `lead`.
+A property that an unsafe setting such as R + W ≤ N or a disabled rule puts at risk is `not_guaranteed` instead of `holds`,
+and becomes `violated` when it fails.
 
 | Property | Kind | Description | Protocols |
 |---|---|---|---|

@@ -32,6 +32,8 @@ pub struct PanelData {
     pub protocol: Rc<ProtocolInfo>,
     pub cluster: Rc<ClusterView>,
     pub properties: Rc<Vec<PropertyState>>,
+    /// An acknowledged write has been lost by this position.
+    pub has_lost_write: bool,
     /// Whether the cluster can serve requests, and why. `None` until the background simulation that
     /// determines this has finished.
     pub diagnosis: Option<Rc<Diagnosis>>,
@@ -57,6 +59,7 @@ impl PanelData {
             protocol: Rc::new(run.protocol_info()),
             cluster: Rc::new(cluster),
             properties: Rc::new(properties),
+            has_lost_write: run.last_lost_write().is_some(),
             diagnosis,
             history: Rc::new(run.history(MAX_HISTORY)),
             branches: Rc::new(run.branch_summaries()),
